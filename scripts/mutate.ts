@@ -1,14 +1,14 @@
 /**
  * Mutation testing of src/checker and src/topology: changes one place at a time and runs those of their unit
- * tests that come by it, one of which must fail. StrykerJS 10.1 stops at TypeScript 7 (its sandbox calls
+ * tests in which that changes a value, one of which must fail. StrykerJS 10.1 stops at TypeScript 7 (its sandbox calls
  * `ts.parseConfigFileTextToJson`, which the native compiler does not have). `npm run mutate [-- --sample 300]
  * [--seed 1] [--only history,load] [--minutes 10] [--again]`; out of time it reports on what it got to.
- * `--own` tries the tests alone that import the changed file themselves: quick, and no more than a lower bound.
- * `--again` takes over what earlier runs saw of tests that are still the same, and tries only the others. The pages
- * are docs/results/mutation-checker.md (`--only checker`) and mutation-topology.md.
+ * `--effort`: the CPU seconds after which a mutant counts as a survivor, the likeliest tests first.
+ * `--again` takes over what earlier runs saw of tests that are still the same, and tries only the others.
+ * A run of everything writes docs/results/mutation.md.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { seededRandom } from '../src/platform/random.ts';
 import { Memory } from './mutation/memory.ts';
@@ -21,12 +21,7 @@ import { isEquivalent } from './mutation/survivors.ts';
 import { WorkerProcess } from './mutation/worker-process.ts';
 
 const root = join(import.meta.dirname, '..');
-const wantedScore = 0.9;
-/** Nearly all that is noticed is noticed by so many tests; the others come when there is time. */
-const atFirst = 40;
-
-/** So many test files that import the changed one themselves are tried before all others. */
-const atOnce = 4;
+const wantedScore = 0.99;
 
 interface Begun {
   readonly mutant: Mutant;
@@ -34,7 +29,6 @@ interface Begun {
   readonly tests: readonly BaselineTest[];
   /** How many did not notice it. */
   readonly seen: number;
-  readonly isLeft?: boolean;
 }
 
 const { values: options } = parseArgs({
@@ -45,7 +39,7 @@ const { values: options } = parseArgs({
     only: { type: 'string', default: '' },
     minutes: { type: 'string', default: '600' },
     again: { type: 'boolean', default: false },
-    own: { type: 'boolean', default: false },
+    effort: { type: 'string', default: '2' },
   },
 });
 
@@ -67,31 +61,29 @@ const tried: Tried[] = looked.flatMap(({ known, testFiles }) =>
 const takenOver = tried.length;
 const left = looked.filter(({ known, testFiles }) => !known || testFiles.length > 0);
 const order = new Order();
-/** Those that the tests which import their file themselves did not notice. */
+/** Those that the test which noticed them the last time does not notice, or that have none. */
 const unnoticed: typeof left = [];
 const untried = [...left];
-await Promise.all(workers.map(tryOwnTests));
-const begun = options.own ? [] : await withTests();
+await Promise.all(workers.map(tryAsLastTime));
+const begun = await withTests();
 const waiting = begun.filter(({ mutant }) => !isEquivalent(mutant));
-/** They take every test, and do not count: last. */
+/** They take the whole effort, and do not count: last. */
 const argued = begun.filter(({ mutant }) => isEquivalent(mutant));
 await changeNothing();
 await Promise.all(workers.map(work));
 memory.save();
 report();
 
-/** Most are noticed by the tests that import the changed file themselves, which cost next to nothing. */
-async function tryOwnTests(): Promise<void> {
+async function tryAsLastTime(): Promise<void> {
   using worker = new WorkerProcess();
   while (performance.now() < Number(options.minutes) * 60_000) {
     const next = untried.shift();
     if (!next) break;
     const { mutant } = next;
-    const own = memory.ownTests(mutant.file).filter(({ file }) => next.testFiles.includes(file));
-    const fate = await worker.try(mutant, order.of(mutant.file, own).slice(0, atOnce));
-    if ('file' in fate) order.learn(mutant.file, { ...fate, name: '' });
-    if (fate.fate === 'survived') unnoticed.push(next);
-    else remember({ mutant, fate, tests: own.length });
+    const last = memory.lastNoticedBy(mutant);
+    const fate = last && (await worker.try(mutant, [last]));
+    if (fate === null || fate.fate === 'survived') unnoticed.push(next);
+    else remember({ mutant, fate, tests: 1 });
   }
 }
 
@@ -99,11 +91,11 @@ function remember(now: Tried): void {
   tried.push(now);
   memory.keep(now);
   if (tried.length % 100 === 0) memory.save();
-  if (now.fate.fate === 'survived') process.stderr.write(`\n${survivorText(now.mutant)}\n`);
-  process.stderr.write(`\r${tried.length} of ${mutants.length} `);
+  order.learn(now.mutant.file, now.fate);
+  if (tried.length % 100 === 0) console.error(`${tried.length} of ${mutants.length}`);
 }
 
-/** The mutants that are left, each with the tests that come by its place. */
+/** The mutants that are left, each with the tests that may notice it. */
 async function withTests(): Promise<Begun[]> {
   const left = unnoticed;
   const mutants = left.map(({ mutant }) => mutant);
@@ -146,38 +138,29 @@ async function work(): Promise<void> {
     if (!next) break;
     const { mutant } = next;
     const tests = order.of(mutant.file, next.tests);
-    const now = next.isLeft ? tests : tests.slice(0, atFirst);
-    const fate = await worker.try(mutant, now);
-    const seen = next.seen + now.length;
-    if (fate.fate === 'survived' && now.length < tests.length) {
-      waiting.push({ mutant, seen, tests: tests.slice(atFirst), isLeft: true });
-      continue;
-    }
-    order.learn(mutant.file, fate);
-    remember({ mutant, fate, tests: seen });
+    const fate = await worker.try(mutant, tests, Number(options.effort) * 1000);
+    remember({ mutant, fate, tests: next.seen + tests.length });
   }
 }
 
 function report(): void {
-  const undecided = options.own ? unnoticed : [...waiting, ...argued];
-  for (const { mutant } of undecided) {
-    tried.push({ mutant, fate: { fate: 'survived' }, tests: 1 });
-  }
   const { text } = mutationPage(tried, {
     possible: all,
     command: `npm run mutate -- ${process.argv.slice(2).join(' ')}`.replace(/ -- $/, ''),
     date: new Date().toISOString().slice(0, 10),
     minutes: performance.now() / 60_000,
     takenOver,
-    undecided: undecided.length,
     vitest: vitestVersion(),
   });
-  process.stdout.write(`\n${text}`);
-  const isWhole = (folder: string) =>
-    files.every((name) => !name.startsWith(`${folder}/`) || chosen.has(name));
-  const whole = sourceFolders.filter(isWhole).map((folder) => basename(folder));
-  const page = ['mutation', ...(whole.length > 0 ? whole : only)].join('-').replaceAll('/', '-');
-  writeFileSync(join(root, 'docs', 'results', `${page}.md`), text);
+  const open = tried.filter(
+    ({ mutant, fate }) => fate.fate === 'survived' && !isEquivalent(mutant),
+  );
+  open.sort((a, b) => all.indexOf(a.mutant) - all.indexOf(b.mutant));
+  for (const { mutant } of open) console.log(survivorText(mutant));
+  console.log(`${(100 * scoreOf(tried)).toFixed(1)} % of ${tried.length}, ${open.length} survive`);
+  if (chosen.size === files.length && count === 0) {
+    writeFileSync(join(root, 'docs', 'results', 'mutation.md'), text);
+  }
   process.exitCode = scoreOf(tried) >= wantedScore ? 0 : 1;
 }
 

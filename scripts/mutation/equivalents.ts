@@ -1,9 +1,9 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Known } from './known.ts';
 
 /**
- * Survivors that do the same as the code they were made of, as equivalents.txt argues them: a line
+ * Survivors that do the same as the code they were made of, as the files of equivalents/ argue them: a line
  * `# file: why`, and below it for each mutant the line of code, `- was` (`@2`: the second such place of
  * the line) and `+ became`.
  */
@@ -14,8 +14,9 @@ export function equivalents(): readonly Known[] {
   let code = '';
   let from = '';
   let place = 1;
-  const text = readFileSync(join(import.meta.dirname, 'equivalents.txt'), 'utf8');
-  for (const line of text.split('\n')) {
+  const folder = join(import.meta.dirname, 'equivalents');
+  const texts = readdirSync(folder).map((name) => readFileSync(join(folder, name), 'utf8'));
+  for (const line of texts.flatMap((text) => text.split('\n'))) {
     const [mark, rest] = [line.slice(0, 2), line.slice(2)];
     if (mark === '# ') {
       const colon = rest.indexOf(': ');

@@ -44,13 +44,11 @@ export class Memory {
     return { testFiles: found.fate.fate === 'survived' ? testFiles : [], known };
   }
 
-  /** The test files that import a file themselves, each as one test. */
-  ownTests(file: string): readonly BaselineTest[] {
-    return this.#testFilesFor(file).flatMap((test) => {
-      const path = join(this.#root, test);
-      const isOwn = this.#sources.of(path).imports.includes(join(this.#root, file));
-      return isOwn ? [{ file: test, name: '', costMs: this.#sources.reached(path).size }] : [];
-    });
+  /** The test that noticed a mutant the last time, whatever has changed since. */
+  lastNoticedBy(mutant: Mutant): BaselineTest | null {
+    const fate = this.#found.get(keyOf(mutant))?.fate;
+    const isThere = fate && 'file' in fate && this.#testFilesFor(mutant.file).includes(fate.file);
+    return isThere ? fate : null;
   }
 
   keep({ mutant, fate, tests }: Tried): void {
@@ -104,6 +102,7 @@ export class Memory {
   }
 }
 
-function keyOf({ file, offset, from, to }: Mutant): string {
-  return JSON.stringify([file, offset, from, to]);
+/** It stays the same when lines move. */
+function keyOf({ file, code, twin, place, from, to }: Mutant): string {
+  return JSON.stringify([file, code, twin, place, from, to]);
 }

@@ -26,6 +26,11 @@ export class Modules {
     await this.#evaluate(path, new Map(), undefined);
   }
 
+  /** From now on a file has this JavaScript; before anything imports it. */
+  replace(path: string, text: string): void {
+    this.#clean.set(path, this.#compiled(path, { ...this.#sources.of(path), text }));
+  }
+
   /** What evaluates files with another text in place of one file's, all of them with the same one. */
   changed(path: string, text: string): (file: string) => Promise<void> {
     const fresh = new Map<string, Module>([[path, this.#compiled(path, sourceOf(text, path))]]);

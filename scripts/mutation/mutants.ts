@@ -5,6 +5,8 @@ export interface Mutant {
   readonly offset: number;
   /** The whole line, trimmed: it stays the same when lines move. */
   readonly code: string;
+  /** How many lines above it read the same. */
+  readonly twin: number;
   /** The part of the line before the place. */
   readonly before: string;
   /** Which of the line's places that read the same, from 1 on. */
@@ -63,6 +65,7 @@ export function mutantsOf(file: string, source: string): readonly Mutant[] {
   for (const [index, line] of masked(source).split('\n').entries()) {
     const whole = lines[index] ?? '';
     const code = whole.trim();
+    const twin = lines.slice(0, index).filter((above) => above.trim() === code).length;
     const isCode = !/^(?:import|export type|type|export interface|\s*readonly|\})\b|^\s*\|/.test(
       line,
     );
@@ -73,7 +76,17 @@ export function mutantsOf(file: string, source: string): readonly Mutant[] {
         for (const text of to(match[0])) {
           const place = 1 + mutants.filter(same(index + 1, from, text)).length;
           const before = whole.slice(0, match.index);
-          mutants.push({ file, line: index + 1, offset: at, code, before, place, from, to: text });
+          mutants.push({
+            file,
+            line: index + 1,
+            offset: at,
+            code,
+            twin,
+            before,
+            place,
+            from,
+            to: text,
+          });
         }
       }
     }

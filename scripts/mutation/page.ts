@@ -4,7 +4,7 @@ import type { Fate } from './protocol.ts';
 import { sourceFolders, testFolderOf } from './scope.ts';
 import { explanationOf, isEquivalent } from './survivors.ts';
 
-/** One mutant, how it fared, and how many tests come by its place. */
+/** One mutant, how it fared, and in how many tests it changes a value. */
 export interface Tried {
   readonly mutant: Mutant;
   readonly fate: Fate;
@@ -21,8 +21,6 @@ export interface Measurement {
   readonly vitest: string;
   /** Known from an earlier run of the same tests and sources. */
   readonly takenOver: number;
-  /** Survivors that were not tried with every test, for lack of time. */
-  readonly undecided: number;
 }
 
 const withFate = (tried: readonly Tried[], fate: Fate['fate']) =>
@@ -52,10 +50,11 @@ export function mutationPage(tried: readonly Tried[], how: Measurement): { reado
     how.takenOver === 0
       ? ''
       : ` (of all mutants ${how.takenOver} were tried in an earlier run of the same sources and tests)`;
+  const cutShort = survived.filter(({ fate }) => 'isCutShort' in fate).length;
   const late =
-    how.undecided === 0
+    cutShort === 0
       ? ''
-      : ` (of all survivors ${how.undecided} were tried with the tests alone that import their file themselves, for lack of time)`;
+      : ` (of all survivors ${cutShort} were tried with the likeliest tests alone, as far as \`--effort\` went)`;
   const changed = sourceFolders.filter((folder) =>
     how.possible.some(({ file }) => file.startsWith(`${folder}/`)),
   );
@@ -64,13 +63,13 @@ export function mutationPage(tried: readonly Tried[], how: Measurement): { reado
     text: `# Mutation testing of ${changed.join(' and ')}
 
 Made by \`${how.command}\` on ${how.date} with Node ${process.versions.node} and Vitest ${how.vitest} (${process.platform} ${process.arch}) in ${Math.ceil(how.minutes)} minutes. One place
-of ${folders(changed)} is changed at a time, and the tests of ${folders(changed.map(testFolderOf))} that run this
-place are run with Vitest's own \`expect\` until one fails. Nothing else of the test-suite counts.
+of ${folders(changed)} is changed at a time, and the tests of ${folders(changed.map(testFolderOf))} in which
+that changes a value are run with Vitest's own \`expect\` until one fails. Nothing else of the test-suite counts.
 
 **Score ${percent(scoreOf(tried))} %** of ${tried.length} mutants, of ${how.possible.length} possible:
 
 - ${killed} failed a test, ${hung} looped for ever (stopped after several times the work that the test takes) or filled the memory${earlier},
-- ${invalid} are not TypeScript any more and do not count,
+- ${invalid} change a type alone or are not TypeScript any more, and do not count,
 - ${equivalent.length} survived and change nothing that could be noticed; each is argued below, and they do not count,
 - ${open.length} survived and count against the score${late}.
 
@@ -116,7 +115,8 @@ function table(tried: readonly Tried[]): string {
     )
     .map(({ mutant, tests }) => {
       const why = explanationOf(mutant)?.why ?? 'not looked into yet';
-      const unseen = tests === 0 ? ' (no test runs it)' : '';
+      const unseen =
+        tests === 0 && !isEquivalent(mutant) ? ' (in no test does it change a value)' : '';
       const nth = mutant.place === 1 ? '' : ` (place ${mutant.place})`;
       return `| ${mutant.file.replace(/^src\//, '')}:${mutant.line} | ${cell(mutant.code)} | ${cell(mutant.from)}${nth} | ${cell(mutant.to)} | ${why}${unseen} |`;
     });

@@ -20,22 +20,28 @@ export interface BaselineRequest {
 
 /** A test as it went unmutated. */
 export interface Covering extends BaselineTest {
-  /** The mutants (their numbers) whose place it runs, or may because loading does, if it imports them at all. */
+  /** The mutants (their numbers) that change a value while it runs, or while its file loads. */
   readonly covers: readonly number[];
 }
 
 /** What a test (or loading its file, for the first of its tests) made of a mutant. */
-export interface Noticed extends TestName {
+export interface Noticed extends BaselineTest {
   readonly fate: 'killed' | 'hung';
   readonly why: string;
 }
 
-/** How a mutant fared; `invalid`: it is no TypeScript any more. */
-export type Fate = Noticed | { readonly fate: 'survived' | 'invalid' };
+/** How a mutant fared; `invalid`: it changes a type alone, or is no TypeScript any more. */
+export type Fate = Noticed | { readonly fate: 'survived' | 'invalid'; readonly isCutShort?: true };
 
-export type Request =
-  | BaselineRequest
-  | { readonly kind: 'try'; readonly mutant: Mutant; readonly tests: readonly BaselineTest[] };
+export interface TryRequest {
+  readonly kind: 'try';
+  readonly mutant: Mutant;
+  readonly tests: readonly BaselineTest[];
+  /** After so much work no further test begins. */
+  readonly effortMs: number;
+}
+
+export type Request = BaselineRequest | TryRequest;
 
 export type Answer =
   | { readonly kind: 'baseline'; readonly tests: readonly Covering[] }

@@ -5,12 +5,9 @@ import type { Mutant } from './mutants.ts';
 import type { Answer, BaselineTest, Covering, Fate, Request } from './protocol.ts';
 
 /** Modules that were made for a mutant are never given back by the engine: start anew from here on. */
-const enoughMb = 900;
+const enoughMb = 1100;
 /** V8 aborts when a mutant fills the heap: it loops as much as one that takes for ever. */
 const outOfMemory = 'SIGABRT';
-
-/** Optimised code does not count its calls: what gets hot would seem never to run. */
-const coverageFlags = ['--no-opt', '--no-maglev'];
 
 /** A worker process, started when needed and again when it has grown or was broken by a mutant. */
 export class WorkerProcess implements Disposable {
@@ -20,15 +17,20 @@ export class WorkerProcess implements Disposable {
     mutants: readonly Mutant[],
     testFiles: readonly string[],
   ): Promise<readonly Covering[]> {
-    const answer = await this.#ask({ kind: 'baseline', mutants, testFiles }, coverageFlags);
+    const answer = await this.#ask({ kind: 'baseline', mutants, testFiles });
     if (answer?.kind !== 'baseline') throw new Error('the tests run out of memory unmutated');
     this[Symbol.dispose]();
     return answer.tests;
   }
 
-  async try(mutant: Mutant, tests: readonly BaselineTest[]): Promise<Fate> {
-    const answer = await this.#ask({ kind: 'try', mutant, tests });
-    if (answer === null) return { fate: 'hung', file: '', name: '', why: 'out of memory' };
+  async try(
+    mutant: Mutant,
+    tests: readonly BaselineTest[],
+    effortMs = Number.MAX_SAFE_INTEGER,
+  ): Promise<Fate> {
+    const answer = await this.#ask({ kind: 'try', mutant, tests, effortMs });
+    if (answer === null)
+      return { fate: 'hung', file: '', name: '', costMs: 0, why: 'out of memory' };
     if (answer.kind !== 'fate') throw new Error(`${answer.kind} is no answer to a mutant`);
     if (answer.memoryMb > enoughMb) this[Symbol.dispose]();
     return answer.fate;
@@ -40,14 +42,9 @@ export class WorkerProcess implements Disposable {
   }
 
   /** Null when the process ran out of memory. */
-  async #ask(request: Request, flags: readonly string[] = []): Promise<Answer | null> {
+  async #ask(request: Request): Promise<Answer | null> {
     this.#child ??= fork(join(import.meta.dirname, 'worker.ts'), {
-      execArgv: [
-        '--experimental-vm-modules',
-        '--no-warnings',
-        '--max-old-space-size=1500',
-        ...flags,
-      ],
+      execArgv: ['--experimental-vm-modules', '--no-warnings', '--max-old-space-size=1500'],
       env: { ...process.env, MUTATION: '1' },
     });
     const child = this.#child;

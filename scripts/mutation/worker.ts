@@ -1,9 +1,9 @@
 /** A process that runs the tests, as they are or with one mutant, as often as it is asked to. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { startCoverage } from './coverage.ts';
+import { Infection } from './infection.ts';
 import { Modules } from './modules.ts';
-import { type Mutant, mutated } from './mutants.ts';
+import { mutated } from './mutants.ts';
 import type {
   Answer,
   BaselineRequest,
@@ -12,7 +12,7 @@ import type {
   Fate,
   Noticed,
   Request,
-  TestName,
+  TryRequest,
 } from './protocol.ts';
 import { Sources } from './sources.ts';
 import { beginFile, declaredTests, runTest, type Test, vitestFacade } from './suite.ts';
@@ -20,7 +20,7 @@ import { beginFile, declaredTests, runTest, type Test, vitestFacade } from './su
 const root = join(import.meta.dirname, '..', '..');
 /** A mutant that does so many times the work of a test, and at least this much, loops for ever. */
 const patience = 5;
-const leastMs = 300;
+const leastMs = 1000;
 /** For loading a test file, in which hardly anything is done: what a busy machine needs for it, and more. */
 const loadTimeoutMs = 120_000;
 /** Unmutated nothing loops: the longest that a timer can take, however busy the machine is. */
@@ -43,40 +43,52 @@ async function answer(request: Request): Promise<Answer> {
   if (request.kind === 'baseline') {
     return { kind: 'baseline', tests: await baselineOf(request) };
   }
-  let fate = await fateOf(request.mutant, request.tests);
-  while (fate === null) fate = await fateOf(request.mutant, request.tests);
+  let fate = await fateOf(request);
+  while (fate === null) fate = await fateOf(request);
   return { kind: 'fate', fate, memoryMb: process.memoryUsage.rss() / 2 ** 20 };
 }
 
-/** Runs every test of these files unmutated, which must pass, and says which of them run which mutant's place. */
+/** Runs every test of these files unmutated, which must pass, and says which mutants each may notice. */
 async function baselineOf({ mutants, testFiles }: BaselineRequest): Promise<readonly Covering[]> {
-  const look = await startCoverage(
-    mutants.map(({ file, offset }) => ({ path: join(root, file), offset })),
-  );
-  for (const file of new Set(mutants.map(({ file }) => file))) {
-    await modules.evaluate(join(root, file));
+  const infection = new Infection(mutants);
+  const files = new Set(mutants.map(({ file }) => file));
+  for (const file of files) {
+    const path = join(root, file);
+    modules.replace(path, infection.watched(file, sources.of(path).text));
   }
-  const loading = await look();
+  for (const file of files) await modules.evaluate(join(root, file));
+  const loading = infection.take();
   const tests: Covering[] = [];
   for (const file of testFiles) {
     beginFile(file);
     await modules.evaluate(join(root, file));
-    const declaring = await look();
+    const declaring = infection.take();
     for (const test of declaredTests()) {
       const began = process.cpuUsage();
-      await runTest(test, noTimeoutMs);
+      await runTest(test, noTimeoutMs).catch(async () => {
+        // an expression that was evaluated twice may have changed something
+        infection.compares = false;
+        await runTest(test, noTimeoutMs);
+        infection.compares = true;
+      });
       const { user } = process.cpuUsage(began);
-      const costMs = user / 1000 + sources.reached(join(root, file)).size;
-      const covers = [...new Set([...loading, ...declaring, ...(await look())])];
+      const costMs = user / 1000 + sources.reached(join(root, file)).size / 10;
+      const covers = [...new Set([...loading, ...declaring, ...infection.take()])];
       tests.push({ file, name: test.name, costMs, covers });
     }
   }
   return tests;
 }
 
-/** Without a name a test stands for all of its file. Null when the machine was too busy to load one. */
-async function fateOf(mutant: Mutant, tests: readonly BaselineTest[]): Promise<Fate | null> {
+/** Null when the machine was too busy to load a test file. */
+async function fateOf({ mutant, tests, effortMs }: TryRequest): Promise<Fate | null> {
   const path = join(root, mutant.file);
+  const isType =
+    sources
+      .of(path)
+      .text.slice(mutant.offset, mutant.offset + mutant.from.length)
+      .trim() === '';
+  if (isType) return { fate: 'invalid' };
   let load: (file: string) => Promise<void>;
   try {
     load = modules.changed(path, mutated(readFileSync(path, 'utf8'), mutant));
@@ -84,25 +96,27 @@ async function fateOf(mutant: Mutant, tests: readonly BaselineTest[]): Promise<F
     return { fate: 'invalid' };
   }
   const loaded = new Map<string, readonly Test[]>();
+  const began = process.cpuUsage();
   for (const { file, name, costMs } of tests) {
+    if (workedSince(began) > effortMs) return { fate: 'survived', isCutShort: true };
     let declared = loaded.get(file);
     if (!declared) {
       beginFile(file);
       const failure = await attemptLoad(() => load(join(root, file)));
       if (failure === 'busy') return null;
-      if (failure) return { ...failure, file, name, why: `loading: ${failure.why}` };
+      if (failure) return { ...failure, file, name, costMs, why: `loading: ${failure.why}` };
       declared = declaredTests();
       loaded.set(file, declared);
     }
-    for (const test of declared.filter((one) => name === '' || one.name === name)) {
+    for (const test of declared.filter((one) => one.name === name)) {
       const failure = await attempt(test, Math.ceil(Math.max(leastMs, patience * costMs)));
-      if (failure) return { ...failure, file, name: test.name };
+      if (failure) return { ...failure, file, name, costMs };
     }
   }
   return { fate: 'survived' };
 }
 
-type Failure = Omit<Noticed, keyof TestName>;
+type Failure = Omit<Noticed, keyof BaselineTest>;
 
 async function attemptLoad(action: () => Promise<void>): Promise<Failure | 'busy' | null> {
   const before = process.cpuUsage();
