@@ -118,6 +118,8 @@ export interface FaultTimeline {
   readonly failedMs: number | null;
   /** When the replica said that it is master and owns the slots. */
   readonly promotedMs: number | null;
+  /** When a majority of the Sentinels named the new master (+switch-master). */
+  readonly switchedMs: number | null;
   /**
    * The observer's first successful write to the victim's slots after the outage; it never retries
    * one.

@@ -55,6 +55,8 @@ export type CounterSign =
   | { readonly kind: 'silent-while-away' }
   /** A replica had taken over, and the app was not served before the victim was back. */
   | { readonly kind: 'silent-until-return' }
+  /** The outage was too long by the time in which the victim, with a preStop hook, still ran. */
+  | { readonly kind: 'silent-before-exit' }
   /** The master was never touched, and accepted no write while its replica was away. */
   | { readonly kind: 'silent-alone' }
   /** After the master was back, no write of the app succeeded, although the master took others. */

@@ -18,6 +18,7 @@ const labels: readonly (readonly [keyof FaultTimeline, string])[] = [
   ['suspectedMs', 'a first server suspects it'],
   ['failedMs', 'the servers agree that it failed'],
   ['promotedMs', 'a replica is promoted'],
+  ['switchedMs', 'most Sentinels name the new master'],
   ['firstAckMs', 'first write to its keys again'],
   ['firstOkMs', 'first write through the LoadBalancer'],
   ['endpointMs', 'no Service has its old address'],
@@ -38,7 +39,9 @@ export function signedText(ms: number | null): string {
 /** The moments of a fault, in the order that they have when all goes well. */
 export function timelineRows({ timeline }: FaultRecord): readonly TimelineRow[] {
   const zeroMs = silentFromMs(timeline);
-  return labels.map(([key, what]) => {
+  // without Sentinels nobody misses that row
+  const shown = labels.filter(([key]) => key !== 'switchedMs' || typeof timeline[key] === 'number');
+  return shown.map(([key, what]) => {
     const atMs = timeline[key];
     return {
       key,

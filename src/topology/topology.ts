@@ -194,6 +194,11 @@ export interface Topology {
     /** The state right before the fault; it tells whose address an unknown one was. */
     before: WorldState,
   ): 'suspected' | 'failed' | null;
+  /**
+   * The uid of the pod that this watcher names as master of a shard; null when it names none, or
+   * only servers have a say.
+   */
+  named(view: NodeView, shard: string, before: WorldState): string | null;
   /** The epoch that each election raises; null when the view shows none. */
   electionEpoch(view: NodeView): number | null;
   /** How long after a promotion every server has learned the epoch of the election, ms. */

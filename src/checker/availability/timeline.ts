@@ -2,6 +2,7 @@ import { natureOf } from '../../fault/catalogue.ts';
 import type { FaultTarget, FaultTimeline } from '../../model/fault.ts';
 import { masteredShard } from '../../model/fault.ts';
 import type { NodeView } from '../../model/view.ts';
+import { podUidOf } from '../../topology/state.ts';
 import { successorOf } from '../../topology/successor.ts';
 import { during, type FaultStory, ofKind, type RunStory } from '../run-story.ts';
 import { ofCheck, type Stretch } from '../structure/stretches.ts';
@@ -25,14 +26,17 @@ export function momentsOf(
   target: FaultTarget | undefined = fault.targets[0],
 ): Moments {
   const stoppedUs = target ? stopped(story, fault, target) : null;
-  const probe = target ? probeOutage(story, fault, target, stoppedUs) : null;
+  const promoted = target ? promotionOf(story, fault, target) : null;
+  const promotedUs = promoted?.atUs ?? null;
+  const probe = target ? probeOutage(story, fault, target, { stoppedUs, promotedUs }) : null;
   return {
     injectedUs: fault.injectedUs,
     lastAckUs: probe?.lastOkUs ?? null,
     stoppedUs,
     suspectedUs: target ? flagged(story, fault, target, 'suspected') : null,
     failedUs: target ? flagged(story, fault, target, 'failed') : null,
-    promotedUs: (target && promotionOf(story, fault, target)?.atUs) ?? null,
+    promotedUs,
+    switchedUs: target && promoted ? switched(story, fault, target, promoted.uid) : null,
     firstAckUs: probe?.firstOkUs ?? null,
     firstOkUs: target ? firstOk(story, fault, target, stoppedUs, probe) : null,
     endpointUs: target ? endpointFollows(story, fault, target) : null,
@@ -67,6 +71,7 @@ export function timelineOf(moments: Moments): FaultTimeline {
     suspectedMs: ms(moments.suspectedUs),
     failedMs: ms(moments.failedUs),
     promotedMs: ms(moments.promotedUs),
+    switchedMs: ms(moments.switchedUs),
     firstAckMs: ms(moments.firstAckUs),
     firstOkMs: ms(moments.firstOkUs),
     endpointMs: ms(moments.endpointUs),
@@ -144,6 +149,25 @@ export function promotionOf(
   return seen ? { atUs: seen.atUs, uid: seen.view.uid } : null;
 }
 
+/** When more than half of those who watched the victim's shard named its new master. */
+function switched(
+  story: RunStory,
+  fault: FaultStory,
+  target: FaultTarget,
+  masterUid: string,
+): number | null {
+  const shard = masteredShard(target);
+  if (shard === null) return null;
+  const named = (view: NodeView) => story.topology.named(view, shard, fault.before);
+  const watchers = [...fault.before.sentinels.values()].filter((view) => named(view) !== null);
+  const agreeing = new Set<string>();
+  for (const { atUs, view } of during(ofKind(story.events, 'view'), fault)) {
+    if (named(view) === podUidOf(masterUid)) agreeing.add(view.uid);
+    if (agreeing.size > watchers.length / 2) return atUs;
+  }
+  return null;
+}
+
 interface Outage {
   readonly lastOkUs: number | null;
   readonly firstOkUs: number | null;
@@ -156,21 +180,24 @@ function probeOutage(
   story: RunStory,
   fault: FaultStory,
   target: FaultTarget,
-  stoppedUs: number | null,
+  { stoppedUs, promotedUs }: Pick<Moments, 'stoppedUs' | 'promotedUs'>,
 ): Outage | null {
   const shard = masteredShard(target);
   if (shard === null) return null;
   const turns = during(ofKind(story.events, 'probe'), fault).filter(({ key, slot }) =>
     story.topology.covers(shard, key, slot),
   );
+  let handOver: Outage | null = null;
   for (const [index, turn] of turns.entries()) {
     if (turn.ok) continue;
     const back = turns.slice(index + 1).find(({ ok, key }) => ok && key === turn.key);
-    // A single failed write before the process ended is not the outage.
-    if (back && stoppedUs !== null && back.atUs < stoppedUs) continue;
-    return { lastOkUs: turn.lastOkUs, firstOkUs: back?.atUs ?? null };
+    const outage = { lastOkUs: turn.lastOkUs, firstOkUs: back?.atUs ?? null };
+    if (!back || stoppedUs === null || back.atUs >= stoppedUs) return outage;
+    // A failed write before the process ended is the outage only if it took a promotion to end it.
+    if (promotedUs !== null && turn.atUs <= promotedUs && promotedUs <= back.atUs)
+      handOver = outage;
   }
-  return null;
+  return handOver;
 }
 
 /**
@@ -185,7 +212,8 @@ function firstOk(
   stoppedUs: number | null,
   probe: Outage | null,
 ): number | null {
-  const fromUs = stoppedUs ?? probe?.lastOkUs ?? null;
+  const isOverFirst = (probe?.firstOkUs ?? Number.POSITIVE_INFINITY) < (stoppedUs ?? 0);
+  const fromUs = (isOverFirst ? null : stoppedUs) ?? probe?.lastOkUs ?? null;
   if (fromUs === null) return null;
   const shard = masteredShard(target);
   const untilUs = probe === null ? fromUs : Math.max(probe.firstOkUs ?? fault.endUs, fromUs);

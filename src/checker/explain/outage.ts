@@ -53,6 +53,10 @@ export const outageCauses: Causes = {
       findings.some(({ id, verdict }) => id === 'promotion' && verdict === 'fail')
         ? 'Nothing was promoted, so the writes waited for the pod to come back'
         : null,
+    any(
+      ['silent-before-exit'],
+      'The writes stopped long before the old master did: its preStop hook pauses or refuses the clients and waits, which makes the outage longer than a crash would (--beside process-kill compares the two)',
+    ),
     turnedAway,
     (_, { app }) => (app ? appText(app) : null),
     any(

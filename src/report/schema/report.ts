@@ -18,21 +18,27 @@ import { resolvedPlanSchema } from './plan.ts';
 const moment = (what: string) =>
   orNull(number(`${what}, ms since run start; null: it did not happen`));
 
-const timeline = object('Moments of one victim', {
-  injectedMs: moment('We had injected the fault'),
-  lastAckMs: moment(
-    'Last success of the observer’s own INCR on the victim’s slots before the outage',
-  ),
-  stoppedMs: moment('The container’s exit'),
-  suspectedMs: moment('A peer first flags the victim as fail?'),
-  failedMs: moment('A peer first flags the victim as fail'),
-  promotedMs: moment('A replica says that it is now the master of the victim’s slots'),
-  firstAckMs: moment('First success of the observer’s own INCR after the outage'),
-  firstOkMs: moment('First success through the LoadBalancer on the victim’s slots'),
-  endpointMs: moment('No Service leads to the victim’s old address any more'),
-  podReadyMs: moment('The victim’s pod is ready again'),
-  redundantMs: moment('As many replicas are in sync as before'),
-});
+const timeline = object(
+  'Moments of one victim',
+  {
+    injectedMs: moment('We had injected the fault'),
+    lastAckMs: moment(
+      'Last success of the observer’s own INCR on the victim’s slots before the outage',
+    ),
+    stoppedMs: moment('The container’s exit'),
+    suspectedMs: moment('A peer first flags the victim as fail?'),
+    failedMs: moment('A peer first flags the victim as fail'),
+    promotedMs: moment('A replica says that it is now the master of the victim’s slots'),
+    switchedMs: moment('A majority of the Sentinels name the new master'),
+    firstAckMs: moment('First success of the observer’s own INCR after the outage'),
+    firstOkMs: moment('First success through the LoadBalancer on the victim’s slots'),
+    endpointMs: moment('No Service leads to the victim’s old address any more'),
+    podReadyMs: moment('The victim’s pod is ready again'),
+    redundantMs: moment('As many replicas are in sync as before'),
+  },
+  // Reports of earlier versions, which may be baselines, do not have it.
+  ['switchedMs'],
+);
 
 const target = object('The victim, as it was right before the fault', {
   pod: text('Pod name'),

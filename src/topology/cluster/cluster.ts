@@ -77,6 +77,7 @@ export const clusterTopology: Topology = {
     return `${server?.replication.role ?? 'unknown'}${slots.length > 0 ? ` of ${slots.join(' ')}` : ''}`;
   },
   contradiction,
+  named: () => null,
   moment({ server }, { nodeId }) {
     const line = server?.nodes.find(({ id }) => id === nodeId);
     if (!line || server?.myId === nodeId) return null;

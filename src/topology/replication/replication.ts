@@ -46,6 +46,10 @@ const replication = {
   roleText: ({ server }: NodeView) => server?.replication.role ?? 'unknown',
   contradiction,
   moment,
+  named({ sentinel }: NodeView, shard: string, before: WorldState) {
+    const entry = sentinel?.masters.find(({ name }) => name === shard);
+    return (entry && look(before, null).leadsTo(entry)?.uid) ?? null;
+  },
   electionEpoch: ({ sentinel }: NodeView) =>
     sentinel?.masters.length
       ? Math.max(...sentinel.masters.map(({ configEpoch }) => configEpoch))

@@ -80,6 +80,7 @@ export function faultOf(timeline: Partial<FaultRecord['timeline']>): FaultRecord
       promotedMs: null,
       firstAckMs: null,
       firstOkMs: null,
+      switchedMs: null,
       endpointMs: null,
       podReadyMs: null,
       redundantMs: null,

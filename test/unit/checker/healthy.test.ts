@@ -71,6 +71,7 @@ describe('a healthy run', () => {
         promotedMs: 27_600,
         firstAckMs: 27_640,
         firstOkMs: 27_604,
+        switchedMs: null,
         endpointMs: 20_205,
         podReadyMs: 33_000,
         redundantMs: 34_000,

@@ -13,7 +13,8 @@ import type { Moments } from '../timeline.ts';
 type Away = Span;
 
 /** The moments that show how the set-up did while the victim was away. */
-export type AwayMoments = Pick<Moments, 'promotedUs' | 'lastAckUs' | 'firstAckUs'>;
+export type AwayMoments = Pick<Moments, 'promotedUs' | 'lastAckUs' | 'firstAckUs'> &
+  Partial<Pick<Moments, 'stoppedUs'>>;
 
 /**
  * How much shorter than planned this time may be, ms, because there are two clocks and a release

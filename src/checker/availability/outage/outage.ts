@@ -9,7 +9,7 @@ import { rolesBefore } from '../../guards/landed.ts';
 import { lostMs, starvedText } from '../../guards/starved.ts';
 import { isNumbered } from '../../guards/whole-events.ts';
 import { phaseUs } from '../../phases.ts';
-import { type FaultStory, inForceWith, type RunStory } from '../../run-story.ts';
+import { type FaultStory, inForceWith, ofKind, type RunStory } from '../../run-story.ts';
 import { electionsText } from '../elections.ts';
 import { predictionOf, unknownTimeout } from '../promotion.ts';
 import { answersInstead, letThrough } from './answers.ts';
@@ -229,13 +229,31 @@ function seldomMs(story: RunStory, gap: Gap): number {
 }
 
 /** What the outage itself tells about its cause. */
-function signOf({ story, fault, moments, worst, away }: Outage): Sign | null {
+function signOf(outage: Outage): Sign | null {
+  const { story, fault, moments, worst, away } = outage;
+  if (isOfHook(outage)) return { kind: 'silent-before-exit' };
   const keys = worst.key ? [worst.key] : story.keys;
   const isWaiting = away !== null && worst.fromUs <= away.fromUs && away.toUs <= worst.toUs;
   if (isWaiting && worst.toUs !== story.load?.toUs) return { kind: 'silent-until-return' };
   if (mastersStay(story, fault) && refusesAlone(story, keys, worst))
     return { kind: 'silent-alone' };
   return neverAgain(story, worst, moments) ? { kind: 'silent-after-return' } : null;
+}
+
+/** A server without a hook stops taking writes at most this long before it exits, µs. */
+const farewellUs = 2_000_000;
+
+/** Whether the outage began in a preStop hook, and what came after the exit was within the budget. */
+function isOfHook({
+  story,
+  fault,
+  moments: { stoppedUs = null },
+  worst,
+  budgetMs,
+}: Outage): boolean {
+  if (stoppedUs === null || ofKind(story.events, 'pre-stop').length === 0) return false;
+  const inHookUs = Math.min(stoppedUs, worst.toUs) - Math.max(worst.fromUs, fault.beginUs);
+  return inHookUs > farewellUs && worst.toUs - stoppedUs <= budgetMs * 1000;
 }
 
 /**

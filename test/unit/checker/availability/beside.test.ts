@@ -22,6 +22,7 @@ function record(
     promotedMs: null,
     firstAckMs: at(firstAck),
     firstOkMs: null,
+    switchedMs: null,
     endpointMs: null,
     podReadyMs: null,
     redundantMs: null,

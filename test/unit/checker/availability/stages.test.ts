@@ -14,6 +14,7 @@ const never: FaultTimeline = {
   promotedMs: null,
   firstAckMs: null,
   firstOkMs: null,
+  switchedMs: null,
   endpointMs: null,
   podReadyMs: null,
   redundantMs: null,
