@@ -114,6 +114,13 @@ export class ObservedServers {
     );
   }
 
+  /** The addresses of the servers that last said that they are masters. */
+  masters(): readonly string[] {
+    return this.#views().flatMap(({ server, address }) =>
+      server?.replication.role === 'master' ? [address] : [],
+    );
+  }
+
   stop(): void {
     clearInterval(this.#telling);
     for (const client of this.#clients) client.stop();

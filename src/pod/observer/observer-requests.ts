@@ -43,6 +43,16 @@ export function checkProbes(body: unknown): Probes {
   return { probes };
 }
 
+/** `PUT /keys`: what the observer deletes when it is told to end. Only keys of runs are taken. */
+export function checkKeys(body: unknown): readonly string[] {
+  return list(body, 'keys').map((key, index) => {
+    if (typeof key === 'string' && /^\{?rkc:/.test(key)) return key;
+    throw new UsageError(
+      `keys[${index}]: expected a key of a run (rkc:…), got ${JSON.stringify(key)}`,
+    );
+  });
+}
+
 export function checkClients(body: unknown): Clients {
   const clients = list(body, 'clients').map((item, index) => {
     const stays = field(item, 'stays');

@@ -18,6 +18,7 @@ import {
   checkAsk,
   checkClients,
   checkGreet,
+  checkKeys,
   checkProbes,
   checkRead,
   checkScrape,
@@ -30,6 +31,8 @@ import { scrape } from './scrape.ts';
  * ending.
  */
 const undoTimeoutMs = 1000;
+/** Writes that were under way when the observer stopped would make their keys again, ms. */
+const lastWritesMs = 100;
 
 /**
  * The observer looks at every server from inside the cluster and reports changes
@@ -48,6 +51,16 @@ export async function startObserver(env: Environment, host?: string): Promise<Ht
   const log = new EventLog(clock);
   const pollMs = integer(env, 'POLL_MS', 100, { low: 10, high: 60_000 });
   const servers = new ObservedServers({ logins, pollMs, clock }, log);
+  let keys: readonly string[] = [];
+  // Each master is told of every key: one that does not own it refuses, or has nothing to delete.
+  const removeKeys = async () => {
+    if (keys.length === 0) return;
+    await clock.sleep(lastWritesMs);
+    const argvs = keys.map((key) => ['UNLINK', key]);
+    await Promise.all(
+      servers.masters().map((address) => ask({ address, timeoutMs: undoTimeoutMs }, argvs, logins)),
+    );
+  };
 
   const routes: Readonly<Record<string, Route>> = {
     'GET /healthz': (_, response) => sendText(response, 200, 'ok\n'),
@@ -62,6 +75,10 @@ export async function startObserver(env: Environment, host?: string): Promise<Ht
       const { undos } = checkUndos(await readJson(request));
       armed.replace(undos);
       sendJson(response, { undos: undos.length });
+    },
+    'PUT /keys': async (request, response) => {
+      keys = checkKeys(await readJson(request));
+      sendJson(response, { keys: keys.length });
     },
     'PUT /targets': async (request, response) => {
       const { targets } = checkTargets(await readJson(request));
@@ -111,6 +128,7 @@ export async function startObserver(env: Environment, host?: string): Promise<Ht
       servers.stop();
       log.close();
       await armed.runAll();
+      await removeKeys();
       await service.stop(0, graceMs);
     },
   };

@@ -17,6 +17,17 @@ export function keysOfRun(keys: RunKeys, runId: string): readonly string[] {
 }
 
 /**
+ * Where the servers outlive the run, our keys go with the observer's pod: so also after an
+ * interruption, and by `clean`. That pod has no successor that could take them for lost.
+ */
+export async function entrustOwnKeys(
+  { observer, setup, runId }: ObservedStage,
+  keys: RunKeys,
+): Promise<void> {
+  if (setup.observerPod !== null) await observer.setKeys(keysOfRun(keys, runId));
+}
+
+/**
  * Deletes our keys from a user's set-up after they were read; a shipped set-up is removed as a
  * whole. A key that cannot be deleted is only a note, because the evidence is complete without it.
  */

@@ -4,6 +4,7 @@ import type { ObservedStage } from '../stage.ts';
 import type { Page } from './find-page.ts';
 import type { RunKeys } from './keys.ts';
 import { enoughBefore, type RunLoad, startLoad } from './load.ts';
+import { entrustOwnKeys } from './own-keys.ts';
 
 /**
  * Writes the canaries and reads the counters' initial values; then starts the load and waits until
@@ -14,6 +15,7 @@ export async function steadyLoad(
   keys: RunKeys,
   page: Page,
 ): Promise<RunLoad> {
+  await entrustOwnKeys(stage, keys);
   await stage.observer.setProbes(keys.probes);
   await stage.observer.setClients(keys.clients);
   await plantCanaries(stage, keys);

@@ -9,6 +9,8 @@ import type { ObserverHttp } from './observer-http.ts';
 export interface ObserverSettings {
   /** Commands that the observer runs by itself unless they are cancelled in time. */
   setUndos(undos: Undos['undos']): Promise<void>;
+  /** Keys that the observer deletes when its pod is deleted. */
+  setKeys(keys: readonly string[]): Promise<void>;
   setTargets(targets: readonly Target[]): Promise<void>;
   setProbes(keys: readonly string[]): Promise<void>;
   /** The plain clients that the observer runs, each writing to one address. */
@@ -43,6 +45,7 @@ export function observerSettings(
   };
   return {
     setUndos: (undos) => untilTaken('/undos', { undos }),
+    setKeys: (keys) => untilTaken('/keys', { keys }),
     setTargets(next) {
       targets = next;
       return http.put('/targets', { targets });

@@ -82,6 +82,21 @@ describe('a cluster', () => {
       cluster.servers.every((_, n) => views(`u${n}`).at(-1)?.status === 'ok') ? true : undefined,
     );
 
+  it('loses the keys of the run when the observer is told to end, and no other', async () => {
+    const keys = ['rkc:r1:a', '{rkc:r1:a}:ledger', 'rkc:r1:b', 'rkc:r1:c'];
+    const all = [...keys, 'rkc:r2:a'];
+    const call = async (name: string, key: string) => (await cluster.ownerOf(key)).call(name, key);
+    for (const key of all) await call('INCR', key);
+    await request('PUT', '/targets', targetsOf(cluster.servers));
+    await everyOk();
+    await request('PUT', '/keys', { keys });
+    expect((await request('PUT', '/keys', { keys: ['hits'] })).status).toBe(400);
+    const ending = observer;
+    observer = await startObserver({ PORT: '0' }, '127.0.0.1');
+    await ending.stop(0, 1000);
+    expect(await Promise.all(all.map((key) => call('EXISTS', key)))).toEqual([0, 0, 0, 0, 1]);
+  });
+
   it('is seen as each server says it is', async () => {
     await request('PUT', '/targets', targetsOf(cluster.servers));
     await everyOk();

@@ -39,7 +39,9 @@ export function podAlone(object: KubeObject): readonly KubeObject[] {
   if (path === null || path.length === 0) return [object];
   const { metadata, spec } = asMap(valueAt(object, path));
   const { name } = object.metadata;
-  return [{ apiVersion: 'v1', kind: 'Pod', metadata: { ...asMap(metadata), name }, spec }];
+  // An observer that ends takes our keys along, and one that started anew would call them lost.
+  const once = { ...asMap(spec), restartPolicy: 'Never' };
+  return [{ apiVersion: 'v1', kind: 'Pod', metadata: { ...asMap(metadata), name }, spec: once }];
 }
 
 /**
