@@ -1,16 +1,16 @@
 import type { Address } from '../redis/address.ts';
-import { openConnection } from '../redis/open-connection.ts';
 import { masterAddress } from '../redis/sentinel.ts';
 import { type Environment, integer, requiredText } from './environment.ts';
 import type { HttpService } from './http.ts';
-import { type Login, loginsOf } from './logins.ts';
+import { keepConnection } from './kept-connection.ts';
+import { loginsOf } from './logins.ts';
 import { apiByOwnAccount, demandOk } from './own-account.ts';
 import { repeat } from './repeat.ts';
 
 /** The values of the role label; no Service selects `none`. */
 type RoleLabel = 'master' | 'replica' | 'none';
 
-const everyMs = 300;
+const everyMs = 150;
 const timeoutMs = 1000;
 
 /**
@@ -25,15 +25,22 @@ export async function startRoleLabeller(env: Environment): Promise<HttpService> 
   const logins = loginsOf(env);
   const name = env.REDIS_MASTER_NAME || 'mymaster';
   const own = requiredText(env, 'POD_NAME');
-  const redis = { host: '127.0.0.1', port: integer(env, 'REDIS_PORT', 6379, ports) };
-  const sentinel = { host: '127.0.0.1', port: integer(env, 'SENTINEL_PORT', 26_379, ports) };
+  const beside = (port: number) => ({ host: '127.0.0.1', port });
+  const redis = keepConnection(
+    beside(integer(env, 'REDIS_PORT', 6379, ports)),
+    logins.data,
+    timeoutMs,
+  );
+  const sentinel = keepConnection(
+    beside(integer(env, 'SENTINEL_PORT', 26_379, ports)),
+    logins.sentinel,
+    timeoutMs,
+  );
   let last: RoleLabel | null = null;
   const look = async () => {
     const [role, named] = await Promise.all([
-      ask(redis, logins.data, ['ROLE']).catch(() => null),
-      ask(sentinel, logins.sentinel, ['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', name]).catch(
-        () => null,
-      ),
+      redis.ask(['ROLE']),
+      sentinel.ask(['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', name]),
     ]);
     const address = named === null ? null : masterAddress(named);
     const now = roleLabel(role, address, { name: own, ips: ownIps(env), last });
@@ -66,20 +73,6 @@ export function roleLabel(
 
 function ownIps(env: Environment): readonly string[] {
   return (env.POD_IPS ?? env.POD_IP ?? '').split(',').filter((ip) => ip !== '');
-}
-
-async function ask(address: Address, login: Login, argv: readonly string[]): Promise<unknown> {
-  const connection = await openConnection({
-    ...login,
-    address,
-    connectTimeoutMs: timeoutMs,
-    commandTimeoutMs: timeoutMs,
-  });
-  try {
-    return await connection.send(argv);
-  } finally {
-    connection.close();
-  }
 }
 
 /**

@@ -1,8 +1,7 @@
 import { systemClock } from '../../platform/clock.ts';
 import { type Address, formatAddress } from '../../redis/address.ts';
-import type { Connection } from '../../redis/connection.ts';
-import { openConnection } from '../../redis/open-connection.ts';
 import { masterAddress } from '../../redis/sentinel.ts';
+import { keepConnection } from '../kept-connection.ts';
 import type { Login } from '../logins.ts';
 
 /** How often each Sentinel is asked, ms. */
@@ -48,26 +47,14 @@ export class SentinelVotes {
 
   async #follow(address: Address, index: number): Promise<void> {
     const { login, name } = this.#options;
-    let connection: Connection | null = null;
+    const connection = keepConnection(address, login, timeoutMs);
     while (!this.#stopped) {
-      let vote: Address | null = null;
-      try {
-        connection ??= await openConnection({
-          ...login,
-          address,
-          connectTimeoutMs: timeoutMs,
-          commandTimeoutMs: timeoutMs,
-        });
-        vote = masterAddress(await connection.send(['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', name]));
-      } catch {
-        // The Sentinel is down, frozen or refuses us, so it does not count until it answers again.
-        connection?.close();
-        connection = null;
-      }
-      this.#take(index, vote);
+      const reply = connection.ask(['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', name]);
+      // What is no address is no vote.
+      this.#take(index, await reply.then(masterAddress).catch(() => null));
       await systemClock.sleep(everyMs);
     }
-    connection?.close();
+    connection.close();
   }
 
   #take(index: number, vote: Address | null): void {
