@@ -63,6 +63,9 @@ inputs:
   node-timeout:
     description: 'node timeout of the shipped manifests (Sentinel: down-after); your own manifests keep theirs (default: 5s)'
     required: false
+  storage-class:
+    description: 'StorageClass of the shipped manifests'' claims (default: the cluster''s default)'
+    required: false
   form:
     description: 'who forms the cluster (self: the manifests): auto, tool, self (default: auto)'
     required: false
@@ -70,7 +73,7 @@ inputs:
     description: 'where the password is: env:VARIABLE or secret:NAME/KEY'
     required: false
   auth-user:
-    description: 'the ACL user to log in as (default: the default user)'
+    description: 'the ACL user to log in as; the shipped cluster-auth gets it in place of the default user (default: the default user)'
     required: false
   sentinel-auth:
     description: 'where the Sentinels'' password is, if they have another one'
@@ -146,6 +149,12 @@ inputs:
     required: false
   max-in-flight:
     description: 'highest number of requests in flight; when it is reached, the generator falls behind (default: 10000)'
+    required: false
+  through:
+    description: 'our app knows this Service alone, such as redis-master, and asks no Sentinel (default: the proxy, else the Sentinels, else a Service of the servers)'
+    required: false
+  wait-replicas:
+    description: 'our app acknowledges a write only when so many replicas have it (WAIT)'
     required: false
   service:
     description: 'your own app''s Service (default: hit-counter-lb)'

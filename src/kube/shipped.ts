@@ -1,12 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { InfrastructureError, UsageError } from '../model/errors.ts';
-import { asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube-object.ts';
 import type { SetupPlan, TopologyName } from '../model/plan.ts';
 import { issueServingCertificate } from '../platform/certificates.ts';
-import { withSourceOf } from './manifest-source.ts';
 import { parseManifests } from './manifest-text.ts';
 import { readPodBundle, readShipped } from './shipped-files.ts';
+import { withNodeTimeout, withStorageClass, withUser } from './shipped-settings.ts';
 
 /** The node timeout in the text of the shipped manifests. */
 export const shippedNodeTimeoutMs = 5000;
@@ -72,6 +71,9 @@ interface ShippedOptions {
   readonly nodeTimeoutMs: number;
   /** The password for topologies that have one; null or left out to create a random one. */
   readonly password?: string | null;
+  /** The ACL user whose password that is; null or left out: the default user. */
+  readonly user?: string | null;
+  readonly storageClass?: string | null;
 }
 
 /**
@@ -81,10 +83,13 @@ interface ShippedOptions {
  */
 export async function shippedManifests(
   topology: TopologyName,
-  { nodeTimeoutMs, password = null }: ShippedOptions,
+  { nodeTimeoutMs, password = null, user = null, storageClass = null }: ShippedOptions,
 ): Promise<KubeObject[]> {
   const texts = await shippedTexts(topology);
-  const objects = texts.flatMap(({ name, text }) => parseManifests(text, `manifests/${name}.yaml`));
+  const parsed = texts.flatMap(({ name, text }) =>
+    parseManifests(user === null ? text : withUser(text, user), `manifests/${name}.yaml`),
+  );
+  const objects = storageClass === null ? parsed : withStorageClass(parsed, storageClass);
   const place = shippedSecret(topology);
   const secrets = [
     ...(place === null ? [] : [secretAt(place, password ?? newPassword())]),
@@ -159,30 +164,4 @@ async function podProgram(): Promise<KubeObject> {
     metadata: { name: 'hit-counter-app', labels: { app: 'myapp' } },
     data: { 'pod.cjs': await readPodBundle() },
   };
-}
-
-/** The line with the timeout in redis.conf or sentinel.conf. */
-const timeoutLine = /^(cluster-node-timeout|sentinel down-after-milliseconds \S+) \d+$/gm;
-
-function withNodeTimeout(objects: readonly KubeObject[], nodeTimeoutMs: number): KubeObject[] {
-  if (!Number.isInteger(nodeTimeoutMs) || nodeTimeoutMs <= 0) {
-    throw new UsageError(`node timeout ${nodeTimeoutMs} ms: expected a whole number above 0`);
-  }
-  let changed = 0;
-  const result = objects.map((object) => {
-    if (object.kind !== 'ConfigMap') return object;
-    const data = Object.entries(asMap(object.data)).map(([name, text]) => {
-      if (typeof text !== 'string') return [name, text];
-      const set = text.replace(timeoutLine, (_, setting: string) => {
-        changed++;
-        return `${setting} ${nodeTimeoutMs}`;
-      });
-      return [name, set];
-    });
-    return withSourceOf({ ...object, data: Object.fromEntries(data) }, object);
-  });
-  if (changed === 0) {
-    throw new InfrastructureError('the shipped manifests contain no node timeout to set');
-  }
-  return result;
 }

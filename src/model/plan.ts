@@ -94,6 +94,8 @@ export interface SetupPlan {
    * user's own.
    */
   readonly nodeTimeoutMs: number | null;
+  /** The StorageClass of the shipped manifests' claims; left out: the cluster's default. */
+  readonly storageClass?: string;
   readonly form: 'auto' | 'tool' | 'self';
   readonly auth: PasswordSource | null;
   /** The ACL user whose password that is; null, and left out by old versions: the default user. */
@@ -179,6 +181,10 @@ export interface LoadPlan {
   readonly path: string | null;
   /** The key in which the user's page counts; null when it should be found, trying `hits` first. */
   readonly key: string | null;
+  /** The Service at which our own app is a plain client; left out: as the topology has it. */
+  readonly through?: string;
+  /** How many replicas must have a write before our own app acknowledges it; left out: none. */
+  readonly waitReplicas?: number;
 }
 
 export interface AssertPlan {

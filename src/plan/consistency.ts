@@ -29,6 +29,9 @@ export function checkConsistency(values: PlanValues, origins: Origins): void {
       `it sets the node timeout of the shipped manifests; with your own ${own} it would change what is tested, so set it there`,
     );
   }
+  if (own && values.storageClass !== undefined) {
+    refuse('storageClass', `it is for the shipped manifests; name it in your own ${own}`);
+  }
   if (values.tlsClient !== undefined && values.tls === undefined) {
     refuse('tlsClient', 'a client certificate needs TLS; name the CA with --tls SOURCE');
   }
@@ -106,6 +109,7 @@ function checkExisting(values: PlanValues, own: 'manifests' | 'chart' | null, re
   if (own !== null) refuse(own, 'an existing set-up is not deployed; leave one of the two out');
   const taken = 'an existing set-up is tested as it is';
   if (values.nodeTimeoutMs !== undefined) refuse('nodeTimeoutMs', taken);
+  if (values.storageClass !== undefined) refuse('storageClass', taken);
   if (values.form === 'tool') refuse('form', taken);
 }
 

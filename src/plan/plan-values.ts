@@ -41,6 +41,7 @@ export interface PlanValues {
   readonly nodeTimeoutMs?: number;
   readonly form?: Plan['setup']['form'];
   readonly auth?: AuthSource;
+  readonly storageClass?: string;
   readonly authUser?: string;
   readonly sentinelAuth?: AuthSource;
   readonly tls?: CertificateSource;
@@ -74,6 +75,8 @@ export interface PlanValues {
   readonly port?: string;
   readonly path?: string;
   readonly key?: string;
+  readonly through?: string;
+  readonly waitReplicas?: number;
   readonly outageBudgetMs?: number;
   readonly greenWithinMs?: number;
   readonly loss?: Plan['assert']['loss'];

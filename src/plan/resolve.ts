@@ -63,6 +63,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       set: values.set ?? [],
       images: values.images ?? [],
       nodeTimeoutMs: shipped ? (values.nodeTimeoutMs ?? 5000) : null,
+      ...(values.storageClass && { storageClass: values.storageClass }),
       form: values.form ?? 'auto',
       auth: values.auth ?? null,
       authUser: values.authUser ?? null,
@@ -101,6 +102,8 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       port: values.port ?? null,
       path: values.path ?? null,
       key: values.key ?? null,
+      ...(values.through && { through: values.through }),
+      ...(values.waitReplicas && { waitReplicas: values.waitReplicas }),
     },
     assert: {
       outageBudgetMs: values.outageBudgetMs ?? null,

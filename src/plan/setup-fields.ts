@@ -1,6 +1,6 @@
 import { topologyNames } from '../model/plan.ts';
 import { choice, duration, flag, integer, listOf, text } from './codec/codec.ts';
-import { authSource, imagePair } from './codec/setup.ts';
+import { authSource, imagePair, isDnsLabel } from './codec/setup.ts';
 import { setupSteps } from './codec/setup-steps.ts';
 import { certificateSource, keyPairSource } from './codec/tls.ts';
 import type { PlanFieldId, PlanFieldsOf } from './plan-values.ts';
@@ -72,6 +72,18 @@ export const setupFields = {
       'node timeout of the shipped manifests (Sentinel: down-after); your own manifests keep theirs',
     of: (plan) => plan.setup.nodeTimeoutMs,
   },
+  storageClass: {
+    path: 'setup.storageClass',
+    flag: 'storage-class',
+    placeholder: 'NAME',
+    codec: text({
+      expected: 'the name of a StorageClass',
+      test: (name) => name.split('.').every(isDnsLabel),
+    }),
+    defaultText: "the cluster's default",
+    description: "StorageClass of the shipped manifests' claims",
+    of: (plan) => plan.setup.storageClass ?? null,
+  },
   form: {
     path: 'setup.form',
     flag: 'form',
@@ -96,7 +108,8 @@ export const setupFields = {
     placeholder: 'NAME',
     codec: text(),
     defaultText: 'the default user',
-    description: 'the ACL user to log in as',
+    description:
+      'the ACL user to log in as; the shipped cluster-auth gets it in place of the default user',
     of: (plan) => plan.setup.authUser ?? null,
   },
   sentinelAuth: {

@@ -51,7 +51,7 @@ export async function prepareSetup(
   const credentials = await credentialsOf(setup, theirs);
   const besideServers =
     app.own && !plan.faults.assertOnly // nobody asks for its page
-      ? await ownAppObjects({ theirs, redis, sentinels, topology: setup.topology })
+      ? await ownAppObjects({ ...plan.load, theirs, redis, sentinels, topology: setup.topology })
       : app.entry;
   const forwarded = existing && plan.provider.name === 'kubeconfig';
   const ours = await harnessObjects(besideServers, credentials, { alone: forwarded });
@@ -127,6 +127,11 @@ interface AppUnderLoad {
 function appUnderLoad({ load, faults }: Plan, theirs: readonly KubeObject[]): AppUnderLoad {
   const service = load.service ?? defaultAppService;
   const theirApp = theirAppService(theirs, service, load);
+  if (theirApp !== null && (load.through ?? load.waitReplicas) !== undefined) {
+    throw new UsageError(
+      `--through and --wait-replicas tell our own app how to write, and the load goes to yours (Service ${service}); set it there`,
+    );
+  }
   const entry = theirApp === null || faults.assertOnly ? null : loadEntry(theirApp);
   if (entry === null) return { own: theirApp === null, service, entry: [], remarks: [] };
   const { name } = entry.metadata;

@@ -32,6 +32,8 @@ export async function objectsOf(
   }
   const objects = await shippedManifests(setup.topology ?? 'cluster', {
     nodeTimeoutMs: setup.nodeTimeoutMs ?? shippedNodeTimeoutMs,
+    user: setup.authUser ?? null,
+    storageClass: setup.storageClass ?? null,
     // With --auth secret:… the password comes from the manifests' own Secret.
     password: setup.auth?.kind === 'env' ? passwordOf(setup.auth, [], process.env) : null,
   });

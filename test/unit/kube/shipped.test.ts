@@ -221,7 +221,12 @@ describe('the password of cluster-auth', () => {
     const script = String(data['start.sh']).replaceAll('/run/redis', folder);
     const start = (password: string) =>
       spawnSync('sh', ['-c', script, 'start.sh', 'cat', join(folder, 'own.conf')], {
-        env: { PATH: process.env.PATH, POD_IP: '10.0.0.7', REDISCLI_AUTH: password },
+        env: {
+          PATH: process.env.PATH,
+          REDIS_USER: 'default',
+          POD_IP: '10.0.0.7',
+          REDISCLI_AUTH: password,
+        },
         encoding: 'utf8',
         timeout: 10_000,
       });

@@ -30,6 +30,11 @@ export async function credentialsOf(
   }
   const tls = await tlsFilesOf(shipped ? shippedTls(topology) : setup, theirs);
   const ofSentinels = setup.sentinelAuth ?? null;
+  if (shipped && ofSentinels !== null) {
+    throw new UsageError(
+      '--sentinel-auth is for manifests of your own; the shipped Sentinels have the password of their servers (--auth)',
+    );
+  }
   const sentinelPassword = passwordOf(ofSentinels, theirs, process.env, '--sentinel-auth');
   return { user: setup.authUser ?? null, password, sentinelPassword, tls };
 }

@@ -2,8 +2,9 @@ import { hitCounterManifests } from '../../../kube/shipped.ts';
 import { UsageError } from '../../../model/errors.ts';
 import { changeAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
-import type { TopologyName } from '../../../model/plan.ts';
+import type { LoadPlan, TopologyName } from '../../../model/plan.ts';
 import {
+  dataPort,
   proxyService,
   redisService,
   type ServicePort,
@@ -11,7 +12,7 @@ import {
 } from '../servers/redis-service.ts';
 
 /** What our hit-counter should connect to, from the manifests. */
-interface Theirs {
+interface Theirs extends Pick<LoadPlan, 'through' | 'waitReplicas'> {
   readonly theirs: readonly KubeObject[];
   /** The workloads of the data servers. */
   readonly redis: readonly KubeObject[];
@@ -21,13 +22,18 @@ interface Theirs {
 }
 
 /**
- * Our hit-counter, connected to the user's Redis as an app would be: through the proxy where the
- * topology has one, through the Sentinels where there are some, or else through a Service that
+ * Our hit-counter, connected to the user's Redis as an app would be: through the Service that the plan
+ * names, through the proxy where the topology has one,
+ * through the Sentinels where there are some, or else through a Service that
  * selects the servers' pods.
  * @throws UsageError when there is no such Service
  */
 export async function ownAppObjects(given: Theirs): Promise<KubeObject[]> {
-  const variables = connection(given);
+  const { waitReplicas } = given;
+  const variables = {
+    ...connection(given),
+    ...(waitReplicas && { WAIT_REPLICAS: String(waitReplicas) }),
+  };
   return (await hitCounterManifests()).map((object) =>
     object.kind === 'Deployment'
       ? (changeAt(object, ['spec', 'template', 'spec', 'containers'], (containers) =>
@@ -49,6 +55,7 @@ interface Container {
 
 function connection(given: Theirs): Readonly<Record<string, string>> {
   const { theirs, redis, sentinels, topology } = given;
+  if (given.through !== undefined) return direct(given, namedService(given, given.through));
   if (topology === 'sentinel-proxy') {
     const proxy = proxyService(theirs, [...redis, ...sentinels]);
     if (proxy !== null) return single(proxy);
@@ -74,7 +81,29 @@ function connection(given: Theirs): Readonly<Record<string, string>> {
       'no Service selects the Redis pods, so the hit-counter could not find them; add one (or an app of your own behind a Service named hit-counter-lb)',
     );
   }
-  return { ...single(host), ...(inClusterMode(given) ? { REDIS_MODE: 'cluster' } : {}) };
+  return direct(given, host);
+}
+
+function namedService({ theirs, redis, sentinels }: Theirs, name: string): ServicePort {
+  const services = theirs.filter(({ kind }) => kind === 'Service');
+  const others = theirs.filter(({ kind }) => kind !== 'Service');
+  const leading = services.flatMap((service) => {
+    const port =
+      dataPort(service, redis, theirs) ??
+      proxyService([service, ...others], [...redis, ...sentinels])?.port;
+    return port === undefined ? [] : [{ name: service.metadata.name, port }];
+  });
+  const found = leading.find((service) => service.name === name);
+  if (found) return found;
+  throw new UsageError(
+    `--through ${name}: expected a Service that leads to the servers or to a proxy; there are: ${leading.map((service) => service.name).join(', ') || 'none'}`,
+  );
+}
+
+/** The settings of a client that starts from one address, and follows a cluster's redirects. */
+function direct(given: Theirs, host: ServicePort): Readonly<Record<string, string>> {
+  const isCluster = given.sentinels.length === 0 && inClusterMode(given);
+  return { ...single(host), ...(isCluster ? { REDIS_MODE: 'cluster' } : {}) };
 }
 
 /** The settings of a plain client with one address. */

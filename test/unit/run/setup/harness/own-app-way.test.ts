@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest';
+import { shippedManifests } from '../../../../../src/kube/shipped.ts';
+import type { LoadPlan } from '../../../../../src/model/plan.ts';
+import { ownAppObjects } from '../../../../../src/run/setup/harness/own-app.ts';
+
+/** Goal: our app writes in the way that the plan says. */
+async function appWith(load: Pick<LoadPlan, 'through' | 'waitReplicas'>): Promise<string> {
+  const theirs = await shippedManifests('sentinel-proxy', { nodeTimeoutMs: 5000 });
+  const redis = theirs.filter(({ kind }) => kind === 'StatefulSet');
+  const app = await ownAppObjects({ ...load, theirs, redis, sentinels: redis, topology: null });
+  return JSON.stringify(app.find(({ kind }) => kind === 'Deployment'));
+}
+const variable = (name: string, value: string) => JSON.stringify({ name, value });
+
+test.each(['redis-master', 'redis-proxy'])('through %s it is a plain client', async (through) => {
+  const app = await appWith({ through });
+  expect(app).toContain(variable('REDIS_MODE', 'single'));
+  expect(app).toContain(variable('REDIS_HOST', through));
+});
+
+test('a Service that leads to no server is refused, with those that do', async () => {
+  await expect(appWith({ through: 'redis-metrics' })).rejects.toThrow(
+    'there are: redis-nodes, redis-master, redis-replicas, redis-proxy',
+  );
+});
+
+test('it waits for replicas only when it is told to', async () => {
+  expect(await appWith({ waitReplicas: 2 })).toContain(variable('WAIT_REPLICAS', '2'));
+  expect(await appWith({})).not.toContain('WAIT_REPLICAS');
+});
