@@ -65,6 +65,11 @@ data:
       printf 'requirepass "%s"\n' "$password"
       # What a replica says to its master: with another one it never copies anything.
       printf 'masterauth "%s"\n' "$password"
+      if [ "$REDIS_USER" != default ]; then
+        printf 'user %s on ">%s" ~* +@all\nmasteruser %s\n' "$REDIS_USER" "$password" "$REDIS_USER"
+        # Nobody can log in as it. It keeps its rights: the append-only file is replayed with them.
+        printf 'user default off ~* +@all\n'
+      fi
       printf 'cluster-announce-ip %s\n' "$POD_IP"
     } > /run/redis/own.conf
 
@@ -80,20 +85,21 @@ data:
     tries=300
     # DNS has this pod only once the hook is over.
     host() { if [ "$SET-$1" = "$POD_NAME" ]; then echo localhost; else echo "$SET-$1.$SET-nodes"; fi; }
+    cli() { redis-cli --user "$REDIS_USER" "$@"; }
     say() { echo "form.sh: $*"; }
     ordinals() { seq 0 $((REPLICAS - 1)); }
 
     # How many nodes the server at host $1 knows; itself alone is 1. Nothing: it does not answer us.
-    known() { redis-cli -h "$1" cluster info | sed -n 's/^cluster_known_nodes:\([0-9]*\).*/\1/p'; }
+    known() { cli -h "$1" cluster info | sed -n 's/^cluster_known_nodes:\([0-9]*\).*/\1/p'; }
 
     # The address that the server at host $1 announces. A cluster is made by addresses, not by names.
-    announced() { redis-cli -h "$1" config get cluster-announce-ip | grep -E '^[0-9a-f]*[.:][0-9a-f.:]+$'; }
+    announced() { cli -h "$1" config get cluster-announce-ip | grep -E '^[0-9a-f]*[.:][0-9a-f.:]+$'; }
 
     wait_for() {
       n=0
       until [ -n "$(known "$1")" ]; do
         n=$((n + 1))
-        if [ $n -ge $tries ]; then say "$1 does not answer: $(redis-cli -h "$1" ping 2>&1)"; exit 1; fi
+        if [ $n -ge $tries ]; then say "$1 does not answer: $(cli -h "$1" ping 2>&1)"; exit 1; fi
         sleep 1
       done
     }
@@ -113,8 +119,8 @@ data:
       members="$members $(announced "$peer"):6379"
     done
     say "making a cluster of$members"
-    # The default user's password is in REDISCLI_AUTH. The words of $members are its arguments.
-    exec redis-cli --cluster create $members --cluster-replicas 1 --cluster-yes
+    # The password is in REDISCLI_AUTH. The words of $members are its arguments.
+    cli --cluster create $members --cluster-replicas 1 --cluster-yes
 ---
 apiVersion: v1
 kind: Service
@@ -220,6 +226,8 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
+            - name: REDIS_USER # any other name: an ACL user, and the default one is off
+              value: default
             - name: REDISCLI_AUTH
               valueFrom:
                 secretKeyRef:
@@ -247,13 +255,13 @@ spec:
           # it is bad while there is no cluster yet, and while the pods of one all come back.
           startupProbe:
             exec:
-              command: [sh, -c, '[ "$(redis-cli ping)" = PONG ]']
+              command: [sh, -c, '[ "$(redis-cli --user "$REDIS_USER" ping)" = PONG ]']
             periodSeconds: 1
             timeoutSeconds: 2
             failureThreshold: 600
           readinessProbe:
             exec:
-              command: [sh, -c, '[ "$(redis-cli ping)" = PONG ]']
+              command: [sh, -c, '[ "$(redis-cli --user "$REDIS_USER" ping)" = PONG ]']
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2
@@ -261,7 +269,7 @@ spec:
           # one. Only one that is silent for a minute is started anew.
           livenessProbe:
             exec:
-              command: [redis-cli, ping]
+              command: [sh, -c, 'redis-cli --user "$REDIS_USER" ping']
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -283,7 +291,7 @@ spec:
             defaultMode: 0555
   volumeClaimTemplates:
     # No storageClassName: the cluster's default. Name one in `spec` where that is not what Redis should
-    # write to (`storageClassName: fast`).
+    # write to (`storageClassName: fast`; in a run: --storage-class fast).
     - metadata:
         name: data
         labels:

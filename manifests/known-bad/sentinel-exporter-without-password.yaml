@@ -145,7 +145,11 @@ data:
       printf 'sentinel announce-ip %s\nsentinel announce-port 26379\n' "$self"
       printf 'sentinel monitor %s %s 6379 %s\n' "$MASTER_NAME" "$master" $((REPLICAS / 2 + 1))
       printf 'sentinel auth-pass %s "%s"\n' "$MASTER_NAME" "$quoted"
-      cat /conf/sentinel.conf
+      # Two Sentinels that miss the master at the same moment may each vote for itself, and the next
+      # election comes much later. So each is up to 250 ms less patient than the one before it.
+      awk -v nth=$((ordinal % 3)) '
+        $2 == "down-after-milliseconds" { $4 -= nth * ($4 < 2000 ? int($4 / 8) : 250) }
+        { print }' /conf/sentinel.conf
     } > /run/redis/sentinel.conf
     exec "$1" /run/redis/sentinel.conf --sentinel
 ---

@@ -1,5 +1,5 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
-# What is wrong: down-after-milliseconds 20000: nobody takes writes for 20 s and more.
+# What is wrong: down-after-milliseconds 30000: nobody takes writes for 30 s and more.
 # In the wild: Sentinel’s default is 30 s, and that of the most used chart 60 s.
 # What is fooled: The failover works, as configured.
 # Shown by: run --fault master-delete --failovers 1 --auth secret:redis-sentinel-auth/password
@@ -44,7 +44,7 @@ data:
     repl-ping-replica-period 2
   sentinel.conf: |
     # A master out of reach for this long is failed over: writes go on 1 to 4 s later. In milliseconds.
-    sentinel down-after-milliseconds mymaster 20000
+    sentinel down-after-milliseconds mymaster 30000
     # An election that fails is tried again after twice this time. In milliseconds.
     sentinel failover-timeout mymaster 10000
     # Replicas that copy from a new master at the same time: one goes on answering reads.
@@ -144,7 +144,11 @@ data:
       printf 'sentinel announce-ip %s\nsentinel announce-port 26379\n' "$self"
       printf 'sentinel monitor %s %s 6379 %s\n' "$MASTER_NAME" "$master" $((REPLICAS / 2 + 1))
       printf 'sentinel auth-pass %s "%s"\n' "$MASTER_NAME" "$quoted"
-      cat /conf/sentinel.conf
+      # Two Sentinels that miss the master at the same moment may each vote for itself, and the next
+      # election comes much later. So each is up to 250 ms less patient than the one before it.
+      awk -v nth=$((ordinal % 3)) '
+        $2 == "down-after-milliseconds" { $4 -= nth * ($4 < 2000 ? int($4 / 8) : 250) }
+        { print }' /conf/sentinel.conf
     } > /run/redis/sentinel.conf
     exec "$1" /run/redis/sentinel.conf --sentinel
 ---

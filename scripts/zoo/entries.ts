@@ -36,6 +36,8 @@ export interface Entry {
   readonly red: CheckId;
   /** Part of the explanation that the report must give: red for the right reason. */
   readonly why: string;
+  /** The red check must name the victim's pod. */
+  readonly namesVictim?: true;
   /** What has become of the victim, where that is part of what is shown. */
   readonly mode?: RecoveryMode;
   /** Checks that must not be red with it: what is wrong is elsewhere. */
@@ -216,6 +218,7 @@ export const entries: readonly Entry[] = [
     fault: [...held, ...withSecret],
     red: 'one-owner',
     why: 'A client that happens to start at this pod gets nowhere',
+    namesVictim: true,
     sister: 'own password',
     base: 'cluster-auth',
     edits: auth.passwordRotated,
@@ -407,7 +410,7 @@ export const entries: readonly Entry[] = [
   },
   {
     name: 'sentinel-waits-too-long',
-    wrong: 'down-after-milliseconds 20000: nobody takes writes for 20 s and more.',
+    wrong: 'down-after-milliseconds 30000: nobody takes writes for 30 s and more.',
     wild: 'Sentinel’s default is 30 s, and that of the most used chart 60 s.',
     fooled: 'The failover works, as configured.',
     fault: [...held, ...once, ...withSentinelSecret, '--outage-budget', '8s'],
@@ -452,6 +455,31 @@ export const entries: readonly Entry[] = [
     sister: 'Sentinels',
     base: 'sentinel',
     edits: sentinel.labelsOneAlone,
+  },
+  {
+    name: 'sentinel-labels-by-role',
+    wrong: 'What labels the pods with their roles trusts ROLE alone, and does not ask a Sentinel.',
+    wild: 'A sidecar with redis-cli role and kubectl label in a loop.',
+    fooled:
+      'Every deletion of a pod. One that only stood still gets its label back, and the master’s Service leads to two.',
+    fault: [...paused, ...once, ...withSentinelSecret],
+    red: 'endpoint-follows-master',
+    why: 'asks only the servers',
+    sister: 'proxy',
+    base: 'sentinel',
+    edits: sentinel.labelsByRole,
+  },
+  {
+    name: 'sentinel-slow-hook',
+    wrong: 'A preStop hook stops the writes and waits: a graceful end takes longer than a crash.',
+    wild: 'A hook that shuts the clients out so that the replicas catch up, and asks for no failover.',
+    fooled: 'A kill of the master, and every figure that counts from its exit.',
+    fault: [...held, ...once, ...withSentinelSecret],
+    red: 'outage-within-budget',
+    why: 'preStop hook',
+    sister: 'Sentinels',
+    base: 'sentinel',
+    edits: sentinel.slowHook,
   },
   {
     name: 'sentinel-no-fence',

@@ -136,6 +136,12 @@ function badTrouble(entry: Entry, result: RunResult, redSeen: readonly CheckId[]
       `${entry.red} is red for another reason than ${entry.why}: ${whys.join('; ') || 'none'}`,
     ];
   }
+  const victim = report.faults[0]?.target.pod ?? 'the victim';
+  const isNamed = report.checks.some(
+    ({ id, verdict, observed }) =>
+      id === entry.red && verdict === 'fail' && observed.includes(victim),
+  );
+  if (entry.namesVictim && !isNamed) return [`${entry.red} does not name ${victim}`];
   const alsoRed = redSeen.filter((id) => entry.fine?.includes(id));
   if (alsoRed.length > 0) return [`${alsoRed.join(', ')} must not be red with it`];
   const mode = modeTrouble(entry, report);

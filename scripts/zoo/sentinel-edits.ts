@@ -32,7 +32,7 @@ export const quorumOfAll: SentinelEdit = () => [
 export const waitsTooLong: SentinelEdit = () => [
   {
     from: 'down-after-milliseconds mymaster 2000',
-    to: 'down-after-milliseconds mymaster 20000',
+    to: 'down-after-milliseconds mymaster 30000',
   },
 ];
 
@@ -46,6 +46,54 @@ export const serviceOverAll: SentinelEdit = () => [
 
 export const labelsOneAlone: SentinelEdit = () => [
   { from: 'resourceNames: [redis-0, redis-1, redis-2]', to: 'resourceNames: [redis-0]' },
+];
+
+/** A sidecar as people write it: whoever says that he is a master gets the label. */
+export const labelsByRole: SentinelEdit = (text) => [
+  ...noFence(text),
+  {
+    from: '          command: [node, /app/pod.cjs, role-labeller]\n',
+    to: String.raw`          command: [node, -e]
+          args:
+            - |
+              const { env } = process;
+              const own = (file) => fs.readFileSync('/var/run/secrets/kubernetes.io/serviceaccount/' + file);
+              let last;
+              function label(role) {
+                if (role === last) return;
+                const patch = {
+                  host: env.KUBERNETES_SERVICE_HOST, port: env.KUBERNETES_SERVICE_PORT, ca: own('ca.crt'),
+                  method: 'PATCH', path: '/api/v1/namespaces/' + env.POD_NAMESPACE + '/pods/' + env.POD_NAME,
+                  headers: { authorization: 'Bearer ' + own('token'), 'content-type': 'application/merge-patch+json' },
+                };
+                https.request(patch, (reply) => { if (reply.resume().statusCode === 200) last = role; })
+                  .on('error', console.error)
+                  .end(JSON.stringify({ metadata: { labels: { 'redis-role': role } } }));
+              }
+              setInterval(() => {
+                const socket = net.connect(6379, '127.0.0.1');
+                let text = '';
+                socket.setTimeout(1000, () => socket.destroy()).on('error', () => {});
+                socket.on('data', (chunk) => { text += chunk; });
+                socket.on('close', () => label(/^master/m.test(text) ? 'master' : /^slave/m.test(text) ? 'replica' : 'none'));
+                socket.write('AUTH ' + env.REDIS_PASSWORD + '\r\nROLE\r\nQUIT\r\n');
+              }, 500);
+              process.on('SIGTERM', () => process.exit(0));
+`,
+  },
+];
+
+/** It means to let the replicas catch up, and nobody asks them to take over. */
+export const slowHook: SentinelEdit = () => [
+  {
+    from: '          command: [/conf/redis.sh]\n',
+    to: `          command: [/conf/redis.sh]
+          lifecycle:
+            preStop:
+              exec:
+                command: [sh, -c, 'redis-cli config set min-replicas-to-write 9; sleep 10']
+`,
+  },
 ];
 
 /** Redis' own default: a master that nobody copies goes on as if nothing were. */
