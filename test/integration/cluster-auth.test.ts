@@ -12,6 +12,8 @@ import {
   type ToolResult,
   type Workspace,
 } from '../support/run-tool.ts';
+import { formsOf } from '../support/secret-watch.ts';
+import { expectWholeFailovers } from '../support/timelines.ts';
 
 /**
  * Goal: the shipped cluster behind a password survives a held master delete, and nobody reads the
@@ -20,6 +22,7 @@ import {
  */
 const password = String.raw`a"b\c$d'e;f#g`;
 
+// as an ACL user; with the default one it is a sister in the zoo
 describe('cluster-auth', () => {
   let workspace: Workspace;
   let result: ToolResult;
@@ -30,7 +33,11 @@ describe('cluster-auth', () => {
     workspace = { ...own, env: { ...own.env, RKC_TEST_PASSWORD: password } };
     const args = ['--provider', 'embedded', '--topology', 'cluster-auth', '--node-timeout', '2s'];
     const rest = ['--auth', 'env:RKC_TEST_PASSWORD', '--rate', '40', '--away', '1s'];
-    result = await runForVerdict(workspace, ['run', ...args, ...rest], lines.begin);
+    result = await runForVerdict(
+      workspace,
+      ['run', ...args, ...rest, '--auth-user', 'app'],
+      lines.begin,
+    );
     stored = readReport(workspace.reportDir);
   });
   afterAll(() => {
@@ -45,6 +52,11 @@ describe('cluster-auth', () => {
     const formed = stored.events.find((event) => event.kind === 'formed');
     expect(['self', 'already']).toContain(formed?.kind === 'formed' ? formed.by : null);
     expect(finding(stored.report, 'auth-enforced').verdict).toBe('pass');
+  });
+
+  test('its timeline is whole, and the promotion came as predicted', () => {
+    // a server may go from no doubt to `fail` between two looks
+    expectWholeFailovers(stored, ['switchedMs', 'suspectedMs']);
   });
 
   test('announces its address: no start script has to rewrite one', () => {
@@ -66,7 +78,7 @@ describe('cluster-auth', () => {
       result.stderr,
       ...filesBelow(workspace.dir).map((path) => readFileSync(path, 'latin1')),
     ];
-    for (const form of [password, JSON.stringify(password).slice(1, -1), base64(password)]) {
+    for (const form of formsOf(password)) {
       expect(texts.filter((text) => text.includes(form))).toEqual([]);
     }
   });
@@ -76,8 +88,4 @@ function filesBelow(dir: string): string[] {
   return readdirSync(dir, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name));
-}
-
-function base64(text: string): string {
-  return Buffer.from(text).toString('base64');
 }

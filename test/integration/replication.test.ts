@@ -12,7 +12,8 @@ import {
   type ToolResult,
   type Workspace,
 } from '../support/run-tool.ts';
-import { type SecretWatch, watchForSecrets } from '../support/secret-watch.ts';
+import { formsOf, type SecretWatch, watchForSecrets } from '../support/secret-watch.ts';
+import { expectWholeFailovers } from '../support/timelines.ts';
 
 /**
  * Goal: what is shipped beside the cluster survives its master's loss, and each of its own checks is green for
@@ -46,9 +47,8 @@ describe.concurrent('two masters under one set of Sentinels that have a password
     expect(verdict).toBe('pass');
     expect(evidence.join()).toContain('sentinel-0/sentinel');
     const told = [stdout, stderr, ...filesBelow(workspace.reportDir)].join('\n');
-    for (const password of passwords) expect(told.includes(password), password).toBe(false);
-    // what these manifests themselves put into arguments is theirs
-    expect([...journals.found].filter((place) => place.startsWith('file'))).toEqual([]);
+    for (const form of passwords.flatMap(formsOf)) expect(told.includes(form), form).toBe(false);
+    expect([...journals.found]).toEqual([]);
     expect(journals.looks).toBeGreaterThan(10);
   });
   test('without it the run says what to give, and blames nobody', async () => {
@@ -164,7 +164,8 @@ describe.concurrent('Sentinels', () => {
   test('the password is in no file of the run, in no argument of a process, and in nothing that it said', () => {
     expect([...seen.found]).toEqual([]);
     expect(seen.looks).toBeGreaterThan(10);
-    expect(result.stdout + result.stderr).not.toContain(password);
+    const told = [result.stdout, result.stderr, ...filesBelow(workspace.dir)].join('\n');
+    for (const form of formsOf(password)) expect(told.includes(form), form).toBe(false);
   });
 
   test('the exporters say what the servers say', () => {
@@ -173,7 +174,8 @@ describe.concurrent('Sentinels', () => {
     expect(evidence.join()).toContain('role master; the server says master');
   });
 
-  test('the fault is told by what the Sentinels themselves say', () => {
+  test('the fault is told by what the Sentinels themselves say, and came as predicted', () => {
+    expectWholeFailovers(stored);
     for (const { timeline } of stored.report.faults) {
       expect(timeline.suspectedMs).not.toBeNull();
       expect(timeline.failedMs).toBeGreaterThanOrEqual(timeline.suspectedMs ?? Number.NaN);
@@ -244,15 +246,23 @@ describe.concurrent('--assert-only', () => {
 });
 
 describe.concurrent('a proxy in front of Sentinels', () => {
-  test('a plain client with one address sees one outage, and writes to no demoted master', async () => {
+  test('a plain client with one address sees one outage for each of three fail-overs, and writes to no demoted master', async () => {
     using workspace = openWorkspace();
     const args = ['--provider', 'embedded', '--topology', 'sentinel-proxy', '--node-timeout', '2s'];
-    const given = ['run', ...args, '--rate', '40', '--failovers', '1', '--away', '1s'];
-    const { exitCode, stdout, stderr } = await runForVerdict(workspace, given);
-    const { report } = readReport(workspace.reportDir);
+    const given = ['run', ...args, '--rate', '40', '--away', '1s'];
+    const plan = join(workspace.dir, 'plan.yaml');
+    const steps = [...Array(3).fill({ fault: 'master-delete' }), { fault: 'proxy-delete' }];
+    writeFileSync(plan, JSON.stringify({ faults: { steps } }));
+    const { exitCode, stdout, stderr } = await runForVerdict(
+      workspace,
+      given.toSpliced(1, 0, plan),
+    );
+    const stored = readReport(workspace.reportDir);
+    const { report } = stored;
     expect(redChecks(report), stderr + stdout).toEqual([]);
     expect(exitCode, stderr + stdout).toBe(0);
-    expect(report.faults.map(({ mode }) => mode)).toEqual(['promoted']);
+    expect(report.faults.map(({ name }) => name)).toEqual(steps.map(({ fault }) => fault));
+    expectWholeFailovers(stored);
     for (const id of ['outage-within-budget', 'linearizable', 'counter-continuity'] as const) {
       expect(finding(report, id).verdict, id).toBe('pass');
     }
@@ -263,11 +273,11 @@ describe.concurrent('a proxy in front of Sentinels', () => {
   });
 });
 
-test.concurrent('Sentinels with claims lose all pods at once: one master again, with its data', async () => {
+test.concurrent('Sentinels with claims lose all pods at once: one master again, with its data, for an app that knows the master’s Service alone', async () => {
   using workspace = openWorkspace();
   const args = ['--provider', 'embedded', '--topology', 'sentinel-claims', '--node-timeout', '2s'];
   const fault = ['--fault', 'all-delete', '--hold', 'none', '--failovers', '1'];
-  const given = ['run', ...args, ...fault, '--rate', '40'];
+  const given = ['run', ...args, ...fault, '--rate', '40', '--through', 'redis-master'];
   const { exitCode, stdout, stderr } = await runForVerdict(workspace, given);
   const { report } = readReport(workspace.reportDir);
   expect(redChecks(report), stderr + stdout).toEqual([]);

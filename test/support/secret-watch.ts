@@ -14,10 +14,16 @@ export interface SecretWatch extends Disposable {
   readonly begin: () => void;
 }
 
+/** A secret as it is, as JSON and redis.conf escape it, and as a Secret holds it. */
+export function formsOf(secret: string): readonly string[] {
+  return [secret, JSON.stringify(secret).slice(1, -1), Buffer.from(secret).toString('base64')];
+}
+
 /** Looks for secrets in the arguments of every process of this machine and in every file below a folder. */
 export function watchForSecrets(folder: string, secrets: readonly string[]): SecretWatch {
   const found = new Set<string>();
-  const holds = (text: string) => secrets.some((secret) => text.includes(secret));
+  const forms = secrets.flatMap(formsOf);
+  const holds = (text: string) => forms.some((form) => text.includes(form));
   let turns = 0;
   const lines = watchCommandLines((young) => {
     for (const line of young) if (holds(line)) found.add(`process: ${line.slice(0, 40)}`);

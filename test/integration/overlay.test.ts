@@ -1,0 +1,22 @@
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { runForVerdict } from '../support/machine/run-for-verdict.ts';
+import { openWorkspace, readReport, redChecks } from '../support/run-tool.ts';
+
+/** Goal: an overlay with patches, components, replacements and generated names runs as it is. */
+const kustomize = spawnSync('kustomize', ['version'], { stdio: 'ignore' }).status === 0;
+if (!kustomize) console.log('skipped: kustomize is not on PATH');
+const overlay = join(import.meta.dirname, '..', 'fixtures', 'overlay', 'production');
+
+test.skipIf(!kustomize)('an overlay passes, its Secret named without the hash', async () => {
+  using workspace = openWorkspace();
+  const { exitCode, stdout, stderr } = await runForVerdict(workspace, [
+    ...['run', '--provider', 'embedded', '--manifests', overlay, '--hold', 'none'],
+    ...['--auth', 'secret:shop-redis-password/password', '--rate', '40'],
+  ]);
+  expect(exitCode, stderr + stdout).toBe(0);
+  const stored = readReport(workspace.reportDir);
+  expect(redChecks(stored.report)).toEqual([]);
+  expect(stored.file('manifests.yaml')).toMatch(/name: shop-redis-password-\w{10}\n/);
+});
