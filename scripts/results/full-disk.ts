@@ -3,7 +3,7 @@
  * [--how once|greedy]…`: the disk with the report or the journal fills up in the middle of a run.
  */
 import { spawnSync } from 'node:child_process';
-import { closeSync, mkdirSync, openSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { containersOf } from '../../test/e2e/lab.ts';
@@ -44,7 +44,7 @@ const page: ResultPage = {
   name: 'full-disk',
   title: 'The disk is full in each phase',
   about:
-    'A tmpfs of 16 MB holds the report (`report`) or the journal (`state`). As soon as the run says that the phase began (`start`: before the run does), a file takes all that is free: once, or `greedy`, again and again until the run ends, so that the room kept for the report is taken too. Asked for: exit 3, everything started has ended, no journal is left or `clean` finishes it, `report.json` says `error` (start, greedy: or stderr says that it could not be written), and `check` of it exits with 3.',
+    'A tmpfs of 16 MB holds the report (`report`) or the journal (`state`). As soon as the run says that the phase began (`start`: before the run does), a file takes all that is free: once, or `greedy`, again and again until the run ends, so that the room kept for the report is taken too. Asked for: exit 3, everything started has ended, no journal is left or `clean` finishes it, `report.json` says `error` (start, greedy: or stderr says that it could not be written), and `check` of it exits with 3. In `dispose` all evidence is written: where the room that was kept holds the whole report, the verdict stands.',
   command: 'node scripts/results/full-disk.ts',
   columns: [
     'provider',
@@ -111,12 +111,20 @@ async function fillIn(provider: string, disk: string, how: string, phase: string
   const told = report
     ? report.verdict === 'error' && check === 3
     : (how === 'greedy' || phase === 'start') && said;
-  const ok = exitCode === 3 && left.length === 0 && clean.exitCode === 0 && Boolean(told);
+  const stands =
+    phase === 'dispose' &&
+    exitCode === 0 &&
+    check === 0 &&
+    readFileSync(join(stored.reportDir, 'report.html'), 'utf8').includes('</html>');
+  const ended = stands || (exitCode === 3 && Boolean(told));
+  const ok = ended && left.length === 0 && clean.exitCode === 0;
   if (!ok) {
     process.exitCode = 1;
     console.error(stderr, stdout, clean.stdout, clean.stderr);
   }
-  const reason = report?.reasons[0] ?? `no report.json; stderr: ${said ?? 'nothing'}`;
+  const reason = stands
+    ? 'the room that was kept held the whole report'
+    : (report?.reasons[0] ?? `no report.json; stderr: ${said ?? 'nothing'}`);
   addRow(page, values.seed, [
     provider,
     disk,
