@@ -22,6 +22,7 @@ import { parseArgs } from 'node:util';
 import type { Report } from '../src/model/report.ts';
 import { seededRandom } from '../src/platform/random.ts';
 import { familyOf, type ProcessEntry, stillAlive } from '../test/support/process-family.ts';
+import { toolProgram } from '../test/support/tool-program.ts';
 import { hostTraces } from './host-traces.ts';
 
 const { values } = parseArgs({
@@ -37,7 +38,6 @@ const { values } = parseArgs({
     table: { type: 'string' },
   },
 });
-const root = join(import.meta.dirname, '..');
 const runs = Number(values.runs);
 const firstSeed = Number(values.seed);
 const jobs = Number(values.jobs);
@@ -98,7 +98,7 @@ async function soakOnce({ seed, undecided }: (typeof queue)[number]): Promise<vo
   const started = performance.now();
   const home = mkdtempSync(join(tmpdir(), 'rkc-soak-'));
   const result = await runOnce(home, [
-    join(root, 'src', 'cli.ts'),
+    toolProgram(),
     ...['run', '--provider', values.provider, '--rate', values.rate, '--quiet'],
     ...['--report-dir', reportDir],
     ...flags,
@@ -185,7 +185,7 @@ function lineOf(
 }
 
 function writeTable(file: string): void {
-  const command = `npm run soak -- --runs ${runs} --seed ${firstSeed} --jobs ${jobs} --provider ${values.provider} --rate ${values.rate}${values.topology.map((name) => ` --topology ${name}`).join('')}`;
+  const command = `npm run soak -- --runs ${runs} --seed ${firstSeed} --jobs ${jobs} --provider ${values.provider} --rate ${values.rate} --again ${values.again}${values.topology.map((name) => ` --topology ${name}`).join('')}`;
   writeFileSync(
     file,
     [

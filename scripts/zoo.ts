@@ -1,11 +1,13 @@
 /**
- * `npm run zoo -- [--provider embedded|kind] [--only NAME]… [--jobs N] [--seed N] [--keep DIR] [--page] [-- FLAGS]`:
+ * `npm run zoo -- [--provider embedded|kind] [--only NAME]… [--jobs N] [--one-cluster] [--seed N] [--keep DIR] [--page] [-- FLAGS]`:
  * runs every known-bad set-up and its healthy sister. Exit 1 when one is not red with its named check,
  * or a sister is not green. A whole zoo writes docs/results/zoo-PROVIDER.md; with `--page` a part is added at its end.
+ * `--one-cluster`: the runs on kind share one, each in a namespace of its own.
  */
 import { appendFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { openLabRuns } from './measuring/lab-runs.ts';
 import { entries } from './zoo/entries.ts';
 import { startZoo, type ZooOptions } from './zoo/run.ts';
 import { rowTable, zooPage } from './zoo/table.ts';
@@ -18,6 +20,7 @@ const { values } = parseArgs({
     provider: { type: 'string', default: 'embedded' },
     only: { type: 'string', multiple: true, default: [] },
     jobs: { type: 'string', default: '2' },
+    'one-cluster': { type: 'boolean', default: false },
     seed: { type: 'string', default: '1' },
     keep: { type: 'string' },
     page: { type: 'boolean', default: false },
@@ -41,9 +44,13 @@ const options: ZooOptions = {
 };
 if (options.keepDir !== null) mkdirSync(options.keepDir, { recursive: true });
 
+const cluster = values['one-cluster'] && values.provider === 'kind' ? await openLabRuns() : null;
+let runs = 0;
+const shared = cluster && { place: () => cluster.flagsFor(`zoo-${++runs}`) };
+
 const startedAt = new Date();
 const rows = await Promise.all(
-  [...startZoo(options)].map(async ([name, pending]) => {
+  [...startZoo({ ...options, ...shared })].map(async ([name, pending]) => {
     const row = await pending;
     const text = row.wrong.length === 0 ? `red: ${row.entry.red}` : row.wrong.join('\n  ');
     console.error(
@@ -51,7 +58,7 @@ const rows = await Promise.all(
     );
     return row;
   }),
-);
+).finally(() => cluster?.close());
 const seconds = (Date.now() - startedAt.getTime()) / 1000;
 console.log(rowTable(rows));
 const failed = rows.filter(({ wrong }) => wrong.length > 0);
@@ -68,6 +75,7 @@ if ((options.only.length === 0 || values.page) && !stop.signal.aborted) {
   const { provider, jobs, seed } = options;
   const command = [
     `npm run zoo -- --provider ${provider} --jobs ${jobs} --seed ${seed}`,
+    ...(cluster ? ['--one-cluster'] : []),
     ...only,
     ...flags,
   ].join(' ');

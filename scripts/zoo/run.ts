@@ -16,6 +16,8 @@ import { knownBadFolder } from './manifests.ts';
 
 export interface ZooOptions {
   readonly provider: string;
+  /** Flags that say where the next run goes, in place of the provider's name. */
+  readonly place?: () => readonly string[];
   /** How many runs at a time; more than the machine bears make the evidence too thin to judge. */
   readonly jobs: number;
   readonly seed: number;
@@ -232,7 +234,10 @@ async function runOnce(
   const reportDir = join(dir, 'report');
   const startMs = performance.now();
   try {
-    const ended = await spawnTool([...args, '--report-dir', reportDir], dir, options.signal);
+    const placed = options.place
+      ? args.toSpliced(args.indexOf('--provider'), 2, ...options.place())
+      : args;
+    const ended = await spawnTool([...placed, '--report-dir', reportDir], dir, options.signal);
     const report = readReport(join(reportDir, 'report.json'));
     return {
       name,

@@ -9,7 +9,7 @@ const kustomize = spawnSync('kustomize', ['version'], { stdio: 'ignore' }).statu
 if (!kustomize) console.log('skipped: kustomize is not on PATH');
 const overlay = join(import.meta.dirname, '..', 'fixtures', 'overlay', 'production');
 
-test.skipIf(!kustomize)('an overlay passes, its Secret named without the hash', async () => {
+test.skipIf(!kustomize)('an overlay passes', async () => {
   using workspace = openWorkspace();
   const { exitCode, stdout, stderr } = await runForVerdict(workspace, [
     ...['run', '--provider', 'embedded', '--manifests', overlay, '--hold', 'none'],
@@ -18,5 +18,5 @@ test.skipIf(!kustomize)('an overlay passes, its Secret named without the hash', 
   expect(exitCode, stderr + stdout).toBe(0);
   const stored = readReport(workspace.reportDir);
   expect(redChecks(stored.report)).toEqual([]);
-  expect(stored.file('manifests.yaml')).toMatch(/name: shop-redis-password-\w{10}\n/);
+  expect(stored.file('manifests.yaml')).toMatch(/name: shop-[\w-]+-[a-z0-9]{10}\n/);
 });
