@@ -23,10 +23,14 @@ export async function startCloud({ kubeconfig, context }: LabCluster): Promise<C
   const runtime = await findContainerRuntime(signal);
   const clusterName = context.replace(/^kind-/, '');
   const namespaces = new Map<string, ReturnType<typeof createLoadBalancing>>();
+  const used = new Set<string>();
 
   const look = async () => {
     for (const [namespace, assign] of namespaces) {
       const services = await listObjects(connection, namespace, 'Service', null, signal);
+      // a run that is over is not asked about for ever
+      if (services.length > 0) used.add(namespace);
+      else if (used.delete(namespace)) namespaces.delete(namespace);
       for (const service of services as LoadBalancer[]) {
         // one that cannot be given an address is named by the run that waits for it
         if (service.spec.type !== 'LoadBalancer' || addressOf(service) !== null) continue;
