@@ -1,0 +1,101 @@
+import { describe, expect, test } from 'vitest';
+import { withTurnedAway } from '../../../../../src/checker/availability/outage/turned-away.ts';
+import type { RunStory } from '../../../../../src/checker/run-story.ts';
+import { faultStory } from '../../small-story.ts';
+import { loadOf, passed, refused, served, still } from './visitors.ts';
+
+/**
+ * Goal: how many visitors must be turned away, and when, for a red. Method: all is green from 20 s to 40 s; the
+ * answers are counted out for the time before the fault, the first half, the third quarter and the last.
+ */
+type Answers = Readonly<Record<string, number>>;
+type Parts = Partial<Record<'before' | 'first' | 'third' | 'last', Answers>>;
+
+const fault = faultStory({ endUs: 40e6 });
+const green = { greenUs: 20e6 };
+const all = (answers: Answers): Parts => ({ first: answers, third: answers, last: answers });
+const half = all({ ok: 10, 'http-500': 10 });
+
+function visited({ before, first, third, last }: Parts): RunStory {
+  const requests = (second: number, answers: Answers = {}) =>
+    Object.entries(answers).flatMap(([answer, length]) => {
+      const seconds = Array.from({ length }, () => second);
+      return answer === 'ok' ? served('hits', seconds) : refused('hits', answer, seconds);
+    });
+  return loadOf(
+    [requests(5, before), requests(25, first), requests(32, third), requests(37, last)].flat(),
+  );
+}
+const judged = (parts: Parts, change: Partial<RunStory> = {}) =>
+  withTurnedAway({ ...visited(parts), ...change }, fault, green, passed);
+
+test('a finding stays when it is red already, nothing became green, or there was no load', () => {
+  const red = { ...passed, verdict: 'fail' } as const;
+  expect(withTurnedAway(visited(half), fault, green, red)).toBe(red);
+  expect(withTurnedAway(visited(half), fault, { greenUs: null }, passed)).toBe(passed);
+  expect(judged({})).toBe(passed);
+});
+
+test('refusals are counted up to the next fault, without the timeouts beside them', () => {
+  expect(judged(all({ ok: 9, timeout: 1, 'http-500': 10 }))?.observed).toBe(
+    '30 of 60 requests were refused (http-500) in the 20.0s after everything was green',
+  );
+});
+
+test.each<[string, string, Parts]>([
+  ['ten and a tenth of a half', 'fail', { first: { timeout: 10, ok: 90 } }],
+  ['less than a tenth of a half', 'pass', { first: { timeout: 10, ok: 91 } }],
+  ['nine in a half', 'pass', { first: { timeout: 9, ok: 1 } }],
+  ['five and a tenth of the last quarter', 'fail', { last: { timeout: 5, ok: 45 } }],
+  ['less than a tenth of the last quarter', 'pass', { last: { timeout: 5, ok: 46 } }],
+  ['four in the last quarter', 'pass', { last: { timeout: 4, ok: 1 } }],
+])('many timeouts, but only %s: %s', (_, verdict, parts) => {
+  expect(judged({ ...all({ ok: 10, timeout: 10 }), ...parts })?.verdict).toBe(verdict);
+});
+
+test.each<[string, string, Answers]>([
+  ['nobody came', 'fail', {}],
+  ['less than a quarter of that share was', 'fail', { 'http-500': 1, ok: 80 }],
+  ['a quarter of that share was', 'pass', { 'http-500': 1, ok: 79 }],
+])('one in twenty is refused in the better half, and before the fault %s: %s', (_, verdict, before) => {
+  expect(judged({ ...half, before, first: { 'http-500': 10, ok: 190 } })?.verdict).toBe(verdict);
+});
+
+test('nobody served is red, but after a single served visitor it is an outage with a length', () => {
+  const nobody = all({ 'http-500': 10 });
+  expect(judged(nobody)?.verdict).toBe('fail');
+  expect(judged({ ...nobody, third: { ok: 1, 'http-500': 10 } })).toBe(passed);
+});
+
+describe('503 may be a limit on visitors', () => {
+  const unavailable = { ok: 10, 'http-503': 10 };
+  const always = { ...all(unavailable), before: unavailable };
+
+  test.each([
+    [10, 90, 'inconclusive'],
+    [10, 91, 'fail'],
+    [9, 1, 'fail'],
+  ])('%i of them beside %i served before the fault: %s', (count, ok, verdict) => {
+    expect(judged({ ...always, before: { 'http-503': count, ok } })?.verdict).toBe(verdict);
+  });
+
+  test('but not when it began after an earlier fault', () => {
+    const faults = [faultStory({ id: 'f0', beginUs: 2e6 }), fault];
+    expect(judged(always, { faults })?.verdict).toBe('fail');
+  });
+
+  test('which does not explain other refusals', () => {
+    expect(judged({ ...always, ...all({ ...unavailable, READONLY: 10 }) })?.verdict).toBe('fail');
+  });
+});
+
+test('a standstill explains refusals when it took more than a tenth of the time', () => {
+  expect(judged(half, { standstills: [still(20, 22)] })?.verdict).toBe('fail');
+  expect(judged(half, { standstills: [still(20, 22.001)] })?.verdict).toBe('inconclusive');
+});
+
+test('a replica’s refusal among timeouts points to the replica', () => {
+  expect(judged(all({ ok: 10, timeout: 10, READONLY: 1 }))?.signs).toEqual([
+    { kind: 'turned-away', by: 'replica' },
+  ]);
+});
