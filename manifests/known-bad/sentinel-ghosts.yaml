@@ -115,6 +115,7 @@ data:
       tries=$((tries + 1))
       pause
     done
+    case $master in *[!0-9.]*) master=$(getent hosts "$master" | cut -d " " -f 1) ;; esac
     # By printf, which is the shell's own: an argument of another program could be seen in the process list.
     {
       printf 'requirepass "%s"\nmasterauth "%s"\n' "$quoted" "$quoted"

@@ -62,7 +62,8 @@ let lab: LabRuns | null = null;
 let number = 0;
 try {
   for (const provider of values.provider) {
-    if (provider === 'kubeconfig') lab ??= await openLabRuns();
+    await lab?.close();
+    lab = provider === 'kubeconfig' ? await openLabRuns() : null;
     for (const how of values.how) {
       for (const phase of values.phase) await takeAway(provider, how, phase);
     }

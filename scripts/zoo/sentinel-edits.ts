@@ -129,6 +129,9 @@ export const byAddress: SentinelEdit = (text) => [
   ...addressesForNames,
 ];
 
+const nameToAddress =
+  '    case $master in *[!0-9.]*) master=$(getent hosts "$master" | cut -d " " -f 1) ;; esac\n';
+
 const addressesForNames: readonly TextEdit[] = [
   {
     from: '      printf \'replica-announce-ip %s\\nreplica-announce-port 6379\\n\' "$self"\n',
@@ -136,8 +139,10 @@ const addressesForNames: readonly TextEdit[] = [
   },
   {
     from: '    say "watching $master"\n',
-    to: '    case $master in *[!0-9.]*) master=$(getent hosts "$master" | cut -d " " -f 1) ;; esac\n    say "watching $master"\n',
+    to: `${nameToAddress}    say "watching $master"\n`,
   },
+  // a replica that follows a name is told the address by the Sentinels later, and loses its link then
+  { from: afterRules, to: `${nameToAddress}${afterRules}` },
   { from: '    self=$(sed -n', to: '    self=$POD_IP\n    name=$(sed -n' },
   { from: '    [ -n "$self" ] ||', to: '    [ -n "$name" ] ||' },
   // biome-ignore lint/suspicious/noTemplateCurlyInString: it is the shell's

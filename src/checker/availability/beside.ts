@@ -32,7 +32,7 @@ export function besideOf(
 }
 
 /** Every Kubernetes delete begins with SIGTERM. */
-function isGraceful({ name }: FaultRecord): boolean {
+export function isGraceful({ name }: Pick<FaultRecord, 'name'>): boolean {
   const { ends, losses, harmless } = natureOf(name);
   return ends === 'exit' && losses === 'none' && !harmless;
 }

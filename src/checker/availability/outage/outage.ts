@@ -10,6 +10,7 @@ import { lostMs, starvedText } from '../../guards/starved.ts';
 import { isNumbered } from '../../guards/whole-events.ts';
 import { phaseUs } from '../../phases.ts';
 import { type FaultStory, inForceWith, ofKind, type RunStory } from '../../run-story.ts';
+import { isGraceful } from '../beside.ts';
 import { electionsText } from '../elections.ts';
 import { predictionOf, unknownTimeout } from '../promotion.ts';
 import { answersInstead, letThrough } from './answers.ts';
@@ -185,7 +186,7 @@ function overBudget(outage: Outage): Finding {
   const election = electionsText(story, fault, moments, (givenMs) =>
     gaps.every((gap) => {
       const given = spans(gap, moments.promotedUs) ? givenMs : 0;
-      return unexcusedMs(gap) - given <= budgetMs;
+      return unexcusedMs(gap) - seldomMs(story, gap) - given <= budgetMs;
     }),
   );
   if (election !== null) return inconclusive(election);
@@ -193,12 +194,12 @@ function overBudget(outage: Outage): Finding {
     return { ...inconclusive(starvedText(stalledMs(worst))), starved: true };
   }
   if (isNumbered(story.events) && story.missing !== null) return inconclusive(story.missing);
-  if (gaps.every((gap) => lengthMs(gap) - seldomMs(story, gap) <= budgetMs)) {
+  if (gaps.every((gap) => unexcusedMs(gap) - seldomMs(story, gap) <= budgetMs)) {
     return inconclusive(
       `a key had a request only every ${formatMs(everyMs(story, worst))}, and its outage may have been that much shorter at both ends; a higher --rate tells`,
     );
   }
-  if (gaps.every((gap) => lengthMs(letThrough(story, gap)) <= budgetMs)) {
+  if (gaps.every((gap) => unexcusedMs({ ...gap, ...letThrough(story, gap) }) <= budgetMs)) {
     return inconclusive('a limit refused the visitors for their number; a lower --rate tells');
   }
   if (story.plan.assert.outageBudgetMs === null && !story.timingKnown) {
@@ -252,6 +253,7 @@ function isOfHook({
   budgetMs,
 }: Outage): boolean {
   if (stoppedUs === null || ofKind(story.events, 'pre-stop').length === 0) return false;
+  if (!isGraceful(fault)) return false;
   const inHookUs = Math.min(stoppedUs, worst.toUs) - Math.max(worst.fromUs, fault.beginUs);
   return inHookUs > farewellUs && worst.toUs - stoppedUs <= budgetMs * 1000;
 }

@@ -69,7 +69,9 @@ export function withTurnedAway(
     ),
     faultId: fault.id,
   } as const;
-  if (errors.every((error) => (error === unavailable || isSilence(error)) && usual.has(error))) {
+  const isUsual = (error: string) =>
+    (error === unavailable || isSilence(error)) && usual.has(error);
+  if (errors.some(isUsual) && !lasts((error) => counts(error) && !isUsual(error), leastNewShare)) {
     const limit = 'and before the first fault too, as by a limit on visitors: a lower --rate tells';
     return { ...turnedAway, verdict: 'inconclusive', observed: `${observed}, ${limit}` };
   }

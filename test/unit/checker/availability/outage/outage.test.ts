@@ -82,6 +82,14 @@ describe('an outage over the budget', () => {
     expect(judged(loadOf(requests(until + 0.001), [], rate))?.verdict).toBe('fail');
   });
 
+  test.each([
+    [24, 'inconclusive'],
+    [24.001, 'fail'],
+  ])('a standstill and rare requests add up: until %d s it is %s', (until, verdict) => {
+    const story = { ...loadOf(silent('hits', 10, until), [], 1), standstills: [still(12, 14)] };
+    expect(judged(story)?.verdict).toBe(verdict);
+  });
+
   test('is undecided while the errors behind a limit on visitors fit the budget', () => {
     const limited = [...silent('hits', 10, 30), ...refused('hits', 'http-429', [25])];
     const until = (last: number) =>
@@ -151,6 +159,11 @@ describe('the cause of a red outage', () => {
   ])('is %s', (_, from, to, wanted) => {
     const held = { held: true, releaseUs: 35e6 };
     expect(causes(loadOf(silent('hits', from, to)), held, { promotedUs: 20e6 })).toEqual(wanted);
+  });
+
+  test('is no preStop hook after a kill, which runs none', () => {
+    const story = loadOf(silent('hits', 12, 30), hook);
+    expect(causes(story, { name: 'process-kill' }, { stoppedUs: 20e6 })).toEqual([]);
   });
 
   test('is the missing replica only when a master that stayed answers NOREPLICAS', () => {

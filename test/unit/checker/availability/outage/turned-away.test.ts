@@ -84,6 +84,12 @@ describe('503 may be a limit on visitors', () => {
     expect(judged(always, { faults })?.verdict).toBe('fail');
   });
 
+  test('also beside one stray error', () => {
+    expect(judged({ ...always, last: { ...unavailable, ECONNRESET: 1 } })?.verdict).toBe(
+      'inconclusive',
+    );
+  });
+
   test('which does not explain other refusals', () => {
     expect(judged({ ...always, ...all({ ...unavailable, READONLY: 10 }) })?.verdict).toBe('fail');
   });
