@@ -90,3 +90,20 @@ describe('told to stop beside without a shutdown', () => {
     expect(lines([], kill, record('f1', 'noop', [0, 0, 1]))).toBeNull();
   });
 });
+
+test.each([
+  ['half a second more than after a kill is not its doing', 600, 100, 0, null],
+  ['anything above that is', 601, 100, 0, 501],
+  ['all of it is if the kill showed no silence', 601, 100, null, 601],
+])('silence before the exit with a hook: %s', (_, toldMs, killedMs, lastAck, hookMs) => {
+  const faults = [
+    record('f1', 'master-delete', [0, toldMs, 3000]),
+    record('f2', 'process-kill', [lastAck, killedMs, 3000]),
+  ];
+  expect(besideOf({ events: [hook] }, faults)?.hookMs).toBe(hookMs);
+});
+
+test('a silence that never ended has no length', () => {
+  const endless = record('f1', 'master-delete', [0, 0, null]);
+  expect(besideOf({ events: [] }, [endless, kill])?.graceful.totalMs).toBeNull();
+});

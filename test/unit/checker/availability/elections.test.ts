@@ -3,8 +3,10 @@ import { electionsText } from '../../../../src/checker/availability/elections.ts
 import type { RunStory } from '../../../../src/checker/run-story.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
 import { sentinelTiming } from '../../../../src/topology/replication/timing.ts';
+import { emptyWorld } from '../../../../src/topology/state.ts';
 import { sentinelView, worldOf } from '../../topology/replication-world.ts';
 import { at, faultStory, storyOf } from '../small-story.ts';
+import { seenAt, sentinelStory, unseenMoments } from './victim/sentinel-story.ts';
 
 /**
  * Goal: two Sentinels that each voted for themselves explain a promotion that came twice their failover timeout
@@ -54,4 +56,23 @@ describe('elections of Sentinels that failed', () => {
     const strict = { ...plan, assert: { ...plan.assert, outageBudgetMs: 5000 } };
     expect(told(3, 1500, { plan: strict })).toBeNull();
   });
+});
+
+test.each<[string, number[], number, string | undefined]>([
+  ['is counted from the highest one before the fault', [1, 3], 20_000, 'one election'],
+  ['is counted from that of a single Sentinel', [3], 20_000, 'one election'],
+  ['tells nothing if none was known before', [], 20_000, undefined],
+  ['counts from the very beginning of the fault', [3], 10_000, 'one election'],
+  ['counts until 5 s after the promotion', [3], 25_000, 'one election'],
+])('epoch 5 %s', (_, epochs, ms, failed) => {
+  const views = epochs.map((configEpoch, index) => sentinelView(index, 0, { configEpoch }));
+  const before = { ...emptyWorld, sentinels: new Map(views.map((view) => [view.uid, view])) };
+  const story = sentinelStory([seenAt(ms, sentinelView(0, 1, { configEpoch: 5 }))]);
+  const text = electionsText(
+    story,
+    faultStory({ before }),
+    { ...unseenMoments, promotedUs: 20e6 },
+    () => true,
+  );
+  expect(text?.split(' failed')[0]).toBe(failed);
 });

@@ -76,3 +76,16 @@ describe('the binomial distribution at its ends', () => {
     expect(quantileEstimate([2, 1], 1, 0.95)).toMatchObject({ value: 2 });
   });
 });
+
+test('the latencies of a part leave out the request at its end', () => {
+  const history = historyOf([5, 7, 9].map((endUs) => request({ id: `${endUs}`, endUs })));
+  expect(latenciesOf(history, { from: 0, to: 2 }).max).toBe(7);
+});
+
+test('a later drop displaces the shallowest of the deepest ones', () => {
+  const history = historyOf(
+    [9, 4, 8, 6].map((value, n) => request({ id: `${n}`, value, startUs: n * 10 })),
+  );
+  const deepest = staleReads(history, Uint32Array.of(0, 1, 2, 3)).deepest(2, () => false);
+  expect(deepest.map(({ operation }) => history.value[operation])).toEqual([4, 6]);
+});

@@ -1,7 +1,12 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { withMemoryNote } from '../../../../src/checker/availability/memory-note.ts';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
+import type { FaultStory } from '../../../../src/checker/run-story.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
+import type { Finding } from '../../../../src/model/finding.ts';
+import { at, faultStory, storyOf } from '../small-story.ts';
 import { evidenceOf, storedRun } from '../stored/stored-run.ts';
+import { masterAt } from './victim/sentinel-story.ts';
 
 /**
  * Goal: a green run in which each master was kept down does not hide what a plain delete may do to
@@ -35,4 +40,44 @@ test('after a plain delete the data itself has told', () => {
   );
   expect(notes.length).toBeGreaterThan(0);
   for (const note of notes) expect(note ?? '').not.toContain('after a plain delete');
+});
+
+describe('a replica and two masters that keep nothing were held', () => {
+  const targets = [masterAt(0, { role: 'slave' }), masterAt(1), masterAt(2)];
+  const fault = faultStory({ held: true, hold: 'auto', targets });
+  const unread = { diskMyselfIp: null, diskNodes: [], announceIp: null, nodeTimeoutMs: null };
+  const story = storyOf(
+    targets.map(({ pod, uid }) =>
+      at(0, {
+        ...unread,
+        kind: 'snapshot',
+        stage: 'before',
+        faultId: 'f1',
+        pod,
+        uid,
+        persists: false,
+        error: null,
+      }),
+    ),
+  );
+  const green: Finding = {
+    id: 'promotion',
+    verdict: 'pass',
+    expected: '',
+    observed: '',
+    evidence: [],
+  };
+  const note = (finding: Finding, ...others: FaultStory[]) =>
+    withMemoryNote({ ...story, faults: [fault, ...others] }, fault, finding).note;
+  test('the note names the first master, after what was noted already', () => {
+    expect(note(green)).toMatch(/^redis-1 may not have/);
+    expect(note({ ...green, note: 'late' })).toMatch(/^late; redis-1 may not have/);
+  });
+  test('a red check gets no note', () => {
+    expect(note({ ...green, verdict: 'fail' })).toBeUndefined();
+  });
+  test('only another fault that was meant to have no hold makes it needless', () => {
+    expect(note(green, faultStory({ id: 'f2', hold: 'none' }))).toBeUndefined();
+    expect(note(green, faultStory({ id: 'f2', hold: 'auto' }))).toBeDefined();
+  });
 });

@@ -92,3 +92,17 @@ test('a run’s only failover is kept as a sample, and its fault has a verdict',
   expect(silence?.samples).toHaveLength(1);
   expect(run.faults[0]?.verdict).toBe('pass');
 });
+
+test('a stage is there only if both of its ends were seen', () => {
+  expect(stageSamples([record('f1', { stoppedMs: 100, suspectedMs: 300 })])).toEqual([
+    { stage: 'suspected', samples: [{ number: 1, ms: 200 }] },
+  ]);
+});
+
+test('two samples are enough for a mean and a spread, and one is not', () => {
+  expect(stageStatistics([stageSamples([slower(1)])])).toEqual([]);
+  expect(stageStatistics([stageSamples([slower(1), slower(2)])])[2]).toMatchObject({
+    meanMs: 150,
+    spreadMs: 71,
+  });
+});

@@ -92,3 +92,11 @@ test('what is missing since a wipe is no wipe’s doing, but may be that of a fa
   expect(judged(1)).toEqual(['fail', 'sure']);
   expect(judged(1, { fromUs: 0, toUs: 9e6 })).toEqual(['inconclusive', undefined]);
 });
+
+test('a number given as the fault began does not make a smaller one the new beginning', () => {
+  const story = storyWith([op(1, 1), op(3, 3, { endUs: 4e6 }), op(4, 2), op(5, 1)], 4);
+  const storage = { ofKey: () => null, ofWrite: () => null };
+  expect(accountsOf(story).map((account) => begunAnew(story, account, storage)?.counts.ok)).toEqual(
+    [1],
+  );
+});

@@ -3,6 +3,7 @@ import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
 import { behindTotals } from '../../../../src/checker/counter/behind-totals.ts';
 import type { Finding } from '../../../../src/model/finding.ts';
 import { at, request, storyOf } from '../small-story.ts';
+import { pageStory } from './page/page-story.ts';
 
 const green: Finding = {
   ...{ id: 'counter-continuity', verdict: 'pass', expected: '', observed: 'all', evidence: [] },
@@ -41,4 +42,9 @@ test('it stands where nothing was wiped, every request has its answer, or there 
 
 test('a total that is wrong stays red', () => {
   expect(judged(false, gone, 'indeterminate', { ...green, verdict: 'fail' })).toBe('fail');
+});
+
+test('it tells how many requests had no answer', () => {
+  const story = pageStory([request({ outcome: 'indeterminate', value: null })], 1);
+  expect(behindTotals(green, story, accountsOf(story), gone).observed).toContain('and 1 request');
 });

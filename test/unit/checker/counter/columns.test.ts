@@ -143,3 +143,13 @@ describe('ledgers', () => {
     expect(ledgers.idOf(-99)).toBe('');
   });
 });
+
+test('numbers on both sides of zero are sorted', () => {
+  expect([...(ascendingOrder(Float64Array.of(1, -1, 0)) ?? [])]).toEqual([1, 2, 0]);
+});
+
+test('an id without any ASCII letter comes back as it was', () => {
+  const ids = collectOpIds(1);
+  ids.add('€€');
+  expect(ids.finish(null).idOf(0)).toBe('€€');
+});

@@ -1,0 +1,69 @@
+import { expect, test } from 'vitest';
+import { accountsOf } from '../../../../../src/checker/counter/accounting.ts';
+import { continuityFinding } from '../../../../../src/checker/counter/continuity.ts';
+import { linearizableFinding } from '../../../../../src/checker/counter/linearizability.ts';
+import { clockErrorUs } from '../../../../../src/checker/counter/loss/loss-window.ts';
+import { lossesOf } from '../../../../../src/checker/counter/loss/losses.ts';
+import type { Operation } from '../../../../../src/model/operation.ts';
+import { at, faultStory, initial, lossWindowAt, request, storyOf } from '../../small-story.ts';
+import { finalRead } from '../page/page-story.ts';
+
+/** Goal: what is said of one write, acknowledged from 140 to 150 µs, that the ledger lacks. */
+const node = 'n@here';
+const losing = (value: number, ...kept: Operation[]) => {
+  const entries = kept.map(({ id }) => id);
+  const ledger = at(20_000, {
+    kind: 'ledger',
+    key: 'hits',
+    owner: node,
+    offset: 0,
+    entries,
+    last: true,
+  });
+  const lost = request({ id: 'lost', node, value, startUs: 140, endUs: 150 });
+  return storyOf([at(0, initial('hits', 100)), finalRead(kept.length), ledger], [lost, ...kept]);
+};
+
+test.each([
+  ['between the loss and the next fault', true, 151, 161],
+  ['with a fault that had begun by the loss', true, 151, 150],
+  ['that started as the lost one ended', false, 150, 161],
+  ['that ended as the next fault began', false, 151, 160],
+])('a kept write %s follows it: %s', (_, expected, startUs, beginUs) => {
+  const story = {
+    ...losing(1, request({ node, startUs, endUs: 160 })),
+    faults: [faultStory({ beginUs })],
+  };
+  const accounts = accountsOf(story);
+  const { signs } = continuityFinding(story, accounts, lossesOf(story, accounts, []));
+  expect(signs?.some((sign) => 'followed' in sign)).toBe(expected);
+});
+
+test('its sign tells that a replica had copied it', () => {
+  const story = losing(1);
+  const accounts = accountsOf(story);
+  const copiedBy = (index: number) => (index === 0 ? 'redis-3 had it' : null);
+  const { signs } = linearizableFinding(story, accounts, {
+    ...lossesOf(story, accounts, []),
+    copiedBy,
+  });
+  expect(signs).toEqual([{ kind: 'lost', copied: true }]);
+});
+
+test.each([
+  ['complete', 'fail', null],
+  ['incomplete', 'inconclusive', 'a hole'],
+])('numbers before it went to nobody, and the history is %s: %s', (_, verdict, missing) => {
+  const story = { ...losing(3), missing };
+  const accounts = accountsOf(story);
+  expect(
+    linearizableFinding(story, accounts, lossesOf(story, accounts, [lossWindowAt()])).verdict,
+  ).toBe(verdict);
+});
+
+test('an echo at the very beginning of the fault replaces the clock error before it', () => {
+  const echo = (ms: number, errorUs: number) => at(ms, { kind: 'clock', offsetUs: 0, errorUs });
+  expect(
+    clockErrorUs({ events: [echo(5000, 900), echo(10_000, 100)], faults: [faultStory()] }),
+  ).toBe(100);
+});

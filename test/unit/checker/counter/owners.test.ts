@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest';
+import type { CanaryRead } from '../../../../src/checker/counter/canary-reads.ts';
+import { dataKeptFinding } from '../../../../src/checker/counter/data-kept.ts';
+import { oneOwnerFinding } from '../../../../src/checker/counter/one-owner.ts';
+import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
+import { worldOf } from '../../topology/replication-world.ts';
+import { at, faultStory, storyOf } from '../small-story.ts';
+import { finalRead } from './page/page-story.ts';
+
+/** Goal: what follows from the owners and addresses to which new clients were led. */
+const read = (change: Partial<CanaryRead> = {}) =>
+  at(20_000, {
+    kind: 'canary',
+    purpose: 'counter',
+    stage: 'after',
+    seed: 'redis-0',
+    key: 'hits',
+    expected: '1',
+    value: '1',
+    owner: 'n@here',
+    error: null,
+    ...change,
+  });
+const silent = (...hops: string[]) => read({ value: null, owner: null, error: 'timeout', hops });
+
+test.each([
+  [
+    'one node has two values at two addresses',
+    'inconclusive',
+    [read(), read({ value: '2', owner: 'n@there' })],
+  ],
+  [
+    'two nodes have two values at one address',
+    'fail',
+    [read(), read({ value: '2', owner: 'm@here' })],
+  ],
+  ['a pod does not answer', 'inconclusive', [read(), silent('pod')]],
+  ['a pod leads to nobody, and another to the owner', 'fail', [read(), silent('pod', 'there')]],
+  ['the owner does not tell a new client its id', 'pass', [finalRead(1), read({ owner: '@here' })]],
+])('%s: %s', (_, verdict, events) => {
+  expect(oneOwnerFinding(storyOf(events)).verdict).toBe(verdict);
+});
+
+test('a canary has moved if it is missing in another shard than that which had it first', () => {
+  const { expectation } = faultStory();
+  const shards = sentinelTopology
+    .shards(worldOf())
+    .flatMap((shard) => ['n', 'm'].map((id) => ({ ...shard, members: [id] })));
+  const story = storyOf([
+    read({ purpose: 'canary', stage: 'before' }),
+    read({ purpose: 'canary', stage: 'before', owner: 'm@there' }),
+    read({ purpose: 'canary', owner: 'm@there', value: null }),
+  ]);
+  const faults = [faultStory({ expectation: { ...expectation, shards } })];
+  expect(dataKeptFinding({ ...story, faults }).signs).toEqual([
+    { kind: 'vanished', owner: 'm', moved: true },
+  ]);
+});

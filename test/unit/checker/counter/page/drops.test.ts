@@ -1,0 +1,82 @@
+import { describe, expect, test } from 'vitest';
+import { accountsOf } from '../../../../../src/checker/counter/accounting.ts';
+import { continuityFinding } from '../../../../../src/checker/counter/continuity.ts';
+import { linearizableFinding } from '../../../../../src/checker/counter/linearizability.ts';
+import type { LossWindow } from '../../../../../src/checker/counter/loss/loss-window.ts';
+import { lossesOf } from '../../../../../src/checker/counter/loss/losses.ts';
+import { ranOn } from '../../../../../src/checker/counter/ran-on.ts';
+import type { RunStory } from '../../../../../src/checker/run-story.ts';
+import type { RunEvent } from '../../../../../src/model/event.ts';
+import { standaloneTopology } from '../../../../../src/topology/replication/replication.ts';
+import { podOf, serverView, unreachable } from '../../../topology/replication-world.ts';
+import { at, faultStory, lossWindowAt } from '../../small-story.ts';
+import { pageStory, visits } from './page-story.ts';
+
+/** Goal: what is said of a page whose number went back. */
+const judged = (story: RunStory, grave: 'sure' | null = null, windows: LossWindow[] = []) => {
+  const accounts = accountsOf(story);
+  const storage = { ofKey: () => grave, ofWrite: () => grave };
+  return continuityFinding(story, accounts, { ...lossesOf(story, accounts, windows), storage });
+};
+
+test('a drop is a contradiction only if the storage is known to have lasted', () => {
+  const story = pageStory(visits(1, 2, 1, 4), 4);
+  expect(judged(story, 'sure').contradiction).toBe('sure');
+  expect(judged(story).contradiction).toBeUndefined();
+});
+
+test('a second drop after a wipe is a contradiction only in a run that may lose no writes', () => {
+  const story = {
+    ...pageStory(visits(1, 2, 3, 1, 2, 1), 3),
+    faults: [faultStory({ beginUs: 3.5e6 })],
+  };
+  expect(judged(story).contradiction).toBe('sure');
+  const { verdict, contradiction } = judged(story, null, [lossWindowAt()]);
+  expect([verdict, contradiction]).toEqual(['fail', undefined]);
+});
+
+describe('a server that kept running while the number went from 3 to 1, at 4 s', () => {
+  const view = serverView(0, null);
+  const running = (final: number, ...events: RunEvent[]): RunStory => ({
+    ...pageStory(
+      visits(1, 2, 3, 1, 2),
+      final,
+      at(0, { kind: 'pod', part: 'redis', pod: podOf(0) }),
+      at(0, { kind: 'view', view }),
+      ...events,
+    ),
+    topology: standaloneTopology,
+  });
+  const named = (story: RunStory) => ranOn(story, 'hits', { earlier: 2, operation: 3 });
+  const blamed = (final: number) =>
+    judged(running(final)).evidence.filter((line) => line.includes('redis-0 had kept running'));
+  test('is named once, unless the counter has that number and the page may just be old', () => {
+    expect(blamed(2)).toHaveLength(1);
+    expect(blamed(3)).toEqual([]);
+  });
+  test('is not named if another process answers within 2.5 s', () => {
+    const anew = { kind: 'view', view: { ...view, server: serverView(7, null).server } } as const;
+    expect(named(running(2, at(6500, anew)))).toBeNull();
+    expect(named(running(2, at(6501, anew)))).toBe('redis-0');
+  });
+  test('is not named if nobody looked at it for a while', () => {
+    const servers = new Map([[view.uid, [{ fromUs: 3e6, toUs: 4e6 }]]]);
+    expect(named({ ...running(2), proof: { servers, pods: [], observer: [] } })).toBeNull();
+  });
+  test('is not named if it never told which process it is', () => {
+    const topology = {
+      ...standaloneTopology,
+      ownerOf: () => ({ pod: podOf(0), view: unreachable(view), address: '', node: '', id: '' }),
+    };
+    expect(named({ ...running(2), topology })).toBeNull();
+  });
+});
+
+test('numbers that fit no counter decide nothing if requests are missing from the history', () => {
+  const story = pageStory(visits(2, 1), 2);
+  const accounts = accountsOf(story);
+  const verdict = (missing: string | null) =>
+    linearizableFinding({ ...story, missing }, accounts, lossesOf(story, accounts, [])).verdict;
+  expect(verdict(null)).toBe('fail');
+  expect(verdict('a hole')).toBe('inconclusive');
+});
