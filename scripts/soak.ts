@@ -6,7 +6,6 @@
  * `--again`: on a machine that is shared, an undecided run keeps its line and its evidence, and its seed runs again, up to
  * A times.
  */
-import { spawn } from 'node:child_process';
 import {
   appendFileSync,
   mkdirSync,
@@ -22,6 +21,7 @@ import { parseArgs } from 'node:util';
 import type { Report } from '../src/model/report.ts';
 import { seededRandom } from '../src/platform/random.ts';
 import { familyOf, type ProcessEntry, stillAlive } from '../test/support/process-family.ts';
+import { startTool } from '../test/support/run-tool.ts';
 import { toolProgram } from '../test/support/tool-program.ts';
 import { hostTraces } from './host-traces.ts';
 
@@ -98,7 +98,6 @@ async function soakOnce({ seed, undecided }: (typeof queue)[number]): Promise<vo
   const started = performance.now();
   const home = mkdtempSync(join(tmpdir(), 'rkc-soak-'));
   const result = await runOnce(home, [
-    toolProgram(),
     ...['run', '--provider', values.provider, '--rate', values.rate, '--quiet'],
     ...['--report-dir', reportDir],
     ...flags,
@@ -143,20 +142,14 @@ async function runOnce(
   args: readonly string[],
 ): Promise<{ exitCode: number | null; output: string; family: readonly ProcessEntry[] }> {
   const env = { ...process.env, TMPDIR: home, XDG_STATE_HOME: home };
-  const child = spawn(process.execPath, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
+  const { child, result } = startTool({ program: toolProgram(), dir: process.cwd(), env }, args);
   const family = new Map<string, ProcessEntry>();
-  let output = '';
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.setEncoding('utf8').on('data', (text: string) => {
-      output += text;
-    });
-  }
   const sampling = setInterval(() => {
     for (const one of familyOf(child.pid ?? -1)) family.set(`${one.pid} ${one.startTicks}`, one);
-  }, 500);
-  const exitCode = await new Promise<number | null>((resolve) => child.on('close', resolve));
+  }, 1000);
+  const { exitCode, stderr, stdout } = await result;
   clearInterval(sampling);
-  return { exitCode, output, family: [...family.values()] };
+  return { exitCode, output: stderr + stdout, family: [...family.values()] };
 }
 
 function lineOf(
