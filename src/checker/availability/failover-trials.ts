@@ -79,7 +79,9 @@ function blame(
   counted: Counted,
   whole: readonly Finding[],
 ): { readonly faults: ReadonlySet<string>; readonly nobody: boolean } {
-  const shown = whole.filter(isRed).map((finding) => faultsOf(story, shownBy(finding, counted)));
+  const shown = whole
+    .filter(isRed)
+    .map((finding) => faultsOf(story, shownBy(story, finding, counted)));
   return {
     faults: new Set(shown.flatMap((ids) => [...ids])),
     nobody: shown.some((ids) => ids.size === 0),
@@ -87,12 +89,23 @@ function blame(
 }
 
 /** The requests that show a failure of the whole run; empty when it is not about requests. */
-function shownBy({ id }: Finding, { accounts, losses }: Counted): readonly OpIndex[] {
+function shownBy(
+  story: RunStory,
+  { id }: Finding,
+  { accounts, losses }: Counted,
+): readonly OpIndex[] {
   if (id === 'no-duplicates') return accounts.flatMap(({ duplicate }) => duplicate);
   if (id !== 'counter-continuity' && id !== 'linearizable') return [];
   const { allowed, forbidden } = losses;
+  // One for each fault, or the many deep drops of one would hide those of another.
+  const shown = new Set<FaultStory | undefined>();
   const drops = accounts.flatMap(({ stale }) =>
-    stale.deepest(12, ({ earlier, operation }) => allowed.has(earlier) || allowed.has(operation)),
+    stale.deepest(story.faults.length, ({ earlier, operation }) => {
+      const fault = faultOf(story, operation);
+      const isLeftOut = allowed.has(earlier) || allowed.has(operation) || shown.has(fault);
+      if (!isLeftOut) shown.add(fault);
+      return isLeftOut;
+    }),
   );
   return [
     ...forbidden,
@@ -105,15 +118,14 @@ function shownBy({ id }: Finding, { accounts, losses }: Counted): readonly OpInd
  * The faults during which these requests ended. Requests shortly before the first fault belong to
  * it.
  */
-function faultsOf({ faults, history }: RunStory, indices: readonly OpIndex[]): ReadonlySet<string> {
-  const ids = new Set<string>();
-  for (const index of indices) {
-    const endUs = history.endUs[index] ?? 0;
-    // A fault may lose a write that came a moment earlier, because the replica did not have it yet.
-    const next = faults.find((fault) => fault.endUs >= endUs) ?? faults.at(-1);
-    if (next) ids.add(next.id);
-  }
-  return ids;
+function faultsOf(story: RunStory, indices: readonly OpIndex[]): ReadonlySet<string> {
+  return new Set(indices.flatMap((index) => faultOf(story, index)?.id ?? []));
+}
+
+function faultOf({ faults, history }: RunStory, index: OpIndex): FaultStory | undefined {
+  const endUs = history.endUs[index] ?? 0;
+  // A fault may lose a write that came a moment earlier, because the replica did not have it yet.
+  return faults.find((fault) => fault.endUs >= endUs) ?? faults.at(-1);
 }
 
 function outageMs(story: RunStory, fault: FaultStory): number {

@@ -61,11 +61,10 @@ export function stageStatistics(
 function trend(samples: StageSamples['samples']): number | null {
   if (samples.length < 3) return null;
   const meanNumber = samples.reduce((sum, { number }) => sum + number, 0) / samples.length;
-  const meanMs = samples.reduce((sum, { ms }) => sum + ms, 0) / samples.length;
   let both = 0;
   let square = 0;
   for (const { number, ms } of samples) {
-    both += (number - meanNumber) * (ms - meanMs);
+    both += (number - meanNumber) * ms;
     square += (number - meanNumber) ** 2;
   }
   return Math.round((both / square) * 10) / 10;

@@ -17,7 +17,7 @@ export function takeovers({
   const masters = new Map<string, string>();
   const replicas = new Set<string>();
   // By node id; outside cluster mode all follow one master, under ''.
-  const promoted = new Map<string, number>();
+  const promoted = new Map<string, { readonly uid: string; readonly atUs: number }>();
   // A victim that comes back believes to be the master until it learns otherwise.
   const aimedAt = (view: NodeView, atUs: number) =>
     faults.some(
@@ -30,7 +30,7 @@ export function takeovers({
     const { uid, pod, server } = view;
     if (server === null) return [];
     if (server.replication.role === 'master') {
-      if (replicas.delete(uid)) promoted.set(server.myId ?? '', atUs);
+      if (replicas.delete(uid)) promoted.set(server.myId ?? '', { uid, atUs });
       if (topology.serves(view)) masters.set(uid, server.runId);
       return [];
     }
@@ -39,7 +39,8 @@ export function takeovers({
     masters.delete(uid);
     if (was !== server.runId || atUs < sinceUs || aimedAt(view, atUs)) return [];
     // The old master may say so before its successor does, and others may have been promoted before.
-    const fromUs = promoted.get(masterIdOf(server) ?? '') ?? atUs;
+    const next = promoted.get(masterIdOf(server) ?? '');
+    const fromUs = next && next.uid !== uid ? next.atUs : atUs;
     const text = `${pod}, which the fault did not aim at, was replaced as master at ${momentText(fromUs)} while it was running`;
     return [{ pod, node: server.myId ?? server.runId, fromUs, toUs: atUs, text }];
   });

@@ -194,7 +194,7 @@ function probeOutage(
     const outage = { lastOkUs: turn.lastOkUs, firstOkUs: back?.atUs ?? null };
     if (!back || stoppedUs === null || back.atUs >= stoppedUs) return outage;
     // A failed write before the process ended is the outage only if it took a promotion to end it.
-    if (promotedUs !== null && turn.atUs <= promotedUs && promotedUs <= back.atUs)
+    if (promotedUs !== null && turn.atUs <= promotedUs && promotedUs <= back.atUs + lookUs)
       handOver = outage;
   }
   return handOver;

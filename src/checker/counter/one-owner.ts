@@ -29,6 +29,7 @@ export function oneOwnerFinding(story: RunStory): Finding {
     deadEnd(reads, byKey) ??
     silence(reads) ??
     restlessness(story, byKey) ??
+    nameless(byKey) ??
     unaskedPods(story, reads) ??
     agreement(byKey)
   );
@@ -109,6 +110,17 @@ function restlessness(story: RunStory, byKey: ReadsByKey): Finding | null {
   );
 }
 
+/** Servers that do not tell their id may be one at two addresses, or two. */
+function nameless(byKey: ReadsByKey): Finding | null {
+  for (const [key, reads] of byKey) {
+    const owners = new Set(reads.map(({ owner }) => owner).filter((owner) => nodeOf(owner) === ''));
+    if (owners.size < 2) continue;
+    const text = `${key} was read at ${owners.size} addresses from servers that do not tell their id`;
+    return finding('inconclusive', text, reads.map(readText));
+  }
+  return null;
+}
+
 /** A server through which new clients may come was not tried. */
 function unaskedPods(story: RunStory, reads: readonly Read[]): Finding | null {
   const unasked = story.topology
@@ -129,8 +141,9 @@ function agreement(byKey: ReadsByKey): Finding {
  * servers disagree.
  */
 function isMoving(reads: readonly Read[]): boolean {
-  const owners = new Set(reads.map(({ owner }) => owner?.split('@')[0] ?? null));
-  const values = new Set(reads.map(({ value }) => value));
+  const answered = reads.filter(({ error }) => error === null);
+  const owners = new Set(answered.map(({ owner }) => owner?.split('@')[0] ?? null));
+  const values = new Set(answered.map(({ value }) => value));
   return (
     reads[0]?.purpose === 'counter' && owners.size === 1 && !owners.has(null) && values.size > 1
   );

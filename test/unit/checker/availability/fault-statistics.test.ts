@@ -129,6 +129,11 @@ describe('the statistics of failovers', () => {
       const window = lossWindowAt({ fromUs: 54e6, toUs: 54e6 });
       expect(count([continuity, own], [window])).toBe(2);
     });
+    test('many deep drops of one fault do not hide a shallow one of the next', () => {
+      const deep = Array.from({ length: 13 }, (_, value) => ({ second: 36 + value, value }));
+      const back = [...deep, { second: 55, value: 54 }];
+      expect(statistics([...landed, continuity], [], [one, two], [], back)?.red.count).toBe(2);
+    });
     test('a duplicate is red for the fault in whose time it was asked for', () => {
       const twice = ofRun('no-duplicates', 'fail');
       const own = finding('f2', { id: 'promotion', verdict: 'fail' });

@@ -34,6 +34,16 @@ test.each([
     'fail',
     [read(), read({ value: '2', owner: 'm@here' })],
   ],
+  [
+    'a counter grows, and a pod does not answer',
+    'inconclusive',
+    [read(), read({ value: '2' }), silent('pod')],
+  ],
+  [
+    'owners without an id at two addresses',
+    'inconclusive',
+    [read({ owner: '@here' }), read({ owner: '@there' })],
+  ],
   ['a pod does not answer', 'inconclusive', [read(), silent('pod')]],
   ['a pod leads to nobody, and another to the owner', 'fail', [read(), silent('pod', 'there')]],
   ['the owner does not tell a new client its id', 'pass', [finalRead(1), read({ owner: '@here' })]],

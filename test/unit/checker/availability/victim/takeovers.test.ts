@@ -33,3 +33,15 @@ test('a victim is known by the name of its pod or by its identity', () => {
 test('nothing is taken over from a master that served nothing', () => {
   expect(count(20_000, [], { ...sentinelTopology, serves: () => false })).toBe(0);
 });
+
+test('a master that says so before its successor does is not replaced by its own promotion', () => {
+  const events = [
+    seenAt(0, serverView(1, 0)),
+    seenAt(15_000, serverView(1, null)),
+    seenAt(90_000, serverView(1, 2)),
+  ];
+  const load = { fromUs: 5e6, toUs: 200e6 };
+  expect(takeovers({ events, faults: [], topology: sentinelTopology, load })).toMatchObject([
+    { fromUs: 90e6 },
+  ]);
+});

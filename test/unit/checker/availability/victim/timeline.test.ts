@@ -44,7 +44,7 @@ describe('of a master that exits at 20 s, failed writes of the observer', () => 
   test.each<[string, RunEvent[], number | null, number | null]>([
     ['are the outage if a promotion ended them', [...early, promoted(13_000)], 11_900, 14_000],
     ['also one seen as they began', [...early, promoted(12_000)], 11_900, 14_000],
-    ['also one seen as they ended', [...early, promoted(14_000)], 11_900, 14_000],
+    ['also one seen a look after they ended', [...early, promoted(14_500)], 11_900, 14_000],
     ['are none without a promotion', early, null, null],
     ['are none well after the promotion', [...early, promoted(10_500)], null, null],
     ['are none well before the promotion', [...early, promoted(18_000)], null, null],
