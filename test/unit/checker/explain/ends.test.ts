@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import {
+  appText,
   appTrouble,
   killedAfterGrace,
   withRestartNote,
@@ -37,6 +38,25 @@ describe('a victim that lived through its grace period', () => {
     // not held, it may be gone before its container's end is seen
     expect(of(ending(10_000), gone(40_500))).toEqual({ pod: 'redis-0', afterMs: 30_500 });
   });
+  test('counts from its own deletion to the first sight of its end, from nine tenths of the period on', () => {
+    const others = [ending(10_000, { terminating: false }), ending(11_000, { uid: 'uid-1' })];
+    expect(of(...others, ending(20_000), ended(47_000, {}), ended(48_000, {}))?.afterMs).toBe(
+      27_000,
+    );
+    expect(of(ending(10_000), gone(40_000), gone(41_000))?.afterMs).toBe(30_000);
+  });
+  test('is told by the container that ended, while another one still runs', () => {
+    const beside = (exitCode: number) =>
+      ending(40_000, {
+        containers: [...container({}), ...container({ state: 'terminated', exitCode })],
+      });
+    expect(of(ending(10_000), beside(137))?.afterMs).toBe(30_000);
+    expect(of(ending(10_000), beside(0), gone(41_000))).toBeNull();
+  });
+  test('is none whose grace period is not known', () => {
+    const pod = { ...podState(0, ipOf(0)), terminating: true };
+    expect(of(at(10_000, { kind: 'pod', part: 'redis', pod }), gone(41_000))).toBeNull();
+  });
   test('is none that ended by itself, ran out of memory, or was killed on purpose', () => {
     expect(of(ending(10_000), ended(40_200, { exitCode: 0, reason: 'Completed' }))).toBeNull();
     expect(of(ending(10_000), ended(40_200, { reason: 'OOMKilled' }))).toBeNull();
@@ -72,6 +92,45 @@ describe('the app’s own pods during a fault', () => {
       exitCode: 137,
     });
   });
+  test.each([
+    [9999, false],
+    [10_000, true],
+    [100_000, true],
+    [100_001, false],
+  ])('were first seen restarted at %i ms, which is during the fault: %s', (ms, during) => {
+    expect(of(endpoint(1, '10.9.0.1'), pod(ms, 1)) !== null).toBe(during);
+  });
+  const behind = (part: 'app' | 'redis' | 'observer', containers: readonly ContainerState[]) => {
+    const state = { ...podState(1, ipOf(0)), ips: ['fd00::1', '10.9.0.1'], containers };
+    return of(endpoint(1, '10.9.0.1'), at(20_000, { kind: 'pod', part, pod: state }));
+  };
+  const again = (exitCode: number) =>
+    container({ restarts: 1, lastExit: { reason: 'Error', exitCode } });
+  test('are those with one address in the Service, but never a Redis pod or the observer', () => {
+    expect(behind('app', again(1))?.kind).toBe('restarted');
+    expect(behind('redis', again(1))).toBeNull();
+    expect(behind('observer', again(1))).toBeNull();
+  });
+  test('ended as the first of the containers did that were restarted together', () => {
+    expect(behind('app', [...container({}), ...again(2), ...again(3)])).toMatchObject({
+      exitCode: 2,
+    });
+  });
+  test('did not crash when SIGTERM ended them', () => {
+    expect(appText({ kind: 'restarted', pod: 'web-1', exitCode: 143 })).toContain('liveness probe');
+  });
+  test.each<[name: string, events: RunEvent[], forMs: number | null]>([
+    ['for the first second of the fault', [endpoint(10_000), endpoint(11_000, 'a')], 1000],
+    ['until its end at most', [endpoint(95_000), endpoint(120_000, 'a')], 5000],
+    ['not through the fault, when that was before it', [endpoint(1), endpoint(9000, 'a')], null],
+    [
+      'not when another one is empty',
+      [at(20_000, { kind: 'endpoint', service: 'other', addresses: [] })],
+      null,
+    ],
+  ])('were out of their Service %s', (_, events, forMs) => {
+    expect(of(...events)).toEqual(forMs && { kind: 'out-of-service', forMs });
+  });
   test('were not: before the fault, or pods of somebody else', () => {
     expect(of(endpoint(1, '10.9.0.1'), pod(1, 1), pod(20_000, 1))).toBeNull();
     expect(of(endpoint(1, '10.9.0.7'), pod(1, 0), pod(20_000, 1))).toBeNull();
@@ -100,7 +159,7 @@ describe('the app’s own pods during a fault', () => {
     const served = [15e6, 75e6].map((startUs, index) => request({ id: `${index}`, startUs }));
     const out = (ms: number) => [app, endpoint(1, 'a'), endpoint(20_000), endpoint(ms, 'a')];
     expect(appTrouble(storyOf(out(29_000), served), fault)).toBeNull();
-    expect(appTrouble(storyOf(out(60_000), served), fault)?.kind).toBe('out-of-service');
+    expect(appTrouble(storyOf(out(50_000), served), fault)?.kind).toBe('out-of-service');
   });
   test('are told of when they ended, although the outage was short enough', () => {
     const outage: Finding = {
@@ -112,6 +171,7 @@ describe('the app’s own pods during a fault', () => {
     };
     const crashed = of(endpoint(1, '10.9.0.1'), pod(1, 0), pod(20_000, 1, 1));
     expect(withRestartNote(outage, crashed).note).toMatch(/web-1, exit code 1.*next outage/);
+    expect(withRestartNote({ ...outage, note: 'close' }, crashed).note).toMatch(/^close; The app/);
     expect(withRestartNote(outage, null)).toBe(outage);
     expect(withRestartNote(outage, { kind: 'out-of-service', forMs: 4000 })).toBe(outage);
     expect(withRestartNote({ ...outage, verdict: 'fail' }, crashed).note).toBeUndefined();

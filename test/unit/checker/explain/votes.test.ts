@@ -73,7 +73,33 @@ test('nobody is waited for where no replica may be promoted, and every Sentinel 
   };
   const barred = { ...known, barred: true } as const;
   expect(told({ replicas: [barred, barred] })).toContain('priority of each is 0');
+  expect(told({ replicas: [] })).toBeNull();
   expect(told({ replicas: [barred, known] })).toBeNull();
   expect(told({ quorum: 3 })).toContain('2 could vote');
   expect(told({ quorum: 3 }, true)).toBeNull();
+});
+
+test('a quorum that is the majority is called the majority, and no Sentinel went with a killed server', () => {
+  expect(after({}, 'process-kill', 1)).toMatch(
+    /majority of the 3 that they list, and 1 could vote$/,
+  );
+});
+
+test('the only replica that the only Sentinel knows may be barred too', () => {
+  const replica = { ip: 'r', port: 6379, flags: ['slave'], masterLinkStatus: 'ok' } as const;
+  const replicas = [{ ...replica, masterHost: 'm', masterPort: 6379, barred: true }] as const;
+  const view = sentinelView(1, 0, { quorum: 1, sentinels: [], replicas });
+  const before = { ...worldOf(0), sentinels: new Map([[view.uid, view]]) };
+  const targets = [{ ...victim, shard: 'mymaster' }];
+  expect(hopeless(faultStory({ before, targets }))).toContain('priority of each is 0');
+});
+
+test('a lost replica costs no vote, nor does a master outside of cluster mode', () => {
+  const shards = ['a', 'b'].map((name) => ({ name, masterId: name, replicas: 1, members: [] }));
+  const expectation = { ...faultStory().expectation, shards };
+  const targets = [
+    { ...victim, role: 'slave' },
+    { ...victim, nodeId: null },
+  ] as const;
+  expect(tooFewMasters(faultStory({ expectation, targets }))).toBeNull();
 });

@@ -126,3 +126,15 @@ describe('fault-landed', () => {
     });
   });
 });
+
+test('a stage that was recorded before the one that it follows leaves the fault unproven', () => {
+  expect(judged({ ...held, releasedUs: 13e6 })).toEqual(
+    unproven(
+      'according to the record it was released at 13.000 s, before it was let go at 14.000 s',
+    ),
+  );
+});
+
+test('a Sentinel is not contradicted by the role of the server in its pod', () => {
+  expect(judged({ targets: [{ ...victim, role: 'sentinel' }] }).verdict).toBe('pass');
+});
