@@ -1,0 +1,36 @@
+import { describe, expect, test } from 'vitest';
+import { wantsFailure, withExpectedFailure } from '../../../../src/checker/expected-failure.ts';
+import { plan } from '../script-plan.ts';
+import { inSteps, mustFail } from '../story/small-plan.ts';
+import { finding } from './small-finding.ts';
+
+const green = { verdict: 'pass' } as const;
+
+test('a plan wants a failure if it names a check for the run or for any step', () => {
+  const plans = [plan, mustFail('promotion'), inSteps({}, { mustFail: ['promotion'] })];
+  expect(plans.map(wantsFailure)).toEqual([false, true, true]);
+});
+
+test('if only one of two named checks fails, that one is marked as planned and not excused', () => {
+  const [red, others] = [finding('promotion'), [finding('data-kept', green), finding('metrics')]];
+  const judged = withExpectedFailure(mustFail('promotion', 'data-kept'), ['f1'], [red, ...others]);
+  expect(judged.slice(0, -1)).toEqual([{ ...red, asPlanned: true }, ...others]);
+});
+
+test('a step that was never injected is expected to fail under its own number', () => {
+  const [own] = withExpectedFailure(inSteps({ mustFail: ['promotion'] }), [], []);
+  expect(own?.evidence).toEqual(['promotion after f1: undecided']);
+});
+
+describe('the expected failure of a check', () => {
+  const open = finding('promotion', { verdict: 'inconclusive' });
+  const other = finding('topology-formed', green);
+  test.each([
+    ['is undecided if the check once was', [finding('promotion', green), open], 'inconclusive'],
+    ['is undecided if the run ended before it', [other], 'inconclusive'],
+    ['is not met if another failed before it', [other, finding('metrics')], 'fail'],
+  ])('%s', (_, findings, verdict) => {
+    const judged = withExpectedFailure(mustFail('promotion'), ['f1'], findings);
+    expect(judged.at(-1)).toMatchObject({ id: 'expected-failure', verdict });
+  });
+});
