@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { tellStory } from '../../../../src/checker/tell-story.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import { podOf, sentinelView } from '../../topology/replication-world.ts';
+import { sentinelView } from '../../topology/replication-world.ts';
 import { plan } from '../script-plan.ts';
 import { at } from '../small-story.ts';
 import { stage } from './small-plan.ts';
@@ -10,10 +10,9 @@ const told = (...events: RunEvent[]) =>
   tellStory({ plan, topology: 'sentinel', events, operations: [] });
 
 test('the settings are those from before the first fault', () => {
-  const says = (ms: number, downAfterMs: number) =>
-    at(ms, { kind: 'view', view: sentinelView(0, 0, { downAfterMs }) });
-  const pod = at(0, { kind: 'pod', part: 'redis', pod: podOf(0) });
-  expect(told(pod, says(1, 2000), stage(2, 'inject'), says(3, 9000)).timing.silenceMs).toBe(2000);
+  const says = (ms: number, index: number, downAfterMs: number) =>
+    at(ms, { kind: 'view', view: sentinelView(index, 0, { downAfterMs }) });
+  expect(told(says(1, 0, 2000), stage(2, 'inject'), says(3, 1, 9000)).timing.silenceMs).toBe(2000);
 });
 
 test.each([
