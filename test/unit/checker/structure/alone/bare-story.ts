@@ -1,0 +1,147 @@
+import type { Proof } from '../../../../../src/checker/guards/proof.ts';
+import { type EventOf, inOrder, type RunStory } from '../../../../../src/checker/run-story.ts';
+import type { PhaseName } from '../../../../../src/model/event/course.ts';
+import type { RunEvent } from '../../../../../src/model/event.ts';
+import type { Finding } from '../../../../../src/model/finding.ts';
+import type { Plan } from '../../../../../src/model/plan.ts';
+import type { ContainerState } from '../../../../../src/model/pod.ts';
+import type { NodeView } from '../../../../../src/model/view.ts';
+import { sentinelTopology } from '../../../../../src/topology/replication/replication.ts';
+import type { Violation } from '../../../../../src/topology/state.ts';
+import type { Topology } from '../../../../../src/topology/topology.ts';
+import { podOf } from '../../../topology/replication-world.ts';
+import { plan } from '../../script-plan.ts';
+import { storyOf } from '../../small-story.ts';
+
+/**
+ * The tests of this folder ask one source file alone. Their stories state outright what is wrong, who
+ * looked and when the machine stood still. Times are seconds.
+ */
+export const us = (seconds: number) => Math.round(seconds * 1e6);
+export const span = (from: number, to: number) => ({ fromUs: us(from), toUs: us(to) });
+export const stillFrom = (from: number, to: number) => ({
+  standstills: [{ ...span(from, to), share: 1 }],
+});
+
+const looked: Proof = { servers: new Map(), pods: [], observer: [] };
+export const unlistedFrom = (from: number, to: number) => ({
+  proof: { ...looked, pods: [span(from, to)] },
+});
+export const gapAt = (uid: string, from: number, to: number) => ({
+  proof: { ...looked, servers: new Map([[uid, [span(from, to)]]]) },
+});
+
+const violation = (code: Violation['code']): Violation => ({
+  check: 'topology-converged',
+  code,
+  pod: null,
+  wrong: { kind: 'pod-missing', pod: code },
+});
+/** But for `tilt`, they read "there is no live pod CODE". */
+export const wrongs = {
+  link: violation('REP'),
+  address: violation('SELF'),
+  gone: violation('RDY'),
+  unready: violation('NRDY'),
+  slots: { ...violation('SL'), check: 'slots-covered' },
+  tilt: { ...violation('AGREE'), wrong: { kind: 'tilt', sentinel: 'redis-0' } },
+} satisfies Record<string, Violation>;
+
+/** From then on `toldTopology` finds these wrong, and nothing else. */
+export const wrongFrom = (
+  seconds: number,
+  ...names: readonly (keyof typeof wrongs)[]
+): RunEvent => ({ atUs: us(seconds), kind: 'endpoint', service: 'wrong', addresses: names });
+
+export const toldTopology: Topology = {
+  ...sentinelTopology,
+  checks: [{ id: 'topology-converged', expected: 'whole', evidence: () => [] }],
+  standing: ['topology-converged'],
+  lacking: () => [],
+  expect: () => ({
+    ids: new Map(),
+    nodeCount: 2,
+    shards: [{ name: 'mymaster', masterId: 'a', replicas: 1, members: ['a', 'b'] }],
+  }),
+  violations: ({ endpoints }) =>
+    Object.entries(wrongs).flatMap(([name, one]) =>
+      endpoints.get('wrong')?.includes(name) ? [one] : [],
+    ),
+};
+
+/** It ends at 100 s. Green must begin within 30 s and last for 10 s; the node timeout is 5 s. */
+export function bareStory(events: readonly RunEvent[], change: Partial<RunStory> = {}): RunStory {
+  const empty = storyOf([]);
+  return {
+    ...empty,
+    events: inOrder(events),
+    topology: toldTopology,
+    timing: { ...empty.timing, recoveryMs: 30_000, stableMs: 10_000, silenceMs: 5000 },
+    endUs: us(100),
+    proof: looked,
+    ...change,
+  };
+}
+
+export const existingPlan: Plan = {
+  ...plan,
+  setup: { ...plan.setup, existing: true },
+  faults: { ...plan.faults, name: 'none', assertOnly: true },
+};
+const step = {
+  fault: 'master-delete',
+  target: null,
+  hold: 'auto',
+  awayMs: null,
+  graceSeconds: null,
+  pauseMs: 0,
+  mustFail: [],
+} as const;
+/** f2 begins while f1 is in force. */
+export const overlapPlan: Plan = {
+  ...plan,
+  faults: { ...plan.faults, steps: [step, { ...step, overlap: true }] },
+};
+
+export const greenFinding: Finding = {
+  id: 'topology-converged',
+  verdict: 'pass',
+  expected: 'whole',
+  observed: 'green',
+  evidence: [],
+};
+
+export const phaseAt = (
+  seconds: number,
+  name: PhaseName,
+  edge: 'begin' | 'end' = 'begin',
+): RunEvent => ({ atUs: us(seconds), kind: 'phase', name, edge });
+export const viewAt = (seconds: number, view: NodeView): RunEvent => ({
+  atUs: us(seconds),
+  kind: 'view',
+  view,
+});
+export const podAt = (
+  seconds: number,
+  index: number,
+  ...containers: readonly ContainerState[]
+): EventOf<'pod'> => ({
+  atUs: us(seconds),
+  kind: 'pod',
+  part: 'redis',
+  pod: podOf(index, { containers, ready: containers.every(({ ready }) => ready) }),
+});
+export const containerOf = (change: Partial<ContainerState> = {}): ContainerState => ({
+  name: 'redis',
+  image: 'redis:8',
+  state: 'running',
+  reason: null,
+  message: null,
+  exitCode: null,
+  restarts: 0,
+  ready: true,
+  lastExit: null,
+  ...change,
+});
+export const endedWith = (exitCode: number, restarts = 1, name = 'redis') =>
+  containerOf({ name, restarts, ready: false, lastExit: { reason: 'Error', exitCode } });

@@ -1,0 +1,143 @@
+import { describe, expect, test } from 'vitest';
+import type { EventOf, RunStory } from '../../../../../src/checker/run-story.ts';
+import { withPlainClients } from '../../../../../src/checker/structure/plain-clients.ts';
+import type { RunEvent } from '../../../../../src/model/event.ts';
+import type { Finding } from '../../../../../src/model/finding.ts';
+import { sentinelTopology } from '../../../../../src/topology/replication/replication.ts';
+import type { Topology } from '../../../../../src/topology/topology.ts';
+import { sentinelView, serverView, worldOf } from '../../../topology/replication-world.ts';
+import { faultStory } from '../../small-story.ts';
+import { bareStory, greenFinding, stillFrom, us, viewAt } from './bare-story.ts';
+
+/** The fault begins at 10 s, redis-1 takes over from redis-0 at 15 s, and all is green from 30 s to 100 s. */
+const key = 'rkc:r1:client:@mymaster';
+const topology: Topology = {
+  ...sentinelTopology,
+  ownerOf: (world, asked) => (asked === key ? sentinelTopology.ownerOf(world, key) : null),
+};
+const takeover = [serverView(1, null), ...[0, 1, 2].map((index) => sentinelView(index, 1))].map(
+  (view) => viewAt(15, view),
+);
+const fault = faultStory({ before: worldOf(0), after: worldOf(1) });
+const answers = (
+  seconds: number,
+  server: number | null,
+  change: Partial<EventOf<'client'>> = {},
+): RunEvent => ({
+  atUs: us(seconds),
+  kind: 'client',
+  address: 'proxy',
+  key,
+  stays: false,
+  server: server === null ? null : `run-${server}`,
+  error: null,
+  count: 20,
+  forUs: 0,
+  ...change,
+});
+const judged = (
+  events: readonly RunEvent[],
+  findings: readonly Finding[] = [],
+  change: Partial<RunStory> = {},
+) =>
+  withPlainClients(
+    bareStory([...takeover, ...events], { topology, ...change }),
+    fault,
+    us(30),
+    findings,
+  )[0];
+const led = answers(9, 0);
+const well = [led, answers(16, 1), answers(50, 1)];
+
+test.each([
+  [5, false],
+  [5.000001, true],
+  [10, true],
+  [10.000001, false],
+])('an address is judged if it led to the master in the 5 s before the fault: at %d s, %s', (seconds, isJudged) => {
+  expect(judged([answers(seconds, 0)]) !== undefined).toBe(isJudged);
+});
+
+test.each([
+  ['new connections at the very end count', answers(100, 1), 'pass'],
+  ['later ones do not count', answers(101, 1), 'inconclusive'],
+  ['unanswered ones do not count', answers(50, null), 'inconclusive'],
+  ['a client that stayed does not count', answers(50, 1, { stays: true }), 'inconclusive'],
+])('as proof of the recovery, %s', (_, last, verdict) => {
+  expect(judged([led, last])?.verdict).toBe(verdict);
+});
+
+describe('an address without an answer up to the fault', () => {
+  const single: Finding = { ...greenFinding, id: 'single-master' };
+  test('is noted, behind what was noted already', () => {
+    expect(judged([answers(10, null)], [single])?.note).toMatch(/^no server answered at proxy/);
+    expect(judged([answers(10, null)], [{ ...single, note: 'slow' }])?.note).toMatch(
+      /^slow; no server answered/,
+    );
+  });
+  test('is not one that answered once', () => {
+    expect(judged([answers(8, null), led], [single])).toEqual(single);
+  });
+});
+
+describe('a replaced master whose settings nobody knows may take writes for 12 s', () => {
+  const once = { count: 1 };
+  test.each([
+    ['so long', [answers(16, 0), answers(28, 0)], 'pass'],
+    ['and no longer', [answers(16, 0), answers(28.001, 0)], 'fail'],
+    ['counted from the first after the takeover', [answers(15, 0), answers(29, 0)], 'pass'],
+    [
+      'answers over 2 s count from their beginning',
+      [answers(18, 0, { forUs: us(2) }), answers(29, 0)],
+      'fail',
+    ],
+    [
+      'answers after a silence count from their end',
+      [answers(18, 0, { forUs: us(3) }), answers(30, 0)],
+      'pass',
+    ],
+    ['and as one write', [answers(16, 0, once), answers(30, 0, { forUs: us(3) })], 'pass'],
+  ])('%s', (_, writes, verdict) => {
+    expect(judged([...well, ...writes])?.verdict).toBe(verdict);
+  });
+  test('it is undecided where a standstill explains just the excess', () => {
+    expect(judged([...well, answers(16, 0), answers(29, 0)], [], stillFrom(20, 21))?.verdict).toBe(
+      'inconclusive',
+    );
+  });
+});
+
+test('refusals of the replaced master are noted from three on', () => {
+  const note = (count: number) =>
+    judged([...well, answers(17, 0, { count, error: 'READONLY' })])?.note;
+  expect(note(2)).toBeUndefined();
+  expect(note(3)).toContain('3 new connections to proxy reached redis-0');
+});
+
+describe('an address that leads to the new master late', () => {
+  const note = (seconds: number, change: Partial<RunStory> = {}) =>
+    judged([led, answers(11, 0), answers(seconds, 1), answers(50, 1)], [], change)?.note;
+  test('is noted after more than 5 s without standstills', () => {
+    expect(note(20)).toBeUndefined();
+    expect(note(21)).toContain('proxy led to redis-1 only 6.0s after');
+    expect(note(21, stillFrom(16, 18))).toBeUndefined();
+  });
+  test('is not one at which no write was ever taken', () => {
+    expect(judged([led, answers(50, 1, { error: 'NOREPLICAS' })])?.note ?? '').not.toContain(
+      'led to',
+    );
+  });
+  test('is not one whose master stayed', () => {
+    const story = bareStory([led, answers(50, 0)], { topology });
+    const [finding] = withPlainClients(story, { ...fault, after: fault.before }, us(30), []);
+    expect([finding?.verdict, finding?.note]).toEqual(['pass', undefined]);
+  });
+});
+
+test('only a failure has signs', () => {
+  expect(judged([...well, answers(60, 2)])?.signs).toEqual([{ kind: 'led-astray', stays: false }]);
+  expect(judged(well)?.signs).toBeUndefined();
+  expect(
+    judged([led], [{ ...greenFinding, id: 'endpoint-follows-master' }])?.signs,
+  ).toBeUndefined();
+});
