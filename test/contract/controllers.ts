@@ -3,7 +3,6 @@ import { UsageError } from '../../src/model/errors.ts';
 import {
   containerOf,
   deployment,
-  endIt,
   idle,
   isReady,
   shell,
@@ -151,13 +150,13 @@ export function controllerContract(bench: Workbench): void {
     const second = await readyOther(first.metadata.uid);
     const old = await bench.find(first.metadata.name);
     expect(old?.metadata.deletionTimestamp, 'the old one is still terminating').toBeDefined();
-    await bench.sh(first.metadata.name, endIt);
+    await bench.end(first);
     await bench.apply(made(idle));
     const third = await readyOther(first.metadata.uid, second.metadata.uid);
     expect(third.metadata.labels?.['pod-template-hash']).not.toBe(
       second.metadata.labels?.['pod-template-hash'],
     );
-    await bench.sh(second.metadata.name, endIt);
+    await bench.end(second);
   });
 
   test('a Job tries again after a failure, and completes', async () => {

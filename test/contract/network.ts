@@ -3,7 +3,6 @@ import type { KubeObject } from '../../src/model/kube-object.ts';
 import {
   barePod,
   deployment,
-  endIt,
   idle,
   service,
   shell,
@@ -155,7 +154,7 @@ export function networkContract(bench: Workbench): void {
       async () => (await readyAddresses('gated')).length === 0 || 'still there',
     );
     expect((await bench.find('gated-0'))?.metadata.uid, 'still terminating').toBe(pod.metadata.uid);
-    await bench.sh('gated-0', endIt);
+    await bench.end(pod);
   });
 
   test('publishNotReadyAddresses names pods that are not ready', async () => {

@@ -39,9 +39,8 @@ export interface PodSpec {
 /** Ends on SIGTERM at once, with exit code 0; runs for ever otherwise. */
 export const idle = 'trap "exit 0" TERM; while :; do sleep 3600 & wait $!; done';
 
-/** Deaf to SIGTERM: its pod terminates for as long as the test wants, until `endIt` is run in it. */
+/** Deaf to SIGTERM: its pod terminates for as long as the test wants, until `Workbench.end`. */
 export const untilTold = 'trap "" TERM; until [ -f /tmp/end ]; do sleep 0.2; done';
-export const endIt = 'touch /tmp/end';
 
 /** A container of the Redis image that runs a shell script as PID 1. */
 export function shell(script: string, more: object = {}): object {
@@ -186,6 +185,25 @@ export class Workbench {
   async deletePod(pod: KubeObject, graceSeconds: number | null, hold = false) {
     const { name, uid = '' } = pod.metadata;
     return this.provider.deletePod({ name, uid }, { graceSeconds, hold }, this.signal);
+  }
+
+  /**
+   * Ends a terminating pod that runs `untilTold`. The command that tells it may die with its
+   * container, so its exit code says nothing. A real cluster was seen to keep such a pod for
+   * minutes after that, so it is removed by force as well.
+   */
+  async end(pod: KubeObject): Promise<void> {
+    const { name } = pod.metadata;
+    await this.provider.exec(
+      name,
+      'main',
+      ['touch', '/tmp/end'],
+      { timeoutMs: 20_000 },
+      this.signal,
+    );
+    await this.deletePod(pod, 0).catch(async (error: unknown) => {
+      if (await this.find(name)) throw error;
+    });
   }
 
   /** Output of a shell script in a pod's container; it must exit 0. */
