@@ -19,6 +19,7 @@ import { compose, reasonsOf } from './compose.ts';
 import { accountsOf, type KeyAccount } from './counter/accounting.ts';
 import { behindTotals } from './counter/behind-totals.ts';
 import { continuityFinding } from './counter/continuity.ts';
+import { culprits } from './counter/culprits.ts';
 import { dataKeptFinding } from './counter/data-kept.ts';
 import { duplicatesFinding } from './counter/duplicates.ts';
 import { linearizableFinding } from './counter/linearizability.ts';
@@ -117,6 +118,7 @@ export function judge({ story, accounts }: JoinedEvidence): Evaluation {
     story.plan,
     injected.map(({ id }) => id),
     found,
+    [...culprits(story, accounts)].map(({ id }) => id),
   );
   return {
     findings,

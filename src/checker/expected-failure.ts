@@ -1,4 +1,4 @@
-import { areTogether, type FaultPlan, faultId, stepOfFault, stepsOf } from '../model/fault-step.ts';
+import { areTogether, faultId, stepOfFault, stepsOf } from '../model/fault-step.ts';
 import type { CheckId, Finding } from '../model/finding.ts';
 import type { Plan } from '../model/plan.ts';
 import type { CheckVerdict } from '../model/verdict.ts';
@@ -9,6 +9,9 @@ interface Wanted {
   /** The fault after which the check must fail; null for anywhere in the run. */
   readonly faultId: string | null;
 }
+
+/** Checks of the whole run that a loss fails; the evidence tells which fault it came with. */
+const ofLosses: ReadonlySet<CheckId> = new Set(['counter-continuity', 'data-kept']);
 
 /**
  * Failures that prove nothing about the expected one: whether the fault hit, and the state before
@@ -24,19 +27,32 @@ const neverExcused: ReadonlySet<CheckId> = new Set([
  * A plan may expect that a set-up fails certain checks. If they fail, the run passes; if not, it
  * does not. Other failures are then reported next to them and decide nothing, except for a
  * contradiction that the plan does not name. `injected` are the ids of the faults that were
- * injected.
+ * injected, and `takers` of those that are known to have lost data.
  */
 export function withExpectedFailure(
   plan: Plan,
   injected: readonly string[],
   findings: readonly Finding[],
+  takers: readonly string[] = [],
 ): Finding[] {
   const wanted = wantedOf(plan, injected);
   if (wanted.length === 0) return [...findings];
-  const met = wanted.map((want) => ({ want, verdict: metBy(plan.faults, want, findings) }));
+  // A check of the whole run counts for each fault that may have failed it, and one of faults that
+  // overlap for all of them.
+  const speaksOf = ({ check, faultId: wantedId }: Wanted, { id, faultId: about }: Finding) => {
+    if (id !== check) return false;
+    if (wantedId === null) return true;
+    const suspects = ofLosses.has(id) && takers.length > 0 ? takers : injected;
+    const faults = about === undefined ? suspects : [about];
+    return faults.some((one) => areTogether(plan.faults, one, wantedId));
+  };
+  const met = wanted.map((want) => {
+    const found = findings.filter((finding) => speaksOf(want, finding));
+    return { want, verdict: metBy(found, findings) };
+  });
   const verdict = worst(met.map((one) => one.verdict));
   const named = (finding: Finding) =>
-    finding.verdict === 'fail' && wanted.some((want) => speaksOf(plan.faults, want, finding));
+    finding.verdict === 'fail' && wanted.some((want) => speaksOf(want, finding));
   const excused = (finding: Finding) =>
     named(finding) ||
     (finding.contradiction !== 'sure' && !neverExcused.has(finding.id) && isBad(finding));
@@ -70,15 +86,7 @@ function wantedOf({ assert, faults }: Plan, injected: readonly string[]): readon
   return [...run, ...ofSteps];
 }
 
-/** A check of the whole run counts for each of its faults, and one of faults that overlap for all. */
-function speaksOf(plan: FaultPlan, want: Wanted, finding: Finding): boolean {
-  const { faultId: about = null } = finding;
-  if (finding.id !== want.check) return false;
-  return want.faultId === null || about === null || areTogether(plan, about, want.faultId);
-}
-
-function metBy(plan: FaultPlan, want: Wanted, findings: readonly Finding[]): CheckVerdict {
-  const found = findings.filter((finding) => speaksOf(plan, want, finding));
+function metBy(found: readonly Finding[], findings: readonly Finding[]): CheckVerdict {
   if (found.some(({ verdict }) => verdict === 'fail')) return 'pass';
   if (found.some(({ verdict }) => verdict === 'inconclusive')) return 'inconclusive';
   // The run never got to this check, because another one failed or because the run ended early.

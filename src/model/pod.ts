@@ -60,3 +60,14 @@ export function workloadOf({ owner, name, labels }: PodState): string {
 export function restartsOf(pod: PodState): number {
   return pod.containers.reduce((sum, { restarts }) => sum + restarts, 0);
 }
+
+/** The first container that has restarted since the pod was as `before` (undefined: since it began). */
+export function restartedContainer(
+  before: PodState | undefined,
+  now: PodState,
+): ContainerState | undefined {
+  return now.containers.find(
+    ({ name, restarts }) =>
+      restarts > (before?.containers.find((one) => one.name === name)?.restarts ?? 0),
+  );
+}

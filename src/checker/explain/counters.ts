@@ -3,7 +3,7 @@ import type { Finding } from '../../model/finding.ts';
 import type { Sign } from '../../model/sign.ts';
 import { killedText } from './ends.ts';
 import { othersKilled } from './outage.ts';
-import { type Cause, type Causes, ofKind } from './symptoms.ts';
+import { type Cause, type Causes, ofKind, struckShards } from './symptoms.ts';
 
 /**
  * Recognises that after the loss of one pod all views are right again, and yet keys of several
@@ -46,7 +46,7 @@ const emptied: Cause = (_, { wiped, promoted, overlapped, killed, fault, finding
   if (overlapped) {
     return 'The next server started while the old one was still ending, so what the old one saved at its end came too late. A Deployment does not wait for that end, a StatefulSet does (and without a volume nothing outlives the pod at all)';
   }
-  const shards = fault?.expectation.shards ?? [];
+  const shards = struckShards(fault);
   if (shards.length > 0 && shards.every(({ members }) => members.length === 1)) {
     return `The server came back empty and there is no other copy, because ${unsaved}`;
   }

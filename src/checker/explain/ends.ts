@@ -2,9 +2,9 @@ import { natureOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import type { Finding } from '../../model/finding.ts';
-import { type ContainerState, restartsOf } from '../../model/pod.ts';
+import { type ContainerState, type PodState, restartedContainer } from '../../model/pod.ts';
 import { successorOf } from '../../topology/successor.ts';
-import { longestOutageMs } from '../availability/outage/longest-gaps.ts';
+import { longestOutageMs, outageSpan } from '../availability/outage/longest-gaps.ts';
 import { during, type FaultStory, ofKind, type RunStory } from '../run-story.ts';
 
 /** A victim that SIGTERM did not end, so that the kubelet killed it after its grace period. */
@@ -103,20 +103,20 @@ export function appTrouble(story: RunStory, fault: FaultStory): AppTrouble | nul
       : [],
   );
   const within = (atUs: number) => atUs >= fault.beginUs && atUs <= fault.endUs;
-  const before = new Map<string, number>();
+  const before = new Map<string, PodState>();
   for (const { atUs, part, pod } of ofKind(story.events, 'pod')) {
     if (part === 'redis' || part === 'observer') continue;
     if (!pod.ips.some((ip) => behind.has(ip)) || dark.has(pod.nodeName)) continue;
-    const restarts = restartsOf(pod);
-    if (within(atUs) && restarts > (before.get(pod.uid) ?? 0)) {
-      const exit = pod.containers.find((container) => container.restarts > 0)?.lastExit;
-      return { kind: 'restarted', pod: pod.name, exitCode: exit?.exitCode ?? null };
+    const restarted = restartedContainer(before.get(pod.uid), pod);
+    if (within(atUs) && restarted) {
+      return { kind: 'restarted', pod: pod.name, exitCode: restarted.lastExit?.exitCode ?? null };
     }
-    before.set(pod.uid, restarts);
+    before.set(pod.uid, pod);
   }
   const forMs = longestEmptyMs(story, fault, app.service);
   if (forMs < outOfServiceMs) return null;
-  const explains = forMs >= (longestOutageMs(story) ?? 0) * outOfServiceShare;
+  const outageMs = longestOutageMs(story, outageSpan(story, fault)) ?? 0;
+  const explains = forMs >= outageMs * outOfServiceShare;
   return explains ? { kind: 'out-of-service', forMs } : null;
 }
 

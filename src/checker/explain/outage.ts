@@ -3,7 +3,7 @@ import type { Sign } from '../../model/sign.ts';
 import type { FaultStory } from '../run-story.ts';
 import { appText } from './ends.ts';
 import { full } from './full-servers.ts';
-import { any, type Causes, ofKind, type Symptoms } from './symptoms.ts';
+import { any, type Causes, ofKind, type Symptoms, struckShards } from './symptoms.ts';
 import { hopeless, tooFewMasters, tooFewVotes } from './votes.ts';
 
 export const othersKilled =
@@ -13,7 +13,7 @@ export const othersKilled =
 export const outageCauses: Causes = {
   promotion: [
     (_, { fault }) =>
-      fault?.expectation.shards.some(({ replicas }) => replicas === 0)
+      struckShards(fault).some(({ replicas }) => replicas === 0)
         ? 'There was no replica in sync to take over'
         : null,
     (_, { fault }) =>

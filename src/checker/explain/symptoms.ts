@@ -1,3 +1,4 @@
+import { masteredShards } from '../../model/fault.ts';
 import type { Finding } from '../../model/finding.ts';
 import type { Sign } from '../../model/sign.ts';
 import type { Wrong } from '../../model/wrong.ts';
@@ -62,4 +63,11 @@ export function ofKind<T extends Sign, K extends T['kind']>(
   kind: K,
 ): readonly Extract<T, { kind: K }>[] {
   return signs.filter((sign): sign is Extract<T, { kind: K }> => sign.kind === kind);
+}
+
+/** The shards whose masters the fault hit. What the others lack explains nothing. */
+export function struckShards(fault: FaultStory | null): FaultStory['expectation']['shards'] {
+  if (fault === null) return [];
+  const struck = masteredShards(fault.targets);
+  return fault.expectation.shards.filter(({ name }) => struck.includes(name));
 }

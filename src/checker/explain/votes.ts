@@ -1,5 +1,6 @@
 import { natureOf } from '../../fault/catalogue.ts';
-import { masteredShard } from '../../model/fault.ts';
+import { masteredShard, masteredShards } from '../../model/fault.ts';
+import type { SentinelMaster } from '../../model/view.ts';
 import { podUidOf } from '../../topology/state.ts';
 import type { FaultStory } from '../run-story.ts';
 
@@ -31,7 +32,8 @@ function allBarred({ targets, before }: Struck): string | null {
 /**
  * Why the Sentinels that were left could replace nobody, by what they said before the fault: an
  * election needs the votes of the quorum, and of the majority of all Sentinels that they list
- * (sentinel.c, sentinelGetLeader). Null when there were enough of them.
+ * (sentinel.c, sentinelGetLeader). Each counts by its own list and quorum, and one that wins is
+ * enough. Null when there were enough of them.
  */
 export function tooFewVotes({ name, targets, before }: Struck): string | null {
   const { ends, losses } = natureOf(name);
@@ -40,17 +42,27 @@ export function tooFewVotes({ name, targets, before }: Struck): string | null {
   const all = [...before.sentinels.values()].filter(({ sentinel }) => sentinel?.masters.length);
   const left = all.filter(({ uid }) => !gone.has(podUidOf(uid)));
   const masters = left.flatMap(({ sentinel }) => sentinel?.masters ?? []);
-  if (masters.length === 0) return null;
-  const listed = 1 + Math.max(...masters.map(({ sentinels }) => sentinels.length));
-  const majority = Math.floor(listed / 2) + 1;
-  const quorum = Math.max(...masters.map((master) => master.quorum));
-  if (left.length >= Math.max(majority, quorum)) return null;
+  const lost = masteredShards(targets)
+    .flatMap((shard) => easiestElection(masters.filter((master) => master.name === shard)) ?? [])
+    .find(({ votes }) => left.length < votes);
+  if (lost === undefined) return null;
+  const { listed, majority, quorum } = lost;
   const needed =
     majority >= quorum
       ? `${majority} votes, the majority of the ${listed} that they list`
       : `${quorum} votes, which is their quorum`;
   const went = left.length < all.length ? '; the others went with the pods of the fault' : '';
   return `The Sentinels could replace nobody: an election needs ${needed}, and ${left.length} could vote${went}`;
+}
+
+/** Of what several Sentinels say about one master, that which needs the fewest votes. */
+function easiestElection(told: readonly SentinelMaster[]) {
+  const elections = told.map(({ sentinels, quorum }) => {
+    const listed = 1 + sentinels.length;
+    const majority = Math.floor(listed / 2) + 1;
+    return { listed, majority, quorum, votes: Math.max(majority, quorum) };
+  });
+  return elections.sort((a, b) => a.votes - b.votes)[0];
 }
 
 /**

@@ -14,7 +14,7 @@ export function observerGuards(story: RunStory, fault: FaultStory): string[] {
   const beginUs = phaseUs(story.events, 'load-before', 'begin') ?? story.load?.fromUs ?? 0;
   const fromUs = story.faults.indexOf(fault) <= 0 ? beginUs : fault.beginUs;
   const toUs = Math.min(fault.endUs, phaseUs(story.events, 'drain', 'begin') ?? story.endUs);
-  const blind = spansWithin(blindTimes(story), fromUs, toUs).map(
+  const blind = blindTimes(story, fromUs, toUs).map(
     (gap) =>
       `the observer was silent for ${formatMs((gap.toUs - gap.fromUs) / 1000)} from ${(gap.fromUs / 1e6).toFixed(1)} s on, so what the servers said then is not known`,
   );
@@ -31,10 +31,10 @@ export function observerGuards(story: RunStory, fault: FaultStory): string[] {
  * The times in which the observer was silent, and those for which nothing proves that it looked,
  * because an observer that never comes back reports nothing.
  */
-function blindTimes(story: RunStory): readonly Span[] {
+function blindTimes(story: RunStory, fromUs: number, toUs: number): readonly Span[] {
   const isLong = (span: Span) => span.toUs - span.fromUs > maxBlindMs * 1000;
-  const silent = silences(story).filter(isLong);
-  const unproven = (story.proof?.observer ?? []).filter(
+  const silent = spansWithin(silences(story), fromUs, toUs).filter(isLong);
+  const unproven = spansWithin(story.proof?.observer ?? [], fromUs, toUs).filter(
     (span) => isLong(span) && spansWithin(silent, span.fromUs, span.toUs).length === 0,
   );
   return [...silent, ...unproven].sort((a, b) => a.fromUs - b.fromUs);

@@ -1,25 +1,12 @@
 import { natureOf } from '../../fault/catalogue.ts';
 import { formatMs, momentText } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
-import { type ContainerState, type PodState, restartsOf } from '../../model/pod.ts';
+import type { PodState } from '../../model/pod.ts';
 import { livePods } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
-import { spansWithin } from '../guards/proof.ts';
 import { lostMs, starvedIn, starvedText } from '../guards/starved.ts';
 import { during, type FaultStory, inForceWith, ofKind, type RunStory } from '../run-story.ts';
-import { wasStopped } from './pod-trouble.ts';
-
-/** Something that happened to a server that the fault did not aim at. */
-interface Trouble {
-  readonly atUs: number;
-  readonly text: string;
-  /**
-   * `crash`: its process ended. `killed`: it was ended from outside, for example by a probe.
-   * `gone`: its pod was removed. `beside`: the server went on, but another container in its pod
-   * restarted, or another server took over.
-   */
-  readonly kind: 'crash' | 'killed' | 'gone' | 'beside';
-}
+import { restartOf, type Trouble, wasKilledAt } from './restart.ts';
 
 /**
  * A kubelet's usual liveness probe ends a container after this time without an answer (every 10 s,
@@ -30,9 +17,10 @@ const probedUs = 30_000_000;
 /**
  * Adds to `topology-converged` what happened to servers that the fault did not aim at. A server
  * that crashes while another one is away or comes back is a second failure caused by the first,
- * even if it heals. Two cases leave the check undecided: a kill from outside on a machine that
- * stood still, which is a probe without an answer in time, and a removed pod, because the servers
- * did not do that. The restart of another container in the pod (an exporter) is only worth a note.
+ * even if it heals. Three cases leave the check undecided: a kill from outside on a machine that
+ * stood still, which is a probe without an answer in time; a removed pod, because the servers did
+ * not do that; and a restart after which nobody saw the server. The restart of another container in
+ * the pod (an exporter) is only worth a note.
  */
 export function withUntouched(
   story: RunStory,
@@ -49,9 +37,11 @@ export function withUntouched(
     ...(greenUs === null ? [] : returnedTroubles(story, fault, greenUs)),
   ];
   const troubles = all.filter(({ kind }) => kind !== 'beside');
-  if (troubles.length === 0) return withNote(finding, all[0]?.text ?? unprobedText(story, fault));
+  const [doubt] = troubles;
+  if (doubt === undefined) return withNote(finding, all[0]?.text ?? unprobedText(story, fault));
   const explained = ({ kind, atUs }: Trouble) =>
     kind === 'gone' ||
+    kind === 'unseen' ||
     (kind === 'killed' &&
       [fault.beginUs, atUs - probedUs].some((fromUs) => starvedIn(story, fromUs, atUs)));
   const red = troubles.filter((trouble) => !explained(trouble));
@@ -72,13 +62,10 @@ export function withUntouched(
   const rest = { ...others, ...(isKilled ? { signs: [{ kind: 'others-killed' }] as const } : {}) };
   const [first] = red;
   if (first) return { ...rest, verdict: 'fail', observed: first.text, evidence };
-  const [doubt] = troubles;
-  const stillMs = lostMs(story, fault.beginUs, doubt?.atUs ?? fault.endUs);
-  const undecided = { ...rest, verdict: 'inconclusive', evidence } as const;
-  const text = doubt?.text ?? '';
-  return doubt?.kind === 'killed'
-    ? { ...undecided, observed: `${text}; ${starvedText(stillMs)}`, starved: true }
-    : { ...undecided, observed: text };
+  const undecided = { ...rest, verdict: 'inconclusive', observed: doubt.text, evidence } as const;
+  if (doubt.kind !== 'killed') return undecided;
+  const stillMs = lostMs(story, Math.min(fault.beginUs, doubt.atUs - probedUs), doubt.atUs);
+  return { ...undecided, observed: `${doubt.text}; ${starvedText(stillMs)}`, starved: true };
 }
 
 function withNote(finding: Finding, note: string | null): Finding {
@@ -100,29 +87,6 @@ function unprobedText({ events }: RunStory, fault: FaultStory): string | null {
     : `${whose} was to begin only ${formatMs(probe.inMs)} later, so nobody saw whether it kills servers during a fail-over: set its initialDelaySeconds lower, or the \`pause\` of a plan's first step to that time`;
 }
 
-/**
- * Whether the same server was still running after its pod's restart; its run_id is new at each
- * start (server.c).
- */
-function wentOn(
-  { events, proof }: RunStory,
-  fault: FaultStory,
-  uid: string,
-  atUs: number,
-): boolean {
-  const was = fault.before.views.get(uid)?.server?.runId;
-  const is = fault.after.views.get(uid)?.server?.runId;
-  if (proof === null || was === undefined || is !== was) return false;
-  if (spansWithin(proof.servers.get(uid) ?? [], fault.beginUs, fault.endUs).length > 0)
-    return false;
-  return events.some(
-    (event) =>
-      event.kind === 'looks' &&
-      event.atUs <= fault.endUs &&
-      event.looks.some((one) => one.uid === uid && event.atUs - one.agoUs > atUs),
-  );
-}
-
 function untouchedTroubles(story: RunStory, fault: FaultStory): readonly Trouble[] {
   // A fault that takes no server away leaves its victims running too.
   const stay = ({ name }: FaultStory) => natureOf(name).takeover === 'none';
@@ -136,7 +100,7 @@ function untouchedTroubles(story: RunStory, fault: FaultStory): readonly Trouble
       .filter(({ uid }) => !aimed.has(uid))
       .map((pod) => [pod.uid, pod] as const),
   );
-  const known = new Map([...others].map(([uid, pod]) => [uid, restartsOf(pod)]));
+  const span = { fromUs: fault.beginUs, toUs: fault.endUs };
   const runIds = new Map(
     [...others.keys()].flatMap((uid) => {
       const runId = fault.before.views.get(uid)?.server?.runId;
@@ -149,14 +113,12 @@ function untouchedTroubles(story: RunStory, fault: FaultStory): readonly Trouble
   for (const event of during(story.events, fault)) {
     if (event.kind === 'pod') {
       const { pod } = event;
-      const before = known.get(pod.uid);
-      if (before === undefined || restartsOf(pod) <= before) continue;
-      known.set(pod.uid, restartsOf(pod));
-      restarted.add(pod.uid);
-      const restart = restartOf(pod, whose);
-      const beside = pod.containers.length > 1 && wentOn(story, fault, pod.uid, event.atUs);
-      const kind = beside ? 'beside' : restart.kind;
-      found.push({ atUs: event.atUs, text: restart.text, kind });
+      const before = others.get(pod.uid);
+      const restart = before && restartOf(story, span, before, event, whose);
+      if (!restart) continue;
+      others.set(pod.uid, pod);
+      if (restart.kind !== 'beside') restarted.add(pod.uid);
+      found.push(restart);
     } else if (event.kind === 'pod-gone' && others.has(event.uid)) {
       const text = `${event.name}, ${whose}, was removed`;
       found.push({ atUs: event.atUs, kind: 'gone', text });
@@ -187,22 +149,22 @@ function returnedTroubles(story: RunStory, fault: FaultStory, greenUs: number): 
   );
   const lastedUs = greenUs + story.timing.stableMs * 1000;
   const runIds = new Map<string, string>();
-  const restarts = new Map<string, number>();
+  const span = { fromUs: greenUs, toUs: fault.endUs };
+  const pods = new Map<string, PodState>();
   const found = new Map<string, Trouble>();
   const add = (uid: string, trouble: Trouble) => {
-    if (!found.has(uid)) found.set(uid, trouble);
+    if ((found.get(uid)?.kind ?? 'beside') === 'beside') found.set(uid, trouble);
   };
   for (const event of story.events) {
     if (event.atUs > fault.endUs) break;
     if (event.kind === 'pod' && !untouched.has(event.pod.uid)) {
       const { pod } = event;
-      const before = restarts.get(pod.uid) ?? restartsOf(pod);
-      restarts.set(pod.uid, restartsOf(pod));
+      const before = pods.get(pod.uid) ?? pod;
+      pods.set(pod.uid, pod);
       // A victim's own restart count belongs to the fault, however late it arrives.
       const counts = event.part === 'redis' && !aimed.has(pod.uid) && event.atUs > lastedUs;
-      if (!counts || restartsOf(pod) <= before) continue;
-      const { kind, text } = restartOf(pod, returned);
-      add(pod.uid, { atUs: event.atUs, kind, text });
+      const restart = counts && restartOf(story, span, before, event, returned);
+      if (restart) add(pod.uid, restart);
     } else if (event.kind === 'view' && event.view.server && !untouched.has(event.view.uid)) {
       const { uid, pod, server } = event.view;
       const before = runIds.get(uid) ?? server.runId;
@@ -213,7 +175,7 @@ function returnedTroubles(story: RunStory, fault: FaultStory, greenUs: number): 
       const text = `the server of ${pod}, ${returned}, was restarted (its run_id changed)`;
       add(uid, {
         atUs: event.atUs,
-        kind: killedIn(story, uid, event.atUs) ? 'killed' : 'crash',
+        kind: wasKilledAt(story, uid, event.atUs) ? 'killed' : 'crash',
         text,
       });
     }
@@ -222,27 +184,4 @@ function returnedTroubles(story: RunStory, fault: FaultStory, greenUs: number): 
 }
 
 const returned = 'which had come back';
-
-/**
- * Whether the kubelet says, then or right afterwards, that the container was ended from outside.
- */
-function killedIn(story: RunStory, uid: string, atUs: number): boolean {
-  const said = ofKind(story.events, 'pod').filter(({ pod }) => pod.uid === uid);
-  const next = said.find((event) => event.atUs >= atUs - 5_000_000 && restartsOf(event.pod) > 0);
-  return next !== undefined && restartOf(next.pod, returned).kind === 'killed';
-}
-
 const notAimedAt = 'which the fault did not aim at';
-
-function restartOf(pod: PodState, who: string): Pick<Trouble, 'text' | 'kind'> {
-  const worst = pod.containers.reduce<ContainerState | null>(
-    (most, container) => (most === null || container.restarts > most.restarts ? container : most),
-    null,
-  );
-  const exit = worst?.lastExit ?? null;
-  const why = exit ? `${exit.reason}, exit code ${exit.exitCode}` : 'no reason given';
-  return {
-    kind: wasStopped(exit) ? 'killed' : 'crash',
-    text: `${pod.name}, ${who}, restarted: ${worst?.name ?? 'its container'} ${why}`,
-  };
-}

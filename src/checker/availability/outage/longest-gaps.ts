@@ -78,10 +78,11 @@ function before(ends: readonly Float64Array[], us: number): number {
   );
 }
 
-/** The longest outage of any key during the whole load, ms; null without load. */
-export function longestOutageMs(story: RunStory): number | null {
+/** The longest outage of any key that ends in `span`, or during the whole load, ms; null without load. */
+export function longestOutageMs(story: RunStory, span: Span | null = null): number | null {
   if (story.load === null) return null;
-  const gaps = longestGaps(story, story.load.fromUs - 1, story.load.toUs);
+  const { fromUs, toUs } = span ?? { ...story.load, fromUs: story.load.fromUs - 1 };
+  const gaps = longestGaps(story, fromUs, toUs);
   return Math.round(Math.max(0, ...gaps.map((gap) => gap.toUs - gap.fromUs)) / 1000);
 }
 

@@ -90,7 +90,7 @@ describe('a held master', () => {
     });
   });
   test('no second election is waited for where the Sentinels had too few votes for one', () => {
-    const short = { ...held, releaseUs: 37e6 };
+    const short = { ...held, releaseUs: 37e6, targets: [{ ...victim, shard: 'mymaster' }] };
     const sentinels = new Map([['uid-1/sentinel', sentinelView(1, 0, { quorum: 3 })]]);
     const before = { ...emptyWorld, sentinels };
     expect(judged(short, stopped)?.verdict).toBe('inconclusive');

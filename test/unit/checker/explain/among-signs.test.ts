@@ -120,7 +120,7 @@ test('without a fault, nobody saw two masters after it', () => {
 });
 
 test.each<[shards: string[][], words: string]>([
-  [[['a']], 'there is no other copy'],
+  [[['a'], ['b', 'c']], 'there is no other copy'],
   [[['redis-0', 'b'], ['c']], 'its replica copied the empty data'],
 ])('a server came back empty where the shards are %j: %s', (all, words) => {
   const shards = all.map((members) => ({
@@ -129,7 +129,8 @@ test.each<[shards: string[][], words: string]>([
     replicas: members.length - 1,
     members,
   }));
-  const fault = faultStory({ expectation: { ...faultStory().expectation, shards } });
+  const targets = [{ ...victim, shard: shards[0]?.name ?? '' }];
+  const fault = faultStory({ targets, expectation: { ...faultStory().expectation, shards } });
   expect(why('data-kept', [], { wiped: true, fault })).toContain(words);
 });
 

@@ -116,6 +116,14 @@ describe('the app’s own pods during a fault', () => {
       exitCode: 2,
     });
   });
+  test('ended as the container did that restarted now, not one that did so earlier', () => {
+    const events = [0, 1].map((restarts) => {
+      const now = container({ name: 'web', restarts, lastExit: { reason: 'Error', exitCode: 3 } });
+      const state = { ...podState(1, ipOf(0)), ips: ['a'], containers: [...again(2), ...now] };
+      return at(1 + restarts * 20_000, { kind: 'pod', part: 'app', pod: state });
+    });
+    expect(of(endpoint(1, 'a'), ...events)).toMatchObject({ exitCode: 3 });
+  });
   test('did not crash when SIGTERM ended them', () => {
     expect(appText({ kind: 'restarted', pod: 'web-1', exitCode: 143 })).toContain('liveness probe');
   });

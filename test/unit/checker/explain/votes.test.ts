@@ -6,11 +6,12 @@ import { sentinelView, worldOf } from '../../topology/replication-world.ts';
 import { victim } from '../script-plan.ts';
 import { faultStory } from '../small-story.ts';
 
+const master = { ...victim, uid: 'uid-0', shard: 'mymaster' };
 /** The master in redis-0 is gone; each pod has a Sentinel, which says this of it. */
 const after = (change: Partial<SentinelMaster>, name: FaultName = 'master-delete', pods = 3) => {
   const sentinels = Array.from({ length: pods }, (_, index) => sentinelView(index, 0, change));
   const before = { ...worldOf(0), sentinels: new Map(sentinels.map((view) => [view.uid, view])) };
-  return tooFewVotes(faultStory({ name, before, targets: [{ ...victim, uid: 'uid-0' }] }));
+  return tooFewVotes(faultStory({ name, before, targets: [master] }));
 };
 const others = (count: number) =>
   Array.from({ length: count }, (_, index) => ({
@@ -33,6 +34,19 @@ test('a quorum of all is never met without the one in the pod of the master', ()
 
 test('ghosts count for the majority', () => {
   expect(after({ sentinels: others(4) })).toContain('3 votes, the majority of the 5');
+});
+
+test.each([
+  1, 2,
+])('one Sentinel without ghosts can be elected, though number %i lists some', (haunted) => {
+  const view = sentinelView(haunted, 0, { sentinels: others(4) });
+  const world = worldOf(0);
+  const before = { ...world, sentinels: new Map([...world.sentinels, [view.uid, view]]) };
+  expect(tooFewVotes(faultStory({ before, targets: [master] }))).toBeNull();
+});
+
+test('the quorum for another master does not count', () => {
+  expect(after({ name: 'other', quorum: 3 })).toBeNull();
 });
 
 test('a killed server leaves the Sentinel in its pod', () => {
@@ -68,8 +82,7 @@ test('nobody is waited for where no replica may be promoted, and every Sentinel 
     const all = unheard ? [...views, { ...rest, uid: 'uid-3' }] : views;
     const sentinels = new Map(all.map((view) => [view.uid, view]));
     const before = { ...worldOf(0), sentinels };
-    const shard = { ...victim, uid: 'uid-0', shard: 'mymaster' };
-    return hopeless(faultStory({ before, targets: [shard] }));
+    return hopeless(faultStory({ before, targets: [master] }));
   };
   const barred = { ...known, barred: true } as const;
   expect(told({ replicas: [barred, barred] })).toContain('priority of each is 0');

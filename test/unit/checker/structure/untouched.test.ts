@@ -109,10 +109,10 @@ describe('a server which the fault did not aim at', () => {
     const unseen: ScriptOptions = {
       events: (events) => [
         ...(beside.events?.(events) ?? events),
-        { atUs: 50e6, kind: 'target-gone', pod: 'redis-2', uid: 'uid-2' },
+        { atUs: 30e6, kind: 'target-gone', pod: 'redis-2', uid: 'uid-2' },
       ],
     };
-    expect(converged(unseen).reds).toEqual(['topology-converged']);
+    expect(converged(unseen)).toMatchObject({ verdict: 'inconclusive', reds: [] });
   });
   test('starts anew within its container', () => {
     const evaluation = converged({

@@ -15,7 +15,6 @@ import {
   span,
   stillFrom,
   us,
-  viewAt,
 } from './bare-story.ts';
 
 /** The fault aims at redis-0 from 10 s to 100 s; redis-3 replaces it. Green begins at 30 s and has lasted at 40 s. */
@@ -25,6 +24,11 @@ const judged = (
   change: Partial<RunStory> = {},
   finding = greenFinding,
 ) => withUntouched(bareStory(events, change), fault, finding, us(30));
+const runs = (seconds: number, runId: string, index = 3, turn = 1): RunEvent => {
+  const view = serverView(index, 0);
+  const server = view.server && { ...view.server, runId };
+  return { atUs: us(seconds), kind: 'view', view: { ...view, server }, turn };
+};
 const killed = [{ kind: 'others-killed' }];
 
 describe('a takeover that no fault explains', () => {
@@ -65,6 +69,9 @@ describe('a bystander', () => {
       starved: true,
     });
   });
+  test('that was killed for a standstill before the fault is told with its length', () => {
+    expect(judged([podAt(12, 1, endedWith(137))], stillFrom(0, 10)).observed).toContain('10.0s');
+  });
   test('is called left running where one of two faults takes no server away', () => {
     const faults = [fault, faultStory({ id: 'f2', name: 'dns' })];
     expect(judged([podAt(20, 1, endedWith(1))], { plan: overlapPlan, faults }).observed).toContain(
@@ -78,31 +85,56 @@ describe('a bystander', () => {
   });
 });
 
-describe('the restart of an exporter at 20 s', () => {
-  const restart = podAt(20, 1, containerOf(), endedWith(1, 1, 'exporter'));
-  const look = (seconds: number, ago = 0, uid = 'uid-1'): RunEvent => ({
+describe.each([
+  ['a bystander', 1],
+  ['a pod that came back', 3],
+])('the restart of an exporter at 50 s in %s', (_, index) => {
+  const uid = `uid-${index}`;
+  const exporter = endedWith(1, 3, 'exporter');
+  const first = runs(10, serverView(index, 0).server?.runId ?? '', index);
+  const restart = [podAt(5, index, containerOf()), podAt(50, index, containerOf(), exporter)];
+  const look = (seconds: number, change = {}): RunEvent => ({
     atUs: us(seconds),
     kind: 'looks',
-    looks: [{ uid, turn: 1, agoUs: us(ago) }],
+    looks: [
+      { uid: 'uid-9', turn: 1, agoUs: 0 },
+      { uid, turn: 1, agoUs: 0, ...change },
+    ],
   });
-  test.each([21, 100])('is harmless where the same server was seen at %d s', (seconds) => {
-    expect(judged([restart, look(seconds)]).verdict).toBe('pass');
+  const harmless = [first, ...restart, look(49), look(51)];
+  test('is a note where the same server was seen later, whatever was missed before', () => {
+    expect(judged(harmless, gapAt(uid, 12, 20))).toMatchObject({
+      verdict: 'pass',
+      note: expect.stringContaining('exporter Error'),
+    });
   });
   test.each([
-    ['the last look is no later than the restart', look(21, 1), {}],
-    ['only another server was seen', look(21, 0, 'uid-2'), {}],
-    ['nobody looked from some time on', look(21), gapAt('uid-1', 21, 101)],
-    ['the evidence keeps no proof of looking', look(21), { proof: null }],
-  ])('is not known to be harmless where %s', (_, last, change) => {
-    expect(judged([restart, last], change).verdict).not.toBe('pass');
+    ['the last look is no later than the restart', [first, look(51, { agoUs: us(1) })]],
+    ['only another server was seen', [first, look(51, { uid: 'uid-2' })]],
+    ['the view that the look confirms is missing', [first, look(51, { turn: 2 })]],
+    ['the server was not seen before', [runs(51, 'any', index), look(52)]],
+  ])('is undecided where %s', (_, seen) => {
+    const blind = faultStory({ before: { ...worldOf(), views: new Map() } });
+    const story = bareStory([...restart, ...seen]);
+    expect(withUntouched(story, blind, greenFinding, us(30)).verdict).toBe('inconclusive');
+  });
+  test('does not hide that the server starts anew later', () => {
+    expect(judged([...harmless, runs(70, 'second', index, 2)])).toMatchObject({
+      verdict: 'fail',
+      observed: expect.stringContaining('its run_id changed'),
+    });
+  });
+  test('is not blamed for a later kill of the server', () => {
+    const kill = [podAt(70, index, endedWith(137), exporter), runs(71, 'second', index, 2)];
+    expect(judged([...harmless, ...kill, look(72, { turn: 2 })])).toMatchObject({
+      verdict: 'fail',
+      observed: expect.stringContaining('redis Error, exit code 137'),
+      signs: killed,
+    });
   });
 });
 
 describe('a server that came back', () => {
-  const runs = (seconds: number, runId: string) => {
-    const view = serverView(3, 1);
-    return viewAt(seconds, { ...view, server: view.server && { ...view.server, runId } });
-  };
   const back = [podAt(15, 3, containerOf()), runs(15, 'first')];
   test.each([
     [40, 'pass'],
