@@ -19,7 +19,8 @@ import {
   refuseTakenName,
 } from './cluster.ts';
 import { type ContainerRuntime, findContainerRuntime } from './container-runtime.ts';
-import { type HostAccess, reachCluster } from './host-access.ts';
+import { reachCluster } from './host-access.ts';
+import { innerUndos } from './inner-undos.ts';
 import { findKind, type KindProgram } from './kind-program.ts';
 import { createLoadBalancing, mappedNodePorts } from './load-balancer.ts';
 import { createNodeDisturbances, onNode } from './node-disturbance.ts';
@@ -112,6 +113,7 @@ async function start(
     await ensureNamespace(connection, namespace, options.runId, signal);
     if (nodes > 1) await nodesReady(connection, nodes, signal);
     const assign = createLoadBalancing({ runtime, clusterName, connection, namespace, direct });
+    const inner = innerUndos(undo);
     return createApiProvider({
       environment: {
         provider: 'kind',
@@ -123,11 +125,11 @@ async function start(
       connection,
       target,
       namespace,
-      undo,
+      undo: inner,
       admit: async () => {},
       owns: async () => true, // the cluster is ours as a whole
       narrow: (selector) => selector,
-      node: nodeAccess(runtime, undo, `${clusterName}-control-plane`),
+      node: nodeAccess(runtime, inner, `${clusterName}-control-plane`),
       endpoint: (service, during, servicePort) =>
         awaitEndpoint(
           {
@@ -140,7 +142,13 @@ async function start(
           },
           during,
         ),
-      end: (kept, during) => end(options, runtime, kubeconfig, access, undoId, kept, during),
+      async end(kept, during) {
+        await access.end(during);
+        if (kept) return; // its undo stays in the journal
+        await deleteKindCluster(runtime.program, clusterName, kubeconfig, during);
+        await inner.goneWithCluster();
+        await undo.done(undoId);
+      },
     });
   } catch (error) {
     await connection.close();
@@ -166,21 +174,6 @@ function nodeAccess(runtime: ContainerRuntime, undo: UndoLog, controlPlane: stri
       );
     },
   };
-}
-
-async function end(
-  { clusterName, undo }: KindOptions,
-  runtime: ContainerRuntime,
-  kubeconfig: string,
-  access: HostAccess,
-  undoId: string,
-  kept: boolean,
-  signal: AbortSignal,
-): Promise<void> {
-  await access.end(signal);
-  if (kept) return; // its undo stays in the journal
-  await deleteKindCluster(runtime.program, clusterName, kubeconfig, signal);
-  await undo.done(undoId);
 }
 
 /**
