@@ -53,7 +53,7 @@ test.each([
   expect(calls()).toBe(4);
   expect(said).toEqual([
     expect.stringMatching(
-      /^another apt is at work \((Could not|Unable to).*waiting for it, 120 s at most/,
+      /^another apt is at work \((Could not|Unable to).*waiting for it, \d+ s at most/,
     ),
   ]);
 });

@@ -13,7 +13,8 @@ import type { Report } from '../../../../src/model/report.ts';
  * of `sentinel` and of `cluster`, `standalone`, and `two-masters` of `cluster`. `starved-sentinel` is none of them: on two
  * cores with sixty programs that wanted them the others took the new master for dead as well (118.8 s), and while it
  * was watched somebody asked for a failover by hand (SENTINEL FAILOVER, 151.2 s). `partition` (of `cluster`) and
- * `wiped-sentinel` (all its servers deleted at once) lost writes, as such faults do.
+ * `wiped-sentinel` (all its servers deleted at once) lost writes, as such faults do. `starved-kind` is the shipped
+ * cluster on kind under a CPU pressure of 0.9 and more, which an early version judged red.
  */
 export type RunName =
   | 'sentinel'
@@ -21,6 +22,7 @@ export type RunName =
   | 'cluster'
   | 'two-masters'
   | 'starved-sentinel'
+  | 'starved-kind'
   | 'partition'
   | 'wiped-sentinel';
 

@@ -109,7 +109,7 @@ describe('a server which the fault did not aim at', () => {
     const unseen: ScriptOptions = {
       events: (events) => [
         ...(beside.events?.(events) ?? events),
-        { atUs: 30e6, kind: 'target-gone', pod: 'redis-2', uid: 'uid-2' },
+        { atUs: 50e6, kind: 'target-gone', pod: 'redis-2', uid: 'uid-2' },
       ],
     };
     expect(converged(unseen)).toMatchObject({ verdict: 'inconclusive', reds: [] });

@@ -1,0 +1,108 @@
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { issueServingCertificate } from '../../src/platform/certificates.ts';
+import { runForVerdict } from '../support/machine/run-for-verdict.ts';
+import { openWorkspace, readReport, redChecks, runTool } from '../support/run-tool.ts';
+
+/**
+ * Goal: set-ups from the field that once got a wrong verdict get the right one; SOURCE beside each
+ * tells where it is from. Method: one run for each. Where a variant differs only in how its servers
+ * are found or formed, it is looked at and nothing is broken.
+ */
+const cases = join(import.meta.dirname, '..', 'fixtures', 'cases');
+const fileOf = (name: string) => join(cases, name, name.includes('/') ? '' : 'manifests.yaml');
+const hasKustomize = spawnSync('kustomize', ['version'], { stdio: 'ignore' }).status === 0;
+if (!hasKustomize) console.log('skipped: kustomize is not on PATH');
+
+const held = { away: '1s' };
+const plain = { hold: 'none' };
+
+async function run(manifests: string, steps: readonly object[], ...flags: readonly string[]) {
+  using workspace = openWorkspace();
+  const plan = join(workspace.dir, 'plan.yaml');
+  writeFileSync(plan, JSON.stringify({ apiVersion: 'redis-k8s-chaos/v1', faults: { steps } }));
+  const { exitCode, stdout, stderr } = await runForVerdict(workspace, [
+    ...['run', steps.length > 0 ? plan : '--assert-only', '--provider', 'embedded'],
+    ...['--manifests', manifests, '--rate', '40', ...flags],
+  ]);
+  const output = stderr + stdout;
+  if (exitCode > 1) throw new Error(`exit ${exitCode}: ${output}`);
+  return { exitCode, output, ...readReport(workspace.reportDir) };
+}
+
+async function expectPass(...given: Parameters<typeof run>) {
+  const { exitCode, output, report } = await run(...given);
+  expect(exitCode, output).toBe(0);
+  expect(redChecks(report), output).toEqual([]);
+  return report;
+}
+
+describe.concurrent('set-ups from the field', () => {
+  test.each<[name: string, flags: string[], steps: object[]]>([
+    ['ordered-slow-start', [], [held]],
+    ['app-other-key', ['--service', 'visits', '--pattern', 'visits is (\\d+)'], [held, plain]],
+    ['app-two-ports', [], [held]],
+    [
+      'entrypoint-extra-flags',
+      ['--image', 'perconalab/valkey:9.0.3=valkey/valkey:8.1'],
+      [held, plain],
+    ],
+    ['min-replicas-to-write', [], [plain]],
+    ['port-per-node', [], [held]],
+    ['port-per-node', ['--selector', 'tier=redis-cluster'], []],
+    ['port-per-node/named.yaml', [], []],
+    ['port-per-node/unique.yaml', [], []],
+    ['proxy-on-6379', [], [held]],
+    ['proxy-on-6379', ['--selector', 'app=redis-cluster'], []],
+    ['ready-when-cluster-ok', [], [held]],
+    ['ready-when-cluster-ok', ['--form', 'tool'], []],
+    ['ready-when-cluster-ok/job.yaml', [], []],
+  ])('%s %j passes', async (name, flags, steps) => {
+    await expectPass(fileOf(name), steps, ...flags);
+  });
+
+  test.skipIf(!hasKustomize)('kustomize-overlay passes', async () => {
+    await expectPass(fileOf('kustomize-overlay/overlays/ci'), [held]);
+  });
+
+  test('app-probes-count passes, and says that somebody else counts', async () => {
+    const flags = ['--pattern', '(\\d+) page views'];
+    const { reasons } = await expectPass(fileOf('app-probes-count'), [held], ...flags);
+    expect(reasons.join('\n')).toMatch(/somebody else/i);
+  });
+
+  test('host-names-preferred outlives one pod with a note, and not all of them', async () => {
+    const steps = [held, plain, { ...plain, fault: 'all-delete' }];
+    const flags = ['--claims', 'one-pod,all', '--green-within', '20s'];
+    const { report, output } = await run(fileOf('host-names-preferred'), steps, ...flags);
+    const verdicts = Object.fromEntries(report.faults.map(({ id, verdict }) => [id, verdict]));
+    expect(verdicts, output).toEqual({ f1: 'pass', f2: 'pass', f3: 'fail' });
+    expect(redChecks(report), output).toContain('topology-converged');
+    expect(report.checks.find(({ id }) => id === 'ip-rewrite')?.note).toContain('host name');
+  });
+
+  test.each<[fault: string, flags: string[]]>([
+    ['master-delete', []],
+    ['node-stop', ['--nodes', '7']],
+  ])('min-replicas-to-write is red while the victim of %s is away', async (fault, flags) => {
+    const { report, output } = await run(fileOf('min-replicas-to-write'), [{ fault }], ...flags);
+    expect(report.verdict, output).toBe('fail');
+    expect(redChecks(report), output).toContain('outage-within-budget');
+  });
+
+  test('tls-only is refused with the flag to give, and passes with it', async () => {
+    using workspace = openWorkspace();
+    const made = issueServingCertificate(['redis'], [], { authority: 'case', peers: true });
+    const text = [made.ca, made.certificate, made.key].reduce(
+      (rest, pem) => rest.replace('made-by-the-test', btoa(pem)),
+      readFileSync(fileOf('tls-only'), 'utf8'),
+    );
+    const file = join(workspace.dir, 'manifests.yaml');
+    writeFileSync(file, text);
+    const refused = await runTool(workspace, ['plan', '--manifests', file]);
+    expect(refused).toMatchObject({ exitCode: 64, stderr: expect.stringContaining('--tls') });
+    await expectPass(file, [held], '--tls', '--load-pods', '1');
+  });
+});
