@@ -79,7 +79,7 @@ inputs:
     description: 'where the Sentinels'' password is, if they have another one'
     required: false
   tls:
-    description: 'use TLS; where the CA of the servers is: secret:NAME/KEY or file:PATH'
+    description: 'use TLS; where the CA of the servers is: secret:NAME/KEY, file:PATH, or auto (the flag alone): in a Secret that they mount'
     required: false
   tls-client:
     description: 'the client certificate, if the servers ask for one: secret:NAME or file:CERTIFICATE,KEY'
@@ -155,6 +155,9 @@ inputs:
     required: false
   wait-replicas:
     description: 'our app acknowledges a write only when so many replicas have it (WAIT)'
+    required: false
+  load-pods:
+    description: 'how many pods of our app carry the load (default: 2)'
     required: false
   service:
     description: 'your own app''s Service (default: hit-counter-lb)'

@@ -93,7 +93,7 @@ function splitWords(command: CommandName, spec: CommandSpec, words: readonly str
     let value = equals < 0 ? null : word.slice(equals + 1);
     if (value === null && flag.placeholder !== null) {
       value = valueAfter(flag, words[index + 1]);
-      index++;
+      if (value !== null) index++;
     }
     flags.set(flag.name, [...(flags.get(flag.name) ?? []), value ?? 'true']);
   }
@@ -111,10 +111,11 @@ function flagOf(command: CommandName, spec: CommandSpec, label: string): FlagSpe
 
 /**
  * The next word, unless it is a flag. `-1` counts as a value; whether it is a valid one is checked
- * later.
+ * later. Null where there is none and none is needed: its placeholder stands in brackets.
  */
-function valueAfter(flag: FlagSpec, next: string | undefined): string {
+function valueAfter(flag: FlagSpec, next: string | undefined): string | null {
   if (next !== undefined && (!next.startsWith('-') || /^-[\d.]/.test(next))) return next;
+  if (flag.placeholder?.startsWith('[')) return null;
   throw new UsageError(
     `--${flag.name} needs a value: --${flag.name} ${flag.placeholder}${next === undefined ? '' : `, got the flag ${next}`}`,
   );

@@ -61,8 +61,12 @@ type PasswordSource =
   | { readonly kind: 'env'; readonly variable: string }
   | { readonly kind: 'secret'; readonly name: string; readonly key: string };
 
-/** Where to find a certificate: a key in one of the manifests' Secrets, or a file. */
+/**
+ * Where to find a certificate: in a Secret that the servers mount (`auto`), a key in one of the
+ * manifests' Secrets, or a file.
+ */
 export type CertificateSource =
+  | { readonly kind: 'auto' }
   | { readonly kind: 'secret'; readonly name: string; readonly key: string }
   | { readonly kind: 'file'; readonly path: string };
 
@@ -185,6 +189,8 @@ export interface LoadPlan {
   readonly through?: string;
   /** How many replicas must have a write before our own app acknowledges it; left out: none. */
   readonly waitReplicas?: number;
+  /** How many pods of our own app carry the load; left out: two. */
+  readonly pods?: number;
 }
 
 export interface AssertPlan {

@@ -77,6 +77,7 @@ export interface PlanValues {
   readonly key?: string;
   readonly through?: string;
   readonly waitReplicas?: number;
+  readonly loadPods?: number;
   readonly outageBudgetMs?: number;
   readonly greenWithinMs?: number;
   readonly loss?: Plan['assert']['loss'];

@@ -104,6 +104,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       key: values.key ?? null,
       ...(values.through && { through: values.through }),
       ...(values.waitReplicas && { waitReplicas: values.waitReplicas }),
+      ...(values.loadPods && { pods: values.loadPods }),
     },
     assert: {
       outageBudgetMs: values.outageBudgetMs ?? null,

@@ -124,10 +124,11 @@ export const setupFields = {
   tls: {
     path: 'setup.tls',
     flag: 'tls',
-    placeholder: 'SOURCE',
+    placeholder: '[SOURCE]',
     codec: certificateSource(),
     defaultText: null,
-    description: 'use TLS; where the CA of the servers is: secret:NAME/KEY or file:PATH',
+    description:
+      'use TLS; where the CA of the servers is: secret:NAME/KEY, file:PATH, or auto (the flag alone): in a Secret that they mount',
     of: (plan) => plan.setup.tls ?? null,
   },
   tlsClient: {

@@ -50,6 +50,15 @@ export const workloadFields = {
     description: 'our app acknowledges a write only when so many replicas have it (WAIT)',
     of: (plan) => plan.load.waitReplicas ?? null,
   },
+  loadPods: {
+    path: 'workload.pods',
+    flag: 'load-pods',
+    placeholder: 'N',
+    codec: integer(1, 20),
+    defaultText: '2',
+    description: 'how many pods of our app carry the load',
+    of: (plan) => plan.load.pods ?? null,
+  },
   service: {
     path: 'workload.service',
     flag: 'service',

@@ -5,20 +5,23 @@ const secretName = '[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?';
 const secretKey = '[A-Za-z0-9._-]+';
 const file = '[^\\s,]+';
 
-/** Where a certificate is: `secret:NAME/KEY` or `file:PATH`. */
+/** Where a certificate is: `auto` (or `true`, as a switch says it), `secret:NAME/KEY` or `file:PATH`. */
 export function certificateSource(): Codec<CertificateSource> {
-  const pattern = `^(?:secret:(${secretName})/(${secretKey})|file:(${file}))$`;
+  const pattern = `^(?:auto|true|secret:(${secretName})/(${secretKey})|file:(${file}))$`;
   const read = (value: unknown): CertificateSource | undefined => {
-    const [, name, key, path] = matched(pattern, value);
+    const [whole, name, key, path] = matched(pattern, value);
     if (name && key) return { kind: 'secret', name, key };
-    return path ? { kind: 'file', path } : undefined;
+    if (path) return { kind: 'file', path };
+    return whole ? { kind: 'auto' } : undefined;
   };
   return codec({
-    expected: "secret:NAME/KEY or file:PATH (where the CA of the servers' certificates is)",
+    expected: "auto, secret:NAME/KEY or file:PATH (where the CA of the servers' certificates is)",
     pattern,
     read,
-    write: (source) =>
-      source.kind === 'secret' ? `secret:${source.name}/${source.key}` : `file:${source.path}`,
+    write(source) {
+      if (source.kind === 'secret') return `secret:${source.name}/${source.key}`;
+      return source.kind === 'file' ? `file:${source.path}` : 'auto';
+    },
   });
 }
 

@@ -22,7 +22,7 @@ const passwordSource = (title: string) =>
   object(title, { kind: oneOf(['env', 'secret'], 'Kind of source') });
 
 const certificate = (title: string) =>
-  object(title, { kind: oneOf(['secret', 'file'], 'Kind of source') });
+  object(title, { kind: oneOf(['auto', 'secret', 'file'], 'Kind of source') });
 
 const awaited = object('An object and its condition', {
   kind: text('Kind'),
@@ -161,8 +161,9 @@ export const resolvedPlanSchema: SchemaNode = object('The plan as carried out', 
       key: orNull(text('Key that the user’s page counts under; null: found')),
       through: text('Service at which our own app is a plain client'),
       waitReplicas: count('Replicas that our own app waits for, number'),
+      pods: count('Pods of our own app, number'),
     },
-    ['port', 'path', 'key', 'through', 'waitReplicas'],
+    ['port', 'path', 'key', 'through', 'waitReplicas', 'pods'],
   ),
   assert: object(
     'What had to hold',

@@ -16,6 +16,7 @@ import { loadEntry, theirAppService } from './harness/load-entry.ts';
 import { harnessObjects } from './harness/objects.ts';
 import { ownAppObjects } from './harness/own-app.ts';
 import { throughPolicies } from './harness/through-policies.ts';
+import { withMountedCa } from './servers/mounted-tls.ts';
 import { marked } from './servers/part.ts';
 import { requireAccess } from './servers/server-access.ts';
 import { serverWorkloads } from './servers/workloads.ts';
@@ -48,7 +49,7 @@ export async function prepareSetup(
   if (redis.length === 0) throw noServers(setup, existing ? namespace : null);
   withoutIdleHolds(plan, redis); // what cannot be is said before anything is made
   if (!shipped) requireAccess(theirs, redis, setup);
-  const credentials = await credentialsOf(setup, theirs);
+  const credentials = await credentialsOf(withMountedCa(setup, theirs, redis), theirs);
   const besideServers =
     app.own && !plan.faults.assertOnly // nobody asks for its page
       ? await ownAppObjects({ ...plan.load, theirs, redis, sentinels, topology: setup.topology })
@@ -127,9 +128,9 @@ interface AppUnderLoad {
 function appUnderLoad({ load, faults }: Plan, theirs: readonly KubeObject[]): AppUnderLoad {
   const service = load.service ?? defaultAppService;
   const theirApp = theirAppService(theirs, service, load);
-  if (theirApp !== null && (load.through ?? load.waitReplicas) !== undefined) {
+  if (theirApp !== null && (load.through ?? load.waitReplicas ?? load.pods) !== undefined) {
     throw new UsageError(
-      `--through and --wait-replicas tell our own app how to write, and the load goes to yours (Service ${service}); set it there`,
+      `--through, --wait-replicas and --load-pods are about our own app, and the load goes to yours (Service ${service}); set it there`,
     );
   }
   const entry = theirApp === null || faults.assertOnly ? null : loadEntry(theirApp);

@@ -12,7 +12,7 @@ import {
 } from '../servers/redis-service.ts';
 
 /** What our hit-counter should connect to, from the manifests. */
-interface Theirs extends Pick<LoadPlan, 'through' | 'waitReplicas'> {
+interface Theirs extends Pick<LoadPlan, 'through' | 'waitReplicas' | 'pods'> {
   readonly theirs: readonly KubeObject[];
   /** The workloads of the data servers. */
   readonly redis: readonly KubeObject[];
@@ -29,24 +29,24 @@ interface Theirs extends Pick<LoadPlan, 'through' | 'waitReplicas'> {
  * @throws UsageError when there is no such Service
  */
 export async function ownAppObjects(given: Theirs): Promise<KubeObject[]> {
-  const { waitReplicas } = given;
+  const { waitReplicas, pods } = given;
   const variables = {
     ...connection(given),
     ...(waitReplicas && { WAIT_REPLICAS: String(waitReplicas) }),
   };
-  return (await hitCounterManifests()).map((object) =>
-    object.kind === 'Deployment'
-      ? (changeAt(object, ['spec', 'template', 'spec', 'containers'], (containers) =>
-          (containers as readonly Container[]).map((container) => ({
-            ...container,
-            env: [
-              ...(container.env ?? []).filter(({ name }) => !name.startsWith('REDIS_')),
-              ...Object.entries(variables).map(([name, value]) => ({ name, value })),
-            ],
-          })),
-        ) as KubeObject)
-      : object,
-  );
+  return (await hitCounterManifests()).map((object) => {
+    if (object.kind !== 'Deployment') return object;
+    const scaled = changeAt(object, ['spec', 'replicas'], (shipped) => pods ?? shipped);
+    return changeAt(scaled, ['spec', 'template', 'spec', 'containers'], (containers) =>
+      (containers as readonly Container[]).map((container) => ({
+        ...container,
+        env: [
+          ...(container.env ?? []).filter(({ name }) => !name.startsWith('REDIS_')),
+          ...Object.entries(variables).map(([name, value]) => ({ name, value })),
+        ],
+      })),
+    ) as KubeObject;
+  });
 }
 
 interface Container {

@@ -25,6 +25,11 @@ export async function tlsFilesOf(
   objects: readonly KubeObject[],
 ): Promise<TlsFiles | null> {
   if (tls === null) return null;
+  if (tls.kind === 'auto') {
+    throw new UsageError(
+      '--tls: found no ca.crt in a Secret of the manifests that the servers mount (on a running set-up only Secrets that you name are read); say where the CA is: --tls secret:NAME/KEY or --tls file:PATH',
+    );
+  }
   const ca =
     tls.kind === 'secret' ? heldSecret(objects, tls, '--tls') : await read(tls.path, '--tls');
   const part = async (which: 'certificate' | 'key', source: NonNullable<typeof tlsClient>) =>

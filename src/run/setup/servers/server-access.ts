@@ -3,7 +3,8 @@ import type { UsageError } from '../../../model/errors.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { SetupPlan } from '../../../model/plan.ts';
-import { containersOf, mountedFiles, script, usedTexts } from '../../find/used-texts.ts';
+import { containersOf, script, usedTexts } from '../../find/used-texts.ts';
+import { mountedCa } from './mounted-tls.ts';
 
 /** A directive of redis.conf or an argument of the server, with its place in the manifests. */
 interface Directive {
@@ -140,13 +141,8 @@ function authFlag(objects: readonly KubeObject[], server: KubeObject): string {
 
 /** The `--tls secret:NAME/KEY` to suggest, where the pods mount a Secret with a CA. */
 function tlsFlag(objects: readonly KubeObject[], server: KubeObject): string {
-  const ca = mountedFiles(objects, server).find(
-    ({ object, file }) =>
-      object.kind === 'Secret' && file !== null && /^ca\b.*\.(crt|pem)$/.test(file),
-  );
-  return ca
-    ? `--tls secret:${ca.object.metadata.name}/${ca.file}`
-    : '--tls secret:NAME/KEY or --tls file:PATH';
+  const ca = mountedCa(objects, server);
+  return ca ? `--tls secret:${ca.name}/${ca.key}` : '--tls secret:NAME/KEY or --tls file:PATH';
 }
 
 function directivesOf(objects: readonly KubeObject[], server: KubeObject): readonly Directive[] {

@@ -4,7 +4,7 @@ import type { LoadPlan } from '../../../../../src/model/plan.ts';
 import { ownAppObjects } from '../../../../../src/run/setup/harness/own-app.ts';
 
 /** Goal: our app writes in the way that the plan says. */
-async function appWith(load: Pick<LoadPlan, 'through' | 'waitReplicas'>): Promise<string> {
+async function appWith(load: Pick<LoadPlan, 'through' | 'waitReplicas' | 'pods'>): Promise<string> {
   const theirs = await shippedManifests('sentinel-proxy', { nodeTimeoutMs: 5000 });
   const redis = theirs.filter(({ kind }) => kind === 'StatefulSet');
   const app = await ownAppObjects({ ...load, theirs, redis, sentinels: redis, topology: null });
@@ -22,6 +22,11 @@ test('a Service that leads to no server is refused, with those that do', async (
   await expect(appWith({ through: 'redis-metrics' })).rejects.toThrow(
     'there are: redis-nodes, redis-master, redis-replicas, redis-proxy',
   );
+});
+
+test('it has two pods, or as many as the plan says', async () => {
+  expect(await appWith({})).toContain('"replicas":2');
+  expect(await appWith({ pods: 5 })).toContain('"replicas":5');
 });
 
 test('it waits for replicas only when it is told to', async () => {

@@ -20,6 +20,7 @@ const pod = {
 describe('the flags', () => {
   test.each([
     ['secret:kv-tls/ca.crt', { kind: 'secret', name: 'kv-tls', key: 'ca.crt' }],
+    ['auto', { kind: 'auto' }],
     ['file:certs/ca.crt', { kind: 'file', path: 'certs/ca.crt' }],
   ])('--tls %s', (text, source) => {
     const codec = certificateSource();
@@ -73,6 +74,7 @@ test('without --tls nothing changes', async () => {
 });
 
 test.each([
+  ['auto', /found no ca.crt .* --tls secret:NAME\/KEY/],
   ['secret:other/ca.crt', /the manifests contain no Secret other/],
   ['secret:kv-tls/ca.pem', /secret:kv-tls\/ca.pem: the Secret has no such key/],
   ['secret:kv-tls/tls.key', /^the CA for TLS cannot be read/],

@@ -1,0 +1,30 @@
+import type { KubeObject } from '../../../model/kube-object.ts';
+import type { SetupPlan } from '../../../model/plan.ts';
+import { mountedFiles } from '../../find/used-texts.ts';
+
+/** The Secret and key of a CA that the server's pods mount; null when they mount none. */
+export function mountedCa(
+  objects: readonly KubeObject[],
+  server: KubeObject,
+): { readonly name: string; readonly key: string } | null {
+  for (const { object, file } of mountedFiles(objects, server)) {
+    if (object.kind === 'Secret' && file !== null && /^ca\b.*\.(crt|pem)$/.test(file)) {
+      return { name: object.metadata.name, key: file };
+    }
+  }
+  return null;
+}
+
+/**
+ * Resolves `--tls` without a source to the CA that the servers mount; it stays as it is where they
+ * mount none. A private key is never taken without being named (`--tls-client`).
+ */
+export function withMountedCa(
+  setup: SetupPlan,
+  objects: readonly KubeObject[],
+  servers: readonly KubeObject[],
+): SetupPlan {
+  if (setup.tls?.kind !== 'auto') return setup;
+  const [ca] = servers.flatMap((server) => mountedCa(objects, server) ?? []);
+  return ca ? { ...setup, tls: { kind: 'secret', ...ca } } : setup;
+}
