@@ -16,7 +16,10 @@ import { knownBadFolder } from './manifests.ts';
 
 export interface ZooOptions {
   readonly provider: string;
-  /** Flags that say where the next run goes, in place of the provider's name. */
+  /**
+   * Flags that say where the next run goes, in place of the provider's name. A pause is done from
+   * the node, which only a run with a cluster of its own reaches.
+   */
   readonly place?: () => readonly string[];
   /** How many runs at a time; more than the machine bears make the evidence too thin to judge. */
   readonly jobs: number;
@@ -234,9 +237,10 @@ async function runOnce(
   const reportDir = join(dir, 'report');
   const startMs = performance.now();
   try {
-    const placed = options.place
-      ? args.toSpliced(args.indexOf('--provider'), 2, ...options.place())
-      : args;
+    const placed =
+      options.place && !args.includes('process-pause')
+        ? args.toSpliced(args.indexOf('--provider'), 2, ...options.place())
+        : args;
     const ended = await spawnTool([...placed, '--report-dir', reportDir], dir, options.signal);
     const report = readReport(join(reportDir, 'report.json'));
     return {
