@@ -31,6 +31,8 @@ const reworded: Readonly<Record<string, string>> = {
     'The master came back empty before a replica took over, and its replica copied the empty data: nothing was saved on a volume that outlives the pod. Either there is no volume at the data folder, or appendonly is off and no snapshot was made at the end (save "", SHUTDOWN NOSAVE in a hook, a kill), or something removes the files when the pod starts',
   'A pod crashes again and again: its reason and last log lines say why (a start script that fails, an unknown directive, a wrong address to bind)':
     'A pod crashes again and again. Its reason and last log lines say why (a failing start script, an unknown directive, a wrong address to bind)',
+  'The fault took the volume too, so an empty new node came back: somebody has to introduce it (CLUSTER MEET), make it a replica and have the old one forgotten':
+    'The fault deleted the volume too, so an empty new node came back. Somebody has to introduce it to the others (CLUSTER MEET), make it a replica, and remove the old node',
 };
 const said = ({ checks }: Report) =>
   checks.map(({ id, verdict, why = '', faultId = null }) => ({
