@@ -1,5 +1,5 @@
 /**
- * `node scripts/results/all-pods.ts [--provider NAME] [--runs N] [--one-cluster] [--seed N] [--rate N] [--keep DIR]`: the
+ * `node scripts/results/all-pods.ts [--provider NAME] [--runs N] [--jobs N] [--one-cluster] [--seed N] [--rate N] [--keep DIR]`: the
  * Sentinel set-up with claims loses all its pods at once, N times. Ends with 1 unless each time one master is back
  * within 20 s with the data. `--one-cluster`: the runs on kind share one. `--keep`: the reports that are not OK stay there.
  */
@@ -17,6 +17,7 @@ const { values } = parseArgs({
   options: {
     provider: { type: 'string', default: 'embedded' },
     runs: { type: 'string', default: '20' },
+    jobs: { type: 'string', default: '1' },
     'one-cluster': { type: 'boolean', default: false },
     seed: { type: 'string', default: '1' },
     rate: { type: 'string', default: '80' },
@@ -40,7 +41,15 @@ const firstSeed = Number(values.seed);
 let failed = 0;
 const cluster = values['one-cluster'] && values.provider === 'kind' ? await openLabRuns() : null;
 await using _closed = { [Symbol.asyncDispose]: async () => cluster?.close() };
-for (let seed = firstSeed; seed < firstSeed + Number(values.runs); seed++) {
+const seeds = Array.from({ length: Number(values.runs) }, (_, index) => firstSeed + index).values();
+await Promise.all(
+  Array.from({ length: Number(values.jobs) }, async () => {
+    for (const seed of seeds) await measure(seed);
+  }),
+);
+process.exitCode = failed === 0 ? 0 : 1;
+
+async function measure(seed: number): Promise<void> {
   using workspace = openWorkspace();
   const { exitCode, stderr } = await startRun(workspace, [
     ...(cluster?.flagsFor(`all-pods-${seed}`) ?? ['--provider', values.provider]),
@@ -72,7 +81,6 @@ for (let seed = firstSeed; seed < firstSeed + Number(values.runs); seed++) {
     ok ? 'ok' : 'NOT OK',
   ]);
 }
-process.exitCode = failed === 0 ? 0 : 1;
 
 /** From the deletion to that moment of the master that was deleted. */
 function sinceDeletion({ faults }: Report, moment: 'firstAckMs' | 'redundantMs'): number | null {
