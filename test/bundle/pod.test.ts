@@ -74,7 +74,7 @@ describe('pod.cjs', () => {
       ['hit-counter'],
       { REDIS_HOST: 'x', REDIS_MODE: 'y' },
       64,
-      /cluster, single, sentinel, not 'y'/,
+      /cluster, single, sentinel, auto, not 'y'/,
     ],
   ])('%j with %j exits %i and says why', async (program, env, code, message) => {
     const ended = await start(program, env).exit;

@@ -15,6 +15,7 @@ import {
   redChecks,
   runTool,
   type StoredReport,
+  startTool,
   type ToolResult,
   type Workspace,
 } from '../support/run-tool.ts';
@@ -267,6 +268,22 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     const told = await provider.logs('kv-0', 'redis', {}, signal);
     expect(told).toMatch(/"INFO"/i);
     expect(told).not.toMatch(/"(SET|DEL|INCR|RPUSH|MULTI|EVAL|CONFIG" "SET)"/i);
+
+    // a run that is killed under load leaves its keys to `clean`
+    const untilKeys = (what: string, holds: (seen: string) => boolean) =>
+      waitFor({ what, timeoutMs: 90_000, everyMs: 300, signal }, async () => {
+        const seen = (await redis('kv-0', 'keys', '*')).trim();
+        return holds(seen) ? { done: true, value: seen } : { done: false, seen };
+      });
+    await redis('kv-0', 'set', 'hits', '7');
+    cloud.serve(provider.namespace);
+    const killed = startTool(workspace, ['run', ...there, '--existing', '--fault', 'noop']);
+    const loaded = await untilKeys('a ledger', (seen) => seen.includes(':ledger')).catch(String);
+    killed.child.kill('SIGKILL');
+    const { stdout, stderr } = await killed.result;
+    expect(loaded, stderr + stdout).toContain(':ledger');
+    expect((await runTool(workspace, ['clean'])).exitCode).toBe(0);
+    await untilKeys('their key alone', (seen) => seen === 'hits');
 
     await redis('kv-1', 'replicaof', 'kv-0.kv', '1');
     const broken = await look();

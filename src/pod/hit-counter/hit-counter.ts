@@ -8,6 +8,7 @@ import { type HttpService, sendText, serveHttp } from '../http.ts';
 import { loginsOf } from '../logins.ts';
 import { ClusterCounter } from './cluster-counter.ts';
 import type { Counter, CounterResult } from './counter.ts';
+import { DetectingCounter } from './detecting-counter.ts';
 import { MasterFinder } from './master-finder.ts';
 import { SentinelCounter } from './sentinel-counter.ts';
 import { SentinelCounters } from './sentinel-counters.ts';
@@ -64,7 +65,7 @@ export async function startHitCounter(env: Environment, host?: string): Promise<
 }
 
 function counterOf(env: Environment): Counter {
-  const mode = oneOf(env, 'REDIS_MODE', ['cluster', 'single', 'sentinel']);
+  const mode = oneOf(env, 'REDIS_MODE', ['cluster', 'single', 'sentinel', 'auto']);
   const logins = loginsOf(env);
   const options = {
     ...logins.data,
@@ -84,6 +85,7 @@ function counterOf(env: Environment): Counter {
     host: requiredText(env, 'REDIS_HOST'),
     port: integer(env, 'REDIS_PORT', 6379, { low: 1, high: 65535 }),
   };
+  if (mode === 'auto') return new DetectingCounter(address, options);
   return mode === 'cluster'
     ? new ClusterCounter(address, options)
     : new SingleCounter(address, options);

@@ -288,6 +288,12 @@ describe('on a single master (REDIS_MODE single)', () => {
     expect(await ledgerOf(server, 'hits')).toHaveLength(1);
   });
 
+  it('finds out by itself that it is no cluster', async () => {
+    server = await RedisProcess.start();
+    await startApp({ ...env(), REDIS_MODE: 'auto' });
+    expect(await hitUntilOk('/')).toMatchObject({ value: 1 });
+  });
+
   it('uses the password, and says NOAUTH without it', async () => {
     server = await RedisProcess.start(['--requirepass', 'right']);
     await startApp({ ...env(), REDIS_PASSWORD: 'right' });

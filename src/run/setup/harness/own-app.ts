@@ -101,19 +101,15 @@ function namedService({ theirs, redis, sentinels }: Theirs, name: string): Servi
 }
 
 /** The settings of a client that starts from one address, and follows a cluster's redirects. */
-function direct(given: Theirs, host: ServicePort): Readonly<Record<string, string>> {
-  const isCluster = given.sentinels.length === 0 && inClusterMode(given);
-  return { ...single(host), ...(isCluster ? { REDIS_MODE: 'cluster' } : {}) };
+function direct(
+  { sentinels, topology }: Theirs,
+  host: ServicePort,
+): Readonly<Record<string, string>> {
+  if (sentinels.length > 0 || topology?.startsWith('cluster') === false) return single(host);
+  return { ...single(host), REDIS_MODE: topology === null ? 'auto' : 'cluster' };
 }
 
 /** The settings of a plain client with one address. */
 function single({ name, port }: ServicePort): Readonly<Record<string, string>> {
   return { REDIS_MODE: 'single', REDIS_HOST: name, REDIS_PORT: String(port) };
-}
-
-/** Servers in cluster mode can be told by their arguments, their configuration or their image. */
-function inClusterMode({ theirs, topology }: Theirs): boolean {
-  if (topology !== null) return topology.startsWith('cluster');
-  const text = JSON.stringify(theirs.filter(({ kind }) => kind !== 'Service'));
-  return /cluster/i.test(text.replaceAll(/cluster\.local|clusterIP|ClusterRole\w*/g, ''));
 }

@@ -51,13 +51,13 @@ describe('our app asks', () => {
   test.each([true, false])('a single server (topology told: %s)', async (told) => {
     const theirs = await shipped('standalone');
     expect(await connectionTo(theirs, told ? 'standalone' : null)).toMatchObject({
-      REDIS_MODE: 'single',
+      REDIS_MODE: told ? 'single' : 'auto',
       REDIS_HOST: 'redis',
       REDIS_PORT: '6379',
     });
   });
   test.each(['cluster', 'cluster-auth'] as const)('%s as a cluster', async (topology) => {
-    expect(await connectionTo(await shipped(topology), null)).toMatchObject({
+    expect(await connectionTo(await shipped(topology), topology)).toMatchObject({
       REDIS_MODE: 'cluster',
       REDIS_HOST: 'redis-cluster',
     });
@@ -76,7 +76,7 @@ describe('our app asks', () => {
     );
     const theirs = parseManifests(readFileSync(file, 'utf8'), file);
     expect(await connectionTo(theirs, null)).toMatchObject({
-      REDIS_MODE: 'single',
+      REDIS_MODE: 'auto',
       REDIS_HOST: 'redis-master',
     });
   });
