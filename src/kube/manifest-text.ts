@@ -9,6 +9,7 @@ import {
   positionOf,
   rememberSource,
 } from './manifest-source.ts';
+import { withoutNullFields } from './null-fields.ts';
 
 /**
  * The Kubernetes objects in a YAML or JSON text; lists are split into their items.
@@ -76,7 +77,7 @@ function objectsOf(document: YamlDocument, prefix: YamlPath, value: unknown): Ku
     );
   }
   const object: KubeObject = {
-    ...value,
+    ...withoutNullFields(value),
     apiVersion: value.apiVersion as string,
     kind,
     metadata: { ...metadata, name, ...textsOf(metadata) },
