@@ -70,7 +70,7 @@ describe.concurrent('set-ups from the field', () => {
   test('app-probes-count passes, and says that somebody else counts', async () => {
     const flags = ['--pattern', '(\\d+) page views'];
     const { reasons } = await expectPass(fileOf('app-probes-count'), [held], ...flags);
-    expect(reasons.join('\n')).toMatch(/somebody else/i);
+    expect(reasons.join('\n')).toContain('also incremented by others');
   });
 
   test('host-names-preferred outlives one pod with a note, and not all of them', async () => {
