@@ -52,14 +52,14 @@ function startHooks(object: KubeObject, selector: ServerChoice): unknown[] {
   return (containers ?? []).flatMap(({ lifecycle }) => lifecycle?.postStart ?? []);
 }
 
-/** The workloads that have fewer pods than they ask for, one sentence each. */
+/** The servers' workloads that have fewer pods than they ask for, one sentence each. */
 export function missingPods(
   { objects, existing }: Pick<Setup, 'objects' | 'existing'>,
   world: WorldState,
 ): readonly string[] {
   return objects.flatMap(({ kind, metadata: { name }, spec }) => {
-    if (!existing?.has(name) || !['StatefulSet', 'Deployment', 'ReplicaSet'].includes(kind))
-      return [];
+    const isServer = ['redis', 'sentinel'].includes(existing?.get(name) ?? 'other');
+    if (!isServer || !['StatefulSet', 'Deployment', 'ReplicaSet'].includes(kind)) return [];
     const wanted = (spec as { replicas?: number }).replicas ?? 1;
     const there = liveServerPods(world).filter((pod) => workloadOf(pod) === name).length;
     return there >= wanted

@@ -147,3 +147,8 @@ test('what a CronJob does is told to be out of sight', async () => {
     'CronJob rebalance (0 3 * * *): what it does was seen only if it was due during the run',
   );
 });
+
+test('the pods of a set-up that the selector leaves out are not missed', async () => {
+  const existing = new Map([['cache', 'other' as const]]);
+  expect(missingPods({ ...(await prepared()), existing }, emptyWorld)).toEqual([]);
+});
