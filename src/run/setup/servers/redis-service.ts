@@ -43,7 +43,7 @@ export function proxyService(
     (object) => podTemplatePath(object) !== null && !servers.includes(object),
   );
   const onPort = theirs.filter((object) => portsOf(object).some(({ port }) => port === redisPort));
-  const found = serviceOf(onPort, others, { usual: redisPort, server: firstPort });
+  const found = serviceOf(onPort, others, { usual: redisPort, server: proxyPort });
   return found?.leads && found.port === redisPort ? { name: found.name, port: found.port } : null;
 }
 
@@ -69,13 +69,14 @@ export function markedPart(object: KubeObject): string | null {
   return typeof part === 'string' ? part : null;
 }
 
-/** A proxy listens on the first port that it declares. */
-function firstPort(workload: KubeObject): { readonly port: number } | null {
+/** A proxy listens on Redis's port if it declares that, or else on the first that it declares. */
+function proxyPort(workload: KubeObject): { readonly port: number } | null {
   const { containers = [] } = (podOf(workload).spec ?? {}) as {
     containers?: readonly { ports?: readonly { containerPort: number }[] }[];
   };
-  const [first] = containers.flatMap(({ ports = [] }) => ports);
-  return first ? { port: first.containerPort } : null;
+  const declared = containers.flatMap(({ ports = [] }) => ports);
+  const found = declared.find(({ containerPort }) => containerPort === redisPort) ?? declared[0];
+  return found ? { port: found.containerPort } : null;
 }
 
 /**

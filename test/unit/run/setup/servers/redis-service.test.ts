@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { KubeObject } from '../../../../../src/model/kube-object.ts';
 import {
+  proxyService,
   redisService,
   sentinelService,
 } from '../../../../../src/run/setup/servers/redis-service.ts';
@@ -85,4 +86,17 @@ test('Sentinels beside the servers are found by the headless Service of their po
   const headless = service('kv', [{ port: 6379 }], { clusterIP: 'None' });
   expect(sentinelService([headless], [pods])).toEqual({ name: 'kv', port: 26_379 });
   expect(sentinelService([service('kv', [{ port: 6379 }])], [pods])).toBeNull();
+});
+
+function proxyWith(container: object) {
+  const labels = { app: 'front' };
+  const template = { metadata: { labels }, spec: { containers: [{ name: 'c', ...container }] } };
+  const front = service('front', [{ port: 6379, targetPort: 'redis' }], { selector: labels });
+  return proxyService([servers, object('Deployment', 'front', { template }), front], [servers]);
+}
+const clientPort = { name: 'redis', containerPort: 6379 };
+
+test('a proxy may declare the port of its probes first', () => {
+  const ports = [{ name: 'probe', containerPort: 8888 }, clientPort];
+  expect(proxyWith({ image: 'haproxy:3', ports })).toEqual({ name: 'front', port: 6379 });
 });
