@@ -2,9 +2,14 @@ import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { asMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { isCalledMasters } from '../../../rules/master-service.ts';
-import { type WrittenServer, writtenSentinel, writtenServer } from '../../find/written-servers.ts';
+import {
+  scriptedServers,
+  type WrittenServer,
+  writtenSentinel,
+  writtenServer,
+} from '../../find/written-servers.ts';
 import { partLabel } from './part.ts';
-import { redisPort, sentinelPort } from './server-container.ts';
+import { redisPort, runsServer, sentinelPort } from './server-container.ts';
 
 /**
  * The Service that leads to the servers' data port: first one that is named after the master,
@@ -32,15 +37,19 @@ export function sentinelService(
 }
 
 /**
- * The first Service on Redis's port that leads to a workload other than the servers: a proxy in
- * front of them.
+ * The first Service on Redis's port that leads to a workload without a server: a proxy in front of
+ * the servers.
  */
 export function proxyService(
   theirs: readonly KubeObject[],
   servers: readonly KubeObject[],
 ): ServicePort | null {
   const others = theirs.filter(
-    (object) => podTemplatePath(object) !== null && !servers.includes(object),
+    (object) =>
+      podTemplatePath(object) !== null &&
+      !servers.includes(object) &&
+      !runsServer(podOf(object)) &&
+      scriptedServers(theirs, object).size === 0,
   );
   const onPort = theirs.filter((object) => portsOf(object).some(({ port }) => port === redisPort));
   const found = serviceOf(onPort, others, { usual: redisPort, server: proxyPort });

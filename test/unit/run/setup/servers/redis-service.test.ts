@@ -100,3 +100,7 @@ test('a proxy may declare the port of its probes first', () => {
   const ports = [{ name: 'probe', containerPort: 8888 }, clientPort];
   expect(proxyWith({ image: 'haproxy:3', ports })).toEqual({ name: 'front', port: 6379 });
 });
+
+test('the server of another set-up is no proxy', () => {
+  expect(proxyWith({ image: 'redis:8', ports: [clientPort] })).toBeNull();
+});
