@@ -82,8 +82,9 @@ export function withVariables(text: string, env: ContainerSpec['env'] = []): str
   );
 }
 
-/** How a server is started as a Sentinel. */
-const sentinelWords = /\b(redis|valkey)-sentinel\b|--sentinel\b/;
+/** How a server is started as a Sentinel; not a host of that name, after `-h` or in an address. */
+const sentinelWords =
+  /(?<!(?:\s-h\s+|=)["']?|[-.@]|\/\/)\b(redis|valkey)-sentinel\b(?!:|-[\d$])|--sentinel(?![\w.-])/;
 const sentinelImage = /(^|\/)(redis|valkey)-sentinel(:|@|$)/;
 
 /**
@@ -144,7 +145,7 @@ function runsClient(container: ContainerSpec): boolean {
 
 /** Matches the server's program where it is started, and not a host of the same name. */
 const serverProgram =
-  /(?:^|\bexec\s+|[;&|({]\s*|\/|-c\s+)(redis|valkey|keydb|redis-stack)-server\b/;
+  /(?:^|\bexec\s+|[;&|({]\s*|(?<!\/)\/|-c\s+)(redis|valkey|keydb|redis-stack)-server\b/;
 
 /** Matches an image that is named after a server: `redis:8`, `bitnami/redis-cluster:7`. */
 const serverImage =

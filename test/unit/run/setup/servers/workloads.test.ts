@@ -74,3 +74,22 @@ test('the container and the port that the plan names decide, whatever the image 
   expect(named({ container: 'store' }, 'app=other')).toEqual({});
   expect(named({ container: 'nobody' })).toEqual({});
 });
+
+const podsOf = (name: string, ...containers: readonly object[]): KubeObject => ({
+  apiVersion: 'apps/v1',
+  kind: 'StatefulSet',
+  metadata: { name },
+  spec: { template: { metadata: { labels: { app: name } }, spec: { containers } } },
+});
+
+test.each([
+  ['redis:8', 'm=$(redis-cli -h redis-sentinel -p 26379 ping); exec redis-server /c', 'redis'],
+  ['redis:8', 'nslookup redis-sentinel-0.redis-sentinel; exec redis-server /c', 'redis'],
+  ['redis:8', 'cp /ro/c /c; /usr/bin/redis-sentinel /c', 'sentinel'],
+  ['exporter', 'export --redis.addr redis-sentinel:26379', null],
+  ['shop', 'serve --sentinel-host=redis-sentinel', null],
+  ['shop', 'celery -b redis://redis-server:6379 worker', null],
+])('a host is no program: %s with %s', (image, line, part) => {
+  const pods = podsOf('x', { name: 'c', image, command: ['sh', '-c', line] });
+  expect(serverWorkloads([pods], null).partIn(pods)).toBe(part);
+});
