@@ -137,8 +137,8 @@ function portsOf(
 
 /**
  * Where labels select the servers, Sentinels with the same labels belong to them, and other
- * Sentinels in the namespace belong to another set-up. If no Sentinel has these labels, nothing
- * tells them apart, so all count.
+ * Sentinels in the namespace belong to another set-up. If no Sentinel has these labels, all count
+ * but those that share their pod with a server that was not selected.
  */
 function chosenSentinels(
   all: readonly KubeObject[],
@@ -149,7 +149,7 @@ function chosenSentinels(
     const labels = podOf(object)?.metadata?.labels ?? {};
     return [...selector].every(([key, value]) => labels[key] === value);
   });
-  return chosen.length > 0 ? chosen : all;
+  return chosen.length > 0 ? chosen : all.filter((object) => !runsServer(podOf(object) ?? object));
 }
 
 function podOf(object: KubeObject): KubeObject | null {

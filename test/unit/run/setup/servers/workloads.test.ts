@@ -93,3 +93,13 @@ test.each([
   const pods = podsOf('x', { name: 'c', image, command: ['sh', '-c', line] });
   expect(serverWorkloads([pods], null).partIn(pods)).toBe(part);
 });
+
+const server = { name: 'redis', image: 'redis:8' };
+const sentinel = { name: 'sentinel', image: 'redis:8', command: ['redis-sentinel', '/c'] };
+
+test('Sentinels without the selected labels count, unless they run beside other servers', () => {
+  const beside = (other: KubeObject) =>
+    serverWorkloads([podsOf('cache', server), other], 'app=cache').sentinels;
+  expect(beside(podsOf('watch', sentinel))).toHaveLength(1);
+  expect(beside(podsOf('queue', server, sentinel))).toEqual([]);
+});
