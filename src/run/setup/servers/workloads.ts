@@ -49,12 +49,16 @@ export function serverWorkloads(
     podOf(object) === null || operators.includes(object) ? null : writtenSentinel(objects, object);
   const everySentinel = objects.filter((object) => sentinelIn(object) !== null);
   const sentinels = chosenSentinels(everySentinel, selector);
+  const redisPorts = portsOf(redis, redisIn);
+  const sentinelPorts = portsOf(sentinels, sentinelIn);
+  // Charts often call every container after themselves: that name alone shows no Sentinel.
+  for (const name of redisPorts.keys()) if (!name.includes('/')) sentinelPorts.delete(name);
   return {
     selector,
     redis,
     sentinels,
-    redisPorts: portsOf(redis, redisIn),
-    sentinelPorts: portsOf(sentinels, sentinelIn),
+    redisPorts,
+    sentinelPorts,
     partIn(object) {
       if (redis.includes(object)) return 'redis';
       if (podOf(object) !== null && scriptedClient(objects, object)) return 'other';

@@ -103,3 +103,8 @@ test('Sentinels without the selected labels count, unless they run beside other 
   expect(beside(podsOf('watch', sentinel))).toHaveLength(1);
   expect(beside(podsOf('queue', server, sentinel))).toEqual([]);
 });
+
+test('a Sentinel in a container called as that of the servers is known only by its workload', () => {
+  const both = [podsOf('cache', server), podsOf('watch', { ...sentinel, name: 'redis' })];
+  expect([...serverWorkloads(both, null).sentinelPorts.keys()]).toEqual(['watch/redis']);
+});
