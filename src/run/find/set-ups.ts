@@ -190,12 +190,12 @@ function textOf(objects: readonly KubeObject[], workload: KubeObject | undefined
 
 /**
  * Whether a text uses one of the names as a host: before a domain, with a port, or as a whole
- * value. A container of the same name does not count.
+ * value. A container or a file of the same name does not count, nor does a link to redis.io.
  */
 function mentions(text: string, names: readonly string[]): boolean {
   return names.some((name) =>
     new RegExp(
-      `(^|[\\s"'=/@,])${name.replaceAll('.', '\\.')}(-\\d+)?(\\.[a-z]|:\\d{2,5}\\b|[\\s"',]+\\d{2,5}\\b)|"value":"${name}"`,
+      `(^|[\\s"'=/@,])${name.replaceAll('.', '\\.')}(-\\d+)?(\\.(?!(conf|sh|log|pid|sock|io)\\b)[a-z]|:\\d{2,5}\\b|[\\s"',]+\\d{2,5}\\b)|"value":"${name}"`,
       'm',
     ).test(text),
   );

@@ -168,3 +168,8 @@ test('each is listed with a selector that is its own', () => {
   ];
   expect(selectorText(same.slice(0, 1), same.slice(1))).toContain('no label of its own');
 });
+
+test('a file called redis.conf does not name the workload redis', () => {
+  const called = [set('redis', {}), set('cache', { args: ['/etc/redis/redis.conf'] })];
+  expect(groups(called, [{ workload: 'redis' }, cache]).sort()).toEqual(['cache', 'redis']);
+});
