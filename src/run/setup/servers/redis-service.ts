@@ -23,8 +23,25 @@ export function redisService(
   const masters = theirs.filter(({ metadata }) => isCalledMasters(metadata.name));
   const wanted = dataServers(theirs);
   const own = serviceOf(masters, redis, wanted);
-  const found = own?.leads ? own : serviceOf(theirs, redis, wanted);
+  const found = own?.leads
+    ? own
+    : (byRole(masters, redis, theirs) ?? serviceOf(theirs, redis, wanted));
   return found && { name: found.name, port: found.port };
+}
+
+/** The first of these that leads to a server once an operator or a sidecar has labelled its pod. */
+function byRole(
+  candidates: readonly KubeObject[],
+  redis: readonly KubeObject[],
+  theirs: readonly KubeObject[],
+): ServicePort | null {
+  const workloads = theirs.filter((object) => podTemplatePath(object) !== null);
+  for (const service of candidates) {
+    if (service.kind !== 'Service' || workloads.some((one) => selects(service, one))) continue;
+    const port = dataPort(service, redis, theirs);
+    if (port !== null) return { name: service.metadata.name, port };
+  }
+  return null;
 }
 
 /** The same for the Sentinels. Without such a Service nobody can ask them. */

@@ -104,3 +104,23 @@ test('a proxy may declare the port of its probes first', () => {
 test('the server of another set-up is no proxy', () => {
   expect(proxyWith({ image: 'redis:8', ports: [clientPort] })).toBeNull();
 });
+
+test('the Service of the master, by a label that an operator puts on its pod', () => {
+  const all = service('kv', [{ port: 6379 }]);
+  const master = (app: string) =>
+    service(`${app}-master`, [{ port: 6379 }], { selector: { app, 'redis-role': 'master' } });
+  expect(pointedAt(all, master('kv'))?.name).toBe('kv-master');
+  expect(pointedAt(all, master('queue'))?.name).toBe('kv');
+});
+
+test('not the Service of another workload that has this label from the start', () => {
+  const selector = { app: 'kv', role: 'master' };
+  const other = object('StatefulSet', 'queue', {
+    template: {
+      metadata: { labels: selector },
+      spec: { containers: [{ name: 'redis', image: 'redis:8' }] },
+    },
+  });
+  const master = service('queue-master', [{ port: 6379 }], { selector });
+  expect(pointedAt(service('kv', [{ port: 6379 }]), master, other)?.name).toBe('kv');
+});
