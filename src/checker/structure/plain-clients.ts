@@ -58,7 +58,7 @@ export function withPlainClients(
     const leads = before.length > 0 && before.every(({ server }) => server === reign?.before);
     if (reign === null || !leads) return [];
     const during = all.filter(({ atUs }) => atUs > fault.beginUs && atUs <= fault.endUs);
-    return [{ address, reign, during }];
+    return [{ address, reign, during, tookWrites: before.some(({ error }) => error === null) }];
   });
   const looks = seen.map((way) => lookAt(story, fault, greenUs, way));
   const silent = [...ways].flatMap(([address, all]) => {
@@ -88,6 +88,8 @@ interface Way {
   readonly address: string;
   readonly reign: Reign;
   readonly during: readonly Answers[];
+  /** Before the fault. Then a refusal is no proof of the recovery. */
+  readonly tookWrites: boolean;
 }
 
 /** What the results at one address add to a check. */
@@ -131,9 +133,10 @@ function lookAt(story: RunStory, fault: FaultStory, greenUs: number | null, way:
     const text = `${who} ${address} reached ${pod} ${astray} times after the recovery (${first.error ?? 'acknowledged'}), and ${reign.pod} is the master`;
     return look(id, 'fail', text, [{ kind: 'led-astray', stays: first.stays }]);
   }
-  const reached = countOf(after.filter(({ stays, server }) => !stays && server === reign.now));
+  const served = after.filter(({ error }) => error === null || !way.tookWrites);
+  const reached = countOf(served.filter(({ stays, server }) => !stays && server === reign.now));
   if (reached < enough) {
-    const text = `only ${reached} new connections to ${address} were answered after the recovery, ${enough} are needed`;
+    const text = `only ${reached} new connections to ${address} were served after the recovery, ${enough} are needed`;
     return look(id, 'inconclusive', text);
   }
   const text = `${reached} new connections to ${address} after the recovery, all to ${reign.pod}`;

@@ -62,9 +62,15 @@ test.each([
   ['new connections at the very end count', answers(100, 1), 'pass'],
   ['later ones do not count', answers(101, 1), 'inconclusive'],
   ['unanswered ones do not count', answers(50, null), 'inconclusive'],
+  ['refused writes do not count', answers(50, 1, { error: 'NOREPLICAS' }), 'inconclusive'],
   ['a client that stayed does not count', answers(50, 1, { stays: true }), 'inconclusive'],
 ])('as proof of the recovery, %s', (_, last, verdict) => {
   expect(judged([led, last])?.verdict).toBe(verdict);
+});
+
+test('an address that took no writes before the fault only has to lead to the master', () => {
+  const refused = { error: 'NOREPLICAS' } as const;
+  expect(judged([answers(9, 0, refused), answers(50, 1, refused)])?.verdict).toBe('pass');
 });
 
 describe('an address without an answer up to the fault', () => {
