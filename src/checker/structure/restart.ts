@@ -46,8 +46,7 @@ export function restartOf(
  */
 function wentOn({ events }: RunStory, span: Span, uid: string, atUs: number): boolean | null {
   const views = ofKind(events, 'view').filter(({ view }) => view.uid === uid);
-  const runIdAt = (us: number) => views.findLast((one) => one.atUs <= us)?.view.server?.runId;
-  const was = runIdAt(span.fromUs);
+  const was = views.findLast((one) => one.atUs <= span.fromUs)?.view.server?.runId;
   if (was === undefined) return null;
   const turns = views.filter(({ view }) => view.server?.runId === was).map(({ turn }) => turn);
   const isSeen = ofKind(events, 'looks').some((event) =>
@@ -56,7 +55,8 @@ function wentOn({ events }: RunStory, span: Span, uid: string, atUs: number): bo
     ),
   );
   if (isSeen) return true;
-  return runIdAt(span.toUs) === was ? null : false;
+  const last = views.findLast((one) => one.atUs <= span.toUs && one.view.status !== 'unreachable');
+  return last?.view.server?.runId === was ? null : false;
 }
 
 /** Whether the kubelet says, then or right afterwards, that a container was ended from outside. */

@@ -100,24 +100,27 @@ function untouchedTroubles(story: RunStory, fault: FaultStory): readonly Trouble
       .filter(({ uid }) => !aimed.has(uid))
       .map((pod) => [pod.uid, pod] as const),
   );
-  const span = { fromUs: fault.beginUs, toUs: fault.endUs };
   const runIds = new Map(
     [...others.keys()].flatMap((uid) => {
       const runId = fault.before.views.get(uid)?.server?.runId;
       return runId === undefined ? [] : [[uid, runId] as const];
     }),
   );
-  const restarted = new Set<string>();
+  const restarted = new Map<string, number>();
   const anew: (Trouble & { readonly uid: string })[] = [];
   const found: Trouble[] = [];
   for (const event of during(story.events, fault)) {
     if (event.kind === 'pod') {
       const { pod } = event;
       const before = others.get(pod.uid);
+      // A new server that an earlier restart accounts for is the one that has to go on now.
+      const times = restarted.get(pod.uid) ?? 0;
+      const begun = anew.filter(({ uid }) => uid === pod.uid)[times - 1];
+      const span = { fromUs: begun?.atUs ?? fault.beginUs, toUs: fault.endUs };
       const restart = before && restartOf(story, span, before, event, whose);
       if (!restart) continue;
       others.set(pod.uid, pod);
-      if (restart.kind !== 'beside') restarted.add(pod.uid);
+      if (restart.kind !== 'beside') restarted.set(pod.uid, times + 1);
       found.push(restart);
     } else if (event.kind === 'pod-gone' && others.has(event.uid)) {
       const text = `${event.name}, ${whose}, was removed`;

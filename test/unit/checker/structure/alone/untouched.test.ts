@@ -15,6 +15,7 @@ import {
   span,
   stillFrom,
   us,
+  viewAt,
 } from './bare-story.ts';
 
 /** The fault aims at redis-0 from 10 s to 100 s; redis-3 replaces it. Green begins at 30 s and has lasted at 40 s. */
@@ -117,6 +118,16 @@ describe.each([
     const blind = faultStory({ before: { ...worldOf(), views: new Map() } });
     const story = bareStory([...restart, ...seen]);
     expect(withUntouched(story, blind, greenFinding, us(30)).verdict).toBe('inconclusive');
+  });
+  test('is undecided where the only later look got no answer', () => {
+    const view = { ...serverView(index, 0), status: 'unreachable', server: null } as const;
+    expect(judged([first, ...restart, viewAt(51, view)]).verdict).toBe('inconclusive');
+  });
+  test('is no crash of a server that a standstill had killed before', () => {
+    const kill = [podAt(45, index, endedWith(137)), runs(46, 'second', index, 2)];
+    const later = [podAt(50, index, endedWith(137), exporter), look(51, { turn: 2 })];
+    const events = [podAt(5, index, containerOf()), first, ...kill, ...later];
+    expect(judged(events, stillFrom(15, 45)).verdict).toBe('inconclusive');
   });
   test('does not hide that the server starts anew later', () => {
     expect(judged([...harmless, runs(70, 'second', index, 2)])).toMatchObject({
