@@ -26,7 +26,7 @@ describe.concurrent('two masters under one set of Sentinels that have a password
     ...['--provider', 'embedded', '--manifests', twoMasters, '--image', 'redis:8.0=redis:7.0'],
     ...['--auth', 'secret:redis-passwords/app', '--auth-user', 'app', '--rate', '40'],
   ];
-  const passwords = ['app-of-many-1', 'watchers-only-2'];
+  const passwords = ['app-of-many-1', 'watchers-only-2', 'among-servers-3'];
   test('one fails over, the other is not touched, and no password gets out', async () => {
     using workspace = openWorkspace();
     const sentinels = ['--sentinel-auth', 'secret:redis-passwords/sentinel'];

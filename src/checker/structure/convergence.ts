@@ -5,6 +5,7 @@ import { afterUs } from '../../rules/standstill.ts';
 import { livePods } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
 import { spanAt } from '../guards/proof.ts';
+import { phaseUs, phaseWithin } from '../phases.ts';
 import { type FaultStory, inForceWith, ofKind, type RunStory } from '../run-story.ts';
 import { runsOf, type Stretch, stretches } from './stretches.ts';
 import { type Judgement, judgeStructure, withProof } from './structure.ts';
@@ -67,6 +68,9 @@ export function convergenceFindings(
   const deadlineMs = recoveryMs(story, fault);
   const { expectation } = fault;
   const checks = story.topology.checks.filter(({ applies }) => applies?.(expectation) ?? true);
+  const isWatchedOut =
+    phaseWithin(story.events, 'window', fault.beginUs, fault.endUs) &&
+    phaseUs(story.events, 'audit', 'begin') !== null;
   return checks.map((check): Finding => {
     const { id } = check;
     const { baseUs } = recovery;
@@ -81,6 +85,7 @@ export function convergenceFindings(
             baseUs,
             deadlineUs: afterUs(story.standstills, goneUs(story, fault, baseUs), deadlineMs * 1000),
             contentUs: goneUs(story, fault, baseUs) + deadlineMs * 1000,
+            isWatchedOut,
             neededUs: neededMs * 1000,
             relapseUs: story.timing.silenceMs * 1000,
             standstills: story.standstills,

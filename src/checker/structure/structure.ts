@@ -46,10 +46,19 @@ interface Patience {
    * become right by waiting, so it is a failure if it is still wrong then and to the end.
    */
   readonly contentUs: number;
+  /** The run took the set-up for recovered and went on to its end, so it was not cut short. */
+  readonly isWatchedOut?: boolean;
 }
 
 /** Violations that waiting does not mend: a pod's own address or node id. */
 const content: ReadonlySet<Violation['code']> = new Set(['SELF', 'ID']);
+
+/** A second master, a ghost and a stale Service: no part of a recovery that is over. */
+const leftOver: ReadonlySet<Violation['wrong']['kind']> = new Set([
+  'too-many-masters',
+  'sentinel-count',
+  'service-astray',
+]);
 
 /**
  * Judges one structural check over the time after a fault. Green means that nothing was violated
@@ -107,6 +116,13 @@ function judge(id: CheckId, parts: readonly Stretch[], patience: Patience): Judg
       );
     if (endUs >= patience.contentUs && standing.every(wrong)) {
       return decideRed(id, standing, `not green after ${after(endUs)}`);
+    }
+    const lastUs = endUs - patience.relapseUs;
+    const tail = parts.filter(({ toUs }) => toUs > lastUs);
+    const isLeft = (part: Stretch) =>
+      definite(part, id).some((one) => leftOver.has(one.wrong.kind));
+    if (patience.isWatchedOut && tail.every(isLeft) && !starvedIn(patience, baseUs, endUs)) {
+      return decideRed(id, tail, `not green after ${after(endUs)}, when the recovery was over`);
     }
     const text = `the run looked for only ${after(endUs)}, and it was not green then`;
     return undecidedFor(text, last.violations, lostMs(patience, baseUs, endUs));

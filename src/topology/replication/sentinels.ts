@@ -129,7 +129,8 @@ type Listed = SentinelMaster['sentinels'][number];
 /**
  * Listed Sentinels that are none of the live ones. They are compared by SENTINEL MYID, which each
  * Sentinel sends to the others in its hello. A live Sentinel may not have told its id (silent, or
- * older than 6.2); that many unknown entries are accepted.
+ * older than 6.2); that many unknown entries are accepted. One that is down at an address where
+ * no pod is has no vote either, whatever its id.
  */
 function strangersOf(
   sight: Sight,
@@ -143,6 +144,7 @@ function strangersOf(
     ),
   );
   const untold = others - left.size;
-  const strangers = listed.filter(({ runId }) => !left.delete(runId));
+  const isLost = (one: Listed) => one.flags.includes('s_down') && sight.leadsTo(one) === null;
+  const strangers = listed.filter((one) => isLost(one) || !left.delete(one.runId));
   return strangers.length > untold ? strangers : [];
 }

@@ -106,6 +106,19 @@ test('an id that nobody tells may be that of a Sentinel that is silent', () => {
   expect(wrong(worldOf(0, { sentinels: [listed, silent] }))).not.toContain('no-ghosts GHOST');
 });
 
+test.each([
+  ['10.9.9.9', 's_down', true],
+  ['10.9.9.9', 'disconnected', false],
+  [hostOf(2), 's_down', false],
+])('a live Sentinel that is listed at %s as %s is a ghost: %s', (ip, flag, isGhost) => {
+  const sentinels = [
+    { ip: hostOf(0), port: 26379, runId: 'sentinel-0', flags: ['sentinel'] },
+    { ip, port: 26379, runId: 'sentinel-2', flags: ['sentinel', flag] },
+  ];
+  const world = worldOf(0, { sentinels: [sentinelView(1, 0, { sentinels })] });
+  expect(wrong(world).includes('no-ghosts GHOST')).toBe(isGhost);
+});
+
 test('a Sentinel that nobody ever looked at is none too many', () => {
   const container = { name: 'sentinel', image: 'redis', state: 'running', ready: true } as const;
   const quiet = { reason: null, message: null, exitCode: null, restarts: 0, lastExit: null };

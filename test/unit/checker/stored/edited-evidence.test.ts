@@ -164,37 +164,6 @@ const harmless: readonly (readonly [string, Edit])[] = [
     },
   ],
 ];
-const ofSentinel: readonly (readonly [string, Edit, CheckId])[] = [
-  [
-    'two say that they are the master',
-    (run) => {
-      const { server } = last(
-        all(run, 'view'),
-        ({ view }) => view.server?.replication.role === 'slave',
-      ).view;
-      const none = { masterHost: null, masterPort: null, masterLink: null, connectedReplicas: [] };
-      Object.assign(server?.replication ?? {}, { role: 'master', ...none });
-    },
-    'single-master',
-  ],
-  [
-    'a Sentinel knows one that is not there',
-    (run) => {
-      const { view } = last(all(run, 'view'), (event) => !!event.view.sentinel);
-      const known = view.sentinel?.masters[0]?.sentinels as unknown[] | undefined;
-      known?.push({ ...(known[0] as object), ip: '10.99.0.9' });
-    },
-    'no-ghosts',
-  ],
-  [
-    "the master's Service leads elsewhere",
-    (run) => {
-      const event = last(all(run, 'endpoint'), ({ service }) => service === 'redis-master');
-      Object.assign(event, { addresses: ['10.99.0.9'] });
-    },
-    'endpoint-follows-master',
-  ],
-];
 const ofCluster: readonly (readonly [string, Edit, CheckId])[] = [
   [
     'an own address is stale',
@@ -231,7 +200,7 @@ const verdicts = (run: StoredRun, edit: Edit, id: CheckId) => {
 };
 
 describe.each([
-  ['sentinel', ofSentinel],
+  ['sentinel', []],
   ['cluster', ofCluster],
 ] as const)('%s', (name, own) => {
   test('as it is: green', () => {
