@@ -54,3 +54,17 @@ test('green that was watched too briefly is not put down to servers that did not
   const { verdict, unanswered } = judgeStructure('slots-covered', [part(0, 5)], patience);
   expect([verdict, unanswered]).toEqual(['inconclusive', undefined]);
 });
+
+describe('a run that took the recovery for over and ended at 20 s', () => {
+  const wrong = { kind: 'too-many-masters', pods: ['a', 'b'], wanted: 1 } as const;
+  const split = { ...wrongs.link, wrong };
+  test.each([
+    ['red for a second master during the last node timeout', 15, {}, 'fail'],
+    ['undecided when that came later', 16, {}, 'inconclusive'],
+    ['undecided on a machine that stood still', 15, stillFrom(5, 15), 'inconclusive'],
+  ])('is %s', (_, from, change, verdict) => {
+    const parts = [part(0, from, wrongs.link), part(from, 20, wrongs.link, split)];
+    const watched = { ...patience, isWatchedOut: true, ...change };
+    expect(judgeStructure('topology-converged', parts, watched).verdict).toBe(verdict);
+  });
+});
