@@ -17,6 +17,8 @@ export interface Machine {
   readonly pressure: number | null;
   /** Share of the processors' time that nobody used in the last seconds; null where nobody says. */
   readonly idle: number | null;
+  /** Share of the processors' time that went to programs which are not the tests'. */
+  readonly otherWork: number;
   readonly cpus: number;
 }
 
@@ -27,7 +29,7 @@ const pressedGapMs = 15_000;
  * A run past its start takes a third of a processor: this is room for all of one more on two. With less, every
  * tenth run was left undecided and had to be done again with the machine to itself, which costs more than it gains.
  */
-const leastIdle = 0.2;
+const leastRoom = 0.2;
 /** With idle processors somebody waits for one now and then; always, where a quota holds all back. */
 const pressureLimit = 0.95;
 /** What a machine has while nothing of importance happens on it. */
@@ -37,14 +39,16 @@ const quietPatienceMs = 60_000;
 
 /** Whether the one that is next may start now. `waitedMs`: how long it has been the next one. */
 export function mayStart(machine: Machine, company: Company, waitedMs: number): boolean {
-  const { running, sinceStartMs, pressure, idle, cpus } = machine;
+  const { running, sinceStartMs, pressure, idle, otherWork, cpus } = machine;
   if (running.includes('none')) return false;
   if (company === 'none') {
     return running.length === 0 && (quiet(pressure) || waitedMs >= quietPatienceMs);
   }
   if (running.length === 0) return true;
   const few = company === 'few' || running.includes('few');
-  const hasRoom = idle !== null && idle >= leastIdle && (pressure ?? 0) <= pressureLimit;
+  // A fair scheduler gives a newcomer about half of what other programs use.
+  const room = idle === null ? 0 : ((pressure ?? 0) <= pressureLimit ? idle : 0) + otherWork / 2;
+  const hasRoom = room >= leastRoom;
   return hasRoom
     ? running.length < (few ? cpus + 1 : 4 * cpus) && sinceStartMs >= startGapMs
     : running.length < cpus && sinceStartMs >= pressedGapMs;

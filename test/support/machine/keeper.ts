@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { companies, mayStart } from './admission.ts';
 import { machineVariable } from './berth.ts';
 import { type Counted, countNow, loadBetween } from './load.ts';
+import { countOtherWork } from './other-work.ts';
 import { nextOf, type Waiting } from './queue.ts';
 import { type Turn, tellTurns, turnsVariable } from './turns.ts';
 
@@ -30,6 +31,7 @@ export default function keepMachine(): () => void {
   const ended: Turn[] = [];
   const turns = new Map<string, number>();
   const counted: Counted[] = [];
+  const otherTicks = countOtherWork();
   const atFirst = countNow();
   let atLastOfMany = atFirst;
   let turn = 0;
@@ -83,7 +85,7 @@ export default function keepMachine(): () => void {
     waiter.socket.write('go\n');
   };
   const timer = setInterval(() => {
-    counted.push(countNow());
+    counted.push(countNow(otherTicks()));
     if (counted.length > looks) counted.shift();
     look();
   }, lookEveryMs);

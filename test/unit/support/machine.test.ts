@@ -16,6 +16,7 @@ const idle: Machine = {
   sinceStartMs: Number.POSITIVE_INFINITY,
   pressure: 0.05,
   idle: 0.9,
+  otherWork: 0,
   cpus: 2,
 };
 
@@ -30,6 +31,10 @@ describe('one more run starts', () => {
     [
       'on a machine that is busy with other work, when it would be the only one',
       { pressure: 1, idle: 0 },
+    ],
+    [
+      'where other programs use most of the processors',
+      { running: many(3), sinceStartMs: 5000, pressure: 1, idle: 0, otherWork: 0.6 },
     ],
     [
       'where no processor is idle, one a processor',
@@ -50,6 +55,10 @@ describe('one more run starts', () => {
     ],
     ['while no processor is idle, beside one a processor', { running: many(2), idle: 0.1 }],
     ['where a quota holds all back, beside one a processor', { running: many(2), pressure: 1 }],
+    [
+      'where other programs have little left to give',
+      { running: many(3), idle: 0, otherWork: 0.2 },
+    ],
     ['beside four a processor', { running: many(8), sinceStartMs: 5000 }],
     ['beside one that has the machine to itself', { running: ['none'] }],
     ['where nobody tells how busy it is, beside one a processor', { running: many(2), idle: null }],
@@ -90,14 +99,15 @@ test('files take turns, and who bears little company waits for all others', () =
 test('how busy a machine was, from two looks at what the kernel counts', () => {
   const stat = (idle: number, busy: number) =>
     ticksOf(`cpu  ${busy} 0 0 ${idle} 0 0 0 0 0 0\ncpu0 1`);
-  const first = { atMs: 1000, stalledUs: 5_000_000, ticks: stat(100, 1000) };
-  const last = { atMs: 3000, stalledUs: 6_000_000, ticks: stat(200, 1300) };
-  expect(loadBetween(first, last)).toEqual({ pressure: 0.5, idle: 0.25 });
+  const first = { atMs: 1000, stalledUs: 5_000_000, ticks: stat(100, 1000), otherTicks: 50 };
+  const last = { atMs: 3000, stalledUs: 6_000_000, ticks: stat(200, 1300), otherTicks: 250 };
+  expect(loadBetween(first, last)).toEqual({ pressure: 0.5, idle: 0.25, otherWork: 0.5 });
   expect(loadBetween(first, { ...last, stalledUs: null, ticks: ticksOf('') })).toEqual({
     pressure: null,
     idle: null,
+    otherWork: 0,
   });
-  expect(loadBetween(first, first)).toEqual({ pressure: null, idle: null });
+  expect(loadBetween(first, first)).toEqual({ pressure: null, idle: null, otherWork: 0 });
 });
 
 test('where the time went: how many of each kind, when, and how many at a time', () => {
