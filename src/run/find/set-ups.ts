@@ -1,10 +1,9 @@
-import { podTemplatePath } from '../../kube/pod-template.ts';
-import { asMap, valueAt } from '../../model/json-value.ts';
+import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { type PodState, workloadOf } from '../../model/pod.ts';
 import type { NodeView } from '../../model/view.ts';
 import { liveServerPods, podUidOf, type WorldState } from '../../topology/state.ts';
-import { mountedFiles } from './used-texts.ts';
+import { mentions, textOf } from './mentions.ts';
 
 /** The pods of Redis servers that belong together, sorted by name. */
 export type SetUp = readonly PodState[];
@@ -175,28 +174,4 @@ function hostsIn({ server, sentinel }: NodeView): readonly string[] {
       ...[...replicas, ...sentinels].map((one) => one.ip),
     ]),
   ];
-}
-
-/**
- * Everything that the pods of a workload are configured with: their spec without the images, and
- * the files that they mount.
- */
-function textOf(objects: readonly KubeObject[], workload: KubeObject | undefined): string {
-  if (workload === undefined) return '';
-  const spec = asMap(valueAt(workload, [...(podTemplatePath(workload) ?? []), 'spec']));
-  const told = JSON.stringify(spec, (key, value: unknown) => (key === 'image' ? undefined : value));
-  return [told, ...mountedFiles(objects, workload).map(({ text }) => text)].join('\n');
-}
-
-/**
- * Whether a text uses one of the names as a host: before a domain, with a port, or as a whole
- * value. A container or a file of the same name does not count, nor does a link to redis.io.
- */
-function mentions(text: string, names: readonly string[]): boolean {
-  return names.some((name) =>
-    new RegExp(
-      `(^|[\\s"'=/@,])${name.replaceAll('.', '\\.')}(-\\d+)?(\\.(?!(conf|sh|log|pid|sock|io)\\b)[a-z]|:\\d{2,5}\\b|[\\s"',]+\\d{2,5}\\b)|"value":"${name}"`,
-      'm',
-    ).test(text),
-  );
 }

@@ -11,11 +11,24 @@ interface UsedText {
   readonly file: string | null;
 }
 
+/** A script or a configuration file without the lines that are comments. */
+export function withoutComments(text: string): string {
+  return text.replaceAll(/^[ \t]*#.*$/gm, '');
+}
+
+/** Only the configuration of a Sentinel has such lines (sentinel.conf). */
+export const ofSentinel = /^\s*sentinel\s+(monitor|announce|resolve|down-after)/m;
+
 /**
  * A shell script decides only when it runs what it will write, so only a plain configuration file
  * is certain.
  */
-export const script = /^#!|\b(then|exec|esac|do)\b/;
+export function isScript(text: string): boolean {
+  return (
+    text.startsWith('#!') || /(?<![-+])\b(then|exec|esac|do)\b(?!-)/.test(withoutComments(text))
+  );
+}
+
 /** The same for a command in one string: it may depend on a condition. */
 const conditional = /\b(then|esac|do)\b|&&|\|\|/;
 

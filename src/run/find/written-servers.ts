@@ -10,7 +10,7 @@ import {
   sentinelPort,
   withVariables,
 } from '../setup/servers/server-container.ts';
-import { containersOf, script, textsOf } from './used-texts.ts';
+import { containersOf, isScript, ofSentinel, textsOf, withoutComments } from './used-texts.ts';
 
 /** A server as the manifests describe it: in which container it runs and on which port. */
 export interface WrittenServer {
@@ -34,8 +34,6 @@ const startsServer =
  */
 const startsSentinel =
   /^(?!\s*#)(?=.*(?:^\s*|\bexec\s+|[;&|]\s*|\/)(?:redis|valkey)-(?:sentinel\b|server\b.*--sentinel\b)).*$/m;
-/** Only the configuration of a Sentinel has such lines (sentinel.conf). */
-const ofSentinel = /^\s*sentinel\s+(monitor|announce|resolve|down-after)/m;
 
 /** The containers of a workload that start a server through a mounted script. */
 export function scriptedServers(
@@ -106,7 +104,7 @@ function runs(
   line: RegExp,
 ): boolean {
   const { files } = textsOf(objects, workload, container);
-  return files.some((text) => script.test(text) && line.test(text));
+  return files.some((text) => isScript(text) && line.test(text));
 }
 
 /** The workload's pod with only those containers that `keep` accepts. */
@@ -175,8 +173,8 @@ function withWrittenPort(
   if (/(?:^|\s)--port[ =]+\d+(?:\s|$)/.test(command)) return found; // redisContainer has read that
   const own = files.filter((text) => ofSentinel.test(text) === (kind === 'sentinel'));
   const port =
-    plainPort(own.filter((text) => !script.test(text))) ??
-    onlyPort([command, ...own.filter((text) => script.test(text))], kind);
+    plainPort(own.filter((text) => !isScript(text))) ??
+    onlyPort([command, ...own.filter((text) => isScript(text))], kind);
   if (port !== null) return { ...found, port };
   return [command, ...own].some((text) => madePort.test(text)) ? { ...found, isMade: true } : found;
 }
@@ -197,7 +195,7 @@ function plainPort(files: readonly string[]): number | null {
  */
 function onlyPort(scripts: readonly string[], kind: 'data' | 'sentinel'): number | null {
   const ports = scripts
-    .map((text) => text.replaceAll(/^\s*#.*$/gm, ''))
+    .map(withoutComments)
     .filter((text) => kind === 'sentinel' || !/sentinel/i.test(text))
     .flatMap((text) => [...text.matchAll(/(?:^|["'\s]|--)port[ \t=]+["']?(\d{2,5})\b/gm)])
     .map(([, port]) => Number(port));

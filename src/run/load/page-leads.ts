@@ -45,9 +45,12 @@ export function addressesIn(objects: readonly KubeObject[]): readonly URL[] {
       return rules.flatMap(({ host }) => (host ? [`${tls ? 'https' : 'http'}://${host}`] : []));
     }
     const at = podTemplatePath(object);
-    const text = at === null ? '' : JSON.stringify(valueAt(object, at) ?? '');
+    const text = at === null ? '' : JSON.stringify(valueAt(object, at) ?? '', withoutEnv);
     const probed = text.matchAll(/\{"name":"host","value":"([^"]+)"\}/gi);
     return [...probed].map(([, host = '']) => `http://${host}`);
   });
   return [...new Set(names)].flatMap((name) => URL.parse(name) ?? []);
 }
+
+/** A variable `HOST` is written like a probe's header, and is none. */
+const withoutEnv = (key: string, value: unknown) => (key === 'env' ? undefined : value);

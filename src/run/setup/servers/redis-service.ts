@@ -2,6 +2,7 @@ import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { asMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { isCalledMasters } from '../../../rules/master-service.ts';
+import { mentions, textOf } from '../../find/mentions.ts';
 import {
   scriptedServers,
   type WrittenServer,
@@ -61,19 +62,49 @@ export function proxyService(
   theirs: readonly KubeObject[],
   servers: readonly KubeObject[],
 ): ServicePort | null {
+  const neighbours = neighboursOf(theirs, servers);
   const others = theirs.filter(
     (object) =>
       podTemplatePath(object) !== null &&
-      !servers.includes(object) &&
-      !runsServer(podOf(object)) &&
-      scriptedServers(theirs, object).size === 0,
+      ![...servers, ...neighbours].includes(object) &&
+      !servesNeighbours(theirs, object, servers),
   );
   const onPort = theirs.filter((object) => portsOf(object).some(({ port }) => port === redisPort));
   const found = serviceOf(onPort, others, { usual: redisPort, server: proxyPort });
   return found?.leads && found.port === redisPort ? { name: found.name, port: found.port } : null;
 }
 
-/** The same among the objects of a run, where the parts are labelled. */
+/** The workloads with a data server that are not among `servers`. */
+function neighboursOf(theirs: readonly KubeObject[], servers: readonly KubeObject[]): KubeObject[] {
+  return theirs.filter(
+    (object) =>
+      podTemplatePath(object) !== null &&
+      !servers.includes(object) &&
+      (runsServer(podOf(object)) || scriptedServers(theirs, object).size > 0),
+  );
+}
+
+/**
+ * Whether a proxy or a Sentinel belongs to another set-up: it is configured with the host name of
+ * other data servers, and with none of `servers`.
+ */
+export function servesNeighbours(
+  theirs: readonly KubeObject[],
+  workload: KubeObject,
+  servers: readonly KubeObject[],
+): boolean {
+  const text = textOf(theirs, workload);
+  const isNamed = (server: KubeObject) => {
+    const hosts = [server, ...theirs.filter((service) => selects(service, server))];
+    return mentions(
+      text,
+      hosts.map(({ metadata }) => metadata.name),
+    );
+  };
+  return neighboursOf(theirs, servers).some(isNamed) && !servers.some(isNamed);
+}
+
+/** The proxy among the objects of a run, where the parts are labelled. */
 export function proxyOf(objects: readonly KubeObject[]): ServicePort | null {
   const marked = objects.filter((object) => markedPart(object) !== null);
   return proxyService(objects, marked);

@@ -3,7 +3,7 @@ import type { UsageError } from '../../../model/errors.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { SetupPlan } from '../../../model/plan.ts';
-import { containersOf, script, usedTexts } from '../../find/used-texts.ts';
+import { containersOf, isScript, ofSentinel, usedTexts } from '../../find/used-texts.ts';
 import { mountedCa } from './mounted-tls.ts';
 
 /** A directive of redis.conf or an argument of the server, with its place in the manifests. */
@@ -147,7 +147,8 @@ function tlsFlag(objects: readonly KubeObject[], server: KubeObject): string {
 
 function directivesOf(objects: readonly KubeObject[], server: KubeObject): readonly Directive[] {
   return usedTexts(objects, server).flatMap(({ text, object, file }) => {
-    const plain = file !== null && !script.test(text);
+    if (ofSentinel.test(text)) return []; // a Sentinel beside the server has its own login
+    const plain = file !== null && !isScript(text);
     return [...text.matchAll(plain ? fileDirective : argument)].flatMap(
       ([, name, value]): Directive[] => {
         if (!plain && file !== null) return []; // what a script passes on may depend on anything

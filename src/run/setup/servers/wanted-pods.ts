@@ -1,6 +1,7 @@
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { workloadOf } from '../../../model/pod.ts';
 import { liveServerPods, type WorldState } from '../../../topology/state.ts';
+import { withoutComments } from '../../find/used-texts.ts';
 import type { Setup } from '../setup.ts';
 import { partOf, type ServerChoice } from './part.ts';
 
@@ -40,7 +41,10 @@ export function formsItself({ objects, selector }: Deployed): boolean {
   );
   if (doers.length === 0) return false;
   const scripts = objects.filter(({ kind }) => kind === 'ConfigMap');
-  return [...doers, ...scripts].some((text) => formingWords.test(JSON.stringify(text)));
+  const code = JSON.stringify([...doers, ...scripts], (_, value: unknown) =>
+    typeof value === 'string' ? withoutComments(value) : value,
+  );
+  return formingWords.test(code);
 }
 
 function startHooks(object: KubeObject, selector: ServerChoice): unknown[] {

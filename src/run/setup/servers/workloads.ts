@@ -10,6 +10,7 @@ import {
   writtenServer,
 } from '../../find/written-servers.ts';
 import { parseSelector, partOf, type ServerChoice } from './part.ts';
+import { servesNeighbours } from './redis-service.ts';
 import { runsServer } from './server-container.ts';
 
 /** The workloads under test, from the manifests. */
@@ -48,7 +49,9 @@ export function serverWorkloads(
   const sentinelIn = (object: KubeObject) =>
     podOf(object) === null || operators.includes(object) ? null : writtenSentinel(objects, object);
   const everySentinel = objects.filter((object) => sentinelIn(object) !== null);
-  const sentinels = chosenSentinels(everySentinel, selector);
+  const sentinels = chosenSentinels(everySentinel, selector, (one) =>
+    servesNeighbours(objects, one, redis),
+  );
   const redisPorts = portsOf(redis, redisIn);
   const sentinelPorts = portsOf(sentinels, sentinelIn);
   // Charts often call every container after themselves: that name alone shows no Sentinel.
@@ -142,18 +145,21 @@ function portsOf(
 /**
  * Where labels select the servers, Sentinels with the same labels belong to them, and other
  * Sentinels in the namespace belong to another set-up. If no Sentinel has these labels, all count
- * but those that share their pod with a server that was not selected.
+ * but those that watch, or share their pod with, a server that was not selected.
  */
 function chosenSentinels(
   all: readonly KubeObject[],
   selector: ServerChoice,
+  watchesOthers: (sentinel: KubeObject) => boolean,
 ): readonly KubeObject[] {
   if (selector === null || selector === 'named') return all;
   const chosen = all.filter((object) => {
     const labels = podOf(object)?.metadata?.labels ?? {};
     return [...selector].every(([key, value]) => labels[key] === value);
   });
-  return chosen.length > 0 ? chosen : all.filter((object) => !runsServer(podOf(object) ?? object));
+  return chosen.length > 0
+    ? chosen
+    : all.filter((object) => !runsServer(podOf(object) ?? object) && !watchesOthers(object));
 }
 
 function podOf(object: KubeObject): KubeObject | null {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { leadsOf } from '../../../../src/run/load/page-leads.ts';
+import { addressesIn, leadsOf } from '../../../../src/run/load/page-leads.ts';
 
 /** Goal: a counter is found where the page leads on its own host, however the page writes that. */
 const at = { origin: 'http://10.0.0.1:5000', path: '/shop/', host: 'shop.example' };
@@ -19,4 +19,18 @@ test.each([
   ['no form at all', 'POST /shop/'],
 ])('%s leads to %s', (body, lead) => {
   expect(leadsOf(body, at)).toEqual([lead]);
+});
+
+test("a probe's Host header names the page, a variable HOST does not", () => {
+  const container = {
+    env: [{ name: 'HOST', value: '0.0.0.0' }],
+    readinessProbe: { httpGet: { httpHeaders: [{ name: 'Host', value: 'shop.test' }] } },
+  };
+  const pod = {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'shop' },
+    spec: { containers: [container] },
+  };
+  expect(addressesIn([pod]).map(({ host }) => host)).toEqual(['shop.test']);
 });

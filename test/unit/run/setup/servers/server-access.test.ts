@@ -178,3 +178,17 @@ test('a configuration in a Secret is read as well', () => {
   const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 's' }, data } as KubeObject;
   expect(refusalOf(workload(run, { secret: 's' }), [secret])).toContain('redis.conf');
 });
+
+test.each([
+  '# do not edit',
+  'io-threads-do-reads yes',
+  'user app on +exec',
+])('a file with the line `%s` is no script', (line) => {
+  expect(ofFile(`${line}\nrequirepass secret\n`)).toContain('ask for a password');
+});
+
+test('the password of a Sentinel beside the server is not that of the server', () => {
+  const files = configMap({ 'watch.conf': 'sentinel monitor m kv 6379 2\nrequirepass secret\n' });
+  const both = ['sh', '-c', 'watch /conf/watch.conf & redis-server'];
+  expect(refusalOf(workload(both), [files])).toBeNull();
+});

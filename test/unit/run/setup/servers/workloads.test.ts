@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { KubeObject } from '../../../../../src/model/kube-object.ts';
+import { proxyService } from '../../../../../src/run/setup/servers/redis-service.ts';
 import { serverWorkloads } from '../../../../../src/run/setup/servers/workloads.ts';
 
 /** Goal: a page that is a shell script around redis-cli, in the server's image, is an app and no server. */
@@ -107,4 +108,32 @@ test('Sentinels without the selected labels count, unless they run beside other 
 test('a Sentinel in a container called as that of the servers is known only by its workload', () => {
   const both = [podsOf('cache', server), podsOf('watch', { ...sentinel, name: 'redis' })];
   expect([...serverWorkloads(both, null).sentinelPorts.keys()]).toEqual(['watch/redis']);
+});
+
+const serviceOf = (name: string, app: string): KubeObject => ({
+  apiVersion: 'v1',
+  kind: 'Service',
+  metadata: { name },
+  spec: { selector: { app }, ports: [{ port: 6379 }] },
+});
+
+test.each([
+  ['the selected servers', 'cache-0.cache:6379', true],
+  ['a pod of the others', 'queue-0.queue:6379', false],
+  ['a Service of the others', 'jobs 6379', false],
+  ['both', 'jobs:6379,cache:6379', true],
+  ['nobody', '$MASTER', true],
+])('a Sentinel or a proxy that is told of %s (%s) is ours: %s', (_, host, isOurs) => {
+  const env = [{ name: 'TO', value: host }];
+  const objects = [
+    podsOf('cache', server),
+    podsOf('queue', server),
+    serviceOf('jobs', 'queue'),
+    podsOf('watch', { ...sentinel, env }),
+    podsOf('front', { name: 'c', image: 'haproxy', env, ports: [{ containerPort: 6379 }] }),
+    serviceOf('front', 'front'),
+  ];
+  const { redis, sentinels } = serverWorkloads(objects, 'app=cache');
+  expect(sentinels).toHaveLength(Number(isOurs));
+  expect(proxyService(objects, redis)).toEqual(isOurs ? { name: 'front', port: 6379 } : null);
 });
