@@ -1,10 +1,10 @@
-import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { issueServingCertificate } from '../../src/platform/certificates.ts';
 import { runForVerdict } from '../support/machine/run-for-verdict.ts';
 import { openWorkspace, readReport, redChecks, runTool } from '../support/run-tool.ts';
+import { hasKustomize } from './support/kustomize.ts';
 
 /**
  * Goal: set-ups from the field that once got a wrong verdict get the right one; SOURCE beside each
@@ -13,8 +13,6 @@ import { openWorkspace, readReport, redChecks, runTool } from '../support/run-to
  */
 const cases = join(import.meta.dirname, '..', 'fixtures', 'cases');
 const fileOf = (name: string) => join(cases, name, name.includes('/') ? '' : 'manifests.yaml');
-const hasKustomize = spawnSync('kustomize', ['version'], { stdio: 'ignore' }).status === 0;
-if (!hasKustomize) console.log('skipped: kustomize is not on PATH');
 
 const held = { away: '1s' };
 const plain = { hold: 'none' };
@@ -63,7 +61,7 @@ describe.concurrent('set-ups from the field', () => {
     await expectPass(fileOf(name), steps, ...flags);
   });
 
-  test.skipIf(!hasKustomize)('kustomize-overlay passes', async () => {
+  test.skipIf(!hasKustomize())('kustomize-overlay passes', async () => {
     await expectPass(fileOf('kustomize-overlay/overlays/ci'), [held]);
   });
 

@@ -1,15 +1,13 @@
-import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runForVerdict } from '../support/machine/run-for-verdict.ts';
 import { openWorkspace, readReport, redChecks } from '../support/run-tool.ts';
+import { hasKustomize } from './support/kustomize.ts';
 
 /** Goal: an overlay with patches, components, replacements and generated names runs as it is. */
-const kustomize = spawnSync('kustomize', ['version'], { stdio: 'ignore' }).status === 0;
-if (!kustomize) console.log('skipped: kustomize is not on PATH');
 const overlay = join(import.meta.dirname, '..', 'fixtures', 'overlay', 'production');
 
-test.skipIf(!kustomize)('an overlay passes', async () => {
+test.skipIf(!hasKustomize())('an overlay passes', async () => {
   using workspace = openWorkspace();
   const { exitCode, stdout, stderr } = await runForVerdict(workspace, [
     ...['run', '--provider', 'embedded', '--manifests', overlay, '--hold', 'none'],

@@ -7,8 +7,9 @@ import { shortened } from '../evidence.ts';
 import { spanAt } from '../guards/proof.ts';
 import { phaseUs, phaseWithin } from '../phases.ts';
 import { type FaultStory, inForceWith, ofKind, type RunStory } from '../run-story.ts';
+import type { Judgement } from './judgement.ts';
 import { runsOf, type Stretch, stretches } from './stretches.ts';
-import { type Judgement, judgeStructure, withProof } from './structure.ts';
+import { judgeStructure, withProof } from './structure.ts';
 
 /** How the recovery from one fault went, judged by the invariants at every instant. */
 export interface Recovery {

@@ -140,7 +140,7 @@ function lookAt(story: RunStory, fault: FaultStory, greenUs: number | null, way:
     return look(id, 'inconclusive', text);
   }
   const text = `${reached} new connections to ${address} after the recovery, all to ${reign.pod}`;
-  const note = refusedAstray(way) ?? ledLate(story, way);
+  const note = refusedAstray(way) ?? ledLate(story, way) ?? leftHanging(story, way, served);
   return { ...look(id, 'pass', text), ...(note === null ? {} : { note }) };
 }
 
@@ -223,6 +223,20 @@ function refusedAstray(way: Way): string | null {
   if (!first || count < fewWrites) return null;
   const pod = way.reign.pods.get(first.server ?? '') ?? first.server;
   return `${count} new connections to ${way.address} reached ${pod} after ${way.reign.pod} had taken over. It took no writes (${first.error}), but clients that read there may get old data`;
+}
+
+/**
+ * A connection to a server that vanished stays open until TCP gives up. Only the client can end it
+ * sooner, so this is a remark and no verdict on the set-up.
+ */
+function leftHanging(
+  { events }: RunStory,
+  { address }: Way,
+  served: readonly Answers[],
+): string | null {
+  const stayed = (one: Answers) => one.stays && one.address === address;
+  if (served.some(stayed) || !ofKind(events, 'client').some(stayed)) return null;
+  return `a client that stayed connected to ${address} was not served again after the recovery: give clients a timeout after which they connect anew`;
 }
 
 /** An address that leads to the new master later than this is worth a remark, ms. */

@@ -4,8 +4,9 @@ import { standingMs } from '../../rules/look.ts';
 import { shortened } from '../evidence.ts';
 import { phaseUs } from '../phases.ts';
 import { isExisting, type RunStory, worldAt } from '../run-story.ts';
+import type { Judgement } from './judgement.ts';
 import { ofCheck, stretches } from './stretches.ts';
-import { type Judgement, judgeStructure, withProof } from './structure.ts';
+import { judgeStructure, withProof } from './structure.ts';
 
 /** The findings about a set-up that is only looked at, without any fault. */
 export function standingFindings(story: RunStory): readonly Finding[] {

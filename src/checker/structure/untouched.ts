@@ -2,7 +2,7 @@ import { natureOf } from '../../fault/catalogue.ts';
 import { formatMs, momentText } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
 import type { PodState } from '../../model/pod.ts';
-import { livePods } from '../../topology/state.ts';
+import { livePods, liveServerPods } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
 import { lostMs, starvedIn, starvedText } from '../guards/starved.ts';
 import { during, type FaultStory, inForceWith, ofKind, type RunStory } from '../run-story.ts';
@@ -34,6 +34,7 @@ export function withUntouched(
   const all = [
     ...untouchedTroubles(story, fault),
     ...replaced,
+    ...sentinelRestarts(story, fault),
     ...(greenUs === null ? [] : returnedTroubles(story, fault, greenUs)),
   ];
   const troubles = all.filter(({ kind }) => kind !== 'beside');
@@ -85,6 +86,23 @@ function unprobedText({ events }: RunStory, fault: FaultStory): string | null {
   return probe.state === 'failing'
     ? `${whose} kept failing without a restart so far`
     : `${whose} was to begin only ${formatMs(probe.inMs)} later, so nobody saw whether it kills servers during a fail-over: set its initialDelaySeconds lower, or the \`pause\` of a plan's first step to that time`;
+}
+
+/**
+ * Restarts of Sentinels in pods of their own. They hold no data, and whether they agree afterwards
+ * is another check's question.
+ */
+function sentinelRestarts(story: RunStory, fault: FaultStory): readonly Trouble[] {
+  const aimed = inForceWith(story, fault).flatMap(({ targets }) => targets.map(({ uid }) => uid));
+  const others = liveServerPods(fault.before).filter(({ uid }) => !aimed.includes(uid));
+  return ofKind(during(story.events, fault), 'pod').flatMap((event) => {
+    const before = others.find(({ uid }) => uid === event.pod.uid);
+    const restart =
+      event.part === 'sentinel' &&
+      before &&
+      restartOf(story, { fromUs: fault.beginUs, toUs: fault.endUs }, before, event, notAimedAt);
+    return restart ? [{ ...restart, kind: 'beside' }] : [];
+  });
 }
 
 function untouchedTroubles(story: RunStory, fault: FaultStory): readonly Trouble[] {

@@ -147,3 +147,14 @@ test('only a failure has signs', () => {
     judged([led], [{ ...greenFinding, id: 'endpoint-follows-master' }])?.signs,
   ).toBeUndefined();
 });
+
+test('a client that stayed connected and is never served again is noted', () => {
+  const stays = { stays: true };
+  const hanging = [answers(9, 0, stays), ...well];
+  expect(judged(hanging)).toMatchObject({
+    verdict: 'pass',
+    note: expect.stringContaining('not served again'),
+  });
+  expect(judged([...hanging, answers(50, 1, stays)])?.note).toBeUndefined();
+  expect(judged([answers(9, 1, { ...stays, address: 'other' }), ...well])?.note).toBeUndefined();
+});

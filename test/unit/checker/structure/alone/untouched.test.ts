@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { RunStory } from '../../../../../src/checker/run-story.ts';
 import { withUntouched } from '../../../../../src/checker/structure/untouched.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
+import { advance } from '../../../../../src/topology/state.ts';
 import { serverView, worldOf } from '../../../topology/replication-world.ts';
 import { faultStory } from '../../small-story.ts';
 import {
@@ -182,5 +183,18 @@ describe('a server that came back', () => {
     ],
   ])('with a new run_id at 35 s %s', (_, told, signs) => {
     expect(judged([...back, runs(35, 'second'), ...told]).signs).toEqual(signs);
+  });
+});
+
+test.each([
+  [1, 'redis-1, which the fault did not aim at, restarted: redis Error, exit code 1'],
+  [0, undefined],
+])('a Sentinel that restarts in pod %d of its own is noted, unless it is the victim', (index, note) => {
+  const own = (event: ReturnType<typeof podAt>) => ({ ...event, part: 'sentinel' }) as const;
+  const before = advance(worldOf(), own(podAt(1, index, containerOf())));
+  const story = bareStory([own(podAt(20, index, endedWith(1)))]);
+  expect(withUntouched(story, { ...fault, before }, greenFinding, null)).toEqual({
+    ...greenFinding,
+    note,
   });
 });
