@@ -2,10 +2,14 @@
  * `npm run starvation -- [--runs N] [--jobs J] [--provider embedded] [--loops L] [--seed S]`: N runs of healthy and N
  * of broken set-ups, J at a time, which are the load of each other, beside L busy loops. A healthy one must never be
  * red, a broken one never green. A row a run, and one for each kind at the end. Stopped and begun again it goes on
- * where it was: what has a row of that seed is not made again.
+ * where it was: what has a row of that seed is not made again. `--one-cluster`: the runs on kind share one, each in a
+ * namespace of its own. `--keep DIR`: where the reports stay.
  */
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { openWorkspace, startTool } from '../../test/support/run-tool.ts';
+import { openLabRuns } from '../measuring/lab-runs.ts';
 import { addRow, type ResultPage, rowsOf, seconds } from '../measuring/page.ts';
 import { reportOf } from '../measuring/tool-run.ts';
 import { startBusyLoops } from '../starvation/busy-loops.ts';
@@ -16,8 +20,10 @@ const { values } = parseArgs({
     runs: { type: 'string', default: '40' },
     jobs: { type: 'string', default: '8' },
     provider: { type: 'string', default: 'embedded' },
-    loops: { type: 'string', default: '2' },
+    loops: { type: 'string', default: '8' },
     seed: { type: 'string', default: '1' },
+    'one-cluster': { type: 'boolean', default: false },
+    keep: { type: 'string' },
   },
 });
 const [runs, jobs, loops, firstSeed] = [values.runs, values.jobs, values.loops, values.seed].map(
@@ -33,10 +39,11 @@ const page: ResultPage = {
   title: 'A starved machine',
   about:
     'Runs beside busy loops that take all the CPU they get, on two cores. Healthy set-ups must come out as pass or inconclusive, never as fail; broken ones as fail or inconclusive, never as pass; neither as an error.',
-  command: 'npm run starvation -- --provider PROVIDER --runs N --jobs J --seed S',
+  command: 'npm run starvation -- --provider PROVIDER --runs N --jobs J --seed S [--one-cluster]',
   columns: ['provider', 'set-up', 'kind', 'verdict', 'servers', 'tool', 'wall', 'ok'],
 };
 
+const cluster = values['one-cluster'] && values.provider === 'kind' ? await openLabRuns() : null;
 using _loops = startBusyLoops(loops);
 const kinds = ['healthy', 'broken'] as const;
 const verdicts = { healthy: [] as string[], broken: [] as string[] };
@@ -66,11 +73,11 @@ const queue = Array.from({ length: runs }, (_, index) =>
     return verdict === undefined;
   });
 
-await Promise.all(Array.from({ length: jobs }, work));
+await Promise.all(Array.from({ length: jobs }, work)).finally(() => cluster?.close());
 for (const kind of kinds)
   addRow(page, firstSeed, [
     values.provider,
-    `all, ${jobs} at a time beside ${loops} loops`,
+    `all, ${jobs} at a time${cluster ? ' in one cluster' : ''} beside ${loops} loops`,
     kind,
     summary(verdicts[kind]),
     ...rest(),
@@ -85,8 +92,7 @@ async function runOnce({ name, kind, flags }: StarvedSetUp, seed: number): Promi
   using workspace = openWorkspace();
   const args = [
     'run',
-    '--provider',
-    values.provider,
+    ...(cluster?.flagsFor(`${kind}-${seed}`) ?? ['--provider', values.provider]),
     '--seed',
     `${seed}`,
     '--rate',
@@ -96,6 +102,11 @@ async function runOnce({ name, kind, flags }: StarvedSetUp, seed: number): Promi
   const { exitCode } = await startTool(workspace, [...args, '--report-dir', workspace.reportDir])
     .result;
   const report = reportOf(workspace);
+  if (values.keep !== undefined && report !== null) {
+    cpSync(workspace.reportDir, join(values.keep, `${values.provider}-${kind}-${seed}`), {
+      recursive: true,
+    });
+  }
   const verdict = report?.verdict ?? `no report, exit ${exitCode}`;
   const ok = tell(kind, verdict);
   addRow(page, seed, [
