@@ -9,6 +9,7 @@ import { recoveryTimeoutMs } from './fault/fault-timing.ts';
 import { followFault } from './fault/follow-fault.ts';
 import { livenessAnswered } from './fault/liveness-answered.ts';
 import { refuseSeveralNow } from './find/several.ts';
+import { ownProxy } from './find/strangers.ts';
 import { appPage } from './load/app-page.ts';
 import { chooseKeys, type RunKeys } from './load/keys.ts';
 import { acknowledgeEnough } from './load/load.ts';
@@ -51,16 +52,18 @@ export async function tellStory(stage: Stage): Promise<void> {
     await phase(stage, 'window', () => watchOnly(observed, expectation));
     return;
   }
+  const proxy = await ownProxy(observed);
   const page = await phase(stage, 'page', () => appPage(observed, formedBy === 'tool'));
   const { topology, recorder, setup, runId } = observed;
   const given = { own: setup.app.own, key: page.key };
   const keys = {
     ...chooseKeys({ topology, world: recorder.world }, runId, setup.shipped, given),
-    clients: plainClients(observed, expectation),
+    clients: plainClients(observed, expectation, proxy),
   };
 
-  await using load = await phase(stage, 'load-before', () => steadyLoad(observed, keys, page));
   try {
+    // It is drained before the keys are removed: what is still under way would make them again.
+    await using load = await phase(stage, 'load-before', () => steadyLoad(observed, keys, page));
     await campaign(observed, {
       failover: (number) => failover(observed, keys, load, expectation, number),
       contradiction: load.contradiction,
@@ -68,7 +71,6 @@ export async function tellStory(stage: Stage): Promise<void> {
     await phase(stage, 'drain', () => load.drain());
     await phase(stage, 'audit', () => audit(observed, keys));
   } finally {
-    await load.drain(); // what is still under way would make them again
     await removeOwnKeys(observed, keys);
   }
 }

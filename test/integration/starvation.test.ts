@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startBusyLoops } from '../../scripts/starvation/busy-loops.ts';
 import { acceptable, starvedSetUps } from '../../scripts/starvation/set-ups.ts';
+import { judgeStored } from '../../src/cli/check-command.ts';
 import { type Berth, takeBerth } from '../support/machine/berth.ts';
 import { openWorkspace, readReport, startTool } from '../support/run-tool.ts';
 
@@ -36,7 +37,9 @@ async function runOnce(flags: readonly string[], seed: string) {
   ]).result;
   const told = `exit ${exitCode}\n${stderr}\n${stdout}`;
   try {
-    return { verdict: readReport(workspace.reportDir).report.verdict, told };
+    const { verdict } = readReport(workspace.reportDir).report;
+    const again = judgeStored(workspace.reportDir).verdict;
+    return { verdict: again === verdict ? verdict : `${verdict}, ${again} by check`, told };
   } catch {
     return { verdict: 'no report', told };
   }

@@ -16,7 +16,8 @@ export function redactor({ anywhere, asWords }: Secrets): Redact {
   const pattern = alternatives([
     ...anywhere.flatMap((value) => formsOf(value).map(escaped)),
     ...asWords.flatMap((value) => [
-      `(?<![\\w.:/-])${escaped(value)}(?![\\w.:/-])`,
+      // Not as part of an address or a name, but also before a full stop or after an underscore.
+      `(?<![^\\W_]|\\w[.:/-])${escaped(value)}(?![^\\W_]|[.:/-]\\w)`,
       ...formsOf(value).flatMap((form) => (form === value ? [] : escaped(form))),
     ]),
   ]);

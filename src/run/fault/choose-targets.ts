@@ -5,7 +5,7 @@ import { InfrastructureError } from '../../model/errors.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import { type FaultStep, stepsOf } from '../../model/fault-step.ts';
 import type { TargetSpec } from '../../model/target.ts';
-import { proxyOf } from '../setup/servers/redis-service.ts';
+import { proxyOf } from '../setup/servers/proxy.ts';
 import { NothingToBreak, type ObservedStage } from '../stage.ts';
 import { serverIn } from '../watch/world.ts';
 import type { AimedFault } from './injected.ts';

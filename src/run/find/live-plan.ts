@@ -18,7 +18,7 @@ import { openConnection } from '../../redis/open-connection.ts';
 import { recognise, topologyOf } from '../../topology/catalogue.ts';
 import { advance, emptyWorld, type WorldState } from '../../topology/state.ts';
 import type { Topology } from '../../topology/topology.ts';
-import { proxyOf } from '../setup/servers/redis-service.ts';
+import { proxyOf } from '../setup/servers/proxy.ts';
 import type { Setup } from '../setup/setup.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../watch/world.ts';
 import { foundText } from './found-text.ts';

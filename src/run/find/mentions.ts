@@ -3,6 +3,9 @@ import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { mountedFiles, withoutComments } from './used-texts.ts';
 
+/** In `sentinel down-after-milliseconds NAME 5000` the master's name looks like a host with a port. */
+const masterName = /^[ \t]*sentinel[ \t]+(?!announce)[a-z-]+[ \t]+\S+/gm;
+
 /**
  * Everything that the pods of a workload are configured with: their spec without the images, and
  * the files that they mount.
@@ -11,9 +14,8 @@ export function textOf(objects: readonly KubeObject[], workload: KubeObject | un
   if (workload === undefined) return '';
   const spec = asMap(valueAt(workload, [...(podTemplatePath(workload) ?? []), 'spec']));
   const told = JSON.stringify(spec, (key, value: unknown) => (key === 'image' ? undefined : value));
-  return [told, ...mountedFiles(objects, workload).map(({ text }) => withoutComments(text))].join(
-    '\n',
-  );
+  const files = mountedFiles(objects, workload).map(({ text }) => withoutComments(text));
+  return [told, ...files].join('\n').replaceAll(masterName, '');
 }
 
 /**

@@ -19,14 +19,15 @@ export function withoutComments(text: string): string {
 /** Only the configuration of a Sentinel has such lines (sentinel.conf). */
 export const ofSentinel = /^\s*sentinel\s+(monitor|announce|resolve|down-after)/m;
 
+const shellWords =
+  /(?<![-+.])\b(then|exec|esac|do)\b(?![-.])|^[ \t]*(redis|valkey)-(server|sentinel)\b/m;
+
 /**
  * A shell script decides only when it runs what it will write, so only a plain configuration file
  * is certain.
  */
 export function isScript(text: string): boolean {
-  return (
-    text.startsWith('#!') || /(?<![-+])\b(then|exec|esac|do)\b(?!-)/.test(withoutComments(text))
-  );
+  return text.startsWith('#!') || shellWords.test(withoutComments(text));
 }
 
 /** The same for a command in one string: it may depend on a condition. */

@@ -1,6 +1,6 @@
 import type { ClientRequest } from '../../pod/observer/observer-protocol.ts';
 import type { Expectation } from '../../topology/topology.ts';
-import { dataPort, proxyOf, serversIn } from '../setup/servers/redis-service.ts';
+import { dataPort, type ServicePort, serversIn } from '../setup/servers/redis-service.ts';
 import type { ObservedStage } from '../stage.ts';
 
 /**
@@ -12,6 +12,7 @@ import type { ObservedStage } from '../stage.ts';
 export function plainClients(
   { setup, topology, runId }: Pick<ObservedStage, 'setup' | 'topology' | 'runId'>,
   { masterServices = new Map(), shards, sentinels = [] }: Expectation,
+  proxy: ServicePort | null,
 ): readonly ClientRequest[] {
   const { objects } = setup;
   if (sentinels.length === 0) return [];
@@ -24,7 +25,6 @@ export function plainClients(
     return port === null ? [] : [{ name, port, shard }];
   });
   const [only, ...others] = shards;
-  const proxy = proxyOf(objects);
   // With several masters, nobody tells which one is behind the proxy.
   if (proxy && only && others.length === 0) ways.push({ ...proxy, shard: only.name });
   return ways.flatMap(({ name, port, shard }) =>

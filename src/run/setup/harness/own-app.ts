@@ -3,9 +3,9 @@ import { UsageError } from '../../../model/errors.ts';
 import { changeAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { LoadPlan, TopologyName } from '../../../model/plan.ts';
+import { proxyService } from '../servers/proxy.ts';
 import {
   dataPort,
-  proxyService,
   redisService,
   type ServicePort,
   sentinelService,

@@ -2,15 +2,9 @@ import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { asMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { isCalledMasters } from '../../../rules/master-service.ts';
-import { mentions, textOf } from '../../find/mentions.ts';
-import {
-  scriptedServers,
-  type WrittenServer,
-  writtenSentinel,
-  writtenServer,
-} from '../../find/written-servers.ts';
+import { type WrittenServer, writtenSentinel, writtenServer } from '../../find/written-servers.ts';
 import { partLabel } from './part.ts';
-import { redisPort, runsServer, sentinelPort } from './server-container.ts';
+import { redisPort, sentinelPort } from './server-container.ts';
 
 /**
  * The Service that leads to the servers' data port: first one that is named after the master,
@@ -55,62 +49,6 @@ export function sentinelService(
 }
 
 /**
- * The first Service on Redis's port that leads to a workload without a server: a proxy in front of
- * the servers.
- */
-export function proxyService(
-  theirs: readonly KubeObject[],
-  servers: readonly KubeObject[],
-): ServicePort | null {
-  const neighbours = neighboursOf(theirs, servers);
-  const others = theirs.filter(
-    (object) =>
-      podTemplatePath(object) !== null &&
-      ![...servers, ...neighbours].includes(object) &&
-      !servesNeighbours(theirs, object, servers),
-  );
-  const onPort = theirs.filter((object) => portsOf(object).some(({ port }) => port === redisPort));
-  const found = serviceOf(onPort, others, { usual: redisPort, server: proxyPort });
-  return found?.leads && found.port === redisPort ? { name: found.name, port: found.port } : null;
-}
-
-/** The workloads with a data server that are not among `servers`. */
-function neighboursOf(theirs: readonly KubeObject[], servers: readonly KubeObject[]): KubeObject[] {
-  return theirs.filter(
-    (object) =>
-      podTemplatePath(object) !== null &&
-      !servers.includes(object) &&
-      (runsServer(podOf(object)) || scriptedServers(theirs, object).size > 0),
-  );
-}
-
-/**
- * Whether a proxy or a Sentinel belongs to another set-up: it is configured with the host name of
- * other data servers, and with none of `servers`.
- */
-export function servesNeighbours(
-  theirs: readonly KubeObject[],
-  workload: KubeObject,
-  servers: readonly KubeObject[],
-): boolean {
-  const text = textOf(theirs, workload);
-  const isNamed = (server: KubeObject) => {
-    const hosts = [server, ...theirs.filter((service) => selects(service, server))];
-    return mentions(
-      text,
-      hosts.map(({ metadata }) => metadata.name),
-    );
-  };
-  return neighboursOf(theirs, servers).some(isNamed) && !servers.some(isNamed);
-}
-
-/** The proxy among the objects of a run, where the parts are labelled. */
-export function proxyOf(objects: readonly KubeObject[]): ServicePort | null {
-  const marked = objects.filter((object) => markedPart(object) !== null);
-  return proxyService(objects, marked);
-}
-
-/**
  * The workloads that create the servers' pods, and pods that somebody else created, as the set-up
  * was prepared.
  */
@@ -124,16 +62,6 @@ export function markedPart(object: KubeObject): string | null {
   if (path === null) return null;
   const part = asMap(valueAt(object, [...path, 'metadata', 'labels']))[partLabel];
   return typeof part === 'string' ? part : null;
-}
-
-/** A proxy listens on Redis's port if it declares that, or else on the first that it declares. */
-function proxyPort(workload: KubeObject): { readonly port: number } | null {
-  const { containers = [] } = (podOf(workload).spec ?? {}) as {
-    containers?: readonly { ports?: readonly { containerPort: number }[] }[];
-  };
-  const declared = containers.flatMap(({ ports = [] }) => ports);
-  const found = declared.find(({ containerPort }) => containerPort === redisPort) ?? declared[0];
-  return found ? { port: found.containerPort } : null;
 }
 
 /**
@@ -159,14 +87,29 @@ export function dataPort(
   theirs: readonly KubeObject[],
 ): number | null {
   const ports = redis.flatMap((workload) => {
-    const given = podOf(workload).metadata?.labels ?? {};
-    const asked = Object.entries((service.spec as ServiceSpec).selector ?? {});
-    const selector = Object.fromEntries(asked.filter(([label]) => label in given));
-    const byTemplate = { ...service, spec: { ...(service.spec as ServiceSpec), selector } };
-    const found = serviceOf([byTemplate], [workload], dataServers(theirs));
+    const found = serviceOf([byTemplate(service, workload)], [workload], dataServers(theirs));
     return found?.leads ? [found.port] : [];
   });
   return ports[0] ?? null;
+}
+
+/** The Service without those labels in its selector that the workload's pods may only get later. */
+function byTemplate(service: KubeObject, workload: KubeObject): KubeObject {
+  const given = podOf(workload).metadata?.labels ?? {};
+  const asked = Object.entries((service.spec as ServiceSpec).selector ?? {});
+  const selector = Object.fromEntries(asked.filter(([label]) => label in given));
+  return { ...service, spec: { ...(service.spec as ServiceSpec), selector } };
+}
+
+/** Like `selects`, also for a Service that asks for a role or for a single pod's name. */
+export function maySelect(
+  theirs: readonly KubeObject[],
+  service: KubeObject,
+  workload: KubeObject,
+): boolean {
+  if (service.kind !== 'Service') return false;
+  const isPlain = theirs.some((one) => podTemplatePath(one) !== null && selects(service, one));
+  return selects(isPlain ? service : byTemplate(service, workload), workload);
 }
 
 function dataServers(theirs: readonly KubeObject[]): Wanted {
@@ -189,7 +132,8 @@ interface Wanted {
   readonly server: (workload: KubeObject) => Server | null;
 }
 
-function serviceOf(
+/** The Service that best leads to the wanted server in these workloads; `leads`: it surely does. */
+export function serviceOf(
   theirs: readonly KubeObject[],
   redis: readonly KubeObject[],
   wanted: Wanted,
@@ -250,7 +194,7 @@ interface ServiceSpec {
   readonly ports?: readonly ServiceEntry[];
 }
 
-function portsOf({ kind, spec }: KubeObject): readonly ServiceEntry[] {
+export function portsOf({ kind, spec }: KubeObject): readonly ServiceEntry[] {
   return kind === 'Service' ? ((spec as ServiceSpec).ports ?? []) : [];
 }
 
@@ -295,6 +239,6 @@ function isHeadless({ kind, spec }: KubeObject): boolean {
   return kind === 'Service' && (spec as ServiceSpec).clusterIP === 'None';
 }
 
-function podOf(workload: KubeObject): KubeObject {
+export function podOf(workload: KubeObject): KubeObject {
   return valueAt(workload, podTemplatePath(workload) ?? []) as KubeObject;
 }

@@ -17,6 +17,8 @@ interface Directive {
 
 const fileDirective =
   /^[ \t]*(port|tls-port|tls-auth-clients|requirepass|user)[ \t]+(.*?)[ \t]*$/gim;
+/** An `include` with a password after it, which overrides what that file says. */
+const overriddenInclude = /^[ \t]*include[ \t].*(?=[\s\S]*^[ \t]*requirepass)/gm;
 const argument = /--(port|tls-port|tls-auth-clients|requirepass)[ =]+("[^"]*"|'[^']*'|\S+)/gi;
 
 /**
@@ -94,7 +96,8 @@ function isReplaced(directive: Directive, directives: readonly Directive[]): boo
 }
 
 /** `requirepass` with a value, or an enabled default user with a password. */
-function isPassword({ name, value }: Directive): boolean {
+function isPassword({ name, value, file }: Directive): boolean {
+  if (file !== null && value.includes('${')) return false; // a template: a script may leave it empty
   const bare = value.replaceAll(/["']/g, '');
   if (name === 'requirepass') return bare !== '';
   return (
@@ -146,8 +149,11 @@ function tlsFlag(objects: readonly KubeObject[], server: KubeObject): string {
 }
 
 function directivesOf(objects: readonly KubeObject[], server: KubeObject): readonly Directive[] {
-  return usedTexts(objects, server).flatMap(({ text, object, file }) => {
-    if (ofSentinel.test(text)) return []; // a Sentinel beside the server has its own login
+  const texts = usedTexts(objects, server);
+  const overridden = texts.flatMap(({ text }) => text.match(overriddenInclude) ?? []);
+  return texts.flatMap(({ text, object, file }) => {
+    if (file !== null && overridden.some((line) => line.includes(file))) return [];
+    if (file !== null && ofSentinel.test(text)) return []; // a Sentinel beside the server has its own login
     const plain = file !== null && !isScript(text);
     return [...text.matchAll(plain ? fileDirective : argument)].flatMap(
       ([, name, value]): Directive[] => {

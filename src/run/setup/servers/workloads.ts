@@ -9,8 +9,8 @@ import {
   writtenSentinel,
   writtenServer,
 } from '../../find/written-servers.ts';
+import { servesNeighbours } from './neighbours.ts';
 import { parseSelector, partOf, type ServerChoice } from './part.ts';
-import { servesNeighbours } from './redis-service.ts';
 import { runsServer } from './server-container.ts';
 
 /** The workloads under test, from the manifests. */
@@ -49,8 +49,10 @@ export function serverWorkloads(
   const sentinelIn = (object: KubeObject) =>
     podOf(object) === null || operators.includes(object) ? null : writtenSentinel(objects, object);
   const everySentinel = objects.filter((object) => sentinelIn(object) !== null);
-  const sentinels = chosenSentinels(everySentinel, selector, (one) =>
-    servesNeighbours(objects, one, redis),
+  const sentinels = chosenSentinels(
+    everySentinel,
+    selector,
+    (one) => writtenServer(objects, one, false) !== null || servesNeighbours(objects, one, redis),
   );
   const redisPorts = portsOf(redis, redisIn);
   const sentinelPorts = portsOf(sentinels, sentinelIn);
@@ -150,16 +152,14 @@ function portsOf(
 function chosenSentinels(
   all: readonly KubeObject[],
   selector: ServerChoice,
-  watchesOthers: (sentinel: KubeObject) => boolean,
+  isOfOthers: (sentinel: KubeObject) => boolean,
 ): readonly KubeObject[] {
   if (selector === null || selector === 'named') return all;
   const chosen = all.filter((object) => {
     const labels = podOf(object)?.metadata?.labels ?? {};
     return [...selector].every(([key, value]) => labels[key] === value);
   });
-  return chosen.length > 0
-    ? chosen
-    : all.filter((object) => !runsServer(podOf(object) ?? object) && !watchesOthers(object));
+  return chosen.length > 0 ? chosen : all.filter((object) => !isOfOthers(object));
 }
 
 function podOf(object: KubeObject): KubeObject | null {

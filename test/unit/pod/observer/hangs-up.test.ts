@@ -34,3 +34,25 @@ test.each([
     server.close();
   }
 });
+
+test('a server whose answers make no sense is unreadable, not out of reach', async () => {
+  const server = createServer((socket) => {
+    socket.on('error', () => {});
+    socket.on('data', (sent) =>
+      socket.write('+nonsense\r\n'.repeat(String(sent).match(/^\*\d/gm)?.length ?? 0)),
+    );
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const first = Promise.withResolvers<NodeView>();
+  const watch = new TargetWatch(
+    { pod: 'redis-0', uid: 'u', address: `127.0.0.1:${(server.address() as AddressInfo).port}` },
+    { logins: loginsOf({}), pollMs: 5, clock: systemClock },
+    { view: first.resolve, offset: () => {}, late: () => {} },
+  );
+  try {
+    expect(await first.promise).toMatchObject({ status: 'unreadable' });
+  } finally {
+    watch.stop();
+    server.close();
+  }
+});

@@ -95,6 +95,11 @@ test('a short or numeric value is hidden as a word, not in addresses and longer 
   expect(redactOf('7000')('10.0.0.1:7000@17000 said 7000')).toBe('10.0.0.1:7000@17000 said ******');
 });
 
+test.each(['12345', 'x7Q', 'pass'])('%s is hidden beside punctuation too', (value) => {
+  const text = (word: string) => `failed with ${word}. sh: ${word}: not found, pw_${word}`;
+  expect(redactOf(value)(text(value))).toBe(text('******'));
+});
+
 test('a value that is part of a word of the report does not spoil that word', () => {
   const redact = redactOf('sent');
   expect(redact('sentinel-0 answers: >sent is wrong')).toBe('sentinel-0 answers: >****** is wrong');

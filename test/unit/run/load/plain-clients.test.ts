@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { SetupPlan } from '../../../../src/model/plan.ts';
 import { plainClients } from '../../../../src/run/load/plain-clients.ts';
 import { prepareSetup } from '../../../../src/run/setup/prepare.ts';
-import { proxyOf } from '../../../../src/run/setup/servers/redis-service.ts';
+import { proxyOf } from '../../../../src/run/setup/servers/proxy.ts';
 import { sentinelTopology as topology } from '../../../../src/topology/replication/replication.ts';
 import { plan } from '../../checker/script-plan.ts';
 import { worldOf } from '../../topology/replication-world.ts';
@@ -17,7 +17,11 @@ async function addressesOf(setup: Partial<SetupPlan>, services: readonly string[
   const world = worldOf();
   const masterServices = new Map(services.map((name) => [name, 'mymaster']));
   const stage = { setup: prepared, topology, runId: 'r1' };
-  const clients = plainClients(stage, { ...topology.expect(world), masterServices });
+  const clients = plainClients(
+    stage,
+    { ...topology.expect(world), masterServices },
+    proxyOf(prepared.objects),
+  );
   expect(new Set(clients.map(({ key }) => key))).toEqual(new Set(['rkc:r1:client:@mymaster']));
   expect(clients.filter(({ stays }) => stays)).toHaveLength(clients.length / 2);
   return {

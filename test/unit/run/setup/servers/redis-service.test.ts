@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { KubeObject } from '../../../../../src/model/kube-object.ts';
+import { proxyService } from '../../../../../src/run/setup/servers/proxy.ts';
 import {
-  proxyService,
   redisService,
   sentinelService,
 } from '../../../../../src/run/setup/servers/redis-service.ts';

@@ -192,3 +192,13 @@ test('the password of a Sentinel beside the server is not that of the server', (
   const both = ['sh', '-c', 'watch /conf/watch.conf & redis-server'];
   expect(refusalOf(workload(both), [files])).toBeNull();
 });
+
+test('a password in a template, or one that the including file takes back, is not certain', () => {
+  expect(ofFile(`requirepass \${PASSWORD}\n`)).toBeNull();
+  const including = (rest: string) =>
+    refusalOf(workload(run), [
+      configMap({ 'redis.conf': `include /conf/base.conf\n${rest}`, 'base.conf': 'requirepass x' }),
+    ]);
+  expect(including('requirepass ""')).toBeNull();
+  expect(including('')).toContain('ask for a password');
+});

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { KubeObject } from '../../../../../src/model/kube-object.ts';
-import { proxyService } from '../../../../../src/run/setup/servers/redis-service.ts';
+import { proxyService } from '../../../../../src/run/setup/servers/proxy.ts';
 import { serverWorkloads } from '../../../../../src/run/setup/servers/workloads.ts';
 
 /** Goal: a page that is a shell script around redis-cli, in the server's image, is an app and no server. */
@@ -110,17 +110,18 @@ test('a Sentinel in a container called as that of the servers is known only by i
   expect([...serverWorkloads(both, null).sentinelPorts.keys()]).toEqual(['watch/redis']);
 });
 
-const serviceOf = (name: string, app: string): KubeObject => ({
+const serviceOf = (name: string, app: string, more = {}): KubeObject => ({
   apiVersion: 'v1',
   kind: 'Service',
   metadata: { name },
-  spec: { selector: { app }, ports: [{ port: 6379 }] },
+  spec: { selector: { app, ...more }, ports: [{ port: 6379 }] },
 });
 
 test.each([
   ['the selected servers', 'cache-0.cache:6379', true],
   ['a pod of the others', 'queue-0.queue:6379', false],
   ['a Service of the others', 'jobs 6379', false],
+  ['the master of the others', 'leader:6379', false],
   ['both', 'jobs:6379,cache:6379', true],
   ['nobody', '$MASTER', true],
 ])('a Sentinel or a proxy that is told of %s (%s) is ours: %s', (_, host, isOurs) => {
@@ -131,9 +132,20 @@ test.each([
     serviceOf('jobs', 'queue'),
     podsOf('watch', { ...sentinel, env }),
     podsOf('front', { name: 'c', image: 'haproxy', env, ports: [{ containerPort: 6379 }] }),
+    serviceOf('leader', 'queue', { role: 'master' }),
     serviceOf('front', 'front'),
   ];
   const { redis, sentinels } = serverWorkloads(objects, 'app=cache');
   expect(sentinels).toHaveLength(Number(isOurs));
   expect(proxyService(objects, redis)).toEqual(isOurs ? { name: 'front', port: 6379 } : null);
+});
+
+test.each([
+  ['queue', '$IP', 1],
+  ['cache', 'queue', 0],
+])("a master's name (%s, at %s) is no host", (name, host, ours) => {
+  const conf = `sentinel monitor ${name} ${host} 6379 2\nsentinel down-after-milliseconds ${name} 5000`;
+  const watch = workload('watch', `cat >/c <<END\n${conf}\nEND\nredis-sentinel /c\n`, 5000);
+  const objects = [podsOf('cache', server), podsOf('queue', server), ...watch];
+  expect(serverWorkloads(objects, 'app=cache').sentinels).toHaveLength(ours);
 });

@@ -1,0 +1,39 @@
+import { podTemplatePath } from '../../../kube/pod-template.ts';
+import type { KubeObject } from '../../../model/kube-object.ts';
+import { mentions, textOf } from '../../find/mentions.ts';
+import { scriptedServers } from '../../find/written-servers.ts';
+import { maySelect, podOf } from './redis-service.ts';
+import { runsServer } from './server-container.ts';
+
+/** The workloads with a data server that are not among `servers`. */
+export function neighboursOf(
+  theirs: readonly KubeObject[],
+  servers: readonly KubeObject[],
+): KubeObject[] {
+  return theirs.filter(
+    (object) =>
+      podTemplatePath(object) !== null &&
+      !servers.includes(object) &&
+      (runsServer(podOf(object)) || scriptedServers(theirs, object).size > 0),
+  );
+}
+
+/**
+ * Whether a proxy or a Sentinel belongs to another set-up: it is configured with the host name of
+ * other data servers, and with none of `servers`.
+ */
+export function servesNeighbours(
+  theirs: readonly KubeObject[],
+  workload: KubeObject,
+  servers: readonly KubeObject[],
+): boolean {
+  const text = textOf(theirs, workload);
+  const isNamed = (server: KubeObject) => {
+    const hosts = [server, ...theirs.filter((service) => maySelect(theirs, service, server))];
+    return mentions(
+      text,
+      hosts.map(({ metadata }) => metadata.name),
+    );
+  };
+  return neighboursOf(theirs, [...servers, workload]).some(isNamed) && !servers.some(isNamed);
+}

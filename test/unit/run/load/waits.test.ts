@@ -1,0 +1,50 @@
+import { expect, test } from 'vitest';
+import type { EventBody } from '../../../../src/model/event.ts';
+import { audit } from '../../../../src/run/evidence/audit.ts';
+import { enoughBefore } from '../../../../src/run/load/load.ts';
+import type { Load } from '../../../../src/run/load/recorded-load.ts';
+import { type ObservedStage, TooLittleLoad } from '../../../../src/run/stage.ts';
+import { plan } from '../../checker/script-plan.ts';
+
+/**
+ * Goal: nothing is broken before there is load, and nothing is read while it still lands.
+ * Method: a counter that grows by one a millisecond up to `most`, on a clock that only sleeping moves.
+ */
+function countingTo(most: number) {
+  let nowMs = 0;
+  const nowUs = () => nowMs * 1000;
+  const acknowledged = new Map([['hits', 0]]);
+  const sleep = async (ms: number) => {
+    nowMs += ms;
+    acknowledged.set('hits', Math.min(most, nowMs));
+  };
+  const events: EventBody[] = [];
+  const stage = {
+    plan: { ...plan, load: { ...plan.load, rate: 50 } },
+    setup: { app: { own: false } },
+    signal: new AbortController().signal,
+    clock: { nowUs, sleep },
+    progress: { status: () => {} },
+    recorder: { nowUs, events, record: (event: EventBody) => events.push(event) },
+    topology: { ownerOf: () => ({ node: 'a', address: 'a:6379' }), seeds: () => [] },
+    observer: { ask: async () => ({ ok: true, reply: String(acknowledged.get('hits')) }) },
+  } as unknown as ObservedStage;
+  return { stage, events, load: { acknowledged } as unknown as Load };
+}
+
+test('the fault waits for 200 acknowledged requests', async () => {
+  const { stage, load } = countingTo(200);
+  await enoughBefore(stage, load);
+  expect(load.acknowledged.get('hits')).toBe(200);
+});
+
+test('with one less there is no fault', async () => {
+  const { stage, load } = countingTo(199);
+  await expect(enoughBefore(stage, load)).rejects.toThrow(TooLittleLoad);
+});
+
+test('the audit reads a counter once late increments have landed', async () => {
+  const { stage, events } = countingTo(2000);
+  await audit(stage, { load: ['hits'], probes: [], canaries: [], clients: [], aim: 'hits' });
+  expect(events).toMatchObject([{ kind: 'counter-read', value: 2000 }]);
+});
