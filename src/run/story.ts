@@ -9,7 +9,7 @@ import { recoveryTimeoutMs } from './fault/fault-timing.ts';
 import { followFault } from './fault/follow-fault.ts';
 import { livenessAnswered } from './fault/liveness-answered.ts';
 import { refuseSeveralNow } from './find/several.ts';
-import { ownProxy } from './find/strangers.ts';
+import { ownProxy, refuseOthersSentinels } from './find/strangers.ts';
 import { appPage } from './load/app-page.ts';
 import { chooseKeys, type RunKeys } from './load/keys.ts';
 import { acknowledgeEnough } from './load/load.ts';
@@ -42,12 +42,16 @@ export async function tellStory(stage: Stage): Promise<void> {
   await phase(stage, 'ready', () => redisStarted(stage));
   const observed = await phase(stage, 'connect', () => connect(watching));
   using _dialling = dialAnnounced(observed);
+  const blameSelector = (error: unknown): never => {
+    if (error instanceof SetupBroken) refuseOthersSentinels(observed);
+    throw error;
+  };
   const formedBy = await phase(stage, 'form', () => form(observed)).catch((error: unknown) => {
     // A set-up that forms itself shows only now whether it is several.
     if (error instanceof SetupBroken) refuseSeveralNow(observed);
-    throw error;
+    return blameSelector(error);
   });
-  const expectation = await phase(stage, 'settle', () => settled(observed));
+  const expectation = await phase(stage, 'settle', () => settled(observed)).catch(blameSelector);
   if (stage.plan.faults.assertOnly) {
     await phase(stage, 'window', () => watchOnly(observed, expectation));
     return;

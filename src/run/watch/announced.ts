@@ -43,8 +43,12 @@ export function dialAnnounced(stage: ObservedStage): Disposable {
       .catch(() => {}) // aborted, or the observer is gone: the blind guard speaks of that
       .finally(() => dialling.delete(uid));
   };
+  const startAll = () => {
+    for (const uid of recorder.world.views.keys()) start(uid);
+  };
+  startAll(); // servers at rest send no further view
   const unsubscribe = recorder.subscribe((event) => {
-    if (event.kind === 'view') for (const uid of recorder.world.views.keys()) start(uid);
+    if (event.kind === 'view') startAll();
   });
   return {
     [Symbol.dispose]() {

@@ -60,7 +60,12 @@ test('a step that was cancelled before it began fails as interrupted', async () 
 });
 
 test('a password from the environment is masked before the run', async () => {
-  runner.with({ auth: 'env:HUSH', provider: 'embedded', topology: 'cluster' });
+  runner.with({
+    auth: 'env:HUSH',
+    provider: 'embedded',
+    topology: 'cluster',
+    'report-dir': join(runner.dir, 'report'),
+  });
   process.env.HUSH = 's3cret-word';
   try {
     await mainStep(AbortSignal.abort(new InterruptedError('stopped')));

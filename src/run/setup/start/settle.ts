@@ -10,7 +10,6 @@ import { isOfServers, livePods, type Violation } from '../../../topology/state.t
 import type { Expectation } from '../../../topology/topology.ts';
 import { wrongText } from '../../../topology/wrong-text/wrong-text.ts';
 import { refuseCrowdedPods } from '../../find/crowded-pods.ts';
-import { refuseOthersSentinels } from '../../find/strangers.ts';
 import { type ObservedStage, SetupBroken } from '../../stage.ts';
 import { stoodStill, waitPatiently } from '../../watch/patience.ts';
 import { podsOf } from '../../watch/world.ts';
@@ -61,7 +60,6 @@ export async function settled(stage: ObservedStage): Promise<Expectation> {
           noReplicaSince &&
           (us - noReplicaSince.us) / 1000 > noReplicaMs + noReplicaSince.stillMs()
         ) {
-          refuseOthersSentinels(stage);
           throw new SetupBroken(
             `the ${topology.called} has no replicas, so nothing can be promoted`,
           );
@@ -71,7 +69,6 @@ export async function settled(stage: ObservedStage): Promise<Expectation> {
     );
   } catch (error) {
     if (!(error instanceof DeadlineError)) throw error;
-    refuseOthersSentinels(stage);
     await throwSentinelTrouble(stage);
     for (const pod of podsOf(recorder.world, 'redis')) {
       if (!pod.ready) await recordLogs(stage, pod);
