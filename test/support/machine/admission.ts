@@ -22,14 +22,11 @@ export interface Machine {
   readonly cpus: number;
 }
 
-const startGapMs = 4000;
+const startGapMs = 3000;
 /** Other work may be what others wait for: then one a processor, each past its own start. */
 const pressedGapMs = 15_000;
-/**
- * A run past its start takes a third of a processor: this is room for all of one more on two. With less, every
- * tenth run was left undecided and had to be done again with the machine to itself, which costs more than it gains.
- */
-const leastRoom = 0.2;
+/** A run past its start takes a quarter of a processor: this is room for one more on two. */
+const leastRoom = 0.12;
 /** With idle processors somebody waits for one now and then; always, where a quota holds all back. */
 const pressureLimit = 0.95;
 /** What a machine has while nothing of importance happens on it. */
