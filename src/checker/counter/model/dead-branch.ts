@@ -38,7 +38,12 @@ export function checkBranch(
   });
   const impossible = placed.find(({ place }) => !(place >= 0));
   if (impossible) {
-    return result([`${describe(history, impossible.index)}, but the counter was ${base} before`]);
+    // Such a number went to a visitor before the load began.
+    const sign = Number.isNaN(impossible.place) ? undefined : ({ kind: 'given-twice' } as const);
+    return result(
+      [`${describe(history, impossible.index)}, but the counter was ${base} before`],
+      sign,
+    );
   }
   for (const [at, { index, place }] of placed.entries()) {
     const next = placed[at + 1];

@@ -306,6 +306,10 @@ describe('without a ledger', () => {
       observed: expect.stringContaining('or somebody else requested the page'),
     });
   });
+  test('a number from before the load was given twice too', () => {
+    const stale = [op('a', 1, 0), op('b', 2, 2)];
+    expect(final(2, stale).linearizable.signs?.[0]).toEqual({ kind: 'given-twice' });
+  });
   test('numbers that fit no line are red, or undecided where a fault may fork', () => {
     const twice = [op('a', 1, 1), op('b', 2, 1)];
     const line = 'hits: a (1.000-1.001 s) got 1 and b (2.000-2.001 s) got 1 got the same number';
