@@ -121,6 +121,7 @@ async function runOnce({ name, kind, flags }: StarvedSetUp, seed: number): Promi
     seconds(report?.run.wallMs),
     ok ? 'ok' : 'NOT OK',
   ]);
+  await cluster?.leftIn(`${kind}-${seed}`); // its pods take the next run's room until they are gone
 }
 
 function summary(some: readonly string[]): string {
