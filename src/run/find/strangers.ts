@@ -1,3 +1,4 @@
+import { findFault } from '../../fault/catalogue.ts';
 import { UsageError } from '../../model/errors.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import type { SentinelMaster } from '../../model/view.ts';
@@ -22,7 +23,7 @@ export async function ownProxy(stage: ObservedStage): Promise<ServicePort | null
   const isNeeded =
     setup.topology === 'sentinel-proxy' ||
     plan.load.through === proxy.name ||
-    stepsOf(plan.faults).some(({ fault }) => fault === 'proxy-delete');
+    stepsOf(plan.faults).some(({ fault }) => findFault(fault).only === 'proxy');
   if (isNeeded) {
     throw new UsageError(
       `${text}; select the servers behind it with --selector, or run without the proxy`,
