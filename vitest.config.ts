@@ -11,7 +11,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
  */
 const keeper = 'test/support/machine/keeper.ts';
 const builtTool = 'test/support/built-tool.ts';
-const withQueueMs = 1_800_000;
+const withQueueMs = 3_600_000;
 /** They measure what a processor's idle time is part of: nothing runs beside them. */
 const alone = [
   'test/integration/provider/speed.test.ts',

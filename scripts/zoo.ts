@@ -7,7 +7,7 @@
 import { appendFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { openLabRuns } from './measuring/lab-runs.ts';
+import { openLabRuns, placeIn } from './measuring/lab-runs.ts';
 import { entries } from './zoo/entries.ts';
 import { startZoo, type ZooOptions } from './zoo/run.ts';
 import { rowTable, zooPage } from './zoo/table.ts';
@@ -46,7 +46,7 @@ if (options.keepDir !== null) mkdirSync(options.keepDir, { recursive: true });
 
 const cluster = values['one-cluster'] && values.provider === 'kind' ? await openLabRuns() : null;
 let runs = 0;
-const shared = cluster && { place: () => cluster.flagsFor(`zoo-${++runs}`) };
+const shared = cluster && { place: () => placeIn(cluster, `zoo-${++runs}`) };
 
 const startedAt = new Date();
 const rows = await Promise.all(

@@ -79,6 +79,20 @@ export async function openLabRuns(): Promise<LabRuns> {
   };
 }
 
+/** A run's turn in a shared cluster. It ends when its pods are gone, which take the next run's room. */
+export interface Place extends AsyncDisposable {
+  readonly flags: readonly string[];
+}
+
+export function placeIn(cluster: LabRuns, namespace: string): Place {
+  return {
+    flags: cluster.flagsFor(namespace),
+    async [Symbol.asyncDispose]() {
+      await cluster.leftIn(namespace);
+    },
+  };
+}
+
 async function contents(
   connection: KubeConnection,
   namespace: string,

@@ -9,7 +9,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { openWorkspace, startTool } from '../../test/support/run-tool.ts';
-import { openLabRuns } from '../measuring/lab-runs.ts';
+import { openLabRuns, placeIn } from '../measuring/lab-runs.ts';
 import { addRow, type ResultPage, rowsOf, seconds } from '../measuring/page.ts';
 import { reportOf } from '../measuring/tool-run.ts';
 import { startBusyLoops } from '../starvation/busy-loops.ts';
@@ -90,9 +90,10 @@ async function work(): Promise<void> {
 
 async function runOnce({ name, kind, flags }: StarvedSetUp, seed: number): Promise<void> {
   using workspace = openWorkspace();
+  await using place = cluster && placeIn(cluster, `${kind}-${seed}`);
   const args = [
     'run',
-    ...(cluster?.flagsFor(`${kind}-${seed}`) ?? ['--provider', values.provider]),
+    ...(place?.flags ?? ['--provider', values.provider]),
     '--seed',
     `${seed}`,
     '--rate',
@@ -121,7 +122,6 @@ async function runOnce({ name, kind, flags }: StarvedSetUp, seed: number): Promi
     seconds(report?.run.wallMs),
     ok ? 'ok' : 'NOT OK',
   ]);
-  await cluster?.leftIn(`${kind}-${seed}`); // its pods take the next run's room until they are gone
 }
 
 function summary(some: readonly string[]): string {

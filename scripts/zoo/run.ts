@@ -10,6 +10,7 @@ import { takeBerth } from '../../test/support/machine/berth.ts';
 import { starvation, withMoreRoom } from '../../test/support/machine/run-for-verdict.ts';
 import { readReport as readStored, startTool } from '../../test/support/run-tool.ts';
 import { toolProgram } from '../../test/support/tool-program.ts';
+import type { Place } from '../measuring/lab-runs.ts';
 import { type BaseName, bases } from './bases.ts';
 import { type Entry, entries, type SisterName, sisters } from './entries.ts';
 import { knownBadFolder } from './manifests.ts';
@@ -17,10 +18,10 @@ import { knownBadFolder } from './manifests.ts';
 export interface ZooOptions {
   readonly provider: string;
   /**
-   * Flags that say where the next run goes, in place of the provider's name. A pause is done from
+   * Where the next run goes, in place of the provider's name. A pause is done from
    * the node, which only a run with a cluster of its own reaches.
    */
-  readonly place?: () => readonly string[];
+  readonly place?: () => Place;
   /** How many runs at a time; more than the machine bears make the evidence too thin to judge. */
   readonly jobs: number;
   readonly seed: number;
@@ -237,10 +238,8 @@ async function runOnce(
   const reportDir = join(dir, 'report');
   const startMs = performance.now();
   try {
-    const placed =
-      options.place && !args.includes('process-pause')
-        ? args.toSpliced(args.indexOf('--provider'), 2, ...options.place())
-        : args;
+    await using place = args.includes('process-pause') ? null : options.place?.();
+    const placed = place ? args.toSpliced(args.indexOf('--provider'), 2, ...place.flags) : args;
     const ended = await spawnTool([...placed, '--report-dir', reportDir], dir, options.signal);
     const report = readReport(join(reportDir, 'report.json'));
     return {
