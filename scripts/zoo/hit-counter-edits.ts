@@ -76,6 +76,7 @@ export const cached: AppEdit = hitting(
 
 export const delayedReplica: AppEdit = hitting(
   'let replica = null;',
+  'let visits = 0;',
   '',
   '// "Writes go to the master, reads to a replica": that one may not have the write yet.',
   'async function hit() {',
@@ -85,6 +86,8 @@ export const delayedReplica: AppEdit = hitting(
   '    if (found) replica = [found[1], found[2]].join(":");',
   '    if (found) await ask(replica, "READONLY");',
   '  }',
+  '  // On one machine a replica may never be late, so this one is held back now and then.',
+  '  if (replica !== null && ++visits % 50 === 0) await ask(replica, "CLIENT PAUSE 200 WRITE");',
   '  const reply = replica === null ? await send("GET hits") : await ask(replica, "GET hits");',
   '  return Number(reply);',
   '}',
