@@ -3,12 +3,15 @@ import { spawn } from 'node:child_process';
 /**
  * Programs that take all the CPU they get, until disposed of. They end with their parent: each looks once
  * a while whether it is still there.
+ *
+ * Each has a session of its own: Linux first shares the processors among sessions (sched(7), autogroup), and every
+ * pod on embedded is one. In a common session eight loops took a sixth of a processor from six runs.
  */
 export function startBusyLoops(count: number): Disposable {
   const parent = process.pid;
   const loop = `let turns = 0; while (true) if (++turns % 1e8 === 0 && process.ppid !== ${parent}) process.exit();`;
   const loops = Array.from({ length: count }, () =>
-    spawn(process.execPath, ['-e', loop], { stdio: 'ignore' }),
+    spawn(process.execPath, ['-e', loop], { stdio: 'ignore', detached: true }),
   );
   return {
     [Symbol.dispose]: () => {
