@@ -71,16 +71,24 @@ export function withTurnedAway(
   } as const;
   const isUsual = (error: string) =>
     (error === unavailable || isSilence(error)) && usual.has(error);
-  if (errors.some(isUsual) && !lasts((error) => counts(error) && !isUsual(error), leastNewShare)) {
-    const limit = 'and before the first fault too, as by a limit on visitors: a lower --rate tells';
-    return { ...turnedAway, verdict: 'inconclusive', observed: `${observed}, ${limit}` };
-  }
+  const isLimited =
+    errors.some(isUsual) && !lasts((error) => counts(error) && !isUsual(error), leastNewShare);
   // An app whose own requests to Redis are late now and then may answer with an error page.
   const isPlain = isRefused && (errors.includes('READONLY') || lasts(refuses, leastShare));
+  // The machine comes first: one that starves all the time looks like a limit on visitors too.
   const slow = slowText(story, { fromUs: greenUs, toUs }, isPlain);
-  return slow === null
-    ? { ...turnedAway, verdict: 'fail', observed, signs: [signOf(errors)] }
-    : { ...turnedAway, verdict: 'inconclusive', observed: `${observed}; ${slow}`, starved: true };
+  if (slow !== null) {
+    return {
+      ...turnedAway,
+      verdict: 'inconclusive',
+      observed: `${observed}; ${slow}`,
+      starved: true,
+    };
+  }
+  const limit = 'and before the first fault too, as by a limit on visitors: a lower --rate tells';
+  return isLimited
+    ? { ...turnedAway, verdict: 'inconclusive', observed: `${observed}, ${limit}` }
+    : { ...turnedAway, verdict: 'fail', observed, signs: [signOf(errors)] };
 }
 
 /**

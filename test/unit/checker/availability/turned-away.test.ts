@@ -90,6 +90,16 @@ test('a machine that was busy all the time explains silence, and one that stood 
     starved: true,
   });
 });
+test('silence before the fault too is a limit on visitors only where the machine had time', () => {
+  const still = Array.from({ length: 30 }, (_, second) =>
+    at((second + 11) * 1000, { kind: 'host', cpuPressure: 1, steal: 0, loopLagMs: 400 }),
+  );
+  const on = (host: readonly RunEvent[]) =>
+    judged((index) => index % 2 === 0, 'timeout', { ...fault, beginUs: 20e6 }, host);
+  expect(on([])?.observed).toContain('as by a limit on visitors');
+  expect(on(still)).toMatchObject({ verdict: 'inconclusive', starved: true });
+  expect(on(still)?.observed).toContain('stood still for 20.0s of it; give the machine more CPU');
+});
 test('a red of its own stays as it is', () => {
   const red = { id: 'outage-within-budget', verdict: 'fail', expected: '' } as const;
   const finding = { ...red, observed: 'longest', evidence: [] };
