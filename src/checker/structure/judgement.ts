@@ -59,9 +59,34 @@ export function decideRed(id: CheckId, parts: readonly Stretch[], text: string):
       code === 'UNSEEN' &&
       parts.every((part) => part.violations.some((v) => v.code === 'UNSEEN' && v.pod === pod)),
   );
-  return throughout.length > 0
-    ? failed(text, throughout)
-    : undecided(`${text}: the observer lost sight of pods from time to time`, hidden);
+  if (throughout.length === 0) {
+    return undecided(`${text}: the observer lost sight of pods from time to time`, hidden);
+  }
+  const reached = hidden.filter(
+    (one) =>
+      one.code === 'UNSEEN' && !isCutOff(one) && throughout.some(({ pod }) => pod === one.pod),
+  );
+  return reached.length > 0
+    ? failed(text, reached)
+    : undecided(
+        `${text}: ${texts(throughout)[0]}, while its peers miss nothing; look for a NetworkPolicy or a route between the observer's node and that pod`,
+        hidden,
+      );
+}
+
+/** The errors of a connection on which no packet came back from the pod. */
+const noWay: ReadonlySet<string | null> = new Set([
+  'connect-timeout',
+  'EHOSTUNREACH',
+  'ENETUNREACH',
+]);
+
+/**
+ * Whether the way to a server may be at fault and not the server. A connection that is refused, or
+ * taken and never answered, has reached the pod.
+ */
+function isCutOff({ wrong }: Violation): boolean {
+  return wrong.kind === 'unreachable' && noWay.has(wrong.error);
 }
 
 /** The violations that are certain, without those that only mean that nobody could look. */

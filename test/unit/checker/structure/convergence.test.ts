@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { ClusterNode, ServerView } from '../../../../src/model/view.ts';
 import { after, check, isSelf, judge, nodes, red } from '../judging.ts';
-import type { ScriptOptions } from '../script.ts';
+import { type ScriptOptions, scriptRun } from '../script.ts';
 import { podState } from '../script-cluster.ts';
 import { idOf, ipOf, newIp } from '../script-plan.ts';
 
@@ -70,6 +71,29 @@ describe('topology-converged', () => {
       'the observer cannot reach redis-4, which Kubernetes calls ready',
     );
     expect(check(evaluation, 'identity-kept').verdict).toBe('inconclusive');
+  });
+
+  test.each([
+    ['connect-timeout', 'inconclusive'],
+    ['EHOSTUNREACH', 'inconclusive'],
+    ['ENETUNREACH', 'inconclusive'],
+    ['ECONNREFUSED', 'fail'],
+    ['timeout', 'fail'],
+  ])('a ready pod that only the observer misses, with %s: %s', (error, verdict) => {
+    const lost = scriptRun({
+      view: (pod, ms, server) => (pod === 'redis-4' && ms > after ? null : server),
+      endMs: 110_000,
+    });
+    const events = lost.events.map((event) =>
+      event.kind === 'view' && event.view.pod === 'redis-4' && event.view.status === 'unreachable'
+        ? { ...event, view: { ...event.view, error } }
+        : event,
+    );
+    const found = check(evaluate({ ...lost, events }), 'topology-converged');
+    expect(found.verdict).toBe(verdict);
+    expect(found.observed).toContain(
+      `cannot reach redis-4, which Kubernetes calls ready: ${error}`,
+    );
   });
 
   test('undecided when the observer reaches nobody', () => {
