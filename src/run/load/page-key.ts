@@ -9,7 +9,7 @@ const growMs = 5000;
 const hitEveryMs = 50;
 
 /** Where a page's number is found. */
-interface PageNumber extends Site {
+export interface PageNumber extends Site {
   readonly path: string;
   readonly pattern: RegExp;
 }

@@ -7,6 +7,7 @@ import { expiresInMs } from './counter-keys.ts';
 import { getPage, type Site, shortText } from './page-answer.ts';
 import { keyOfPage, type PageCounter, raiseApart, type Standing } from './page-key.ts';
 import { leadsOf } from './page-leads.ts';
+import { spreadCounter } from './spread-counter.ts';
 
 /** A page that counts its hits, and the number that is read there. */
 export interface CountingPage extends PageCounter, Site {
@@ -66,10 +67,14 @@ export async function tryPage(
       whys.push(key);
       continue;
     }
-    if (stage.plan.setup.existing && patterns.length === 1) return lasting(stage, page, key);
-    const { keys, seen } = await raiseApart(stage, page, [key.key]);
-    if (patterns.length > 1 && keys.length === 0) continue;
-    if (seen.grown && seen.value >= key.shown) return lasting(stage, page, key);
+    const mayRaise = !stage.plan.setup.existing || patterns.length > 1;
+    const raised = mayRaise ? await raiseApart(stage, page, [key.key]) : null;
+    if (patterns.length > 1 && raised?.keys.length === 0) continue;
+    const spread = await spreadCounter(stage, page, key);
+    if (spread !== null) return failed(spread);
+    if (raised === null || (raised.seen.grown && raised.seen.value >= key.shown)) {
+      return lasting(stage, page, key);
+    }
     const why = `shows the number ${key.shown}, but a higher one not in full (as in 99+ or 1.2K)`;
     return failed({ why });
   }

@@ -22,6 +22,7 @@ type Page = (
   counters: Map<string, number>,
   method?: string,
   headers?: IncomingHttpHeaders,
+  connection?: object,
 ) => { status?: number; location?: string; cookie?: string; body?: string };
 
 const servers: Server[] = [];
@@ -44,7 +45,7 @@ async function listen(page: Page, counters: Map<string, number>): Promise<number
       location,
       cookie,
       body = '',
-    } = page(request.url ?? '/', counters, request.method ?? '', request.headers);
+    } = page(request.url ?? '/', counters, request.method ?? '', request.headers, request.socket);
     response.statusCode = status;
     if (cookie) response.setHeader('set-cookie', cookie);
     if (location) response.setHeader('location', location);
@@ -200,6 +201,49 @@ async function found({
   const { port, path, key, pattern: search } = await findPage(stage, service, startAnew);
   return { port: port?.port, path, key, pattern: search.source };
 }
+
+describe('visits that are shared among several keys', () => {
+  const hit = (n: number) => ({ body: `I have been hit ${n} times since deployment.\n` });
+  const sum = (counters: Map<string, number>) => [...counters.values()].reduce((a, b) => a + b);
+  /** Two pods behind a Service: a connection stays with the pod that it reached. */
+  const pods = (page: (pod: number, counters: Map<string, number>) => number): Page => {
+    const reached = new Map<object | undefined, number>();
+    return (_url, counters, _method, _headers, connection) => {
+      if (!reached.has(connection)) reached.set(connection, reached.size % 2);
+      return hit(page(reached.get(connection) ?? 0, counters));
+    };
+  };
+  const of = (page: Page, load = {}) => found({ ports: [{ port: 80, page }], load });
+  const inTurn = (): Page => {
+    let turn = 0;
+    return (_, counters) => {
+      count(counters, `v:${turn++ % 3}`);
+      return hit(sum(counters));
+    };
+  };
+
+  test('a key for each pod is refused, whether the page shows it or the sum', async () => {
+    const refusal = /under several keys \(8 under v:\d, 8 under v:\d\)/;
+    await expect(of(pods((pod, all) => count(all, `v:${pod}`)))).rejects.toThrow(refusal);
+    await expect(of(pods((pod, all) => count(all, `v:${pod}`) && sum(all)))).rejects.toThrow(
+      refusal,
+    );
+  });
+  test('a sharded counter is refused, also where one of its keys is named', async () => {
+    await expect(of(inTurn())).rejects.toThrow('several keys');
+    await expect(of(inTurn(), { key: 'v:0' })).rejects.toThrow('16 visits under several keys');
+  });
+  test('statistics of each pod beside the one counter are no reason', async () => {
+    const page = pods((pod, all) => count(all, `served:${pod}`) && count(all, 'hits'));
+    expect(await of(page)).toMatchObject({ key: 'hits' });
+  });
+  test('visits that no key has are for the checks to find', async () => {
+    let visits = 0;
+    const forgetful: Page = (_, all) =>
+      hit(visits++ % 2 === 0 ? count(all, 'hits') : (all.get('hits') ?? 0));
+    expect(await of(forgetful)).toMatchObject({ key: 'hits' });
+  });
+});
 
 test('a number that grows by ten with each hit: no request can be told from another', async () => {
   const tens: Page = (_, counters) => {
