@@ -12,3 +12,9 @@ export const passwordRotated: ClusterAuthEdit = () => [
     to: `${written}\n    # The Secret has been changed since the first start.\n    if [ -s /data/nodes.conf ]; then password=this-years-password; fi\n`,
   },
 ];
+
+/** The pod that comes back asks for no password. It is a replica then, and owns no key. */
+export const passwordOnce: ClusterAuthEdit = () => {
+  const asks = String.raw`printf 'requirepass "%s"\n' "$password"`;
+  return [{ from: asks, to: `[ -s /data/nodes.conf ] || ${asks}` }];
+};
