@@ -1,20 +1,20 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { issueServingCertificate } from '../../src/platform/certificates.ts';
 import { runForVerdict } from '../support/machine/run-for-verdict.ts';
-import { openWorkspace, readReport, redChecks, runTool } from '../support/run-tool.ts';
+import { openWorkspace, readReport, redChecks, startTool } from '../support/run-tool.ts';
 import { hasKustomize } from './support/kustomize.ts';
 
 /**
  * Goal: set-ups from the field that once got a wrong verdict get the right one; SOURCE beside each
  * tells where it is from. Method: one run for each. Where a variant differs only in how its servers
- * are found or formed, it is looked at and nothing is broken.
+ * are found, it is looked at and nothing is broken.
  */
 const cases = join(import.meta.dirname, '..', 'fixtures', 'cases');
 const fileOf = (name: string) => join(cases, name, name.includes('/') ? '' : 'manifests.yaml');
 
-const held = { away: '1s' };
+const held = { hold: 'auto' };
 const plain = { hold: 'none' };
 
 async function run(manifests: string, steps: readonly object[], ...flags: readonly string[]) {
@@ -31,11 +31,42 @@ async function run(manifests: string, steps: readonly object[], ...flags: readon
 }
 
 async function expectPass(...given: Parameters<typeof run>) {
-  const { exitCode, output, report } = await run(...given);
+  const { exitCode, output, report, events } = await run(...given);
   expect(exitCode, output).toBe(0);
   expect(redChecks(report), output).toEqual([]);
+  if (report.faults.length > 0) {
+    const notes = events.flatMap((event) => (event.kind === 'note' ? event.text : []));
+    expect(notes).toContainEqual(expect.stringMatching(/^our \d+ keys .* were deleted$/));
+  }
   return report;
 }
+
+/** Of a run that is to end before anything starts, and so waits for no turn. */
+async function refusal(manifests: string) {
+  using workspace = openWorkspace();
+  const args = ['run', '--provider', 'embedded', '--manifests', manifests];
+  const { exitCode, stderr } = await startTool(workspace, args).result;
+  return { exitCode, stderr, touched: existsSync(workspace.reportDir) };
+}
+
+test.each([
+  ['env-name-bad', 'containers[0].env[1].name'],
+  ['job-restart-always', 'spec.template.spec.restartPolicy'],
+  ['lb-headless', 'spec.clusterIPs[0]'],
+  ['mount-path-twice', 'volumeMounts[2].mountPath'],
+  ['ondelete-partition', 'spec.updateStrategy.rollingUpdate'],
+  ['policy-typo', 'spec.podManagementPolicy'],
+  ['probe-period-0-neg', 'readinessProbe.periodSeconds'],
+  ['pvc-no-size', 'volumeClaimTemplates[0].spec.resources[storage]'],
+  ['recreate-rolling', 'spec.strategy.rollingUpdate'],
+  ['service-port-0', 'spec.ports[0].port'],
+  ['tls-secret-no-key', 'data[tls.crt]'],
+  ['two-handlers', 'readinessProbe.tcpSocket'],
+])('%s is refused with the field that the API server names: %s', async (name, field) => {
+  const refused = await refusal(fileOf(`invalid-objects/${name}.yaml`));
+  expect(refused).toEqual({ exitCode: 64, stderr: expect.stringContaining(field), touched: false });
+  expect(refused.stderr).toMatch(/\.yaml:\d+:\d+: /);
+});
 
 describe.concurrent('set-ups from the field', () => {
   test.each<[name: string, flags: string[], steps: object[]]>([
@@ -55,8 +86,8 @@ describe.concurrent('set-ups from the field', () => {
     ['proxy-on-6379', [], [held]],
     ['proxy-on-6379', ['--selector', 'app=redis-cluster'], []],
     ['ready-when-cluster-ok', [], [held]],
-    ['ready-when-cluster-ok', ['--form', 'tool'], []],
-    ['ready-when-cluster-ok/job.yaml', [], []],
+    ['ready-when-cluster-ok', ['--form', 'tool'], [held]],
+    ['ready-when-cluster-ok/job.yaml', [], [held]],
   ])('%s %j passes', async (name, flags, steps) => {
     await expectPass(fileOf(name), steps, ...flags);
   });
@@ -90,6 +121,17 @@ describe.concurrent('set-ups from the field', () => {
     expect(redChecks(report), output).toContain('outage-within-budget');
   });
 
+  test('a Deployment’s successor is the same server, and its node timeout is read without CONFIG', async () => {
+    using workspace = openWorkspace();
+    const text = readFileSync(join(cases, '..', 'field', 'deployments', 'all.yaml'), 'utf8');
+    const file = join(workspace.dir, 'manifests.yaml');
+    writeFileSync(file, text.replace('--appendonly yes', '$& --rename-command CONFIG ""'));
+    const { faults, checks } = await expectPass(file, [plain, { fault: 'process-pause' }]);
+    expect(checks.find(({ id }) => id === 'identity-kept')?.verdict).toBe('pass');
+    // of 2 s, as its start script says; Redis's default of 15 s would make it 16 to 25
+    expect(faults[1]?.predictedMs).toEqual({ lowMs: 3000, highMs: 5500 });
+  });
+
   test('tls-only is refused with the flag to give, and passes with it', async () => {
     using workspace = openWorkspace();
     const made = issueServingCertificate(['redis'], [], { authority: 'case', peers: true });
@@ -99,7 +141,7 @@ describe.concurrent('set-ups from the field', () => {
     );
     const file = join(workspace.dir, 'manifests.yaml');
     writeFileSync(file, text);
-    const refused = await runTool(workspace, ['plan', '--manifests', file]);
+    const refused = await refusal(file);
     expect(refused).toMatchObject({ exitCode: 64, stderr: expect.stringContaining('--tls') });
     await expectPass(file, [held], '--tls', '--load-pods', '1');
   });

@@ -17,6 +17,8 @@ import { checkedAgain } from './support/checked-again.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
+import { latestMs } from '../support/timelines.ts';
+
 /**
  * Goal: the main job, as `npm start` does it, on the embedded provider: one held master delete under
  * load; and the committed bundle does it with Node alone. Method: run copies of dist/ and manifests/ once,
@@ -97,7 +99,9 @@ describe('the default run, of dist/cli.cjs without node_modules', () => {
     const lateMs = worstLagMs(stored.events);
     expect(nearest).toBeLessThanOrEqual(250 + lateMs);
     expect(promotedMs - stoppedMs).toBeGreaterThanOrEqual(fault.predictedMs.lowMs - lateMs);
-    expect(promotedMs - stoppedMs).toBeLessThanOrEqual(fault.predictedMs.highMs + lateMs);
+    expect(promotedMs - stoppedMs).toBeLessThanOrEqual(
+      latestMs(stored.events, fault.predictedMs.highMs),
+    );
   });
 
   test('is mostly Redis and the windows: a third at most is ours and the pods’', () => {

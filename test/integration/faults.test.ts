@@ -13,6 +13,7 @@ import {
   runTool,
   type StoredReport,
 } from '../support/run-tool.ts';
+import { latestMs } from '../support/timelines.ts';
 
 /**
  * Goal: each delete fault lands on what it says, and the shipped set-up comes out of it as its class
@@ -385,7 +386,7 @@ describe.concurrent('a worker for each pod, and nodes that are lost one after th
     const deedMs = (stoppedMs ?? 0) - (begun?.atUs ?? Number.NaN) / 1000;
     const leastMs = (fault?.predictedMs?.lowMs ?? Infinity) - lateMs - deedMs;
     expect(afterMs).toBeGreaterThanOrEqual(leastMs);
-    expect(afterMs).toBeLessThanOrEqual((fault?.predictedMs?.highMs ?? 0) + lateMs);
+    expect(afterMs).toBeLessThanOrEqual(latestMs(run.events, fault?.predictedMs?.highMs ?? 0));
   });
 
   test('without power, not held: it boots again at once, with its data', () => {

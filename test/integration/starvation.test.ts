@@ -1,7 +1,9 @@
+import { availableParallelism } from 'node:os';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startBusyLoops } from '../../scripts/starvation/busy-loops.ts';
 import { acceptable, starvedSetUps } from '../../scripts/starvation/set-ups.ts';
 import { judgeStored } from '../../src/cli/check-command.ts';
+import { lostUs, standstills } from '../../src/rules/standstill.ts';
 import { type Berth, takeBerth } from '../support/machine/berth.ts';
 import { openWorkspace, readReport, startTool } from '../support/run-tool.ts';
 
@@ -12,7 +14,7 @@ import { openWorkspace, readReport, startTool } from '../support/run-tool.ts';
  */
 let berth: Berth;
 let loops: Disposable;
-let runs: ReadonlyMap<string, Promise<{ verdict: string; told: string }>>;
+let runs: ReadonlyMap<string, Promise<{ verdict: string; told: string; stillUs: number }>>;
 
 beforeAll(async () => {
   berth = await takeBerth('none');
@@ -37,15 +39,23 @@ async function runOnce(flags: readonly string[], seed: string) {
   ]).result;
   const told = `exit ${exitCode}\n${stderr}\n${stdout}`;
   try {
-    const { verdict } = readReport(workspace.reportDir).report;
+    const { report, events } = readReport(workspace.reportDir);
+    const { verdict } = report;
+    const stillUs = lostUs(standstills(events), 0, Number.POSITIVE_INFINITY);
     const again = judgeStored(workspace.reportDir).verdict;
-    return { verdict: again === verdict ? verdict : `${verdict}, ${again} by check`, told };
+    return {
+      verdict: again === verdict ? verdict : `${verdict}, ${again} by check`,
+      told,
+      stillUs,
+    };
   } catch {
-    return { verdict: 'no report', told };
+    return { verdict: 'no report', told, stillUs: 0 };
   }
 }
 
 test.each(starvedSetUps)('$kind: $name', { timeout: 900_000 }, async ({ name, kind }) => {
   const run = await runs.get(name);
   expect(acceptable(kind, run?.verdict ?? 'no run'), run?.told).toBe(true);
+  // or this would be a test of a calm machine
+  if (availableParallelism() <= 2) expect(run?.stillUs).toBeGreaterThan(0);
 });

@@ -20,9 +20,12 @@ export function expectWholeFailovers(
     expect(missing, id).toEqual([]);
     const { lowMs = Number.NaN, highMs = Number.NaN } = predictedMs ?? {};
     const afterMs = (timeline.promotedMs ?? Number.NaN) - (timeline.stoppedMs ?? Number.NaN);
-    // servers that wait for a processor are late by more than we can tell
-    const roomMs = lateMs + (starvation(events) === null ? 0 : highMs / 2);
     expect(afterMs, id).toBeGreaterThanOrEqual(lowMs - lateMs);
-    expect(afterMs, id).toBeLessThanOrEqual(highMs + roomMs);
+    expect(afterMs, id).toBeLessThanOrEqual(latestMs(events, highMs));
   }
+}
+
+/** The upper end of a prediction on this machine: servers that wait for a processor are late by more than we can tell. */
+export function latestMs(events: StoredReport['events'], highMs: number): number {
+  return highMs + worstLagMs(events) + (starvation(events) === null ? 0 : highMs / 2);
 }
