@@ -38,13 +38,13 @@ const page: ResultPage = {
   name: 'starvation',
   title: 'A starved machine',
   about:
-    'Runs beside busy loops that take all the CPU they get, on two cores. Healthy set-ups must come out as pass or inconclusive, never as fail; broken ones as fail or inconclusive, never as pass; neither as an error.',
+    'Runs beside busy loops that take all the CPU they get, on two cores. Healthy set-ups must come out as pass or inconclusive, never as fail; broken ones as fail or inconclusive, never as pass; neither as an error. On embedded each loop is a session of its own, as each pod is; beside kind they share one, and so take half of the machine.',
   command: 'npm run starvation -- --provider PROVIDER --runs N --jobs J --seed S [--one-cluster]',
   columns: ['provider', 'set-up', 'kind', 'verdict', 'servers', 'tool', 'wall', 'ok'],
 };
 
 const cluster = values['one-cluster'] && values.provider === 'kind' ? await openLabRuns() : null;
-using _loops = startBusyLoops(loops);
+using _loops = startBusyLoops(loops, values.provider === 'kind' ? 'common' : 'own');
 const kinds = ['healthy', 'broken'] as const;
 const verdicts = { healthy: [] as string[], broken: [] as string[] };
 let wrong = 0;

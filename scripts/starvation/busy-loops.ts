@@ -6,12 +6,14 @@ import { spawn } from 'node:child_process';
  *
  * Each has a session of its own: Linux first shares the processors among sessions (sched(7), autogroup), and every
  * pod on embedded is one. In a common session eight loops took a sixth of a processor from six runs.
+ * @param sessions `common` beside kind, whose node with all its pods counts as one: the loops then take half of the
+ * machine, and apart they would leave it less than its control plane needs
  */
-export function startBusyLoops(count: number): Disposable {
+export function startBusyLoops(count: number, sessions: 'own' | 'common' = 'own'): Disposable {
   const parent = process.pid;
   const loop = `let turns = 0; while (true) if (++turns % 1e8 === 0 && process.ppid !== ${parent}) process.exit();`;
   const loops = Array.from({ length: count }, () =>
-    spawn(process.execPath, ['-e', loop], { stdio: 'ignore', detached: true }),
+    spawn(process.execPath, ['-e', loop], { stdio: 'ignore', detached: sessions === 'own' }),
   );
   return {
     [Symbol.dispose]: () => {
