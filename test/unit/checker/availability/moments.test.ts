@@ -81,8 +81,14 @@ describe('stopped', () => {
   ] as const)('%s ends no process', (name) => {
     expect(stopped([gone(12_000)], { name })).toBeNull();
   });
-  test('a node without power: at the deed, which nobody has told yet', () => {
-    expect(stopped([lost(0, 12_000)], { name: 'node-stop' })).toBe(10_000);
+  describe('a node without power, which nobody has told yet', () => {
+    const deed = { name: 'node-stop', beginUs: 10e6, injectedUs: 11e6 } as const;
+    test('held: when the deed is done', () => {
+      expect(stopped([lost(0, 12_000)], { ...deed, hold: 'auto', held: true })).toBe(11_000);
+    });
+    test('not held: when the deed began, because at its end the power is back', () => {
+      expect(stopped([lost(0, 12_000)], deed)).toBe(10_000);
+    });
   });
   test('without a target nothing happened to anybody', () => {
     const told = moments([gone(12_000), seen(3, 13_000, { promoted: true })], { targets: [] });
