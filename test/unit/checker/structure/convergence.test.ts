@@ -243,6 +243,33 @@ describe('topology-converged', () => {
     expect(red(within(10_000))).toEqual(['topology-converged']);
     expect(check(within(10_000), 'topology-converged').observed).toContain('green only');
   });
+
+  describe('a pod that is back 80 s after the release', () => {
+    const slow = { releasedMs: 28_000, backMs: 108_000, endMs: 180_000 };
+    const allowed = (podMs: number) =>
+      judge({
+        ...slow,
+        events: (events) => [
+          { atUs: 0, kind: 'allowance', podMs, allMs: 6 * podMs, ordered: true },
+          ...events,
+        ],
+      });
+    test('is late, unless its manifest allows one pod that much more than a minute', () => {
+      for (const late of [judge(slow), allowed(15_000)]) {
+        expect(late.verdict).toBe('fail');
+        expect(check(late, 'topology-converged').observed).toContain('green only');
+      }
+      expect(allowed(25_000).verdict).toBe('pass');
+    });
+    test('is in time where the node timeout is long', () => {
+      const patient = judge({
+        ...slow,
+        plan: (plan) => ({ ...plan, setup: { ...plan.setup, nodeTimeoutMs: 30_000 } }),
+      });
+      expect(check(patient, 'topology-converged').verdict).toBe('pass');
+      expect(red(patient)).toEqual([]);
+    });
+  });
 });
 
 describe('slots-covered', () => {

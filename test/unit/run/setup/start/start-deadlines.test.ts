@@ -1,0 +1,82 @@
+import { describe, expect, test } from 'vitest';
+import type { KubeObject } from '../../../../../src/model/kube-object.ts';
+import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
+import { recoveryTimeoutMs } from '../../../../../src/run/fault/fault-timing.ts';
+import { partLabel } from '../../../../../src/run/setup/servers/part.ts';
+import { redisStarted } from '../../../../../src/run/setup/start/ready.ts';
+import { SetupBroken, type Stage } from '../../../../../src/run/stage.ts';
+import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
+import { clusterTopology } from '../../../../../src/topology/cluster/cluster.ts';
+import { plan, victim } from '../../../checker/script-plan.ts';
+import { podOf } from '../../../topology/replication-world.ts';
+
+/**
+ * Goal: how long the run waits for pods follows from their manifests, and progress extends it. Method: a
+ * StatefulSet of three that start in order, and a clock that moves a second with each sleep.
+ */
+const statefulSet: KubeObject = {
+  apiVersion: 'apps/v1',
+  kind: 'StatefulSet',
+  metadata: { name: 'redis' },
+  spec: {
+    replicas: 3,
+    template: {
+      metadata: { labels: { [partLabel]: 'redis' } },
+      // 20 s, two periods of 2 s and the timeout of 1 s: 25 s a pod
+      spec: { containers: [{ readinessProbe: { initialDelaySeconds: 20, periodSeconds: 2 } }] },
+    },
+  },
+};
+const setup = { objects: [statefulSet], selector: null, redisPorts: [6379] };
+
+describe('the first start: 90 s for the program and 25 s for the probe', () => {
+  /** `told`: by second, the pod that is told as ready then. */
+  async function waited(told: Readonly<Record<number, number>>) {
+    let second = 0;
+    const clock = {
+      nowUs: () => second * 1e6,
+      wallMs: () => 0,
+      sleep: async () => {
+        const index = told[++second];
+        if (index !== undefined) recorder.record({ kind: 'pod', part: 'redis', pod: podOf(index) });
+      },
+    };
+    const recorder = openRecorder(clock, 0, { write: () => {} } as unknown as NdjsonWriter);
+    const stage = {
+      ...{ setup, recorder, clock, signal: new AbortController().signal },
+      provider: { name: 'embedded' },
+      progress: { status: () => {} },
+    };
+    const error = await redisStarted(stage as unknown as Stage).catch((thrown: unknown) => thrown);
+    return { second, error };
+  }
+  const brokenAt = (second: number) => ({ second, error: expect.any(SetupBroken) });
+
+  test('without progress the wait ends then', async () => {
+    expect(await waited({})).toEqual(brokenAt(115));
+  });
+  test('each step begins it anew', async () => {
+    expect(await waited({ 100: 0, 200: 1, 300: 2 })).toEqual({ second: 300, error: undefined });
+    expect(await waited({ 100: 0, 200: 1 })).toEqual(brokenAt(315));
+  });
+  test('a step that was made before is none', async () => {
+    expect(await waited({ 100: 0, 200: 0 })).toEqual(brokenAt(215));
+  });
+});
+
+describe('the recovery', () => {
+  const deadlineMs = (silenceMs: number, victims: number) =>
+    recoveryTimeoutMs({ plan, setup } as unknown as Stage, {
+      timing: clusterTopology.timing({ silenceMs, known: true }),
+      targets: Array.from({ length: victims }, () => victim),
+    });
+
+  test('a minute, and the probe’s time for each pod that starts in its turn', () => {
+    expect([deadlineMs(5000, 1), deadlineMs(5000, 3)]).toEqual([85_000, 135_000]);
+  });
+  test('a long node timeout lengthens it', () => {
+    const { leastHoldMs } = clusterTopology.timing({ silenceMs: 30_000, known: true });
+    expect(leastHoldMs).toBeGreaterThan(60_000);
+    expect(deadlineMs(30_000, 1)).toBe(leastHoldMs + 25_000);
+  });
+});
