@@ -3,12 +3,13 @@ import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
+import type { Plan } from '../../../../src/model/plan.ts';
 import { evidenceOf, type RunName, type StoredRun, storedRun } from './stored-run.ts';
 
 /**
  * Goal: of real runs of every topology, what is missing never makes a green red, and a green stays one only with
- * what proves it. Method: stored green runs that lose some of their events and of their requests: a share of a
- * kind, a kind in a stretch of time, a key's, a worker's, an outcome's.
+ * what proves it; a red never turns green. Method: stored runs, green and red, that lose some of their events and
+ * of their requests: a share of a kind, a kind in a stretch of time, a key's, a worker's, an outcome's.
  */
 const kinds = [
   'view',
@@ -95,7 +96,11 @@ describe.each<RunName>(['sentinel', 'standalone', 'cluster', 'two-masters'])('%s
         const { gone, lost, events, operations } = damaged(run, what);
         const { findings, verdict } = evaluate({ ...evidence, events, operations });
         expect(reds(findings)).toEqual([]);
-        if (lost.length === 0) expect(['pass', 'inconclusive']).toContain(verdict);
+        if (lost.length === 0) {
+          expect(['pass', 'inconclusive']).toContain(verdict);
+          const outages = findings.filter(({ id }) => id === 'outage-within-budget');
+          expect(outages.filter((one) => one.verdict === 'fail' && !one.expectedRed)).toEqual([]);
+        }
         if (gone.some(essential) || lost.length > 0) expect(verdict).not.toBe('pass');
       }),
       { numRuns, seed: 21 },
@@ -124,4 +129,64 @@ describe.each<RunName>(['sentinel', 'standalone', 'cluster', 'two-masters'])('%s
       expect(verdict).not.toBe('pass');
     }
   });
+});
+
+const planned =
+  (change: (plan: Plan) => Plan) =>
+  (run: StoredRun): StoredRun => ({
+    ...run,
+    report: { ...run.report, plan: change(run.report.plan) },
+  });
+const falsified =
+  (change: (event: RunEvent) => RunEvent) =>
+  (run: StoredRun): StoredRun => ({ ...run, events: run.events.map(change) });
+
+const redRuns: readonly (readonly [RunName, string, (run: StoredRun) => StoredRun])[] = [
+  [
+    'partition',
+    'no loss is allowed',
+    planned((plan) => ({ ...plan, assert: { ...plan.assert, loss: 'strict' } })),
+  ],
+  [
+    'wiped-sentinel',
+    'the loss of a shard is claimed',
+    planned((plan) => ({ ...plan, faults: { ...plan.faults, claims: ['one-pod', 'shard'] } })),
+  ],
+  [
+    'cluster',
+    'the canaries changed',
+    falsified((event) =>
+      event.kind === 'canary' && event.purpose === 'canary' && event.stage === 'after'
+        ? { ...event, value: 'other' }
+        : event,
+    ),
+  ],
+  [
+    'standalone',
+    'a write is in its ledger twice',
+    falsified((event) =>
+      event.kind === 'ledger' && event.key === 'hits' && event.entries.length > 100
+        ? { ...event, entries: event.entries.with(100, event.entries[50] ?? '') }
+        : event,
+    ),
+  ],
+];
+
+test.each(redRuns)('%s, red because %s, never turns green', (name, _, redden) => {
+  const run = redden(storedRun(name));
+  const verdictOf = ({ events, operations }: Pick<StoredRun, 'events' | 'operations'>) => {
+    // numbered anew: a gap in the numbers alone would keep any run from passing
+    const numbered = events.map((event, index): RunEvent => ({ ...event, seq: index + 1 }));
+    return evaluate({ ...evidenceOf(run), events: numbered, operations }).verdict;
+  };
+  expect(verdictOf(run)).toBe('fail');
+  // what the reds rest on, which chance seldom takes away whole
+  const whole = { share: 1, from: 0, length: 1, requests: 'none', seed: 1 } as const;
+  const examples: [Damage][] = [[{ ...whole, of: ['ledger'] }], [{ ...whole, of: ['canary'] }]];
+  fc.assert(
+    fc.property(damage, (what) => {
+      expect(verdictOf(damaged(run, what))).not.toBe('pass');
+    }),
+    { numRuns: examples.length + Math.ceil(numRuns / 2), seed: 22, examples },
+  );
 });
