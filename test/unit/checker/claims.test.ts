@@ -42,15 +42,19 @@ const contradictions: Readonly<Record<string, ScriptOptions>> = {
   'two masters of a slot to the end': { view: claimsToo(after) },
 };
 
+function everyContradictionIsRed(name: FaultName): void {
+  test.each(Object.entries(contradictions))('%s is red', (_, options) => {
+    const evaluation = judge({ name, ...options });
+    expect(evaluation.verdict).toBe('fail');
+    const reds = evaluation.findings.filter(({ contradiction }) => contradiction === 'sure');
+    expect(reds.map(({ expectedRed }) => expectedRed)).toContain(undefined);
+    expect(reds.filter(({ expectedRed }) => expectedRed)).toEqual([]);
+  });
+}
+
 for (const name of unclaimed) {
   describe(`${name}, which nobody claims to survive`, () => {
-    test.each(Object.entries(contradictions))('%s is red', (_, options) => {
-      const evaluation = judge({ name, ...options });
-      expect(evaluation.verdict).toBe('fail');
-      const reds = evaluation.findings.filter(({ contradiction }) => contradiction === 'sure');
-      expect(reds.map(({ expectedRed }) => expectedRed)).toContain(undefined);
-      expect(reds.filter(({ expectedRed }) => expectedRed)).toEqual([]);
-    });
+    everyContradictionIsRed(name);
     test('nobody who answers is unavailability: expected', () => {
       const refused = { error: 'CLUSTERDOWN', value: null, owner: null };
       const evaluation = judge({ name, events: reading(refused) });
@@ -79,6 +83,7 @@ test('two who claim a slot are a contradiction when it lasts a node timeout, to 
 });
 
 describe('a fault that takes the volume', () => {
+  everyContradictionIsRed('delete-with-claim');
   test('its new node that knows no owner is by design, a second owner is not', () => {
     const name = 'delete-with-claim';
     const refused = { error: 'CLUSTERDOWN', value: null, owner: null };
