@@ -54,6 +54,19 @@ class Client {
   }
 }
 
+/** For what hangs only: how long anything takes is the machine's. */
+const hangsMs = 30_000;
+const until = <T>(holds: () => T | Promise<T>) =>
+  vi.waitFor(holds, { timeout: hangsMs, interval: 20 });
+
+/** A new client, once a server has named itself to it or the proxy has closed it. */
+async function answered(port: number): Promise<Client> {
+  const client = new Client(port);
+  client.ask('WHO');
+  await until(() => expect(client.closed || client.text.startsWith('+')).toBe(true));
+  return client;
+}
+
 /** A proxy with two servers and the three Sentinels that name one of them. */
 interface SetUp extends AsyncDisposable {
   readonly a: FakeServer;
@@ -96,24 +109,18 @@ async function setUp(): Promise<SetUp> {
       named = servers;
     },
     letIn: () =>
-      vi.waitFor(
-        async () => {
-          const client = new Client(proxy.port);
-          client.ask('WHO');
-          await vi.waitFor(() => expect(client.text).toMatch(/^\+/), { timeout: 200, interval: 5 });
-          return client;
-        },
-        { timeout: 5000, interval: 20 },
-      ),
+      until(async () => {
+        const client = await answered(proxy.port);
+        expect(client.text).toMatch(/^\+/);
+        return client;
+      }),
     refused: () =>
-      vi.waitFor(
-        async () => {
-          const client = new Client(proxy.port);
-          await vi.waitFor(() => expect(client.closed).toBe(true), { timeout: 1500, interval: 5 });
-          expect(client.text).toContain('-MASTERDOWN');
-        },
-        { timeout: 5000, interval: 20 },
-      ),
+      until(async () => {
+        const { socket, closed, text } = await answered(proxy.port);
+        socket.destroy();
+        expect(closed).toBe(true);
+        expect(text).toContain('-MASTERDOWN');
+      }),
     async [Symbol.asyncDispose]() {
       await proxy.stop(0, 50);
       for (const server of [a, b, ...sentinels]) await server[Symbol.asyncDispose]();
@@ -139,7 +146,7 @@ describe.concurrent('the proxy', () => {
     const client = await s.letIn();
     s.roles.b.now = 'master'; // and a still believes that it is the master
     s.name(s.b, s.a, s.b);
-    await vi.waitFor(() => expect(client.closed).toBe(true), { timeout: 3000 });
+    await until(() => expect(client.closed).toBe(true));
     const next = await s.letIn();
     expect(next.text).toBe('+b\r\n');
     next.socket.destroy();
@@ -150,7 +157,7 @@ describe.concurrent('the proxy', () => {
     const client = await s.letIn();
     s.roles.b.now = 'master';
     s.name(s.b, s.a, s.a);
-    await vi.waitFor(() => {
+    await until(() => {
       const asked = s.sentinels[0]?.heard.length ?? 0;
       expect(asked).toBeGreaterThan(4);
     });
@@ -166,7 +173,7 @@ describe.concurrent('the proxy', () => {
     s.name(s.a, s.b, null);
     await s.refused();
     client.ask('WHO');
-    await vi.waitFor(() => expect(client.text).toBe('+a\r\n+a\r\n'));
+    await until(() => expect(client.text).toBe('+a\r\n+a\r\n'));
     client.socket.destroy();
   });
 
@@ -174,7 +181,7 @@ describe.concurrent('the proxy', () => {
     await using s = await setUp();
     const client = await s.letIn();
     s.roles.a.now = 'slave';
-    await vi.waitFor(() => expect(client.closed).toBe(true), { timeout: 3000 });
+    await until(() => expect(client.closed).toBe(true));
     await s.refused();
   });
 
@@ -191,18 +198,32 @@ describe.concurrent('the proxy', () => {
     await using s = await setUp();
     const client = await s.letIn();
     s.a.hangUp();
-    await vi.waitFor(() => expect(client.closed).toBe(true), { timeout: 3000 });
+    await until(() => expect(client.closed).toBe(true));
   });
 
-  it('at its end closes who waits for no answer, and who waits has until the grace is over', async () => {
+  async function waitingClient(s: SetUp): Promise<Client> {
+    const client = await s.letIn();
+    client.ask('WAIT');
+    await until(() => expect(s.a.heard.some(({ argv }) => argv[0] === 'WAIT')).toBe(true));
+    return client;
+  }
+
+  it('at its end closes who waits for no answer, and still serves who waits', async () => {
     await using s = await setUp();
-    const [idle, waiting] = [await s.letIn(), await s.letIn()];
-    waiting.ask('WAIT');
-    await vi.waitFor(() => expect(s.a.heard.some(({ argv }) => argv[0] === 'WAIT')).toBe(true));
-    const stopped = s.proxy.stop(0, 600);
-    await vi.waitFor(() => expect(idle.closed).toBe(true), { timeout: 500 });
+    const [idle, waiting] = [await s.letIn(), await waitingClient(s)];
+    const stopped = s.proxy.stop(0, 4 * hangsMs); // a grace that no wait below outlasts
+    await until(() => expect(idle.closed).toBe(true));
     expect(waiting.closed).toBe(false);
+    waiting.ask('WHO');
+    await until(() => expect(waiting.text).toBe('+a\r\n+a\r\n'));
+    waiting.socket.destroy();
     await stopped;
-    await vi.waitFor(() => expect(waiting.closed).toBe(true));
+  });
+
+  it('closes who still waits when the grace is over', async () => {
+    await using s = await setUp();
+    const waiting = await waitingClient(s);
+    await s.proxy.stop(0, 50);
+    await until(() => expect(waiting.closed).toBe(true));
   });
 });
