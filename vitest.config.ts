@@ -12,6 +12,8 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const keeper = 'test/support/machine/keeper.ts';
 const builtTool = 'test/support/built-tool.ts';
 const withQueueMs = 3_600_000;
+/** For what hangs only: vitest's own second is too short on a slow machine. Each project needs it said. */
+const expect = { poll: { timeout: 30_000 } };
 /** They measure what a processor's idle time is part of: nothing runs beside them. */
 const alone = [
   'test/integration/provider/speed.test.ts',
@@ -52,6 +54,7 @@ export default defineConfig({
       {
         test: {
           name: 'unit',
+          expect,
           include: ['test/unit/**/*.test.ts'],
           // for what hangs only: how long a test takes is the machine's
           testTimeout: 180_000,
@@ -68,6 +71,7 @@ export default defineConfig({
       {
         test: {
           name: 'bundle',
+          expect,
           include: ['test/bundle/**/*.test.ts'],
           testTimeout: 300_000,
           sequence: { groupOrder: 1 },
@@ -76,6 +80,7 @@ export default defineConfig({
       {
         test: {
           name: 'integration',
+          expect,
           globalSetup: [builtTool, keeper],
           // as many as runs may go side by side: most of a file is waiting for its turn
           maxWorkers: 4 * availableParallelism(),
@@ -90,6 +95,7 @@ export default defineConfig({
       {
         test: {
           name: 'integration-alone',
+          expect,
           include: alone,
           testTimeout: 180_000,
           hookTimeout: 120_000,
@@ -100,6 +106,7 @@ export default defineConfig({
       {
         test: {
           name: 'e2e-clusters',
+          expect,
           include: clusters,
           maxWorkers: 2,
           maxConcurrency: 30,
@@ -111,6 +118,7 @@ export default defineConfig({
       {
         test: {
           name: 'browser',
+          expect,
           include: ['test/browser/*.test.ts'],
           // one waits for a run of the product while the other has work
           maxWorkers: 2,
@@ -122,6 +130,7 @@ export default defineConfig({
       {
         test: {
           name: 'e2e',
+          expect,
           include: ['test/e2e/**/*.test.ts'],
           exclude: clusters,
           testTimeout: 900_000,

@@ -75,7 +75,7 @@ test('an observer that starts anew', async () => {
   });
   await client.setTargets([{ pod: 'redis-0', uid: 'u0', address: '127.0.0.1:1' }]);
   const until = (what: string, seen: () => boolean) =>
-    waitFor({ what, timeoutMs: 4000, everyMs: 5, signal }, () =>
+    waitFor({ what, timeoutMs: 30_000, everyMs: 5, signal }, () =>
       seen() ? { done: true, value: undefined } : { done: false, seen: asked.slice(-5).join(', ') },
     );
   const turns = () =>
