@@ -2,6 +2,7 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { compileFunction } from 'node:vm';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 
 /** Goal: another apt at work is waited for, not taken for the end. Method: an apt-get that says what apt says. */
@@ -14,9 +15,9 @@ interface Apt {
     say?: (text: string) => void;
   }): object;
 }
-const { aptGet, openPatience } = createRequire(import.meta.url)(
-  join(import.meta.dirname, '..', '..', '..', 'scripts', 'apt.cjs'),
-) as Apt;
+const scripts = join(import.meta.dirname, '..', '..', '..', 'scripts');
+const required = createRequire(join(scripts, 'node24.cjs'));
+const { aptGet, openPatience } = required('./apt.cjs') as Apt;
 
 let dir: string;
 beforeEach(() => {
@@ -73,4 +74,34 @@ test('any other failure is one at once', () => {
   const patience = openPatience({ everyMs: 1, say: (text) => said.push(text) });
   expect(aptGet(['install', 'nope'], patience).status).toBe(100);
   expect([calls(), said]).toEqual([1, []]);
+});
+
+/** scripts/node24.cjs as root on a Linux that has no program but apt-get, with this patience. */
+function bareMachine(patience: object): { ensurePackages(): void } {
+  const standIns: Readonly<Record<string, object>> = {
+    'node:fs': { existsSync: (path: string) => path === join(dir, 'apt-get') },
+    './apt.cjs': { aptGet, openPatience: () => patience },
+  };
+  const exit = (code: number) => {
+    throw new Error(`exit ${code}`);
+  };
+  const module = { exports: { ensurePackages: () => {} } };
+  const scope = {
+    module,
+    __dirname: scripts,
+    require: (name: string): unknown => standIns[name] ?? required(name),
+    process: { platform: 'linux', env: process.env, getuid: () => 0, exit },
+    console: { error: () => {} },
+  };
+  const source = readFileSync(join(scripts, 'node24.cjs'), 'utf8');
+  compileFunction(source, Object.keys(scope))(...Object.values(scope));
+  return module.exports;
+}
+
+test('`npm start` and `npm test` install what is missing with that wait', () => {
+  fakeApt(3, 'E: Could not get lock /var/lib/dpkg/lock-frontend');
+  const said: string[] = [];
+  bareMachine(openPatience({ everyMs: 1, say: (text) => said.push(text) })).ensurePackages();
+  expect(readFileSync(join(dir, 'calls'), 'utf8')).toMatch(/^(install .*redis-tools.*\n){4}$/);
+  expect(said).toEqual([expect.stringContaining('another apt is at work')]);
 });
