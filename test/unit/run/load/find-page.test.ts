@@ -224,10 +224,10 @@ describe('visits that are shared among several keys', () => {
 
   test('a key for each pod is refused, whether the page shows it or the sum', async () => {
     const refusal = /under several keys \(8 under v:\d, 8 under v:\d\)/;
-    await expect(of(pods((pod, all) => count(all, `v:${pod}`)))).rejects.toThrow(refusal);
-    await expect(of(pods((pod, all) => count(all, `v:${pod}`) && sum(all)))).rejects.toThrow(
-      refusal,
-    );
+    const own = pods((pod, all) => count(all, `v:${pod}`));
+    const summed = pods((pod, all) => count(all, `v:${pod}`) && sum(all));
+    await expect(of(own)).rejects.toThrow(refusal);
+    await expect(of(summed, { key: 'v:0' })).rejects.toThrow(refusal);
   });
   test('a sharded counter is refused, also where one of its keys is named', async () => {
     await expect(of(inTurn())).rejects.toThrow('several keys');
