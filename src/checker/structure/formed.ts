@@ -266,6 +266,9 @@ function crashesBeside({ pods }: WorldState): readonly string[] {
 
 function logLines(story: RunStory): readonly string[] {
   return ofKind(story.events, 'pod-log').flatMap(({ pod, container, lines }) =>
-    lines.slice(-10).map((line) => `${pod}/${container}: ${line}`),
+    lines
+      .filter((line) => line.trim() !== '')
+      .slice(-10)
+      .map((line) => `${pod}/${container}: ${line}`),
   );
 }

@@ -104,7 +104,13 @@ describe('topology-formed', () => {
   describe('broken', () => {
     const broken = (ms: number): RunEvent => at(ms, { kind: 'broken', message: 'wrong image' });
     const lines = Array.from({ length: 12 }, (_, index) => `line ${index}`);
-    const log: EventBody = { kind: 'pod-log', pod: 'redis-0', container: 'redis', lines };
+    // Redis begins a fatal error with an empty line
+    const log: EventBody = {
+      kind: 'pod-log',
+      pod: 'redis-0',
+      container: 'redis',
+      lines: lines.flatMap((line) => ['', line]),
+    };
     const crashing = {
       ready: false,
       containers: podState(0, ipOf(0)).containers.map((container) => ({
