@@ -1,4 +1,4 @@
-import { DeadlineError, describeError } from '../../model/errors.ts';
+import { DeadlineError, describeError, InfrastructureError } from '../../model/errors.ts';
 import type { CounterReadEvent } from '../../model/event/counter.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { keyOfCounter, readCommand } from '../../redis/counter.ts';
@@ -21,14 +21,25 @@ const auditMs = 30_000;
 /**
  * Writes a value that never changes to every shard. Reading anything else later means that data was
  * lost.
+ * @throws InfrastructureError when an ACL keeps us from our keys: no fault could be judged then
  */
 export async function plantCanaries(stage: ObservedStage, keys: RunKeys): Promise<void> {
   const untilUs = stage.clock.nowUs() + auditMs * 1000;
   for (const key of keys.canaries) {
     // The value is always the same, so writing it twice does no harm.
-    await askOwner(stage, key, ['SET', key, canaryValue(stage, key)], untilUs);
+    const { answer } = await askOwner(stage, key, ['SET', key, canaryValue(stage, key)], untilUs);
+    if (answer?.ok === false && answer.error.class === 'NOPERM') {
+      throw keysDenied(stage, answer.error.message);
+    }
   }
   await readCanaries(stage, keys, 'before', untilUs);
+}
+
+function keysDenied({ setup }: ObservedStage, refusal: string): InfrastructureError {
+  const who = setup.user === null ? 'the default user' : `user ${setup.user}`;
+  return new InfrastructureError(
+    `${who} may not write the run's own keys rkc:* (${refusal}); allow them in the ACL (~rkc:* ~{rkc:*), or name a user that may: --auth-user NAME, and its password with --auth env:VARIABLE or --auth secret:NAME/KEY`,
+  );
 }
 
 function canaryValue(stage: ObservedStage, key: string): string {

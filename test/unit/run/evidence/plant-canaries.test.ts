@@ -1,0 +1,33 @@
+import { expect, test } from 'vitest';
+import { InfrastructureError } from '../../../../src/model/errors.ts';
+import { plantCanaries } from '../../../../src/run/evidence/audit.ts';
+import type { ObservedStage } from '../../../../src/run/stage.ts';
+
+/** Goal: a run that may not write its keys ends before the fault. Method: an owner that refuses SET. */
+function plantRefused(word: string, user: string | null): Promise<void> {
+  const error = { class: word, message: `${word} no`, outcome: 'rejected' };
+  const stage = {
+    runId: 'r',
+    setup: { user },
+    signal: new AbortController().signal,
+    clock: { nowUs: () => 0 },
+    recorder: {},
+    topology: { ownerOf: () => ({ node: 'a', address: 'a:6379' }), seeds: () => [] },
+    observer: { ask: async () => ({ ok: false, error }) },
+  } as unknown as ObservedStage;
+  const canaries = ['rkc:r:canary:0'];
+  return plantCanaries(stage, { load: [], probes: [], canaries, clients: [], aim: 'hits' });
+}
+
+test.each([
+  [null, /^the default user .* rkc:\* \(NOPERM no\).*--auth-user/],
+  ['app', /^user app .* rkc:\* \(NOPERM no\).*--auth-user/],
+])('NOPERM for user %s names the keys and the flag', async (user, message) => {
+  const planted = plantRefused('NOPERM', user);
+  await expect(planted).rejects.toThrow(InfrastructureError);
+  await expect(planted).rejects.toThrow(message);
+});
+
+test('another refusal is left to the checks: it may be the fault of the set-up', async () => {
+  await expect(plantRefused('OOM', null)).resolves.toBeUndefined();
+});
