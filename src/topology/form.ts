@@ -1,5 +1,13 @@
+import type { ServerView } from '../model/view.ts';
+import type { Address } from '../redis/address.ts';
 import { clusterTopology } from './cluster/cluster.ts';
-import { type FormOptions, type FormResult, formCluster } from './cluster/form.ts';
+import {
+  type Ask,
+  type FormOptions,
+  type FormResult,
+  formCluster,
+  meetingPlace,
+} from './cluster/form.ts';
 import type { WorldState } from './state.ts';
 import type { Topology } from './topology.ts';
 
@@ -7,6 +15,8 @@ import type { Topology } from './topology.ts';
 export interface Former {
   /** Whether any server already knows another one. */
   met(world: WorldState): boolean;
+  /** Where the others can meet the first server, which listens at `pod`. */
+  meetingPlace(pod: Address, server: ServerView, ask: Ask): Promise<Address>;
   form(options: FormOptions): Promise<FormResult>;
 }
 
@@ -16,6 +26,7 @@ const formers: ReadonlyMap<Topology, Former> = new Map([
     {
       met: (world) =>
         [...world.views.values()].some(({ server }) => (server?.nodes.length ?? 0) > 1),
+      meetingPlace,
       form: formCluster,
     },
   ],

@@ -1,7 +1,9 @@
 import { formatMs } from '../../model/duration.ts';
 import { DeadlineError } from '../../model/errors.ts';
+import type { ServerView } from '../../model/view.ts';
 import type { Provider } from '../../provider/provider.ts';
-import { authorityOf } from '../../redis/address.ts';
+import { type Address, authorityOf } from '../../redis/address.ts';
+import { ownLine } from './owner.ts';
 
 /** A Redis pod that will join the cluster. */
 interface Member {
@@ -40,11 +42,33 @@ function replicasPerMaster(members: number): number {
   return Math.floor(members / leastMasters) - 1;
 }
 
+/** Without `cluster-port` the bus listens this far above the clients' port. */
+const busOffset = 10_000;
+
+/** Sends one command to a server; the reply is null when there is none, or an error. */
+export type Ask = (address: Address, argv: readonly string[]) => Promise<unknown>;
+
+/**
+ * The address to give redis-cli for the first member, which all the others are told to meet. Since
+ * Redis 7 they dial the IP that was given, at the bus port that the member announces. Where a
+ * Service maps that port, nothing listens on it in the pod: then it is the announced address, if the
+ * member itself answers there. Otherwise it is the pod's.
+ */
+export async function meetingPlace(pod: Address, server: ServerView, ask: Ask): Promise<Address> {
+  const own = ownLine(server);
+  if (own === null || own.ip === '' || Number.parseInt(server.version, 10) < 7) return pod;
+  if (own.busPort === pod.port + busOffset) return pod;
+  const configured = await ask(pod, ['CONFIG', 'GET', 'cluster-port']);
+  if (Array.isArray(configured) && Number(configured[1]) === own.busPort) return pod;
+  const announced = { host: own.ip, port: own.port };
+  return (await ask(announced, ['CLUSTER', 'MYID'])) === own.id ? announced : pod;
+}
+
 /**
  * Forms the cluster as people do: `redis-cli --cluster create IP:PORT… --cluster-replicas N` in the
- * first pod, with pod addresses. A refusal is a result, because the set-up is to blame, and not an
- * error. So is a command that never ends, for example because nobody can reach an announced
- * address.
+ * first pod, with the members' addresses. A refusal is a result, because the set-up is to blame,
+ * and not an error. So is a command that never ends, for example because nobody can reach an
+ * announced address.
  */
 export async function formCluster(options: FormOptions): Promise<FormResult> {
   const [first] = options.members;

@@ -1,4 +1,5 @@
 import { DeadlineError, InfrastructureError } from '../../../model/errors.ts';
+import { type Address, authorityOf } from '../../../redis/address.ts';
 import { cliTlsArguments, tlsFilesQuestion } from '../../../redis/cli-tls.ts';
 import { formedWithinMs } from '../../../rules/green-within.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
@@ -7,6 +8,7 @@ import { isOfServers, livePods } from '../../../topology/state.ts';
 import { askElsewhere } from '../../find/ask-servers.ts';
 import { type ObservedStage, type SeenStage, SetupBroken } from '../../stage.ts';
 import { waitPatiently } from '../../watch/patience.ts';
+import { untilAnswered } from '../../watch/until-answered.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../../watch/world.ts';
 import { formsItself, workloadsOf } from '../servers/wanted-pods.ts';
 import { recordLogs, throwSentinelTrouble, watchStarts } from './ready.ts';
@@ -20,6 +22,8 @@ import { watchRefusals, whyUnseen } from './unseen.ts';
 const aloneMs = 15_000;
 /** How long a running server may take to answer. After that, whatever prevents it will last. */
 const answerMs = 30_000;
+/** How long a Service may take to lead to a pod that runs already. */
+const routedMs = 10_000;
 
 type FormedBy = 'tool' | 'self' | 'already';
 
@@ -66,9 +70,14 @@ async function formOurselves(stage: ObservedStage, former: Former) {
   const members = [...redisServers(stage)].sort((a, b) =>
     a.pod.localeCompare(b.pod, 'en', { numeric: true }),
   );
+  const met = await meetingPlaceOf(stage, former, members[0]);
   const formed = former.form({
     provider: stage.provider,
-    members: members.map(({ pod, container, ip, port }) => ({ pod, container, ip, port })),
+    members: members.map(({ pod, container, ip, port }, index) =>
+      index === 0 && met !== null
+        ? { pod, container, ip: met.host, port: met.port }
+        : { pod, container, ip, port },
+    ),
     tls: await tlsArguments(stage, members[0]),
     password: stage.setup.password,
     user: stage.setup.user,
@@ -78,6 +87,26 @@ async function formOurselves(stage: ObservedStage, former: Former) {
   return formed.catch(async (error: unknown) => {
     if (error instanceof InfrastructureError) await blameServers(stage, error);
     throw error;
+  });
+}
+
+/** Where the others are told to meet the first server; null when nothing is known of it. */
+async function meetingPlaceOf(
+  { clock, signal, observer, recorder }: ObservedStage,
+  former: Former,
+  first: RedisServer | undefined,
+): Promise<Address | null> {
+  const server = first && recorder.world.views.get(first.uid)?.server;
+  if (!first || !server) return null;
+  const untilUs = clock.nowUs() + routedMs * 1000;
+  return former.meetingPlace({ host: first.ip, port: first.port }, server, async (at, argv) => {
+    const { reply } = await untilAnswered({ clock, signal, untilUs }, async () => {
+      const answer = await observer.ask(authorityOf(at), argv);
+      return answer.ok
+        ? { reply: answer.reply, error: null }
+        : { reply: null, error: answer.error };
+    });
+    return reply;
   });
 }
 
