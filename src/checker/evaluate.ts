@@ -18,6 +18,7 @@ import { hasTakenOver, isHandedOver } from './availability/timeline.ts';
 import { compose, reasonsOf } from './compose.ts';
 import { accountsOf, type KeyAccount } from './counter/accounting.ts';
 import { behindTotals } from './counter/behind-totals.ts';
+import { usesLedger } from './counter/bounds.ts';
 import { continuityFinding } from './counter/continuity.ts';
 import { culprits } from './counter/culprits.ts';
 import { dataKeptFinding } from './counter/data-kept.ts';
@@ -171,6 +172,8 @@ function explained(
   const accountOf = answerable(story, perFault, accounts);
   const all = perFault.flatMap((account) => account.victims);
   const crowded = hadNoRoom(story);
+  const writableReplica =
+    !usesLedger(story) && ofKind(story.events, 'snapshot').some((one) => one.writableReplica);
   const byDesign = new Set<Finding>();
   const told = findings.map((finding) => {
     const account = accountOf(finding);
@@ -193,6 +196,7 @@ function explained(
       killed: account ? killedAfterGrace(story, account.fault) : null,
       app,
       crowded,
+      writableReplica,
     });
     return withClaims(withWhy(finding, symptoms), name, claims);
   });

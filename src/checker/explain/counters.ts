@@ -22,11 +22,20 @@ const removed: Cause = (_, { fault, findings }) => {
     : null;
 };
 
-/** Recognises what Redis itself never does, because a running server forgets nothing. */
-const forgotten: Cause = (_, { findings }) =>
-  findings.some(({ signs = [] }) => ofKind(signs, 'forgotten').length > 0)
-    ? 'The server that had acknowledged the higher number kept running and then gave a lower one. The fault does not explain that: something else deleted or overwrote the key (FLUSHALL, DEL or SET, an expiry time, maxmemory with an eviction policy)'
-    : null;
+const onReplicas =
+  'The replicas take writes (replica-read-only no). An app that is led to one, as by a Service over all pods, counts there on its own: the master never gets those visits, and they are gone when the replica copies it anew. Set replica-read-only yes, and lead the app to the master';
+
+/**
+ * Recognises what Redis itself never does, because a running server forgets nothing. The higher
+ * number may be that of a replica that takes writes, but no key vanishes by that.
+ */
+const forgotten: Cause = (_, { findings, writableReplica }) => {
+  const all = findings.flatMap(({ signs = [] }) => signs);
+  if (ofKind(all, 'forgotten').length === 0) return null;
+  return writableReplica && ofKind(all, 'vanished').length === 0
+    ? onReplicas
+    : 'The server that had acknowledged the higher number kept running and then gave a lower one. The fault does not explain that: something else deleted or overwrote the key (FLUSHALL, DEL or SET, an expiry time, maxmemory with an eviction policy)';
+};
 
 /** Recognises slots that were assigned to a server of another shard without their keys. */
 const givenAway: Cause = (_, { findings }) =>
@@ -76,14 +85,17 @@ const writtenAstray: Cause = (_, { findings }) =>
  * Recognises a page whose numbers are not those of one counter. Where they also go back far, the
  * first number that two visitors got tells the cause of both.
  */
-const givenTwice: Cause = (signs, { findings }) => {
+const givenTwice: Cause = (signs, { findings, writableReplica }) => {
   const [first] = signs;
   const order = findings.find(({ id }) => id === 'linearizable')?.signs ?? [];
   const hasLost = [...signs, ...order].some(({ kind }) => kind === 'lost');
-  return first?.kind === 'given-twice' ||
-    (first?.kind === 'miscounted' && order[0]?.kind === 'given-twice' && !hasLost)
-    ? 'Two visitors got the same number: the app shows one without counting (a cache, or an old number instead of an error), each copy of the app counts on its own and stores its number (SET), it begins anew after an error (SET too), or it reads from a replica that lags behind'
-    : null;
+  const isTwice =
+    first?.kind === 'given-twice' ||
+    (first?.kind === 'miscounted' && order[0]?.kind === 'given-twice' && !hasLost);
+  if (!isTwice) return null;
+  return writableReplica
+    ? onReplicas
+    : 'Two visitors got the same number: the app shows one without counting (a cache, or an old number instead of an error), each copy of the app counts on its own and stores its number (SET), it begins anew after an error (SET too), or it reads from a replica that lags behind';
 };
 
 const toTheOldMaster =

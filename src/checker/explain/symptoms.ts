@@ -25,6 +25,8 @@ export interface Symptoms {
   readonly app: AppTrouble | null;
   /** A server refused a connection because it had as many as it may. */
   readonly crowded: boolean;
+  /** A replica takes writes, and the app does not tell which server counted a visit. */
+  readonly writableReplica: boolean;
 }
 
 export function symptomsOf(

@@ -53,6 +53,8 @@ export interface SnapshotEvent {
    * null when it never does. Left out when this was not asked or answered.
    */
   readonly fencedAfterMs?: number | null;
+  /** It is a replica that takes writes. Left out for any other server, and by old versions. */
+  readonly writableReplica?: true;
   readonly error: string | null;
 }
 

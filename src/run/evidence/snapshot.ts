@@ -107,6 +107,7 @@ async function readServer(
       server.container,
     ),
     ...fenced(...fence),
+    ...(isWritableReplica(info) ? { writableReplica: true } : {}),
     error,
   };
 }
@@ -143,6 +144,15 @@ export function persists(aof: string | null, save: string | null, info: string):
   const hasFile = hasAof(aof, info);
   if (hasFile) return true;
   return save === null || hasFile === null ? null : save.trim() !== '';
+}
+
+/**
+ * Whether INFO is that of a replica with `replica-read-only no`. In a cluster such a replica sends
+ * writes to its master all the same.
+ */
+export function isWritableReplica(info: unknown): boolean {
+  if (typeof info !== 'string') return false;
+  return /^(slave|replica)_read_only:0\r?$/m.test(info) && !/^cluster_enabled:1\r?$/m.test(info);
 }
 
 function hasAof(aof: string | null, info: unknown): boolean | null {

@@ -49,6 +49,7 @@ describe('after a master came back that nobody replaces', () => {
       handedOver: false,
       overlapped: false,
       crowded: false,
+      writableReplica: false,
       twoMasters: false,
     };
     const { why } = withWhy(finding ?? expect.fail(), { ...symptoms, killed: null, app: null });

@@ -12,7 +12,7 @@ import { at, faultStory } from '../small-story.ts';
 /** Goal: a cause is recognised among signs that say something else, and not by those alone. */
 const plain = symptomsOf(faultStory(), null, [], {
   ...{ wiped: false, promoted: false, handedOver: false, overlapped: false },
-  ...{ killed: null, app: null, crowded: false },
+  ...{ killed: null, app: null, crowded: false, writableReplica: false },
 });
 function why(id: CheckId, signs: readonly Sign[], change: Partial<Symptoms> = {}): string {
   const red: Finding = { id, verdict: 'fail', expected: '', observed: '', evidence: [], signs };
@@ -170,4 +170,17 @@ describe('cluster-replica-no-failover', () => {
     const fault = faultStory({ before: worldAt(views, 0), targets });
     expect(why('promotion', [], { fault }).includes('never to take over')).toBe(blamed);
   });
+});
+
+test.each<[Sign, string]>([
+  [{ kind: 'forgotten' }, 'deleted or overwrote the key'],
+  [{ kind: 'given-twice' }, 'Two visitors got the same number'],
+])('%j is put down to replicas that take writes only where one does', (sign, otherwise) => {
+  expect(why('linearizable', [sign], { writableReplica: true })).toContain('replica-read-only no');
+  expect(why('linearizable', [sign])).toContain(otherwise);
+});
+
+test('no key vanishes because a replica takes writes', () => {
+  const signs: Sign[] = [{ kind: 'forgotten' }, { kind: 'vanished', owner: null }];
+  expect(why('data-kept', signs, { writableReplica: true })).toContain('deleted or overwrote');
 });

@@ -15,7 +15,7 @@ function causeOf(change: Partial<ContainerState>): string | null {
   const after = worldAt([at(0, { kind: 'pod', part: 'redis', pod })], 0);
   const symptoms = symptomsOf(faultStory({ after }), null, [], {
     ...{ wiped: false, promoted: false, handedOver: false, overlapped: false },
-    ...{ killed: null, app: null, crowded: false },
+    ...{ killed: null, app: null, crowded: false, writableReplica: false },
   });
   const reason = containers[0]?.reason ?? null;
   const unready = { kind: 'pod-not-ready', pod: pod.name, phase: 'Running', reason } as const;

@@ -78,6 +78,7 @@ const symptoms = (change: Partial<Symptoms> = {}): Symptoms => ({
   handedOver: false,
   overlapped: false,
   crowded: false,
+  writableReplica: false,
   twoMasters: false,
   killed: null,
   app: null,

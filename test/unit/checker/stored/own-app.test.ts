@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
+import type { Evidence } from '../../../../src/checker/run-story.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { type RunName, storedRun } from './stored-run.ts';
 
@@ -8,7 +9,7 @@ import { type RunName, storedRun } from './stored-run.ts';
  * nothing later; and a visitor of the page is no red. Method: real runs as such an app would have shown them. From a
  * moment on the counter is `more` higher.
  */
-function evaluated(name: RunName, more = 0, sinceUs = Number.POSITIVE_INFINITY, total = 0) {
+function asOwnApp(name: RunName, more = 0, sinceUs = Number.POSITIVE_INFINITY, total = 0) {
   const { report, events, operations } = storedRun(name);
   const isCounted = (event: RunEvent) =>
     event.kind !== 'ledger' &&
@@ -26,7 +27,7 @@ function evaluated(name: RunName, more = 0, sinceUs = Number.POSITIVE_INFINITY, 
       ? { ...told, value: `${Number(told.value) + by}`, expected: `${Number(told.expected) + by}` }
       : { ...told, value: (told.value ?? 0) + by };
   });
-  return evaluate({
+  return {
     plan: { ...report.plan, load: { ...report.plan.load, rate: report.plan.load.rate / 2 } },
     topology: report.environment.topology,
     events: seen,
@@ -37,8 +38,11 @@ function evaluated(name: RunName, more = 0, sinceUs = Number.POSITIVE_INFINITY, 
         node: null,
         value: one.value !== null && one.startUs > sinceUs ? one.value + more : one.value,
       })),
-  });
+  };
 }
+const evaluated = (...of: Parameters<typeof asOwnApp>) => evaluate(asOwnApp(...of));
+const whysOf = (evidence: Evidence) =>
+  evaluate(evidence).findings.flatMap(({ verdict, why }) => (verdict === 'fail' ? [why] : []));
 const judged = (...of: Parameters<typeof evaluated>) => {
   const { verdict, findings } = evaluated(...of);
   const red = findings.filter((finding) => finding.verdict === 'fail' && !finding.expectedRed);
@@ -68,8 +72,15 @@ test('a wipe that the plan does not claim to survive excuses no loss and no surp
 });
 
 test('a replica that was behind and took over is told from a page that shows old numbers', () => {
-  const whys = (...of: Parameters<typeof evaluated>) =>
-    evaluated(...of).findings.flatMap(({ verdict, why }) => (verdict === 'fail' ? [why] : []));
   const behind = expect.stringContaining('had not copied them');
-  expect(whys('cluster', -20, 14e6)).toEqual([behind, behind]);
+  expect(whysOf(asOwnApp('cluster', -20, 14e6))).toEqual([behind, behind]);
+});
+
+test('a number that goes back while the master runs is a replica’s where one takes writes', () => {
+  const run = asOwnApp('sentinel', -300, 54e6);
+  const events = run.events.map(
+    (event): RunEvent => (event.kind === 'snapshot' ? { ...event, writableReplica: true } : event),
+  );
+  expect(whysOf(run)[0]).toContain('deleted or overwrote the key');
+  expect(whysOf({ ...run, events })[0]).toContain('replica-read-only no');
 });
