@@ -31,8 +31,11 @@ export type CounterSign =
   | { readonly kind: 'given-twice' }
   /** A server that never stopped gave a smaller number than before. */
   | { readonly kind: 'forgotten' }
-  /** A counter lost its last visits, and went on from there. */
-  | { readonly kind: 'set-back' }
+  /**
+   * A counter lost its last visits, and went on from there. `uncounted`: the app gave such numbers
+   * while the key had no master.
+   */
+  | { readonly kind: 'set-back'; readonly uncounted?: true }
   /** The numbers do not fit a single counter for another reason. */
   | { readonly kind: 'miscounted' }
   /**

@@ -1,4 +1,5 @@
 import { natureOf } from '../../fault/catalogue.ts';
+import type { Span } from '../../model/duration.ts';
 import type { FaultTarget, FaultTimeline } from '../../model/fault.ts';
 import { masteredShard } from '../../model/fault.ts';
 import type { NodeView } from '../../model/view.ts';
@@ -59,6 +60,16 @@ export function isHandedOver({ promotedUs, stoppedUs }: Moments): boolean {
  */
 export function hasTakenOver({ promotedUs, firstAckUs }: Moments): boolean {
   return promotedUs !== null && (firstAckUs === null || promotedUs - firstAckUs <= lookUs);
+}
+
+/**
+ * From the master's exit until a look before a replica took over or it took writes again; null when
+ * either end was not seen.
+ */
+export function withoutMaster({ stoppedUs, promotedUs, firstAckUs }: Moments): Span | null {
+  const backUs = Math.min(promotedUs ?? Infinity, firstAckUs ?? Infinity);
+  if (stoppedUs === null || backUs === Infinity) return null;
+  return { fromUs: stoppedUs, toUs: backUs - lookUs };
 }
 
 /** The same moments as the report shows them, in whole ms since run start. */

@@ -10,7 +10,7 @@ import { acknowledgedBy } from './loss/loss-window.ts';
 import type { Losses } from './loss/losses.ts';
 import { ranOn } from './ran-on.ts';
 import { findingsOf, type Red } from './red.ts';
-import { isSetBack } from './set-back.ts';
+import { isSetBack, isUncounted } from './set-back.ts';
 import { type Stale, staleReads } from './stale.ts';
 import { finalUnread, repeatedIds, unanswered, unreadLedgers } from './unread.ts';
 
@@ -253,11 +253,17 @@ function dropLines(
       const isOld =
         account.ledger === null && (account.final ?? 0) >= (history.value[drop.earlier] ?? 0);
       const pod = place === 0 && !isOld ? ranOn(story, account.key, drop) : null;
-      const sign = isSetBack(story, account, drop) ? ({ kind: 'set-back' } as const) : miscounted;
+      const sign = isSetBack(story, account, drop) ? setBackSign(story, account, drop) : miscounted;
       return pod === null
         ? { text, sign, grave }
         : { text: `${text}; ${pod} had kept running`, sign: { kind: 'forgotten' }, grave };
     });
+}
+
+function setBackSign(story: RunStory, account: KeyAccount, drop: Stale): Red['sign'] {
+  return isUncounted(story, account, drop)
+    ? { kind: 'set-back', uncounted: true }
+    : { kind: 'set-back' };
 }
 
 function resetLine({ key, initial, ledger }: KeyAccount): string {

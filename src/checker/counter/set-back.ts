@@ -1,3 +1,5 @@
+import { masteredShard } from '../../model/fault.ts';
+import { momentsOf, withoutMaster } from '../availability/timeline.ts';
 import { isAcknowledged } from '../history.ts';
 import type { RunStory } from '../run-story.ts';
 import type { KeyAccount } from './accounting.ts';
@@ -25,4 +27,30 @@ export function isSetBack(
   );
   const goesOn = next !== undefined && (value[next] ?? Infinity) <= had;
   return goesOn && staleReads(history, since).count === 0;
+}
+
+/**
+ * Whether the app gave some of the numbers that a drop takes back while the key had no master, so
+ * that no server can have counted them. An old number, as of a cache, is not one of them.
+ */
+export function isUncounted(
+  story: RunStory,
+  { key, members }: Pick<KeyAccount, 'key' | 'members'>,
+  { operation }: Stale,
+): boolean {
+  const { history } = story;
+  const { startUs, endUs, value } = history;
+  const fault = story.faults.findLast(({ beginUs }) => beginUs < (endUs[operation] ?? 0));
+  const target = fault?.targets.find((one) => {
+    const shard = masteredShard(one);
+    return shard !== null && story.covers(shard, key);
+  });
+  const away = fault && target ? withoutMaster(momentsOf(story, fault, [], target)) : null;
+  if (away === null) return false;
+  const given = members.filter((index) => isAcknowledged(history, index));
+  const counted = given
+    .filter((index) => (startUs[index] ?? 0) <= away.fromUs)
+    .reduce((highest, index) => Math.max(highest, value[index] ?? 0), 0);
+  const least = Math.max(counted + 1, value[operation] ?? 0);
+  return given.some((index) => (endUs[index] ?? 0) < away.toUs && (value[index] ?? 0) >= least);
 }

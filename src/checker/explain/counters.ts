@@ -107,9 +107,11 @@ const thrownAway: Cause = (signs, { twoMasters }) =>
 
 /** Recognises that such an app's counter lost its end, whatever numbers were then given again. */
 const setBack: Cause = (_, { twoMasters, findings }) => {
-  if (!findings.some(({ signs = [] }) => ofKind(signs, 'set-back').length > 0)) return null;
-  return twoMasters
-    ? toTheOldMaster
+  const drops = findings.flatMap(({ signs = [] }) => ofKind(signs, 'set-back'));
+  if (drops.length === 0) return null;
+  if (twoMasters) return toTheOldMaster;
+  return drops.some(({ uncounted }) => uncounted)
+    ? 'The app answered with new numbers while no server could count: the master had ended and none had taken its place yet. It counts somewhere else when Redis is away (in its memory, for example) and never writes that back. It has to answer with an error then, or add those visits afterwards'
     : 'The counter lost its last visits and went on from there: the replica that took over had not copied them, or the server came back with older data';
 };
 

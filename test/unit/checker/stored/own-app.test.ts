@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { Evidence } from '../../../../src/checker/run-story.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
+import type { Operation } from '../../../../src/model/operation.ts';
 import { type RunName, storedRun } from './stored-run.ts';
 
 /**
@@ -13,7 +14,8 @@ function asOwnApp(name: RunName, more = 0, sinceUs = Number.POSITIVE_INFINITY, t
   const { report, events, operations } = storedRun(name);
   const isCounted = (event: RunEvent) =>
     event.kind !== 'ledger' &&
-    !('key' in event && event.key !== 'hits' && !event.key.includes('canary'));
+    (event.kind === 'probe' ||
+      !('key' in event && event.key !== 'hits' && !event.key.includes('canary')));
   const seen = events.filter(isCounted).map((event): RunEvent => {
     const { seq: _, ...told } = event;
     if (told.kind === 'app') {
@@ -83,4 +85,39 @@ test('a number that goes back while the master runs is a replica’s where one t
   );
   expect(whysOf(run)[0]).toContain('deleted or overwrote the key');
   expect(whysOf({ ...run, events })[0]).toContain('replica-read-only no');
+});
+
+/** The run with the first twenty visits after a moment answered, each with `step` more than the last. */
+function answeredSince(run: ReturnType<typeof asOwnApp>, sinceUs: number, step: number): Evidence {
+  const before = run.operations.filter(({ startUs }) => startUs < sinceUs);
+  const had = Math.max(...before.map(({ value }) => value ?? 0));
+  const failed = run.operations
+    .filter(({ startUs, outcome }) => startUs >= sinceUs && outcome !== 'ok')
+    .toSorted((a, b) => a.startUs - b.startUs)
+    .slice(0, 20);
+  const operations = run.operations.map((one): Operation => {
+    const place = failed.indexOf(one) + 1;
+    if (place === 0) return one;
+    return {
+      ...one,
+      outcome: 'ok',
+      error: null,
+      endUs: one.startUs + 1000,
+      value: had + place * step,
+    };
+  });
+  return { ...run, operations };
+}
+
+test.each<RunName>([
+  'standalone',
+  'cluster',
+])('%s: numbers that were given while there was no master were never counted', (name) => {
+  const uncounted = expect.stringContaining('while no server could count');
+  expect(whysOf(answeredSince(asOwnApp(name), 13e6, 1))).toEqual([uncounted, uncounted]);
+});
+
+test('an old number on the page while there was no master does not explain a loss', () => {
+  const [why] = whysOf(answeredSince(asOwnApp('cluster', -20, 14e6), 13e6, 0));
+  expect(why).toContain('had not copied them');
 });
