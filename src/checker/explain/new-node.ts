@@ -11,6 +11,6 @@ export const newNode: Cause = (_, { wrong, fault }) => {
     return 'The pod came back as a new node and was let in, but the node that it was before stays on the list as failed: somebody has to remove it from every node (CLUSTER FORGET)';
   }
   return wrong.some(({ kind }) => kind === 'slots-claimed-twice')
-    ? 'nodes.conf is not on the volume but the data is: the pod came back as a new node that claims the slots of its data on its own'
-    : 'The pod came back as a new node that nobody knows: nodes.conf is not on a volume that outlives the pod, or something deletes it when the pod starts';
+    ? 'nodes.conf is not on the volume but the data is, or its name changes with the pod (an address in cluster-config-file): the pod came back as a new node that claims the slots of its data on its own'
+    : 'The pod came back as a new node that nobody knows: nodes.conf is not on a volume that outlives the pod, its name changes with the pod (an address in cluster-config-file), or something deletes it when the pod starts';
 };

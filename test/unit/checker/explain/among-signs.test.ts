@@ -184,3 +184,16 @@ test('no key vanishes because a replica takes writes', () => {
   const signs: Sign[] = [{ kind: 'forgotten' }, { kind: 'vanished', owner: null }];
   expect(why('data-kept', signs, { writableReplica: true })).toContain('deleted or overwrote');
 });
+
+test.each<[string, Wrong[]]>([
+  ['not on a volume that outlives the pod', []],
+  [
+    'not on the volume but the data is',
+    [{ kind: 'slots-claimed-twice', pods: ['p', 'q'], slots: '1' }],
+  ],
+])('a new node’s nodes.conf is %s, or has another name now', (words, more) => {
+  const fresh: Wrong = { kind: 'other-node', pod: 'p', id: 'b', was: 'a', as: null };
+  const told = why('identity-kept', [], { wrong: [fresh, ...more] });
+  expect(told).toContain(words);
+  expect(told).toContain('its name changes with the pod');
+});
