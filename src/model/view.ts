@@ -35,6 +35,8 @@ export interface ReplicationInfo {
     readonly port: number;
     readonly state: string;
   }[];
+  /** A replica with `replica-announced no`: the Sentinels watch it but do not list it. */
+  readonly unannounced?: true;
 }
 
 /**

@@ -66,6 +66,7 @@ export function replicationInfo(info: Info): ReplicationInfo {
     masterPort: slave ? portOf(field('master_port')) : null,
     masterLink: slave ? (field('master_link_status') === 'up' ? 'up' : 'down') : null,
     connectedReplicas: replicas.map(([, value]) => parseReplica(value)),
+    ...(info.get('replication')?.get('replica_announced') === '0' ? { unannounced: true } : {}),
   };
 }
 

@@ -3,7 +3,7 @@ import type { ReplicationWrong } from '../../model/wrong.ts';
 import type { Violation } from '../state.ts';
 import type { Expectation } from '../topology.ts';
 import { type Naming, namings } from './shards.ts';
-import { hostText, type Sight } from './sight.ts';
+import { hostText, masterOf, type Sight } from './sight.ts';
 
 /** What is wrong with the masters and servers that the Sentinels list. */
 export function sentinelViolations(sight: Sight, expectation: Expectation): Violation[] {
@@ -107,13 +107,22 @@ function ghosts(sight: Sight, { shards, sentinels = [] }: Expectation): Violatio
       }
       const wanted = shards.find(({ name }) => name === master.name)?.members.length ?? 0;
       byPod.delete(sight.leadsTo(master)?.name);
-      if (byPod.size < wanted - 1) {
-        const counts = { knows: master.replicas.length, there: wanted - 1 };
+      const hidden = unannounced(sight, master).filter((pod) => !byPod.has(pod)).length;
+      if (byPod.size + hidden < wanted - 1) {
+        const counts = { knows: master.replicas.length + hidden, there: wanted - 1 };
         add({ kind: 'replica-count', ...of, ...counts, astray });
       }
     }
   }
   return found;
+}
+
+/** The pods of this master's replicas that SENTINEL REPLICAS leaves out at their own wish. */
+function unannounced(sight: Sight, master: SentinelMaster): readonly string[] {
+  const source = sight.leadsTo(master);
+  return sight.replicas
+    .filter((one) => one.server.replication.unannounced && masterOf(sight, one) === source)
+    .map(({ pod }) => pod.name);
 }
 
 /** Addresses of replicas that the Sentinels list although no live pod is there. */

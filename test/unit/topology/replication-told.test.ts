@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { CheckId } from '../../../src/model/finding.ts';
 import type { NodeView } from '../../../src/model/view.ts';
+import { parseInfo, replicationInfo } from '../../../src/redis/info.ts';
 import {
   sentinelTopology as sentinel,
   standaloneTopology as standalone,
@@ -313,6 +314,22 @@ test('a Sentinel that knows too few replicas is told with what there is', () => 
       ...{ knows: 1, there: 2, astray: [] },
     },
   ]);
+});
+
+test.each([
+  [0, []],
+  [1, ['replica-count']],
+])('a replica with replica_announced:%i that a Sentinel does not list: %j', (announced, kinds) => {
+  const replication = replicationInfo(
+    parseInfo(
+      `# Replication\nrole:slave\nmaster_host:${hostOf(0)}\nmaster_port:6379\nmaster_link_status:up\nreplica_announced:${announced}`,
+    ),
+  );
+  const { server, ...view } = serverView(2, 0);
+  const views = [{ ...view, server: server && { ...server, replication } }];
+  const replicas = sentinelView(1, 0).sentinel?.masters[0]?.replicas.slice(0, 1) ?? [];
+  const sentinels = [sentinelView(1, 0, { replicas })];
+  expect(kindsIn(worldOf(0, { views, sentinels }))).toEqual(kinds);
 });
 
 test('what a Sentinel said last counts no more when nobody is proven to have looked', () => {
