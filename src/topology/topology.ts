@@ -65,6 +65,8 @@ export interface Timing {
    * null when nobody ever does.
    */
   readonly promotion: Prediction | null;
+  /** How much sooner it may come where the faster of those who watch are enough to decide. */
+  readonly spreadMs?: number;
   /** How much longer a promotion takes when one election fails. */
   readonly failedElectionMs: number;
   /**
@@ -94,6 +96,8 @@ interface Seed {
  */
 export interface Settings {
   readonly silenceMs: number;
+  /** How much less the fastest of those who watch a master waits; left out where all agree. */
+  readonly spreadMs?: number;
   readonly failoverTimeoutMs?: number;
   readonly known: boolean;
 }

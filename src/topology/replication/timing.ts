@@ -26,13 +26,15 @@ const leastRecoveryMs = 60_000;
  * (docs/design/sentinel.md, measured at 2, 5 and 30 s). A failed election is repeated after twice
  * the failover timeout (sentinel.c, sentinelStartFailoverIfNeeded).
  */
-export function sentinelTiming({ silenceMs, failoverTimeoutMs = 180_000 }: Settings): Timing {
+export function sentinelTiming(settings: Settings): Timing {
+  const { silenceMs, spreadMs, failoverTimeoutMs = 180_000 } = settings;
   const highMs = silenceMs + 2000;
   const failedElectionMs = 2 * failoverTimeoutMs;
   const leastHoldMs = highMs + failedElectionMs;
   return {
     silenceMs,
     promotion: { lowMs: Math.max(0, silenceMs - 1000), highMs },
+    ...(spreadMs === undefined ? {} : { spreadMs }),
     failedElectionMs,
     leastHoldMs,
     recoveryMs: Math.max(leastRecoveryMs, silenceMs + 30_000),
@@ -72,8 +74,12 @@ export function toldBySentinels(events: readonly RunEvent[], world: WorldState):
   }
   const masters = [...last.values()].flatMap(({ sentinel }) => sentinel?.masters ?? []);
   if (masters.length === 0) return null;
+  const waits = masters.map(({ downAfterMs }) => downAfterMs);
+  const silenceMs = Math.max(...waits);
+  const spreadMs = silenceMs - Math.min(...waits);
   return {
-    silenceMs: Math.max(...masters.map(({ downAfterMs }) => downAfterMs)),
+    silenceMs,
+    ...(spreadMs > 0 ? { spreadMs } : {}),
     failoverTimeoutMs: Math.max(...masters.map(({ failoverTimeoutMs }) => failoverTimeoutMs)),
     known: true,
   };

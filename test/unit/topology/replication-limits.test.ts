@@ -101,9 +101,11 @@ describe('the waits', () => {
     const world = worldOf(0, { sentinels: [slow] });
     expect(toldBySentinels([], world)).toEqual({
       silenceMs: 9000,
+      spreadMs: 4000,
       failoverTimeoutMs: 30_000,
       known: true,
     });
+    expect(sentinelTiming({ silenceMs: 9000, spreadMs: 4000, known: true }).spreadMs).toBe(4000);
     const later = sentinelView(2, 0, { failoverTimeoutMs: 60_000 });
     const told = toldBySentinels([{ atUs: 1, kind: 'view', view: later }], world);
     expect(told).toMatchObject({ silenceMs: 9000, failoverTimeoutMs: 60_000 });

@@ -24,6 +24,7 @@ import {
 } from './away.ts';
 import { type Gap, longestGaps, outageSpan, refusedBy, sparedKeys } from './longest-gaps.ts';
 import { servedAgain, servedAgainMs } from './served-again.ts';
+import { soonerMs } from './sooner.ts';
 import { withStarvedClients } from './starved-clients.ts';
 
 /**
@@ -50,7 +51,7 @@ export function outageFinding(
   fault: FaultStory,
   moments: AwayMoments,
 ): Finding | null {
-  const budgetMs = budgetOf(story, fault);
+  const budgetMs = budgetOf(story, fault, moments);
   const span = outageSpan(story, fault);
   if (budgetMs === null) {
     const again = servedAgain(story, fault, moments, span?.toUs ?? Number.NEGATIVE_INFINITY);
@@ -96,10 +97,15 @@ interface Outage extends Budget {
  * only the slack does. Of faults that overlap it is the longest, because nobody can tell whose
  * outage it was. Null where nothing can be predicted.
  */
-function budgetOf(story: RunStory, fault: FaultStory): number | null {
-  const predicted = inForceWith(story, fault).map((one) => {
+function budgetOf(story: RunStory, fault: FaultStory, moments: AwayMoments): number | null {
+  const faults = inForceWith(story, fault);
+  const isOne = faults.length === 1 && fault.targets.length === 1;
+  const predicted = faults.map((one) => {
     const prediction = predictionOf(story, one) ?? story.timing.promotion;
-    return prediction && (mastersStay(story, one) ? 0 : prediction.highMs) + budgetSlackMs;
+    if (prediction === null) return null;
+    if (mastersStay(story, one)) return budgetSlackMs;
+    const sooner = isOne ? soonerMs(story.timing, fault, moments, prediction) : 0;
+    return prediction.highMs - sooner + budgetSlackMs;
   });
   const predictedMs = predicted.reduce((most, ms) => most && ms && Math.max(most, ms));
   return story.plan.assert.outageBudgetMs ?? predictedMs;

@@ -29,6 +29,23 @@ test.each([
   expect(judged(loadOf(silent('hits', 10, until + 0.001)), { targets })?.verdict).toBe('fail');
 });
 
+test.each([
+  ['a quorum of faster ones promoted 15 s sooner', 17_000, 14, 20],
+  ['it promoted as predicted', 17_000, 30, 35],
+  ['all wait as long: a hand-over is no reason', 0, 14, 35],
+  ['the fastest waits only 2 s less', 2000, 14, 33],
+])('the budget of a slow Sentinel where %s', (_, spreadMs, promoted, until) => {
+  const verdict = (to: number) => {
+    const story = loadOf(silent('hits', 10, to));
+    return judged(
+      { ...story, timing: { ...story.timing, spreadMs } },
+      { predicted: { lowMs: 19_000, highMs: 22_000 } },
+      { stoppedUs: 10e6, promotedUs: us(promoted) },
+    )?.verdict;
+  };
+  expect([verdict(until), verdict(until + 0.001)]).toEqual(['pass', 'fail']);
+});
+
 describe('an outage within the budget', () => {
   test.each([
     ['for 3 s', 'fail', 15, [], []],
