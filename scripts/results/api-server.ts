@@ -15,7 +15,7 @@ const { values } = parseArgs({
   options: {
     provider: { type: 'string', multiple: true, default: ['kubeconfig', 'kind'] },
     how: { type: 'string', multiple: true, default: ['stopped', 'hung'] },
-    phase: { type: 'string', multiple: true, default: ['load-before', 'observe'] },
+    phase: { type: 'string', multiple: true, default: ['load-before', 'observe', 'recover'] },
     seed: { type: 'string', default: '1' },
   },
 });

@@ -19,6 +19,7 @@ import type { Load } from './load/recorded-load.ts';
 import { steadyLoad } from './load/steady-load.ts';
 import { lookAtExisting } from './look.ts';
 import { phase } from './phase.ts';
+import { throwClusterTrouble } from './setup/start/cluster-trouble.ts';
 import { connect } from './setup/start/connect.ts';
 import { deploy, watchAndObserve } from './setup/start/deploy.ts';
 import { form } from './setup/start/form.ts';
@@ -108,15 +109,16 @@ async function failover(
   const [{ timing }] = faults;
   const deadlineMs = recoveryTimeoutMs(stage, { timing, targets });
   if (await step('recover', () => green(stage, expectation, 0, deadlineMs))) {
-    await step('window', () =>
+    const [stayed] = await step('window', () =>
       Promise.all([
         green(stage, expectation, timing.stableMs, deadlineMs),
         acknowledgeEnough(stage, load),
       ]),
     );
+    if (!stayed) await throwClusterTrouble(stage);
     const victims = targets.map(({ uid }) => uid);
     await livenessAnswered(stage, faultId, victims);
-  }
+  } else await throwClusterTrouble(stage);
   await record('after', numbers.slice(0, faults.length));
   if (refused) throw refused;
 }

@@ -1,6 +1,6 @@
-import { formatMs } from '../../model/duration.ts';
+import { formatMs, type Span } from '../../model/duration.ts';
 import { lostUs } from '../../rules/standstill.ts';
-import type { RunStory } from '../run-story.ts';
+import { ofKind, type RunStory } from '../run-story.ts';
 
 /** The part of a story that tells about standstills. */
 export type Starving = Pick<RunStory, 'standstills'>;
@@ -31,4 +31,15 @@ export function starvedIn(
   share = slowShare,
 ): boolean {
   return toUs > fromUs && lostUs(story.standstills, fromUs, toUs) >= share * (toUs - fromUs);
+}
+
+/** Share of the time in which some process on the host waited for a CPU (PSI `some`). */
+const pressedShare = 0.9;
+
+/** Whether programs on this machine waited for a CPU nearly all of a time. */
+export function isPressed({ events }: Pick<RunStory, 'events'>, { fromUs, toUs }: Span): boolean {
+  // A sample describes the second before it.
+  const samples = ofKind(events, 'host').filter(({ atUs }) => atUs > fromUs && atUs <= toUs + 1e6);
+  const sum = samples.reduce((all, { cpuPressure }) => all + (cpuPressure ?? 0), 0);
+  return samples.length > 0 && sum >= pressedShare * samples.length;
 }

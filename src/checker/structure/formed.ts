@@ -1,5 +1,6 @@
 import { formatMs, momentText, type Span } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
+import type { PodState } from '../../model/pod.ts';
 import type { Sign } from '../../model/sign.ts';
 import type { Wrong } from '../../model/wrong.ts';
 import { steadyMs } from '../../rules/look.ts';
@@ -8,7 +9,7 @@ import { livePods, type WorldState } from '../../topology/state.ts';
 import { wrongText } from '../../topology/wrong-text/wrong-text.ts';
 import { shortened } from '../evidence.ts';
 import { noProof, spansWithin } from '../guards/proof.ts';
-import { lostMs, starvedIn, starvedText } from '../guards/starved.ts';
+import { isPressed, lostMs, starvedIn, starvedText } from '../guards/starved.ts';
 import { phaseUs } from '../phases.ts';
 import { ofKind, type RunStory, worldAt } from '../run-story.ts';
 import { crashed, crashText, onlyStopped } from './pod-trouble.ts';
@@ -112,7 +113,21 @@ function givenUp(start: Start): Finding | null {
   // Nobody can join servers that end meanwhile.
   const isVague = signs.every(({ kind }) => kind === 'unformed');
   const told = isVague ? [...signs, ...crashSigns(world)] : signs;
-  return failure(start, late, evidence, told, lastWait(story));
+  const wait = lastWait(story);
+  const found = failure(start, late, evidence, told, wait);
+  const isUnstarted = late && livePods(world).some(neverRan);
+  if (found.verdict !== 'fail' || !isUnstarted || !wait || !isPressed(story, wait)) return found;
+  // A node of kind may starve while this process does not, and before the observer nobody samples there.
+  const text = `${found.observed}; programs on this machine waited for a CPU all the time, and so may the node have done; give the machine more CPU`;
+  return { ...finding('inconclusive', text, evidence), starved: true };
+}
+
+/** Nothing of the pod's own has run, so only Kubernetes has been slow. */
+function neverRan({ phase, containers }: PodState): boolean {
+  return (
+    phase === 'Pending' &&
+    containers.every(({ state, restarts }) => state === 'waiting' && restarts === 0)
+  );
 }
 
 /** The last phase before the run gave up on the set-up. */

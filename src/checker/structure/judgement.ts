@@ -62,10 +62,7 @@ export function decideRed(id: CheckId, parts: readonly Stretch[], text: string):
   if (throughout.length === 0) {
     return undecided(`${text}: the observer lost sight of pods from time to time`, hidden);
   }
-  const reached = hidden.filter(
-    (one) =>
-      one.code === 'UNSEEN' && !isCutOff(one) && throughout.some(({ pod }) => pod === one.pod),
-  );
+  const reached = throughout.filter((one) => !isCutOff(one));
   return reached.length > 0
     ? failed(text, reached)
     : undecided(

@@ -2,6 +2,7 @@ import type { Span } from '../../../model/duration.ts';
 import { masteredShards } from '../../../model/fault.ts';
 import { merged, type Standstill } from '../../../rules/standstill.ts';
 import { usesLedger } from '../../counter/bounds.ts';
+import { isPressed } from '../../guards/starved.ts';
 import { type FaultStory, ofKind, type RunStory } from '../../run-story.ts';
 import { eachGap } from './gaps.ts';
 
@@ -9,8 +10,6 @@ import { eachGap } from './gaps.ts';
 const leastSilentUs = 1_000_000;
 /** So is one in which a key had fewer requests than this, as where the load is slow. */
 const leastRequests = 10;
-/** Share of the time in which some process on the host waited for a CPU (PSI `some`). */
-const pressedShare = 0.9;
 
 /**
  * Adds to the run's standstills the times in which only its own app stood still. On a busy host
@@ -39,14 +38,6 @@ export function withStarvedClients(
     });
   }
   return starved.length === 0 ? story.standstills : merged([...story.standstills, ...starved]);
-}
-
-/** Whether programs on this machine waited for a CPU nearly all of a time. */
-export function isPressed({ events }: Pick<RunStory, 'events'>, { fromUs, toUs }: Span): boolean {
-  // A sample describes the second before it.
-  const samples = ofKind(events, 'host').filter(({ atUs }) => atUs > fromUs && atUs <= toUs + 1e6);
-  const sum = samples.reduce((all, { cpuPressure }) => all + (cpuPressure ?? 0), 0);
-  return samples.length > 0 && sum >= pressedShare * samples.length;
 }
 
 /**

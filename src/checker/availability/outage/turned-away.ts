@@ -3,11 +3,10 @@ import type { Finding } from '../../../model/finding.ts';
 import { comeBackLater, isSilence, notSent, tooMany } from '../../../model/operation.ts';
 import type { Sign } from '../../../model/sign.ts';
 import { firstFrom } from '../../counter/ascending.ts';
-import { lostMs, starvedText } from '../../guards/starved.ts';
+import { isPressed, lostMs, starvedText } from '../../guards/starved.ts';
 import { type History, isAcknowledged } from '../../history.ts';
 import type { FaultStory, RunStory } from '../../run-story.ts';
 import type { Recovery } from '../../structure/convergence.ts';
-import { isPressed } from './starved-clients.ts';
 
 /** A smaller share of failures is only an occasional error. */
 const leastShare = 0.1;

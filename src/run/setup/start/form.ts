@@ -11,6 +11,7 @@ import { waitPatiently } from '../../watch/patience.ts';
 import { untilAnswered } from '../../watch/until-answered.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../../watch/world.ts';
 import { formsItself, workloadsOf } from '../servers/wanted-pods.ts';
+import { throwClusterTrouble } from './cluster-trouble.ts';
 import { recordLogs, throwSentinelTrouble, watchStarts } from './ready.ts';
 import { endedServer } from './start-trouble.ts';
 import { watchRefusals, whyUnseen } from './unseen.ts';
@@ -44,6 +45,7 @@ export async function form(stage: ObservedStage): Promise<FormedBy> {
   if (result.ok) {
     await hasFormed(stage).catch(async (error: unknown) => {
       if (!(error instanceof DeadlineError)) throw error;
+      await throwClusterTrouble(stage);
       await throwSentinelTrouble(stage);
       stage.recorder.record({ kind: 'formed', ok: false, by, detail: error.message });
       const { world } = stage.recorder;

@@ -6,6 +6,7 @@ import { SetupBroken, type Stage } from '../../stage.ts';
 import { stoodStill } from '../../watch/patience.ts';
 import { podsOf, serverOf } from '../../watch/world.ts';
 import { wantedPods, workloadsOf } from '../servers/wanted-pods.ts';
+import { throwClusterTrouble } from './cluster-trouble.ts';
 import { lackingPackage } from './packages.ts';
 import { crashedSince, type StartTrouble, startTrouble } from './start-trouble.ts';
 
@@ -69,6 +70,7 @@ async function podsThat(
       if (trouble?.kind === 'infrastructure') throw cannotStart(pod, trouble, error);
       if (!pod.ready) await recordLogs(stage, pod);
     }
+    await throwClusterTrouble(stage, startingPods(stage, part));
     throw new SetupBroken(error.message, { cause: error });
   }
 }

@@ -14,6 +14,7 @@ import { type ObservedStage, SetupBroken } from '../../stage.ts';
 import { stoodStill, waitPatiently } from '../../watch/patience.ts';
 import { podsOf } from '../../watch/world.ts';
 import { workloadsOf } from '../servers/wanted-pods.ts';
+import { throwClusterTrouble } from './cluster-trouble.ts';
 import { recordLogs, throwSentinelTrouble, watchStarts } from './ready.ts';
 
 /** If the nodes of a formed cluster name no replica for this long, the cluster has none, ms. */
@@ -69,6 +70,7 @@ export async function settled(stage: ObservedStage): Promise<Expectation> {
     );
   } catch (error) {
     if (!(error instanceof DeadlineError)) throw error;
+    await throwClusterTrouble(stage);
     await throwSentinelTrouble(stage);
     for (const pod of podsOf(recorder.world, 'redis')) {
       if (!pod.ready) await recordLogs(stage, pod);

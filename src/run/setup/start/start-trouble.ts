@@ -71,18 +71,26 @@ export function startTrouble(pod: PodState): StartTrouble | null {
       };
 }
 
+function waitingText({ name, reason, message }: ContainerState): string {
+  return `${name}: ${reason ?? ''} ${message ?? ''}`.trim();
+}
+
+/** That a container's image does not arrive; null when nothing says so. */
+export function cannotPull(container: ContainerState): StartTrouble | null {
+  if (container.reason === null || !pullFailures.has(container.reason)) return null;
+  return {
+    kind: 'infrastructure',
+    text: `image ${container.image} cannot be pulled (${waitingText(container)})`,
+    next: '; check its name, load it into the nodes, or map it to another with --image',
+    lastsMs: kubeletMs,
+  };
+}
+
 function containerTrouble(container: ContainerState): StartTrouble | null {
-  const text = `${container.name}: ${container.reason ?? ''} ${container.message ?? ''}`.trim();
-  if (container.reason !== null && pullFailures.has(container.reason)) {
-    return {
-      kind: 'infrastructure',
-      text: `image ${container.image} cannot be pulled (${text})`,
-      next: '; check its name, load it into the nodes, or map it to another with --image',
-      lastsMs: kubeletMs,
-    };
-  }
+  const pull = cannotPull(container);
+  if (pull) return pull;
   if (container.reason !== null && configFailures.has(container.reason)) {
-    return { kind: 'configuration', text, next: '', lastsMs: kubeletMs };
+    return { kind: 'configuration', text: waitingText(container), next: '', lastsMs: kubeletMs };
   }
   if (container.restarts >= crashLoopRestarts && !container.ready) {
     const crashed = `${container.name} crashed: ${exitText(container)}`;

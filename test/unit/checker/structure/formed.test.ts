@@ -120,6 +120,30 @@ describe('topology-formed', () => {
       })),
     };
     const logged = lines.slice(2).map((line) => `redis-0/redis: ${line}`);
+    test('a pod that never ran is undecided where programs waited for a CPU all the time', () => {
+      const waited = (cpuPressure: number, change: Partial<PodState>) =>
+        judged([
+          at(1000, { kind: 'phase', name: 'ready', edge: 'begin' }),
+          pod(1000, 0, { ready: false, phase: 'Pending', ...change }),
+          ...Array.from({ length: 30 }, (_, second) =>
+            at(2000 + second * 1000, {
+              kind: 'host',
+              cpuPressure,
+              steal: 0,
+              loopLagMs: 0,
+              runDelay: 0.05,
+            }),
+          ),
+          at(31_000, { kind: 'broken', message: 'waited 30.0s for 6 Redis pods to be started' }),
+        ]);
+      expect(waited(1, { containers: [] })).toMatchObject({
+        verdict: 'inconclusive',
+        starved: true,
+      });
+      expect(waited(0.5, { containers: [] })?.verdict).toBe('fail');
+      // its init container runs and runs
+      expect(waited(1, {})?.verdict).toBe('fail');
+    });
     test('what was said is told first, then crashes and the last ten log lines', () => {
       expect(beforeFault(formed(4000, false), broken(5000), at(6000, log))).toMatchObject({
         verdict: 'fail',

@@ -1,8 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import {
-  isPressed,
-  withStarvedClients,
-} from '../../../../../src/checker/availability/outage/starved-clients.ts';
+import { withStarvedClients } from '../../../../../src/checker/availability/outage/starved-clients.ts';
+import { isPressed } from '../../../../../src/checker/guards/starved.ts';
 import { victim } from '../../script-plan.ts';
 import { at, faultStory } from '../../small-story.ts';
 import { loadOf, probe, secondVictim, silent, span, still } from './visitors.ts';

@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { InfrastructureError } from '../../../../../src/model/errors.ts';
 import type { KubeObject } from '../../../../../src/model/kube-object.ts';
+import type { PodState } from '../../../../../src/model/pod.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
 import { recoveryTimeoutMs } from '../../../../../src/run/fault/fault-timing.ts';
 import { partLabel } from '../../../../../src/run/setup/servers/part.ts';
@@ -31,20 +33,21 @@ const setup = { objects: [statefulSet], selector: null, redisPorts: [6379] };
 
 describe('the first start: 90 s for the program and 25 s for the probe', () => {
   /** `told`: by second, the pod that is told as ready then. */
-  async function waited(told: Readonly<Record<number, number>>) {
+  async function waited(told: Readonly<Record<number, number>>, change: Partial<PodState> = {}) {
     let second = 0;
     const clock = {
       nowUs: () => second * 1e6,
       wallMs: () => 0,
       sleep: async () => {
         const index = told[++second];
-        if (index !== undefined) recorder.record({ kind: 'pod', part: 'redis', pod: podOf(index) });
+        if (index !== undefined)
+          recorder.record({ kind: 'pod', part: 'redis', pod: { ...podOf(index), ...change } });
       },
     };
     const recorder = openRecorder(clock, 0, { write: () => {} } as unknown as NdjsonWriter);
     const stage = {
       ...{ setup, recorder, clock, signal: new AbortController().signal },
-      provider: { name: 'embedded' },
+      provider: { name: 'embedded', list: async () => [] },
       progress: { status: () => {} },
     };
     const error = await redisStarted(stage as unknown as Stage).catch((thrown: unknown) => thrown);
@@ -58,6 +61,12 @@ describe('the first start: 90 s for the program and 25 s for the probe', () => {
   test('each step begins it anew', async () => {
     expect(await waited({ 100: 0, 200: 1, 300: 2 })).toEqual({ second: 300, error: undefined });
     expect(await waited({ 100: 0, 200: 1 })).toEqual(brokenAt(315));
+  });
+  test('a pod that got neither a node nor a refusal is the cluster’s fault', async () => {
+    const unplaced = { nodeName: null, phase: 'Pending', ready: false, containers: [] } as const;
+    const { error } = await waited({ 1: 0 }, unplaced);
+    expect(error).toBeInstanceOf(InfrastructureError);
+    expect(String(error)).toContain('the scheduler has neither given it a node nor refused it');
   });
   test('a step that was made before is none', async () => {
     expect(await waited({ 100: 0, 200: 0 })).toEqual(brokenAt(215));
