@@ -115,18 +115,24 @@ function givenUp(start: Start): Finding | null {
   const told = isVague ? [...signs, ...crashSigns(world)] : signs;
   const wait = lastWait(story);
   const found = failure(start, late, evidence, told, wait);
-  const isUnstarted = late && livePods(world).some(neverRan);
+  const isUnstarted = late && awaitsKubernetes(livePods(world));
   if (found.verdict !== 'fail' || !isUnstarted || !wait || !isPressed(story, wait)) return found;
   // A node of kind may starve while this process does not, and before the observer nobody samples there.
   const text = `${found.observed}; programs on this machine waited for a CPU all the time, and so may the node have done; give the machine more CPU`;
   return { ...finding('inconclusive', text, evidence), starved: true };
 }
 
-/** Nothing of the pod's own has run, so only Kubernetes has been slow. */
-function neverRan({ phase, containers }: PodState): boolean {
-  return (
+/**
+ * Whether only Kubernetes may have been slow: no kubelet has taken up a pod, or none has started. One
+ * that is being created beside others that run has a trouble of its own, such as a hook that hangs.
+ */
+function awaitsKubernetes(pods: readonly PodState[]): boolean {
+  const waits = ({ phase, containers }: PodState) =>
     phase === 'Pending' &&
-    containers.every(({ state, restarts }) => state === 'waiting' && restarts === 0)
+    containers.every(({ state, restarts }) => state === 'waiting' && restarts === 0);
+  const waiting = pods.filter(waits);
+  return waiting.some(
+    ({ containers }) => containers.length === 0 || waiting.length === pods.length,
   );
 }
 

@@ -121,10 +121,11 @@ describe('topology-formed', () => {
     };
     const logged = lines.slice(2).map((line) => `redis-0/redis: ${line}`);
     test('a pod that never ran is undecided where programs waited for a CPU all the time', () => {
-      const waited = (cpuPressure: number, change: Partial<PodState>) =>
+      const waited = (cpuPressure: number, change: Partial<PodState>, ...others: RunEvent[]) =>
         judged([
           at(1000, { kind: 'phase', name: 'ready', edge: 'begin' }),
           pod(1000, 0, { ready: false, phase: 'Pending', ...change }),
+          ...others,
           ...Array.from({ length: 30 }, (_, second) =>
             at(2000 + second * 1000, {
               kind: 'host',
@@ -141,6 +142,15 @@ describe('topology-formed', () => {
         starved: true,
       });
       expect(waited(0.5, { containers: [] })?.verdict).toBe('fail');
+      const containers = podState(0, ipOf(0)).containers.map((container) => ({
+        ...container,
+        state: 'waiting' as const,
+        reason: 'ContainerCreating',
+      }));
+      expect(waited(1, { containers })?.verdict).toBe('inconclusive');
+      expect(waited(1, { containers: [] }, pod(1000, 1))?.verdict).toBe('inconclusive');
+      // its postStart hook hangs
+      expect(waited(1, { containers }, pod(1000, 1))?.verdict).toBe('fail');
       // its init container runs and runs
       expect(waited(1, {})?.verdict).toBe('fail');
     });
