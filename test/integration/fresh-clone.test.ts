@@ -69,6 +69,8 @@ describe('a fresh clone', () => {
       cwd: clone,
       env: { PATH: machinePath(), HOME: home, LANG: 'C.UTF-8', DOCKER_HOST: 'tcp://127.0.0.1:1' },
       timeout: 420_000,
+      // A session of its own, as every run has: in that of the tests, installing took five minutes.
+      detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     let output = '';
