@@ -4,6 +4,7 @@ import { shortened } from '../evidence.ts';
 import { ofKind, type RunStory, worldAt } from '../run-story.ts';
 import { gravest } from '../structure/storage.ts';
 import { agreedText, nodeOf, type CanaryRead as Read, readText } from './canary-reads.ts';
+import { starvedRead } from './starved-read.ts';
 import { strangersOf } from './strangers.ts';
 
 /** The sign of values or owners that depend on which server is asked. */
@@ -25,8 +26,9 @@ export function oneOwnerFinding(story: RunStory): Finding {
   if (byKey.size === 0) return finding('inconclusive', 'nobody read a key through every pod');
   return (
     contradiction(story, byKey) ??
-    refusal(reads) ??
+    refusal(reads.filter((read) => starvedRead(story, read) === null)) ??
     deadEnd(reads, byKey) ??
+    starvedRefusal(story, reads) ??
     silence(reads) ??
     restlessness(story, byKey) ??
     nameless(byKey) ??
@@ -69,6 +71,13 @@ function contradiction(story: RunStory, byKey: ReadsByKey): Finding | null {
 function refusal(reads: readonly Read[]): Finding | null {
   const refused = reads.filter(({ error }) => error !== null && redisErrors.test(error));
   return failed(refused);
+}
+
+/** Servers refused, but the machine may be why. */
+function starvedRefusal(story: RunStory, reads: readonly Read[]): Finding | null {
+  const lines = reads.flatMap((read) => starvedRead(story, read) ?? []);
+  if (lines.length === 0) return null;
+  return { ...finding('inconclusive', lines[0] ?? '', lines), unanswered: true, starved: true };
 }
 
 /** A pod sends its clients to an address where nobody is. */

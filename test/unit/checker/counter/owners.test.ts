@@ -66,3 +66,19 @@ test('a canary has moved if it is missing in another shard than that which had i
     { kind: 'vanished', owner: 'm', moved: true },
   ]);
 });
+
+test.each([
+  ['CLUSTERDOWN The cluster is down', 15, 'inconclusive'],
+  ['CLUSTERDOWN The cluster is down', -20, 'fail'],
+  ['WRONGPASS invalid username-password pair', 15, 'fail'],
+])('%s at 20 s, after a standstill of 5 s from %i s on: %s', (error, fromS, verdict) => {
+  const story = storyOf([read(), read({ value: null, owner: null, error })]);
+  const standstills = [{ fromUs: fromS * 1e6, toUs: (fromS + 5) * 1e6, share: 1 }];
+  const found = oneOwnerFinding({
+    ...story,
+    timing: { ...story.timing, stableMs: 10_000 },
+    standstills,
+  });
+  expect(found.verdict).toBe(verdict);
+  expect(found.observed.includes('give the machine more CPU')).toBe(verdict !== 'fail');
+});
