@@ -191,6 +191,7 @@ test('nobody reads what people are told: causes go by signs', () => {
     .filter((file) => literal.test(readFileSync(join(root, file), 'utf8')));
   expect(readers.sort()).toEqual([
     'checker/counter/one-owner.ts',
+    'checker/counter/starved-read.ts',
     'checker/explain/addresses.ts',
     'checker/explain/full-servers.ts',
     'checker/structure/start-signs.ts',
