@@ -29,10 +29,11 @@ export async function podLogs(
 
 /**
  * Recognises the kubelet's errors with status 400: waiting to start, no previous instance, image
- * not pulled, not scheduled yet.
+ * not pulled, not scheduled yet. A kubelet that has not heard of its pod yet answers 404, which the API
+ * server passes on as one of `pods/log`; a pod that does not exist is `pods "NAME" not found`.
  */
 function neverStarted(detail: string): boolean {
-  return /is waiting to start|not found in pod|previous terminated container|is not available|does not have a host assigned|PodInitializing|ContainerCreating/.test(
+  return /is waiting to start|not found in pod|previous terminated container|is not available|does not have a host assigned|PodInitializing|ContainerCreating|\( pods\/log /.test(
     detail,
   );
 }
