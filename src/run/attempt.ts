@@ -1,7 +1,7 @@
 import type { KubeObject } from '../model/kube-object.ts';
 import type { Plan, ProviderName } from '../model/plan.ts';
 import type { Provider } from '../provider/provider.ts';
-import { isAnswer, recordEnd } from './early-end.ts';
+import { isAnswer, realEnd, recordEnd } from './early-end.ts';
 import { collectLogs } from './evidence/collect-logs.ts';
 import type { Records } from './evidence/records.ts';
 import { phase } from './phase.ts';
@@ -64,6 +64,8 @@ export async function attemptStory(
         records.hideSecretsOf(stage.setup);
       }
       await tellStory(stage);
+    } catch (error) {
+      throw await realEnd(error, stage);
     } finally {
       // The logs must be collected first, because they are gone with the pods.
       if (!signal.aborted) await collectLogs(stage);

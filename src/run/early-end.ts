@@ -7,6 +7,22 @@ export function isAnswer(error: unknown): boolean {
   return [SetupBroken, NothingToCount, TooLittleLoad].some((kind) => error instanceof kind);
 }
 
+/**
+ * What really ended the story. Without its API server a cluster starts no pod and routes to no new one, and
+ * the last list of pods goes stale, so a wait that failed is a result only if that server still answers.
+ * @returns the provider's error if it does not; else `error`
+ */
+export async function realEnd(
+  error: unknown,
+  { provider, signal }: Pick<Stage, 'provider' | 'signal'>,
+): Promise<unknown> {
+  if (!isAnswer(error)) return error;
+  return provider.list('Pod', null, signal).then(
+    () => error,
+    (gone: unknown) => (signal.aborted ? error : gone),
+  );
+}
+
 /** The violations behind the error, where they are known. */
 function wrongOf(error: unknown): { readonly wrong?: readonly Wrong[] } {
   return error instanceof SetupBroken && error.wrong.length > 0 ? { wrong: error.wrong } : {};

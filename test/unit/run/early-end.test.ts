@@ -1,0 +1,51 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { InfrastructureError } from '../../../src/model/errors.ts';
+import { resolvePlan } from '../../../src/plan/resolve.ts';
+import { systemClock } from '../../../src/platform/clock.ts';
+import type { Provider } from '../../../src/provider/provider.ts';
+import { runPlan } from '../../../src/run/run.ts';
+import { NothingToCount, SetupBroken, TooLittleLoad } from '../../../src/run/stage.ts';
+
+/**
+ * Goal: a wait that failed while the API server is gone ends the run as an error, and blames nobody.
+ * Method: a whole run whose first step ends as that wait would.
+ */
+async function endedBy(error: Error, list: () => Promise<never[]>) {
+  const dir = mkdtempSync(join(tmpdir(), 'rkc-early-end-'));
+  onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+  const flags = { values: { reportDir: join(dir, 'report') }, origins: {} };
+  const provider = {
+    name: 'kind',
+    apply: () => Promise.reject(error),
+    list,
+    environment: () => null,
+    dispose: async () => {},
+  };
+  const { report } = await runPlan({
+    plan: resolvePlan(null, flags, { seed: 1, provider: 'kind', traits: {} }),
+    runId: 'r1',
+    journalDir: join(dir, 'journal'),
+    clock: systemClock,
+    progress: { phase() {}, say() {}, status() {}, end() {} },
+    signal: AbortSignal.timeout(120_000),
+    where: { namespace: 'default', clusterScoped: 'allow' },
+    openProvider: async () => provider as unknown as Provider,
+  });
+  return report;
+}
+
+test.each([
+  [new TooLittleLoad('too few requests were acknowledged'), 'inconclusive'],
+  [new NothingToCount('no page showed a counter'), 'inconclusive'],
+  [new SetupBroken('a pod is not ready'), 'fail'],
+])('%s is %s only while the API server answers', async (error, verdict) => {
+  expect((await endedBy(error, async () => [])).verdict).toBe(verdict);
+  const gone = new InfrastructureError('no answer from the API server');
+  expect(await endedBy(error, () => Promise.reject(gone))).toMatchObject({
+    verdict: 'error',
+    reasons: [gone.message],
+  });
+});
