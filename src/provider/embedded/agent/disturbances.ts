@@ -118,10 +118,12 @@ export class Disturbances {
         if (disturbance.percent !== undefined) return lossProof(listing);
         return cutProof(droppedPackets(listing), dialled, disturbance.answer);
       },
-      // If the namespace is gone, so is the disturbance.
+      // If the namespace is gone, so is the disturbance. `ip netns delete` unmounts its file before it
+      // removes it, and in between the file is no namespace (setns(2), EINVAL).
       undo: async () => {
         await inside(['delete', 'table', 'inet', table]).catch((error: unknown) => {
-          if (!/No such file or directory|cannot open/.test(describeError(error))) throw error;
+          const gone = /No such file or directory|cannot open|reassociate .*Invalid argument/;
+          if (!gone.test(describeError(error))) throw error;
         });
       },
     };
