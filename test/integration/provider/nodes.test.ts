@@ -173,6 +173,23 @@ test('a short loss of power: the same pod, restarted, at another address', async
   });
 });
 
+test('a pod that had ended before the power went keeps no node away, and does not run again', async () => {
+  await bench.apply(
+    barePod('ended', bench.owns('ended'), {
+      nodeSelector: { 'kubernetes.io/hostname': 'embedded-worker' },
+      restartPolicy: 'Never',
+      containers: [shell('true')],
+    }),
+  );
+  const over = await bench.pod('ended', 'over', (_, { phase }) => phase === 'Succeeded');
+  await breakNode('embedded-worker', 'stop');
+  await healNode('embedded-worker');
+  await bench.throughout(1000, async () => {
+    const now = await bench.find('ended');
+    expect(now && statusOf(now).containerStatuses).toEqual(statusOf(over).containerStatuses);
+  });
+});
+
 test('a pod put on a node that is off, before anybody knows, starts once when it is back', async () => {
   const labels = bench.owns('early');
   await breakNode('embedded-worker', 'stop');

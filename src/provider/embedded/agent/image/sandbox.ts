@@ -110,7 +110,10 @@ route replace ${ip}/32 dev ${hostInterface}`;
 
 /** The machine is back, and its kernel answers at once that nobody has this address. */
 export async function forgetAddress(tools: Tools, ip: string): Promise<void> {
-  await runCommand(tools.ip, ['route', 'del', 'blackhole', `${ip}/32`]);
+  await runCommand(tools.ip, ['route', 'del', 'blackhole', `${ip}/32`]).catch((error: unknown) => {
+    // The pod's network was gone before the power was, so there is no such route (ESRCH).
+    if (!/No such process/.test(describeError(error))) throw error;
+  });
 }
 
 function podSide(ip: string): string {

@@ -90,10 +90,13 @@ export class PodWorker {
   /**
    * The machine loses power: nobody is warned, and nothing is reported. Data on the pod's claims
    * and volumes stays.
-   * @returns the address that must not answer any more; null when the pod had none yet
+   * @returns the address that must not answer any more; null when the pod has none
    */
   async powerOff(): Promise<string | null> {
     this.#silent = true;
+    // These phases are final: no kubelet runs such a pod again (kubernetes.io, "Pod Lifecycle").
+    const { phase } = this.pod.status;
+    if (phase === 'Succeeded' || phase === 'Failed') return null;
     this.#off = true;
     const ip = this.#sandbox?.ip ?? null;
     await this.#sandbox?.unplug();
