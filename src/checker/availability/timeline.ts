@@ -34,8 +34,7 @@ export function momentsOf(
     injectedUs: fault.injectedUs,
     lastAckUs: probe?.lastOkUs ?? null,
     stoppedUs,
-    suspectedUs: target ? flagged(story, fault, target, 'suspected') : null,
-    failedUs: target ? flagged(story, fault, target, 'failed') : null,
+    ...(target ? detection(story, fault, target, promotedUs) : undetected),
     promotedUs,
     switchedUs: target && promoted ? switched(story, fault, target, promoted.uid) : null,
     firstAckUs: probe?.firstOkUs ?? null,
@@ -115,6 +114,27 @@ function stopped(story: RunStory, fault: FaultStory, target: FaultTarget): numbe
     if (event.kind === 'pod-gone' && event.uid === target.uid) return event.atUs;
   }
   return null;
+}
+
+const undetected = { suspectedUs: null, failedUs: null };
+
+/**
+ * When the victim was suspected and when it counted as failed. Each server is looked at by itself, so
+ * an effect may be seen before its cause, and then dates that too: nobody fails a server that nobody
+ * suspects, and a failure that shows within a look of the promotion is what led to it.
+ */
+function detection(
+  story: RunStory,
+  fault: FaultStory,
+  target: FaultTarget,
+  promotedUs: number | null,
+): Pick<Moments, 'suspectedUs' | 'failedUs'> {
+  const suspectedUs = flagged(story, fault, target, 'suspected');
+  const seenUs = flagged(story, fault, target, 'failed');
+  if (seenUs === null) return { suspectedUs, failedUs: null };
+  const isCause = promotedUs !== null && seenUs - promotedUs <= lookUs;
+  const failedUs = isCause ? Math.min(seenUs, promotedUs) : seenUs;
+  return { suspectedUs: Math.min(suspectedUs ?? failedUs, failedUs), failedUs };
 }
 
 /** When another server first said so about the victim. */

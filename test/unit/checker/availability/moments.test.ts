@@ -108,6 +108,19 @@ describe('suspected and failed', () => {
     ]);
     expect(told).toMatchObject({ suspectedMs: 12_000, failedMs: 15_000 });
   });
+  test('failed is suspected too, also where a slower look shows the suspicion only afterwards', () => {
+    const failed = seen(2, 15_000, { flag: 'fail' });
+    const both = { suspectedMs: 15_000, failedMs: 15_000 };
+    expect(moments([failed, seen(1, 15_023, { flag: 'fail?' })])).toMatchObject(both);
+    expect(moments([failed])).toMatchObject(both);
+  });
+  test('come no later than a promotion of the same look, but long after a hand-over', () => {
+    const promoted = seen(3, 15_000, { promoted: true });
+    const told = (ms: number) => moments([promoted, seen(2, ms, { flag: 'fail' })]);
+    const all = { suspectedMs: 15_000, failedMs: 15_000, promotedMs: 15_000 };
+    expect(told(15_500)).toMatchObject(all);
+    expect(told(15_501)).toMatchObject({ failedMs: 15_501, promotedMs: 15_000 });
+  });
   test('in the span, of its own line only', () => {
     expect(moments([seen(1, 9999, { flag: 'fail' })]).failedMs).toBeNull();
     expect(moments([seen(1, 100_001, { flag: 'fail' })]).failedMs).toBeNull();
