@@ -1,18 +1,14 @@
-import { natureOf } from '../../../fault/catalogue.ts';
 import { formatMs, type Span } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
-import type { Sign } from '../../../model/sign.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { longestStillUs } from '../../../rules/standstill.ts';
 import { shortened } from '../../evidence.ts';
-import { rolesBefore } from '../../guards/landed.ts';
 import { lostMs, starvedText } from '../../guards/starved.ts';
 import { isNumbered } from '../../guards/whole-events.ts';
 import { phaseUs } from '../../phases.ts';
-import { type FaultStory, inForceWith, ofKind, type RunStory } from '../../run-story.ts';
-import { isGraceful } from '../beside.ts';
+import type { FaultStory, RunStory } from '../../run-story.ts';
 import { electionsText } from '../elections.ts';
-import { predictionOf, unknownTimeout } from '../promotion.ts';
+import { unknownTimeout } from '../promotion.ts';
 import { answersInstead, letThrough } from './answers.ts';
 import {
   type AwayMoments,
@@ -22,23 +18,11 @@ import {
   silentKeys,
   silentWhileAway,
 } from './away.ts';
+import { budgetOf } from './budget.ts';
 import { type Gap, longestGaps, outageSpan, refusedBy, sparedKeys } from './longest-gaps.ts';
-import { servedAgain, servedAgainMs } from './served-again.ts';
-import { soonerMs } from './sooner.ts';
+import { servedAgain } from './served-again.ts';
+import { signOf } from './signs.ts';
 import { withStarvedClients } from './starved-clients.ts';
-
-/**
- * Whether every master is still there and should accept writes: the fault hit only replicas, a
- * proxy or nothing, or it costs the masters nothing. Clients then have no promotion to wait for. A
- * replica may have become a master before the fault hit it.
- */
-function mastersStay(story: RunStory, fault: FaultStory): boolean {
-  const { name, targets } = fault;
-  const { takeover, losses, harmless } = natureOf(name);
-  if (harmless || (takeover === 'none' && losses === 'none')) return true;
-  const aimed = targets.length > 0 && targets.every(({ role }) => role !== 'master');
-  return aimed && rolesBefore(story, fault).length === 0;
-}
 
 /**
  * `outage-within-budget` for the time from one fault to the next; the time before the first fault
@@ -89,26 +73,6 @@ interface Outage extends Budget {
   readonly worst: Gap;
   /** When the victim stayed away although its replica had taken over. */
   readonly away: Span | null;
-}
-
-/**
- * How long an outage may last, ms: what the plan says, or what is predicted and some slack. Where a
- * master was hit and no promotion is expected, the same budget applies; where every master stays,
- * only the slack does. Of faults that overlap it is the longest, because nobody can tell whose
- * outage it was. Null where nothing can be predicted.
- */
-function budgetOf(story: RunStory, fault: FaultStory, moments: AwayMoments): number | null {
-  const faults = inForceWith(story, fault);
-  const isOne = faults.length === 1 && fault.targets.length === 1;
-  const predicted = faults.map((one) => {
-    const prediction = predictionOf(story, one) ?? story.timing.promotion;
-    if (prediction === null) return null;
-    if (mastersStay(story, one)) return budgetSlackMs;
-    const sooner = isOne ? soonerMs(story.timing, fault, moments, prediction) : 0;
-    return prediction.highMs - sooner + budgetSlackMs;
-  });
-  const predictedMs = predicted.reduce((most, ms) => most && ms && Math.max(most, ms));
-  return story.plan.assert.outageBudgetMs ?? predictedMs;
 }
 
 function finding(
@@ -233,43 +197,6 @@ function everyMs({ keys, plan }: RunStory, { key }: Gap): number {
 function seldomMs(story: RunStory, gap: Gap): number {
   const ms = everyMs(story, gap);
   return ms < oftenMs ? 0 : 2 * ms;
-}
-
-/** What the outage itself tells about its cause. */
-function signOf(outage: Outage): Sign | null {
-  const { story, fault, moments, worst, away } = outage;
-  if (isOfHook(outage)) return { kind: 'silent-before-exit' };
-  const keys = worst.key ? [worst.key] : story.keys;
-  const isWaiting = away !== null && worst.fromUs <= away.fromUs && away.toUs <= worst.toUs;
-  if (isWaiting && worst.toUs !== story.load?.toUs) return { kind: 'silent-until-return' };
-  if (mastersStay(story, fault) && refusesAlone(story, keys, worst))
-    return { kind: 'silent-alone' };
-  return neverAgain(story, worst, moments) ? { kind: 'silent-after-return' } : null;
-}
-
-/** A server without a hook stops taking writes at most this long before it exits, µs. */
-const farewellUs = 2_000_000;
-
-/** Whether the outage began in a preStop hook, and what came after the exit was within the budget. */
-function isOfHook({
-  story,
-  fault,
-  moments: { stoppedUs = null },
-  worst,
-  budgetMs,
-}: Outage): boolean {
-  if (stoppedUs === null || ofKind(story.events, 'pre-stop').length === 0) return false;
-  if (!isGraceful(fault)) return false;
-  const inHookUs = Math.min(stoppedUs, worst.toUs) - Math.max(worst.fromUs, fault.beginUs);
-  return inHookUs > farewellUs && worst.toUs - stoppedUs <= budgetMs * 1000;
-}
-
-/**
- * Whether a key was not served again until the load ended, although the observer's own writes had
- * worked for long.
- */
-function neverAgain({ load }: RunStory, { toUs }: Gap, { firstAckUs }: AwayMoments): boolean {
-  return toUs === load?.toUs && firstAckUs !== null && toUs - firstAckUs >= servedAgainMs * 1000;
 }
 
 /**
