@@ -25,7 +25,7 @@ const page: ResultPage = {
   name: 'defaults',
   title: 'The defaults on kind',
   about:
-    '`redis-k8s-chaos run --provider kind --topology NAME` and nothing else, each time with a seed of its own; `act`: the Action in a workflow, which tells less. Idle is the share of the two cores that nobody used meanwhile.',
+    '`redis-k8s-chaos run --provider kind --topology NAME` and nothing else, each time with a seed of its own; `act`: the Action in a workflow, which tells less. Idle is the share of the two cores that nobody used meanwhile. The rows of 2026-12-26 are one series (`--runs 20 --act 5`) with nothing else on the machine: 20 of 20 pass, and 5 of 5 under act. The earlier rows are of older source; those with 0 % idle ran beside other work.',
   command: 'node scripts/results/defaults.ts',
   columns: ['what', 'idle', ...reportColumns],
 };
