@@ -2,11 +2,11 @@
 // Plain old JavaScript: it must run on Node 20 to bring Node 24.
 const { spawn, spawnSync } = require('node:child_process');
 const { existsSync, readFileSync, writeFileSync } = require('node:fs');
-const { join } = require('node:path');
+const { dirname, join } = require('node:path');
 const { aptGet, openPatience } = require('./apt.cjs');
 
 const root = join(__dirname, '..');
-const nodeProgram = join(root, 'node_modules', 'node', 'bin', 'node');
+const pinnedNode = join(root, 'node_modules', 'node', 'bin', 'node');
 const stamp = join(root, 'node_modules', '.redis-k8s-chaos-lock');
 
 /** What the embedded provider needs of the system: program → the Debian package that has it. */
@@ -72,10 +72,30 @@ function ensurePackages() {
   }
 }
 
+/**
+ * The pinned Node 24. An install script fetches it, so it is missing where npm runs none; then the
+ * running Node is used if it has `import.meta.main` (24.2). Null when there is neither.
+ */
+function nodeProgram() {
+  if (existsSync(pinnedNode)) return pinnedNode;
+  const [major, minor] = process.versions.node.split('.').map(Number);
+  return major > 24 || (major === 24 && minor >= 2) ? process.execPath : null;
+}
+
+/** The dependencies that a lock file pins, without the project's own entry; null for other text. */
+function pinnedBy(lockText) {
+  try {
+    return JSON.stringify({ ...JSON.parse(lockText).packages, '': null });
+  } catch {
+    return null;
+  }
+}
+
 /** npm packages, Node 24 among them, when they are missing or older than the lock file. */
 function ensureNodeModules() {
   const lock = readFileSync(join(root, 'package-lock.json'), 'utf8');
-  if (existsSync(nodeProgram) && existsSync(stamp) && readFileSync(stamp, 'utf8') === lock) return;
+  const isCurrent = existsSync(stamp) && pinnedBy(readFileSync(stamp, 'utf8')) === pinnedBy(lock);
+  if (isCurrent && nodeProgram() !== null) return;
   console.error('installing npm packages (Node 24 among them)');
   const result = spawnSync(
     'npm',
@@ -85,8 +105,15 @@ function ensureNodeModules() {
       stdio: ['ignore', 'ignore', 'inherit'],
     },
   );
-  if (result.status !== 0 || !existsSync(nodeProgram)) {
+  if (result.status !== 0) {
     console.error('redis-k8s-chaos: npm ci failed; the lines above say why');
+    process.exit(3);
+  }
+  if (nodeProgram() === null) {
+    console.error(
+      `redis-k8s-chaos: this is Node ${process.versions.node}, and npm did not run the install script that fetches Node 24.\n` +
+        '  Install Node 24 (https://nodejs.org), or allow the script: npm ci --ignore-scripts=false',
+    );
     process.exit(3);
   }
   writeFileSync(stamp, lock);
@@ -94,10 +121,11 @@ function ensureNodeModules() {
 
 /** Runs a script of ours on Node 24 and ends as it ends; signals reach it through the terminal or here. */
 function runOnNode24(args) {
-  const path = `${join(root, 'node_modules', 'node', 'bin')}:${join(root, 'node_modules', '.bin')}:${process.env.PATH}`;
+  const program = nodeProgram();
+  const path = `${dirname(program)}:${join(root, 'node_modules', '.bin')}:${process.env.PATH}`;
   // What Node compiles of some 400 files is kept: a start from the sources takes half the CPU then.
   const compiled = join(root, 'node_modules', '.cache', 'redis-k8s-chaos');
-  const child = spawn(nodeProgram, args, {
+  const child = spawn(program, args, {
     cwd: process.cwd(),
     stdio: 'inherit',
     env: { NODE_COMPILE_CACHE: compiled, ...process.env, PATH: path },
@@ -105,7 +133,7 @@ function runOnNode24(args) {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
     process.on(signal, () => forward(child, signal));
   child.on('error', (error) => {
-    console.error(`redis-k8s-chaos: cannot start ${nodeProgram}: ${error.message}`);
+    console.error(`redis-k8s-chaos: cannot start ${program}: ${error.message}`);
     process.exit(3);
   });
   child.on('exit', (code, signal) => {

@@ -40,7 +40,7 @@ jobs:
         with:
           node-version: 24
       - run: npm ci
-      - run: npm run build
+      - run: npm run bundle
       - name: dist/ is what its source builds
         run: |
           git status --porcelain dist

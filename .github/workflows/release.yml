@@ -31,7 +31,7 @@ jobs:
           test "$TAG" = "v$(node -p 'require("./package.json").version')"
           git merge-base --is-ancestor HEAD origin/main
           npm ci
-          npm run build
+          npm run bundle
           test -z "$(git status --porcelain dist)"
       - run: npm pack
       - uses: actions/attest@1e69f48acb82d1966a394da916b4c1698aa569d6 # v4.2.2

@@ -32,7 +32,7 @@ export async function readPodBundle(): Promise<string> {
   const path = join(projectFolder(), 'dist', 'pod.cjs');
   const text = await readTextOrNull(path);
   if (text === null) {
-    throw new InfrastructureError(`${path} is missing; make it with: npm run build`);
+    throw new InfrastructureError(`${path} is missing; make it with: npm run bundle`);
   }
   return text;
 }
