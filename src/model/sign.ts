@@ -7,6 +7,8 @@ export type StartSign =
    * its limit; `failed` on its own.
    */
   | { readonly kind: 'crash-loop'; readonly how: 'ended' | 'stopped' | 'memory' | 'failed' }
+  /** A server refuses to start because its cluster bus has no TLS. */
+  | { readonly kind: 'bus-protected' }
   | { readonly kind: 'no-replicas' }
   | { readonly kind: 'too-few-servers' }
   | { readonly kind: 'sentinels-unformed' }

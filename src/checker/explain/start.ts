@@ -61,6 +61,10 @@ const neverReady: Cause = (signs) =>
 export const startCauses: Causes = {
   'topology-formed': [
     any(
+      ['bus-protected'],
+      'Redis refuses to start a cluster node whose bus has no TLS (cluster-bus-port-protected-mode, on by default in newer Redis 8). Set tls-cluster yes, or set cluster-bus-port-protected-mode no where only trusted pods reach the bus port. Older Redis and Valkey reject that option',
+    ),
+    any(
       ['lonely-slots', 'lonely-master', 'link-down', 'no-replicas'],
       'A master without a replica in sync cannot be replaced: there are no replicas, or they cannot copy from it (masterauth missing, an access rule, a closed port)',
     ),

@@ -13,7 +13,7 @@ import { isPressed, lostMs, starvedIn, starvedText } from '../guards/starved.ts'
 import { phaseUs } from '../phases.ts';
 import { ofKind, type RunStory, worldAt } from '../run-story.ts';
 import { crashed, crashText, onlyStopped } from './pod-trouble.ts';
-import { crashSign, isLate, toldSigns, unreadySigns } from './start-signs.ts';
+import { crashSign, isLate, logSigns, toldSigns, unreadySigns } from './start-signs.ts';
 import { wrongBefore } from './wrong-before.ts';
 
 /**
@@ -114,7 +114,7 @@ function givenUp(start: Start): Finding | null {
   const isVague = signs.every(({ kind }) => kind === 'unformed');
   const told = isVague ? [...signs, ...crashSigns(world)] : signs;
   const wait = lastWait(story);
-  const found = failure(start, late, evidence, told, wait);
+  const found = failure(start, late, evidence, [...told, ...logSigns(logLines(story))], wait);
   const isUnstarted = late && awaitsKubernetes(livePods(world));
   if (found.verdict !== 'fail' || !isUnstarted || !wait || !isPressed(story, wait)) return found;
   // A node of kind may starve while this process does not, and before the observer nobody samples there.
@@ -151,7 +151,8 @@ function crashing(start: Start): Finding | null {
   const texts = unlisted.length > 0 ? [] : crashes(world);
   if (texts.length === 0) return null;
   const stopped = onlyStopped(livePods(world));
-  return failure(start, stopped, [...texts, ...logLines(story)], crashSigns(world));
+  const lines = logLines(story);
+  return failure(start, stopped, [...texts, ...lines], [...crashSigns(world), ...logSigns(lines)]);
 }
 
 /** Nobody can say what was before the fault, or there was none. */

@@ -49,6 +49,19 @@ export function toldSigns(message: string): readonly StartSign[] {
   return found ? [found[1]] : [];
 }
 
+/** Log lines with which a program says why it does not start. */
+const logged: readonly (readonly [words: RegExp, sign: StartSign])[] = [
+  [
+    /cluster-bus-port-protected-mode is enabled but tls-cluster is disabled/,
+    { kind: 'bus-protected' },
+  ],
+];
+
+/** The signs in the last log lines of pods that did not start. */
+export function logSigns(lines: readonly string[]): readonly StartSign[] {
+  return logged.filter(([words]) => lines.some((line) => words.test(line))).map(([, sign]) => sign);
+}
+
 /**
  * Whether the message speaks of a deadline that passed, in the run or inside the pods. A slow
  * machine causes that too.

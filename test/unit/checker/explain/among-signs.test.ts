@@ -72,6 +72,12 @@ test.each<[id: CheckId, words: string, telling: Sign, other: Sign, change?: Part
     unreachable('ETIMEDOUT'),
   ],
   ['topology-formed', 'protected-mode', refusing('DENIED Redis'), refusing('LOADING')],
+  [
+    'topology-formed',
+    'cluster-bus-port-protected-mode no',
+    { kind: 'bus-protected' },
+    { kind: 'crash-loop', how: 'failed' },
+  ],
   ['topology-formed', 'never ready', unready('Running'), unready('Pending')],
   [
     'topology-formed',

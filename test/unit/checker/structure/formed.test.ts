@@ -165,6 +165,17 @@ describe('topology-formed', () => {
         'redis-0: redis running, 3 restarts',
       ]);
     });
+    test.each([
+      ['cluster-bus-port-protected-mode is enabled but tls-cluster is disabled', true],
+      [`>>> 'cluster-bus-port-protected-mode "no"'`, false],
+    ])('the log line %s shows a protected cluster bus: %s', (line, isProtected) => {
+      const refusal = at(6000, { kind: 'pod-log', pod: 'p', container: 'redis', lines: [line] });
+      for (const givenUp of [[broken(5000)], []]) {
+        const finding = beforeFault(...givenUp, pod(6000, 0, crashing), refusal);
+        expect(finding?.verdict).toBe('fail');
+        expect(finding?.signs?.some(({ kind }) => kind === 'bus-protected')).toBe(isProtected);
+      }
+    });
     test('servers that end while somebody joins them are the cause', () => {
       expect(beforeFault(formed(4000, false), pod(6000, 0, crashing))?.signs).toEqual([
         { kind: 'unformed' },
