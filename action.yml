@@ -42,6 +42,15 @@ inputs:
   load-images:
     description: 'local image to load into the kind nodes, one a line'
     required: false
+  source-ranges:
+    description: 'kubeconfig: addresses that the LoadBalancers we add admit, one a line (default: every address)'
+    required: false
+  service-annotations:
+    description: 'kubeconfig: annotation for the LoadBalancers we add, one a line'
+    required: false
+  expose:
+    description: 'kubeconfig: give your internal app or the shipped Redis Services a LoadBalancer, one a line: app, redis'
+    required: false
   topology:
     description: 'what is tested: cluster, cluster-auth, cluster-dns, cluster-tls, standalone, sentinel, sentinel-claims, sentinel-proxy (default: cluster; with manifests, read from the servers)'
     required: false

@@ -56,7 +56,7 @@ spec:
                     app: myapp
       containers:
         - name: hit-counter
-          image: node:24
+          image: node:24-slim
           command: [node, /app/pod.cjs, hit-counter]
           env:
             - name: PORT

@@ -68,7 +68,7 @@ spec:
           operator: Exists
       containers:
         - name: observer
-          image: node:24
+          image: node:24-slim
           command: [node, /app/pod.cjs, observer]
           env:
             - name: PORT

@@ -424,7 +424,7 @@ spec:
             - name: data
               mountPath: /data
         - name: role-labeller
-          image: node:24
+          image: node:24-slim
           command: [node, /app/pod.cjs, role-labeller]
           env: &own
             - name: REDIS_MASTER_NAME
@@ -456,7 +456,7 @@ spec:
               mountPath: /app
               readOnly: true
         - name: exporter
-          image: node:24
+          image: node:24-slim
           command: [node, /app/pod.cjs, exporter]
           env: *own
           ports:

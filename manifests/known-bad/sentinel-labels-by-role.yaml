@@ -413,7 +413,7 @@ spec:
             - name: own-sentinel
               mountPath: /run/redis
         - name: role-labeller
-          image: node:24
+          image: node:24-slim
           command: [node, -e]
           args:
             - |
@@ -470,7 +470,7 @@ spec:
               mountPath: /app
               readOnly: true
         - name: exporter
-          image: node:24
+          image: node:24-slim
           command: [node, /app/pod.cjs, exporter]
           env: *own
           ports:

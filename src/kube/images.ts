@@ -1,8 +1,14 @@
 import { UsageError } from '../model/errors.ts';
+import { asList, asMap, valueAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube-object.ts';
 import { type ImageName, isProgramPath, parseImageName } from './image-name.ts';
 import { withSourceOf } from './manifest-source.ts';
-import { imagesOf, withImages } from './pod-template.ts';
+import { imagesOf, podTemplatePath, withImages } from './pod-template.ts';
+
+/** The image of our own pods. */
+export const ownImage = 'node:24-slim';
+/** Earlier releases ran our pods on this image, so a mapping from it applies to them too. */
+const formerOwnImage = parseImageName('node:24');
 
 /** `--image FROM=TO`. */
 interface ImagePair {
@@ -35,17 +41,14 @@ export function mapImages(
     }
   }
   const used = new Map<string, ImageUse>();
-  const change = (image: string): string => {
-    const parsed = parseImageName(image);
-    const rule =
-      rules.find(({ from }) => sameImage(from, parsed)) ??
-      rules.find(({ from }) => !from.tag && !from.digest && from.name === parsed.name);
-    if (!rule) return image;
-    const to = targetOf(rule.pair.to, rule.from, parsed);
-    used.set(`${rule.pair.from} ${image}`, { from: rule.pair.from, to, image });
-    return to;
-  };
-  const mapped = objects.map((object) => withSourceOf(withImages(object, change), object));
+  const mapped = objects.map((object) => {
+    const change = (image: string): string => {
+      const use = useOf(pairs, image, image === ownImage && runsOwnProgram(object));
+      if (use !== null) used.set(`${use.from} ${image}`, use);
+      return use?.to ?? image;
+    };
+    return withSourceOf(withImages(object, change), object);
+  });
   for (const { pair } of rules) {
     if ([...used.values()].some((use) => use.from === pair.from)) continue;
     const present = [...new Set(objects.flatMap(imagesOf))].sort();
@@ -54,6 +57,28 @@ export function mapImages(
     );
   }
   return { objects: mapped, used: [...used.values()] };
+}
+
+/** The image for a pod of ours that is in no manifest. */
+export function mappedOwnImage(pairs: readonly ImagePair[]): string {
+  return useOf(pairs, ownImage, true)?.to ?? ownImage;
+}
+
+function useOf(pairs: readonly ImagePair[], image: string, isOwn: boolean): ImageUse | null {
+  const parsed = parseImageName(image);
+  const find = (matches: (from: ImageName) => boolean) =>
+    pairs.find(({ from }) => matches(parseImageName(from)));
+  const pair =
+    find((from) => sameImage(from, parsed)) ??
+    find((from) => isOwn && sameImage(from, formerOwnImage)) ??
+    find((from) => !from.tag && !from.digest && from.name === parsed.name);
+  if (!pair) return null;
+  return { from: pair.from, to: targetOf(pair.to, parseImageName(pair.from), parsed), image };
+}
+
+function runsOwnProgram(object: KubeObject): boolean {
+  const containers = valueAt(object, [...(podTemplatePath(object) ?? []), 'spec', 'containers']);
+  return asList(containers).some((one) => asList(asMap(one).command).includes('/app/pod.cjs'));
 }
 
 function sameImage(a: ImageName, b: ImageName): boolean {

@@ -54,7 +54,17 @@ export interface ProviderPlan {
   readonly namespace: string | null;
   /** Local images to load into the nodes of a kind cluster. */
   readonly loadImages: readonly string[];
+  /** On kubeconfig: what gets a LoadBalancer although it would otherwise stay internal. */
+  readonly expose?: readonly Exposable[];
+  /** The address ranges (CIDR) that the LoadBalancers which we add admit; left out for all. */
+  readonly sourceRanges?: readonly string[];
+  /** `KEY=VALUE` annotations of those LoadBalancers. */
+  readonly serviceAnnotations?: readonly string[];
 }
+
+/** `app` is the user's internal app, and `redis` the Services of a shipped topology. */
+export const exposables = ['app', 'redis'] as const;
+export type Exposable = (typeof exposables)[number];
 
 /** Where to find a password. */
 type PasswordSource =

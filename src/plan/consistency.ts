@@ -180,6 +180,7 @@ function checkCluster(values: PlanValues, origins: Origins, refuse: Refuse): voi
   };
   if (provider !== 'kubeconfig') {
     misplaced(['kubeconfig', 'context', 'allowContext'], 'kubeconfig');
+    misplaced(['expose', 'sourceRanges', 'serviceAnnotations'], 'kubeconfig');
   } else if (values.allowContext === undefined) {
     refuse(
       'provider',

@@ -32,6 +32,9 @@ export interface PlanValues {
   readonly allowContext?: string;
   readonly namespace?: string;
   readonly loadImages?: readonly string[];
+  readonly expose?: NonNullable<Plan['provider']['expose']>;
+  readonly sourceRanges?: readonly string[];
+  readonly serviceAnnotations?: readonly string[];
   readonly topology?: TopologyName;
   readonly manifests?: string;
   readonly chart?: string;

@@ -1,5 +1,6 @@
-import { providerNames } from '../model/plan.ts';
+import { exposables, providerNames } from '../model/plan.ts';
 import { choice, duration, integer, listOf, text } from './codec/codec.ts';
+import { annotations, sourceRange } from './codec/services.ts';
 import { dnsLabel } from './codec/setup.ts';
 import type { PlanFieldId, PlanFieldsOf } from './plan-values.ts';
 
@@ -105,5 +106,35 @@ export const providerFields = {
     defaultText: null,
     description: 'local image to load into the kind nodes (repeatable)',
     of: (plan) => plan.provider.loadImages,
+  },
+  sourceRanges: {
+    path: 'provider.sourceRanges',
+    flag: 'source-range',
+    input: 'source-ranges',
+    placeholder: 'CIDR',
+    codec: listOf(sourceRange),
+    defaultText: 'every address',
+    description: 'kubeconfig: addresses that the LoadBalancers we add admit (repeatable)',
+    of: (plan) => plan.provider.sourceRanges ?? [],
+  },
+  serviceAnnotations: {
+    path: 'provider.serviceAnnotations',
+    flag: 'service-annotation',
+    input: 'service-annotations',
+    placeholder: 'KEY=VALUE',
+    codec: annotations(),
+    defaultText: null,
+    description: 'kubeconfig: annotation for the LoadBalancers we add (repeatable)',
+    of: (plan) => plan.provider.serviceAnnotations ?? [],
+  },
+  expose: {
+    path: 'provider.expose',
+    flag: 'expose',
+    placeholder: 'WHAT',
+    codec: listOf(choice(exposables)),
+    defaultText: null,
+    description:
+      'kubeconfig: give your internal app or the shipped Redis Services a LoadBalancer (repeatable)',
+    of: (plan) => plan.provider.expose ?? [],
   },
 } satisfies Partial<PlanFieldsOf<PlanFieldId>>;

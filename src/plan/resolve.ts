@@ -54,6 +54,9 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       allowContext: values.allowContext ?? null,
       namespace: values.namespace ?? null,
       loadImages: values.loadImages ?? [],
+      ...(values.expose && { expose: values.expose }),
+      ...(values.sourceRanges && { sourceRanges: values.sourceRanges }),
+      ...(values.serviceAnnotations && { serviceAnnotations: values.serviceAnnotations }),
     },
     setup: {
       topology: values.topology ?? (shipped ? 'cluster' : null),

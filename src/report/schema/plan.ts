@@ -113,19 +113,26 @@ const faultProperties = {
 
 /** The plan as it was carried out, with all defaults filled in. */
 export const resolvedPlanSchema: SchemaNode = object('The plan as carried out', {
-  provider: object('Where it ran', {
-    name: oneOf([...providerNames, 'auto'], 'Provider asked for'),
-    nodes: count('Nodes of the cluster, number'),
-    notReadyAfterMs: orNull(number('Silence before a lost node is NotReady, ms; null: 40 s')),
-    evictAfterMs: orNull(number('From NotReady to the deletion of its pods, ms; null: 300 s')),
-    nodeImage: orNull(text('kind node image')),
-    kindVersion: orNull(text('kind version')),
-    kubeconfig: orNull(text('Path of the kubeconfig')),
-    context: orNull(text('Context used')),
-    allowContext: orNull(text('Context that the user allowed')),
-    namespace: orNull(text('Namespace worked in')),
-    loadImages: list(text('Image name'), 'Local images loaded into the nodes'),
-  }),
+  provider: object(
+    'Where it ran',
+    {
+      name: oneOf([...providerNames, 'auto'], 'Provider asked for'),
+      nodes: count('Nodes of the cluster, number'),
+      notReadyAfterMs: orNull(number('Silence before a lost node is NotReady, ms; null: 40 s')),
+      evictAfterMs: orNull(number('From NotReady to the deletion of its pods, ms; null: 300 s')),
+      nodeImage: orNull(text('kind node image')),
+      kindVersion: orNull(text('kind version')),
+      kubeconfig: orNull(text('Path of the kubeconfig')),
+      context: orNull(text('Context used')),
+      allowContext: orNull(text('Context that the user allowed')),
+      namespace: orNull(text('Namespace worked in')),
+      loadImages: list(text('Image name'), 'Local images loaded into the nodes'),
+      expose: list(text('app or redis'), 'What was given a LoadBalancer on request'),
+      sourceRanges: list(text('CIDR'), 'Addresses that the added LoadBalancers admit'),
+      serviceAnnotations: list(text('KEY=VALUE'), 'Annotations of the added LoadBalancers'),
+    },
+    ['expose', 'sourceRanges', 'serviceAnnotations'],
+  ),
   setup: object('What was deployed', setupProperties, [
     'set',
     'storageClass',

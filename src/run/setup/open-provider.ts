@@ -1,4 +1,5 @@
 import { findFault } from '../../fault/catalogue.ts';
+import { mappedOwnImage } from '../../kube/images.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
@@ -86,7 +87,7 @@ export async function openProvider(
         context: kubeContext,
         allowContext,
         runId,
-        ...podImage(plan),
+        podImage: mappedOwnImage(plan.setup.images),
         holds: stepsOf(plan.faults).some(({ fault, hold }) =>
           findFault(fault).needs(hold).includes('hold'),
         ),
@@ -96,10 +97,4 @@ export async function openProvider(
     default:
       throw new UsageError(`provider ${String(name)} is not known`);
   }
-}
-
-/** The image that `--image` names for our own pods; empty when it names none. */
-function podImage({ setup }: Plan): { readonly podImage?: string } {
-  const mapped = setup.images.find(({ from }) => from === 'node' || from === 'node:24');
-  return mapped === undefined ? {} : { podImage: mapped.to };
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseImageName } from '../../../src/kube/image-name.ts';
-import { mapImages } from '../../../src/kube/images.ts';
+import { mapImages, mappedOwnImage } from '../../../src/kube/images.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { imagesOf } from '../../../src/kube/pod-template.ts';
 
@@ -88,4 +88,41 @@ it.each([
   ['docker.io/valkey/valkey:8', 'valkey/valkey', '8', null],
 ])('parseImageName(%s)', (image, name, tag, digest) => {
   expect(parseImageName(image)).toEqual({ name, tag, digest });
+});
+
+describe('the image of our own pods', () => {
+  const slim = parseManifests(
+    `
+apiVersion: v1
+kind: Pod
+metadata: {name: ours}
+spec: {containers: [{name: c, image: 'node:24-slim', command: [node, /app/pod.cjs, observer]}]}
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: theirs}
+spec: {containers: [{name: c, image: 'node:24-slim', command: [node, app.js]}]}
+`,
+    'f.yaml',
+  );
+
+  it("follows a mapping from node:24, which leaves a user's node:24-slim alone", () => {
+    const pairs = [{ from: 'node:24', to: 'mirror.example/node:24' }];
+    expect(mapImages(slim, pairs).objects.flatMap(imagesOf)).toEqual([
+      'mirror.example/node:24',
+      'node:24-slim',
+    ]);
+  });
+
+  it.each([
+    [[], 'node:24-slim'],
+    [['node:24=a:1'], 'a:1'],
+    [['node=mirror.example/node'], 'mirror.example/node:24-slim'],
+    [['node=c:3', 'node:24=a:1', 'node:24-slim=b:2'], 'b:2'],
+  ])('with %j is %s', (texts, image) => {
+    const pairs = texts
+      .map((text) => text.split('='))
+      .map(([from = '', to = '']) => ({ from, to }));
+    expect(mappedOwnImage(pairs)).toBe(image);
+  });
 });
