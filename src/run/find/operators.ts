@@ -1,5 +1,6 @@
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
+import { isOperators, type PodState, workloadOf } from '../../model/pod.ts';
 import { markedPart } from '../setup/servers/redis-service.ts';
 import { runsServer } from '../setup/servers/server-container.ts';
 
@@ -24,6 +25,22 @@ export function operatorsIn(
     const account = pod.serviceAccountName ?? pod.serviceAccount ?? 'default';
     return rolesOf(objects, String(account)).some(makesPods);
   });
+}
+
+/**
+ * The custom resource that controls a pod, directly or through its workload, as `KIND/NAME`; null
+ * when no operator owns the pod.
+ */
+export function owningResource(objects: readonly KubeObject[], pod: PodState): string | null {
+  const kind = pod.owner?.kind;
+  const workload = objects.find(
+    (object) =>
+      object.metadata.name === workloadOf(pod) &&
+      (object.kind === kind || (object.kind === 'Deployment' && kind === 'ReplicaSet')),
+  );
+  const above = workload?.metadata.ownerReferences?.find(({ controller }) => controller);
+  const owner = [pod.owner, above].find(isOperators);
+  return owner ? `${owner.kind}/${owner.name}` : null;
 }
 
 function rolesOf(objects: readonly KubeObject[], account: string): readonly KubeObject[] {

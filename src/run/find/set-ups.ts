@@ -4,6 +4,7 @@ import { type PodState, workloadOf } from '../../model/pod.ts';
 import type { NodeView } from '../../model/view.ts';
 import { liveServerPods, podUidOf, type WorldState } from '../../topology/state.ts';
 import { mentions, textOf } from './mentions.ts';
+import { owningResource } from './operators.ts';
 
 /** The pods of Redis servers that belong together, sorted by name. */
 export type SetUp = readonly PodState[];
@@ -13,9 +14,9 @@ const leastCluster = 3;
 
 /**
  * Groups the servers that belong together: a Service selects both; or one names the other in its
- * answers, arguments, environment or a file; or a Job names both. The nodes of a cluster that has
- * not formed yet know nobody. They count as one set-up, unless several groups could each be a whole
- * cluster.
+ * answers, arguments, environment or a file; or a Job names both; or one custom resource owns both.
+ * The nodes of a cluster that has not formed yet know nobody. They count as one set-up, unless
+ * several groups could each be a whole cluster.
  */
 export function setUpsOf(
   objects: readonly KubeObject[],
@@ -50,7 +51,7 @@ export function setUpsOf(
     const merged = { members: [...related.flatMap(({ members }) => members), own] };
     groups.splice(0, groups.length, ...groups.filter((one) => !related.includes(one)), merged);
   }
-  return joined(groups, world, formsItself).map(({ members }) =>
+  return joined(byOwner(groups, objects, world), world, formsItself).map(({ members }) =>
     members
       .flatMap(({ pods }) => pods)
       .toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
@@ -63,6 +64,29 @@ interface Member {
 }
 interface Group {
   readonly members: readonly Member[];
+}
+
+/**
+ * Merges the groups that one custom resource owns: its operator has yet to join them, or failed to.
+ * They stay apart when each is formed, because one resource may ask for several set-ups.
+ */
+function byOwner(
+  groups: readonly Group[],
+  objects: readonly KubeObject[],
+  world: WorldState,
+): readonly Group[] {
+  const podsOf = ({ members }: Group) => members.flatMap(({ pods }) => pods);
+  const isFormed = (group: Group) =>
+    podsOf(group).some(({ uid }) => {
+      const server = world.views.get(uid)?.server;
+      if (server?.clusterEnabled) return server.clusterState === 'ok';
+      return (server?.replication.connectedReplicas.length ?? 0) > 0;
+    });
+  const ownerOf = (group: Group) =>
+    podsOf(group).flatMap((pod) => owningResource(objects, pod) ?? [])[0];
+  return [...Map.groupBy(groups, (group) => ownerOf(group) ?? group).values()].flatMap((owned) =>
+    owned.every(isFormed) ? owned : [merge(owned)],
+  );
 }
 
 /**

@@ -1,20 +1,24 @@
 import type { KubeObject } from '../../model/kube-object.ts';
-import { roleServices } from '../setup/servers/role-services.ts';
+import { livePods } from '../../topology/state.ts';
+import { roleServices, servicesByRuntimeLabel } from '../setup/servers/role-services.ts';
 import type { Stage } from '../stage.ts';
 
 /**
  * Returns a function that takes each list of EndpointSlices and records for which Services the
- * ready addresses changed.
+ * ready addresses changed, and which turned out to select by role. Call it also when pods changed.
  */
 export function endpointChanges({
   recorder,
   setup,
 }: Pick<Stage, 'recorder' | 'setup'>): (slices: readonly KubeObject[]) => void {
-  const byRole = roleServices(setup.objects, setup.selector);
+  const byRole = new Set(roleServices(setup.objects, setup.selector));
   const known = new Map<string, string>();
   return (slices) => {
+    for (const service of servicesByRuntimeLabel(setup.objects, livePods(recorder.world))) {
+      byRole.add(service);
+    }
     for (const [service, addresses] of addressesByService(slices)) {
-      const text = addresses.join(' ');
+      const text = [byRole.has(service), ...addresses].join(' ');
       if (known.get(service) === text) continue;
       known.set(service, text);
       const role = byRole.has(service) ? ({ byRole: true } as const) : {};

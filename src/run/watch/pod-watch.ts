@@ -36,8 +36,8 @@ export function startPodWatch(stage: Stage): PodWatch {
       provider.list('EndpointSlice', null, until),
     ]);
     if (podsNow !== pods) changes.record(podsNow);
+    if (podsNow !== pods || slicesNow !== slices) recordEndpoints(slicesNow);
     pods = podsNow;
-    if (slicesNow !== slices) recordEndpoints(slicesNow);
     slices = slicesNow;
     if (recorder.nowUs() - provenUs < proofEveryUs) return;
     provenUs = recorder.nowUs();

@@ -1,5 +1,6 @@
 import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
+import { type PodState, workloadOf } from '../../../model/pod.ts';
 import { isCalledMasters } from '../../../rules/master-service.ts';
 import { partOf, type ServerChoice } from './part.ts';
 import { leadsToServers } from './redis-service.ts';
@@ -18,10 +19,11 @@ const ofKubernetes: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Services that should lead to the server with a certain role. They select pods by a label that the
- * workload does not set, so a sidecar or an operator must move it with the role. Also those that
- * are named after the master but select several pods without asking for a role, or only one of
- * several by its name: sooner or later their clients reach a replica.
+ * Services that should lead to the server with a certain role, as far as the manifests show it. They
+ * count even while they select no pod. Their selector has a label that the workload does not set, so
+ * a sidecar or an operator must move it with the role. Also those that are named after the master but
+ * select several pods without asking for a role, or only one of several by its name: sooner or later
+ * their clients reach a replica.
  */
 export function roleServices(
   objects: readonly KubeObject[],
@@ -73,5 +75,61 @@ export function roleServices(
         );
       })
       .map(({ metadata }) => metadata.name),
+  );
+}
+
+/**
+ * Services that select some of the running Redis pods by a label that was set at run time: its value
+ * differs from the pod's template, or between pods of one template. This finds a role label whatever
+ * its default is, and on an operator's pods, which have no template.
+ */
+export function servicesByRuntimeLabel(
+  objects: readonly KubeObject[],
+  pods: readonly PodState[],
+): ReadonlySet<string> {
+  const services = objects.filter(({ kind, spec }) => {
+    if (kind !== 'Service') return false;
+    const wanted = Object.entries(asMap(asMap(spec).selector));
+    // With such a label the Service is bound to one pod or revision, whatever its role.
+    if (wanted.some(([key]) => ofKubernetes.has(key))) return false;
+    return pods
+      .filter(({ labels }) => wanted.every(([key, value]) => labels[key] === value))
+      .some((pod) => wanted.some(([key]) => isRoleLabel(key, pod, pods, objects)));
+  });
+  return new Set(services.map(({ metadata }) => metadata.name));
+}
+
+function isRoleLabel(
+  key: string,
+  pod: PodState,
+  pods: readonly PodState[],
+  objects: readonly KubeObject[],
+): boolean {
+  const siblings = pods.filter((other) => haveSameTemplate(pod, other));
+  if (identifiesPods(key, siblings)) return false;
+  if (siblings.some(({ labels }) => labels[key] !== pod.labels[key])) return true;
+  const workload = objects.find(
+    ({ metadata, spec }) => metadata.name === workloadOf(pod) && 'template' in asMap(spec),
+  );
+  const template = asMap(workload?.spec).template as KubeObject | undefined;
+  return template !== undefined && template.metadata?.labels?.[key] !== pod.labels[key];
+}
+
+function haveSameTemplate(one: PodState, other: PodState): boolean {
+  const origin = ({ owner, uid, labels }: PodState) =>
+    owner ? `${owner.kind}/${owner.name}/${labels['controller-revision-hash']}` : uid;
+  return origin(one) === origin(other);
+}
+
+/**
+ * Whether the label tells pods apart, as operators do for a Service per pod. Its value is then the
+ * pod's name or index, or differs on each of three or more pods, of which two have the same role.
+ */
+function identifiesPods(key: string, pods: readonly PodState[]): boolean {
+  const values = new Set(pods.flatMap(({ labels }) => labels[key] ?? []));
+  if (values.size < pods.length) return false;
+  return (
+    pods.length > 2 ||
+    pods.every(({ name, labels }) => name === labels[key] || /\d$/.test(labels[key] ?? ''))
   );
 }

@@ -6,6 +6,7 @@ import { startAllowance } from '../../../rules/start-allowance.ts';
 import { type Former, formerOf } from '../../../topology/form.ts';
 import { isOfServers, livePods } from '../../../topology/state.ts';
 import { askElsewhere } from '../../find/ask-servers.ts';
+import { owningResource } from '../../find/operators.ts';
 import { type ObservedStage, type SeenStage, SetupBroken } from '../../stage.ts';
 import { waitPatiently } from '../../watch/patience.ts';
 import { untilAnswered } from '../../watch/until-answered.ts';
@@ -30,7 +31,7 @@ type FormedBy = 'tool' | 'self' | 'already';
 
 /**
  * Makes sure that the set-up is formed: it already is, the manifests do it, or we do, as `--form`
- * says.
+ * says. Pods that an operator owns are left to it, unless `--form tool` says otherwise.
  * @returns who did it
  * @throws SetupBroken when it has not formed by its deadline
  */
@@ -47,7 +48,12 @@ export async function form(stage: ObservedStage): Promise<FormedBy> {
       if (!(error instanceof DeadlineError)) throw error;
       await throwClusterTrouble(stage);
       await throwSentinelTrouble(stage);
-      stage.recorder.record({ kind: 'formed', ok: false, by, detail: error.message });
+      const owner = by === 'self' && former !== null ? operatorResource(stage) : null;
+      const detail =
+        owner === null
+          ? error.message
+          : `${error.message}; left to the operator of ${owner}, which owns the pods`;
+      stage.recorder.record({ kind: 'formed', ok: false, by, detail });
       const { world } = stage.recorder;
       const wrong = stage.topology.violations(world, stage.topology.expect(world));
       const ofServers = wrong.filter(isOfServers).map((violation) => violation.wrong);
@@ -65,7 +71,14 @@ async function whoForms(stage: ObservedStage, former: Former | null): Promise<Fo
   if (former === null || wish === 'self' || (wish === 'auto' && formsItself(stage.setup)))
     return 'self';
   if (wish === 'tool' || stage.setup.shipped) return 'tool';
+  if (operatorResource(stage) !== null) return 'self';
   return (await staysAlone(stage, former)) ? 'tool' : 'self';
+}
+
+/** The custom resource that owns Redis pods, as `KIND/NAME`; null when there is none. */
+function operatorResource({ setup, recorder }: SeenStage): string | null {
+  const pods = livePods(recorder.world);
+  return pods.flatMap((pod) => owningResource(setup.objects, pod) ?? [])[0] ?? null;
 }
 
 async function formOurselves(stage: ObservedStage, former: Former) {

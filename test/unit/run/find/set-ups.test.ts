@@ -13,6 +13,7 @@ interface Server {
   readonly role?: 'master' | 'slave';
   readonly masterHost?: string;
   readonly cluster?: boolean;
+  readonly clusterState?: string;
   /** Addresses in CLUSTER NODES. */
   readonly knows?: readonly string[];
 }
@@ -29,6 +30,7 @@ function worldOf(servers: readonly Server[]): WorldState {
   const views = servers.map((server, at) => ({
     server: {
       clusterEnabled: server.cluster ?? false,
+      clusterState: server.clusterState ?? null,
       nodes: (server.knows ?? []).map((ip) => ({ ip })),
       replication: {
         role: server.role ?? 'master',
@@ -172,4 +174,35 @@ test('each is listed with a selector that is its own', () => {
 test('a file called redis.conf does not name the workload redis', () => {
   const called = [set('redis', {}), set('cache', { args: ['/etc/redis/redis.conf'] })];
   expect(groups(called, [{ workload: 'redis' }, cache]).sort()).toEqual(['cache', 'redis']);
+});
+
+describe('servers that a custom resource owns', () => {
+  const owned = (name: string, owner: string): KubeObject => ({
+    ...set(name, { image: 'redis:8' }),
+    metadata: {
+      name,
+      ownerReferences: [{ kind: 'RedisCluster', name: owner, uid: owner, controller: true }],
+    },
+  });
+  const oneOwner = [owned('cache', 'a'), owned('queue', 'a')];
+  const alone = [cache, cache, cache, queue, queue, queue].map((one) => ({
+    ...one,
+    cluster: true,
+    knows: [''],
+  }));
+  test('are one set-up although they never meet', () => {
+    expect(groups(oneOwner, alone)).toEqual(['cache+queue']);
+    expect(groups(oneOwner, [cache, queue])).toEqual(['cache+queue']);
+  });
+  test('are separate from those of another resource', () => {
+    expect(groups([owned('cache', 'a'), owned('queue', 'b')], alone)).toEqual(['cache', 'queue']);
+  });
+  test('are separate when each group is a working cluster', () => {
+    const working = alone.map((one, at) => ({
+      ...one,
+      clusterState: 'ok',
+      knows: (at < 3 ? [0, 1, 2] : [3, 4, 5]).map((index) => `10.0.0.${index}`),
+    }));
+    expect(groups(oneOwner, working)).toEqual(['cache', 'queue']);
+  });
 });
