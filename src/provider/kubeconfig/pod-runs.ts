@@ -2,15 +2,13 @@ import type { KubeConnection } from '../../kube/client/connection.ts';
 import { getObject, knownResource } from '../../kube/client/read.ts';
 import { podState } from '../../kube/pod-state.ts';
 import { InfrastructureError } from '../../model/errors.ts';
+import type { PodState } from '../../model/pod.ts';
+import { type Clock, systemClock } from '../../platform/clock.ts';
 import { waitFor } from '../../platform/wait.ts';
+import { kubeletRetryMs, pullFailure, unschedulableMs } from '../../rules/start-timeouts.ts';
 
-/** An image may have to be pulled first, ms. */
-const timeoutMs = 120_000;
-/**
- * A new node keeps its taints for a while, and the kubelet retries pulling images, so a problem
- * must last this long, ms.
- */
-const stuckMs = 10_000;
+/** A node may have to be added, and then an image pulled. */
+const timeoutMs = unschedulableMs('kubeconfig') + 300_000;
 
 /**
  * Waits until one of our pods runs.
@@ -21,28 +19,44 @@ export async function podRuns(
   namespace: string,
   name: string,
   signal: AbortSignal,
+  clock: Clock = systemClock,
 ): Promise<void> {
-  let stuckSinceMs: number | null = null;
-  await waitFor(
-    { what: `pod ${name} in namespace ${namespace} to run`, timeoutMs, everyMs: 50, signal },
-    async () => {
-      const found = await getObject(connection, namespace, knownResource('Pod'), name, signal);
-      if (found === null)
-        throw new InfrastructureError(`pod ${name} is gone: somebody else deleted it`);
-      const pod = podState(found);
-      if (pod.ready) return { done: true, value: undefined };
-      const waiting = pod.containers.find(
-        ({ state, reason }) => state === 'waiting' && !['ContainerCreating', null].includes(reason),
-      );
-      const trouble = waiting ? `${waiting.reason}: ${waiting.message ?? ''}` : pod.reason;
-      const now = performance.now();
-      stuckSinceMs = trouble === null ? null : (stuckSinceMs ?? now);
-      if (stuckSinceMs !== null && now - stuckSinceMs > stuckMs) {
-        throw new InfrastructureError(
-          `our own pod ${name} cannot start: ${trouble}; if its image cannot be pulled, map it to another: --image node:24=YOUR.REGISTRY/node:24`,
-        );
-      }
-      return { done: false, seen: trouble ?? pod.phase };
-    },
+  let stuck: { readonly node: string | null; readonly sinceUs: number } | null = null;
+  const what = `pod ${name} in namespace ${namespace} to run`;
+  await waitFor({ what, timeoutMs, everyMs: 200, signal, clock }, async () => {
+    const found = await getObject(connection, namespace, knownResource('Pod'), name, signal);
+    if (found === null)
+      throw new InfrastructureError(`pod ${name} is gone: somebody else deleted it`);
+    const pod = podState(found);
+    if (pod.ready) return { done: true, value: undefined };
+    const obstacle = obstacleOf(pod);
+    if (obstacle === null) {
+      stuck = null;
+      const images = pod.containers.map(({ image }) => `, image ${image}`).join('');
+      return { done: false, seen: pod.phase + images };
+    }
+    // The wait for a node does not count against the pull.
+    if (stuck?.node !== pod.nodeName) stuck = { node: pod.nodeName, sinceUs: clock.nowUs() };
+    if (clock.nowUs() - stuck.sinceUs > obstacle.lastsMs * 1000) {
+      throw new InfrastructureError(`our own pod ${name} cannot start: ${obstacle.text}`);
+    }
+    return { done: false, seen: obstacle.text };
+  });
+}
+
+function obstacleOf(pod: PodState): { readonly text: string; readonly lastsMs: number } | null {
+  const waiting = pod.containers.find(
+    ({ state, reason }) => state === 'waiting' && !['ContainerCreating', null].includes(reason),
   );
+  if (waiting) {
+    const text = `${waiting.reason}: ${waiting.message ?? ''}`;
+    const pull = pullFailure(waiting, 'kubeconfig');
+    if (pull === null) return { text, lastsMs: kubeletRetryMs };
+    const next = `map its image to one that can be pulled: --image ${waiting.image.replace(/^docker\.io\/library\//, '')}=YOUR.REGISTRY/IMAGE`;
+    // The status keeps the error while a retry is downloading, so a transient one gets all the time.
+    return { text: `${text}; ${next}`, lastsMs: pull.transient ? timeoutMs : pull.lastsMs };
+  }
+  if (pod.reason === null) return null;
+  const lastsMs = pod.nodeName === null ? unschedulableMs('kubeconfig') : kubeletRetryMs;
+  return { text: pod.reason, lastsMs };
 }

@@ -9,6 +9,7 @@ import { type PodWatch, startPodWatch } from '../../watch/pod-watch.ts';
 import { type RedisServer, sentinelOf, serverOf } from '../../watch/world.ts';
 import { preStopHooks } from '../servers/pre-stop-hooks.ts';
 import { workloadsOf } from '../servers/wanted-pods.ts';
+import { observerStarted } from './ready.ts';
 
 /** Applies all objects and saves them in the report, without the values of secrets. */
 export async function deploy(stage: Stage): Promise<void> {
@@ -49,6 +50,7 @@ export async function watchAndObserve(stage: Stage): Promise<Watching> {
   let unsubscribe = () => {};
   return {
     async connectObserver() {
+      await observerStarted(stage);
       const client = await openObserver({
         origin: `http://${authorityOf(await observerAt(stage))}`,
         clock: stage.clock,

@@ -1,14 +1,22 @@
 import { DeadlineError, describeError, InfrastructureError } from '../../../model/errors.ts';
+import type { KubeObject } from '../../../model/kube-object.ts';
 import type { ContainerState, PodState } from '../../../model/pod.ts';
 import { type Look, waitFor } from '../../../platform/wait.ts';
 import { loadAllowanceMs, startAllowance } from '../../../rules/start-allowance.ts';
 import { SetupBroken, type Stage } from '../../stage.ts';
 import { stoodStill } from '../../watch/patience.ts';
 import { podsOf, serverOf } from '../../watch/world.ts';
+import { partOf } from '../servers/part.ts';
 import { wantedPods, workloadsOf } from '../servers/wanted-pods.ts';
 import { throwClusterTrouble } from './cluster-trouble.ts';
+import { isPulling } from './kube-events.ts';
 import { lackingPackage } from './packages.ts';
+import { watchRefusedPods } from './refused-pods.ts';
 import { crashedSince, type StartTrouble, startTrouble } from './start-trouble.ts';
+
+/** The pods that a wait is for; `others` includes the observer. */
+type Part = 'redis' | 'others' | 'observer';
+const partNames = { redis: 'Redis', others: 'app', observer: 'observer' } as const;
 
 /**
  * How much longer a program may need than its probes say, ms; on a real cluster images may have to
@@ -41,36 +49,52 @@ export async function othersReady(stage: Stage): Promise<void> {
   await podsThat(stage, 'others', 'ready', (pod) => pod.ready);
 }
 
+/**
+ * Waits until the observer's container runs, which may take a pull of its own.
+ * @throws InfrastructureError, never SetupBroken: the observer is not part of the user's set-up
+ */
+export async function observerStarted(stage: Stage): Promise<void> {
+  const runs = (pod: PodState) => pod.containers.some(({ state }) => state === 'running');
+  await podsThat(stage, 'observer', 'started', runs).catch((cause: unknown) => {
+    if (!(cause instanceof SetupBroken)) throw cause;
+    throw new InfrastructureError(`our observer does not start: ${cause.message}`, { cause });
+  });
+}
+
 async function podsThat(
   stage: Stage,
-  part: 'redis' | 'others',
+  part: Part,
   state: 'started' | 'ready',
   isThere: (pod: PodState) => boolean,
 ): Promise<void> {
   const { objects, applied, selector } = stage.setup;
-  const wanted = wantedPods({ objects: part === 'redis' ? objects : applied, selector }, part);
+  const deployed = { objects: part === 'redis' ? objects : applied, selector };
+  const wanted = part === 'observer' ? 1 : wantedPods(deployed, part);
   const starting = watchStarts(stage, part);
   const look = async (): Promise<Look<undefined>> => {
     const pods = startingPods(stage, part);
     const there = pods.filter(isThere).length;
-    stage.progress.status(`${there} of ${wanted} ${state}`);
+    const delayed = pods
+      .map((pod) => startTrouble(pod, stage.provider.name))
+      .find((trouble) => trouble?.kind === 'infrastructure');
+    stage.progress.status(`${there} of ${wanted} ${state}${delayed ? `; ${delayed.text}` : ''}`);
     if (pods.length >= wanted && there === pods.length) return { done: true, value: undefined };
     await starting.throwTrouble();
     return { done: false, seen: `${there} of ${wanted} ${state}; ${describe(pods)}` };
   };
   try {
     const { timeoutMs, moreMs } = starting;
-    const what = `${wanted} ${part === 'redis' ? 'Redis' : 'app'} pods to be ${state}`;
+    const what = `${wanted} ${partNames[part]} ${wanted === 1 ? 'pod' : 'pods'} to be ${state}`;
     const { signal, clock } = stage;
     await waitFor({ what, timeoutMs, everyMs: 50, signal, clock, moreMs }, look);
   } catch (error) {
     if (!(error instanceof DeadlineError)) throw error;
-    for (const pod of podsOf(stage.recorder.world, part)) {
-      const trouble = startTrouble(pod);
+    for (const pod of podsIn(stage, part)) {
+      const trouble = startTrouble(pod, stage.provider.name);
       if (trouble?.kind === 'infrastructure') throw cannotStart(pod, trouble, error);
       if (!pod.ready) await recordLogs(stage, pod);
     }
-    await throwClusterTrouble(stage, startingPods(stage, part));
+    await throwClusterTrouble(stage, startingPods(stage, part), workloadsIn(stage, part));
     throw new SetupBroken(error.message, { cause: error });
   }
 }
@@ -79,9 +103,19 @@ async function podsThat(
  * The pods to wait for. Those of Jobs are left out, because they are never ready for long and may
  * fail until the servers are up.
  */
-function startingPods(stage: Stage, part: 'redis' | 'others'): readonly PodState[] {
-  return podsOf(stage.recorder.world, part).filter(
-    (pod) => !pod.terminating && pod.owner?.kind !== 'Job',
+function startingPods(stage: Stage, part: Part): readonly PodState[] {
+  return podsIn(stage, part).filter((pod) => !pod.terminating && pod.owner?.kind !== 'Job');
+}
+
+function podsIn({ recorder: { world } }: Stage, part: Part): readonly PodState[] {
+  if (part !== 'observer') return podsOf(world, part);
+  return [...world.pods.values()].filter((entry) => entry.part === part).map(({ pod }) => pod);
+}
+
+function workloadsIn({ setup }: Stage, part: Part): readonly KubeObject[] {
+  if (part !== 'observer') return workloadsOf(setup, part);
+  return workloadsOf(setup, 'others').filter(
+    ({ spec }) => partOf((spec as { template: KubeObject }).template, null) === part,
   );
 }
 
@@ -90,6 +124,9 @@ function startingPods(stage: Stage, part: 'redis' | 'others'): readonly PodState
  * being patient, and nobody should wait that long for a failure.
  */
 const mostLoadMs = 120_000;
+
+/** How long a retried pull runs before its Events are read again. */
+const pullRecheckMs = 5000;
 
 /** Watches the pods of one part while they start. */
 interface StartWatch {
@@ -107,15 +144,16 @@ interface StartWatch {
   throwTrouble(): Promise<void>;
 }
 
-export function watchStarts(stage: Stage, part: 'redis' | 'others'): StartWatch {
-  const workloads = workloadsOf(stage.setup, part);
+export function watchStarts(stage: Stage, part: Part): StartWatch {
+  const workloads = workloadsIn(stage, part);
+  const throwRefused = watchRefusedPods(stage, workloads);
   const loadMs = Math.min(loadAllowanceMs(workloads), mostLoadMs);
   const timeoutMs = programMs(stage) + startAllowance(workloads).podMs + loadMs;
   const startMs = stage.recorder.nowUs() / 1000;
   const stillMs = stoodStill(stage, timeoutMs);
   const stuckSinceMs = new Map<string, number>();
-  // The servers themselves wait for nobody.
-  const seen = part === 'redis' ? [] : startingPods(stage, part);
+  // The servers and the observer wait for nobody.
+  const seen = part !== 'others' ? [] : startingPods(stage, part);
   const first = new Map(seen.map((pod) => [pod.uid, pod]));
   const steps = new Set<string>();
   let lastStepMs = startMs;
@@ -123,12 +161,16 @@ export function watchStarts(stage: Stage, part: 'redis' | 'others'): StartWatch 
     timeoutMs,
     moreMs: () => stillMs() + lastStepMs - startMs,
     async throwTrouble() {
+      await throwRefused();
       const now = stage.recorder.nowUs() / 1000;
       for (const pod of startingPods(stage, part)) {
         const made = steps.size;
         for (const step of stepsOf(pod)) steps.add(step);
-        if (steps.size > made) lastStepMs = now;
-        const trouble = startTrouble(pod);
+        if (steps.size > made) {
+          lastStepMs = now;
+          stuckSinceMs.delete(pod.uid); // the wait for a node does not count against the pull
+        }
+        const trouble = startTrouble(pod, stage.provider.name);
         const before = first.get(pod.uid);
         const isEarlier = trouble?.kind === 'crash' && before && !crashedSince(before, pod);
         if (trouble === null || isEarlier) {
@@ -138,6 +180,10 @@ export function watchStarts(stage: Stage, part: 'redis' | 'others'): StartWatch 
         const since = stuckSinceMs.get(pod.uid) ?? now;
         stuckSinceMs.set(pod.uid, since);
         if (now - since < trouble.lastsMs) continue;
+        if (trouble.transientPull && (await isPulling(stage, pod))) {
+          stuckSinceMs.set(pod.uid, now - trouble.lastsMs + pullRecheckMs);
+          continue;
+        }
         if (trouble.kind === 'infrastructure') throw cannotStart(pod, trouble);
         const lines = await recordLogs(stage, pod);
         const lacking =
@@ -156,7 +202,8 @@ export function watchStarts(stage: Stage, part: 'redis' | 'others'): StartWatch 
  */
 export async function throwSentinelTrouble(stage: Stage): Promise<void> {
   for (const { part, pod } of stage.recorder.world.pods.values()) {
-    const trouble = part !== 'sentinel' || pod.terminating ? null : startTrouble(pod);
+    const trouble =
+      part !== 'sentinel' || pod.terminating ? null : startTrouble(pod, stage.provider.name);
     if (trouble === null) continue;
     if (trouble.kind === 'infrastructure') throw cannotStart(pod, trouble);
     await recordLogs(stage, pod);

@@ -1,4 +1,6 @@
+import type { ProviderName } from '../../../model/plan.ts';
 import type { ContainerState, PodState } from '../../../model/pod.ts';
+import { kubeletRetryMs, pullFailure, unschedulableMs } from '../../../rules/start-timeouts.ts';
 
 /** Why a pod does not start, and who is to blame. */
 export interface StartTrouble {
@@ -11,19 +13,10 @@ export interface StartTrouble {
   readonly next: string;
   /** How long it must last before it counts, ms. */
   readonly lastsMs: number;
+  /** Set for a failed pull whose retry may be under way and may succeed. */
+  readonly transientPull?: boolean;
 }
 
-/**
- * Reasons for waiting that mean the image will not arrive, however long one waits (kubelet,
- * images/types.go).
- */
-const pullFailures: ReadonlySet<string> = new Set([
-  'ErrImagePull',
-  'ImagePullBackOff',
-  'InvalidImageName',
-  'ErrImageNeverPull',
-  'RegistryUnavailable',
-]);
 /** A wrong configuration: a ConfigMap, Secret or command that the manifests name does not exist. */
 const configFailures: ReadonlySet<string> = new Set([
   'CreateContainerConfigError',
@@ -32,13 +25,6 @@ const configFailures: ReadonlySet<string> = new Set([
 ]);
 /** Two restarts are a crash loop; a single crash at the start is not. */
 const crashLoopRestarts = 2;
-/**
- * The kubelet retries on its own after 10 s (images) or a second (objects), so a problem must last
- * longer than that.
- */
-const kubeletMs = 10_000;
-/** A new node keeps its not-ready taint for some seconds. */
-const roomMs = 20_000;
 /**
  * How long an unbound claim may last, ms. The scheduler reports only its last attempt and does not
  * try again while it waits for volumes. So a pod that was created before its claim still shows
@@ -50,9 +36,9 @@ const claimMs = 90_000;
 const claimWords = /persistentvolume|\bvolumes?\b/i;
 
 /** What keeps a pod from starting according to its status; null when nothing does. */
-export function startTrouble(pod: PodState): StartTrouble | null {
+export function startTrouble(pod: PodState, provider: ProviderName): StartTrouble | null {
   for (const container of pod.containers) {
-    const trouble = containerTrouble(container);
+    const trouble = containerTrouble(container, provider);
     if (trouble) return trouble;
   }
   if (pod.nodeName !== null || pod.reason === null) return null;
@@ -61,13 +47,13 @@ export function startTrouble(pod: PodState): StartTrouble | null {
         kind: 'infrastructure',
         text: pod.reason,
         next: '; check that its claim exists and that its storage class has a provisioner',
-        lastsMs: claimMs,
+        lastsMs: Math.max(claimMs, unschedulableMs(provider)),
       }
     : {
         kind: 'infrastructure',
         text: pod.reason,
         next: '; give the cluster more room',
-        lastsMs: roomMs,
+        lastsMs: unschedulableMs(provider),
       };
 }
 
@@ -76,21 +62,28 @@ function waitingText({ name, reason, message }: ContainerState): string {
 }
 
 /** That a container's image does not arrive; null when nothing says so. */
-export function cannotPull(container: ContainerState): StartTrouble | null {
-  if (container.reason === null || !pullFailures.has(container.reason)) return null;
+export function cannotPull(container: ContainerState, provider: ProviderName): StartTrouble | null {
+  const failure = pullFailure(container, provider);
+  if (failure === null) return null;
   return {
     kind: 'infrastructure',
     text: `image ${container.image} cannot be pulled (${waitingText(container)})`,
     next: '; check its name, load it into the nodes, or map it to another with --image',
-    lastsMs: kubeletMs,
+    lastsMs: failure.lastsMs,
+    transientPull: failure.transient,
   };
 }
 
-function containerTrouble(container: ContainerState): StartTrouble | null {
-  const pull = cannotPull(container);
+function containerTrouble(container: ContainerState, provider: ProviderName): StartTrouble | null {
+  const pull = cannotPull(container, provider);
   if (pull) return pull;
   if (container.reason !== null && configFailures.has(container.reason)) {
-    return { kind: 'configuration', text: waitingText(container), next: '', lastsMs: kubeletMs };
+    return {
+      kind: 'configuration',
+      text: waitingText(container),
+      next: '',
+      lastsMs: kubeletRetryMs,
+    };
   }
   if (container.restarts >= crashLoopRestarts && !container.ready) {
     const crashed = `${container.name} crashed: ${exitText(container)}`;

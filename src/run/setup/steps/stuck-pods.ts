@@ -2,6 +2,7 @@ import { podState } from '../../../kube/pod-state.ts';
 import { describeError, InfrastructureError } from '../../../model/errors.ts';
 import { SetupBroken, type Stage } from '../../stage.ts';
 import { partOf } from '../servers/part.ts';
+import { isPulling } from '../start/kube-events.ts';
 import { startTrouble } from '../start/start-trouble.ts';
 
 /**
@@ -19,7 +20,7 @@ export function watchStuckPods({
   return async () => {
     for (const object of await provider.list('Pod', null, signal)) {
       const pod = podState(object);
-      const trouble = pod.terminating ? null : startTrouble(pod);
+      const trouble = pod.terminating ? null : startTrouble(pod, provider.name);
       // Sentinels that start together with their master crash until its name can be resolved.
       const mayCrash = trouble?.kind === 'crash' && partOf(object, null) === 'sentinel';
       if (trouble === null || mayCrash) {
@@ -29,6 +30,7 @@ export function watchStuckPods({
       const sinceUs = since.get(pod.uid) ?? recorder.nowUs();
       since.set(pod.uid, sinceUs);
       if ((recorder.nowUs() - sinceUs) / 1000 < trouble.lastsMs) continue;
+      if (trouble.transientPull && (await isPulling({ provider, signal }, pod))) continue;
       const text = `pod ${pod.name} cannot start: ${trouble.text}`;
       if (trouble.kind === 'infrastructure') throw new InfrastructureError(text + trouble.next);
       const log = await provider

@@ -22,7 +22,9 @@ function asked(change: Partial<PodState>, seconds = 60, list = async () => []) {
     pod: { ...podState(0, ipOf(0)), ready: false, ...change },
   });
   nowUs = seconds * 1e6;
-  return throwClusterTrouble({ recorder, provider: { list } } as unknown as Stage);
+  const { signal } = new AbortController();
+  const stage = { recorder, provider: { list }, signal, setup: { objects: [] } };
+  return throwClusterTrouble(stage as unknown as Stage);
 }
 const unplaced = { nodeName: null, phase: 'Pending', containers: [] } as const;
 const waiting = (reason: string) => ({

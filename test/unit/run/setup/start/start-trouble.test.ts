@@ -3,10 +3,12 @@ import type { ContainerState, PodState } from '../../../../../src/model/pod.ts';
 import {
   crashedSince,
   endedServer,
-  startTrouble,
+  startTrouble as startTroubleOn,
 } from '../../../../../src/run/setup/start/start-trouble.ts';
 
 /** Goal: a trouble that goes by itself is not named, one that stays is, and each with its owner. */
+
+const startTrouble = (one: PodState) => startTroubleOn(one, 'kind');
 
 const server: ContainerState = {
   name: 'redis',

@@ -1,0 +1,44 @@
+import type { ProviderName } from '../model/plan.ts';
+import type { ContainerState } from '../model/pod.ts';
+
+/** The kubelet retries after 10 s (images) or a second (objects), so an error must outlast that. */
+export const kubeletRetryMs = 10_000;
+/** The kubelet's back-off is 10, 20 and 40 s, so this allows four attempts. */
+const transientPullMs = 90_000;
+
+/** Waiting reasons that no retry changes (kubelet, images/types.go). */
+const permanentReasons = ['InvalidImageName', 'ErrImageNeverPull'];
+const retriedReasons = ['ErrImagePull', 'ImagePullBackOff', 'RegistryUnavailable'];
+/** The registry answered that it has no such image for us. */
+const registryRefusal =
+  /code = NotFound|: not found|(manifest|name) unknown|access denied|denied:|unauthorized|403 Forbidden|no match for platform/i;
+
+/** A failed image pull. */
+export interface PullFailure {
+  /** Whether the kubelet's next attempt may succeed: a reset, a timeout, HTTP 429 or 5xx. */
+  readonly transient: boolean;
+  /** How long it must last before the run gives up. */
+  readonly lastsMs: number;
+}
+
+/** Null when the container does not wait because of a failed pull. */
+export function pullFailure(
+  { reason, message }: ContainerState,
+  provider: ProviderName,
+): PullFailure | null {
+  if (reason === null || ![...permanentReasons, ...retriedReasons].includes(reason)) return null;
+  // Embedded maps images to local programs, which do not change during a run.
+  const transient =
+    provider !== 'embedded' &&
+    retriedReasons.includes(reason) &&
+    !registryRefusal.test(message ?? '');
+  return { transient, lastsMs: transient ? transientPullMs : kubeletRetryMs };
+}
+
+/**
+ * How long a pod may be unschedulable. Our own nodes only keep their not-ready taint for some
+ * seconds; a cluster autoscaler needs three to four minutes to add a node.
+ */
+export function unschedulableMs(provider: ProviderName): number {
+  return provider === 'kubeconfig' ? 300_000 : 20_000;
+}

@@ -1,0 +1,118 @@
+import { InfrastructureError } from '../../../model/errors.ts';
+import { asList, asMap, asText } from '../../../model/json-value.ts';
+import type { KubeObject } from '../../../model/kube-object.ts';
+import { SetupBroken, type Stage } from '../../stage.ts';
+import { listEvents } from './kube-events.ts';
+
+type Cluster = Pick<Stage, 'provider' | 'signal'>;
+
+/** The API server accepted a workload but refuses its pods. */
+interface Refusal {
+  /** `StatefulSet redis`. */
+  readonly workload: string;
+  readonly message: string;
+}
+
+const lookEveryMs = 3000;
+/** Controllers retry, and a new quota or ServiceAccount takes some seconds to work. */
+const refusedMs = 20_000;
+/** A webhook that was installed just now may still be starting; the wait's own deadline decides. */
+const webhookDown = /failed calling webhook/;
+/** Refusals that the manifests cause on every cluster. */
+const manifestFault = /" is invalid: |serviceaccount "[^"]*" not found/;
+
+/**
+ * Watches for pods that are never created. A quota, Pod Security or a webhook refuses the pods and
+ * not their workload, so the apply succeeds.
+ * @returns a function that looks once, and throws as `throwRefusedPods` when a refusal has lasted
+ */
+export function watchRefusedPods(
+  stage: Cluster & Pick<Stage, 'recorder'>,
+  workloads: readonly KubeObject[],
+): () => Promise<void> {
+  const nowMs = () => stage.recorder.nowUs() / 1000;
+  let lookedMs = nowMs();
+  let sinceMs = new Map<string, number>();
+  return async () => {
+    if (nowMs() - lookedMs < lookEveryMs) return;
+    lookedMs = nowMs();
+    const found = (await refusals(stage, workloads)).filter(
+      ({ message }) => !webhookDown.test(message),
+    );
+    sinceMs = new Map(found.map(({ workload }) => [workload, sinceMs.get(workload) ?? lookedMs]));
+    const lasting = found.find(
+      ({ workload }) => lookedMs - (sinceMs.get(workload) ?? lookedMs) >= refusedMs,
+    );
+    if (lasting) throw errorOf(lasting);
+  };
+}
+
+/**
+ * @throws InfrastructureError when the cluster refuses a pod of these workloads; SetupBroken when
+ * the pod is invalid or its ServiceAccount is missing
+ */
+export async function throwRefusedPods(
+  stage: Cluster,
+  workloads: readonly KubeObject[],
+): Promise<void> {
+  const [refusal] = await refusals(stage, workloads);
+  if (refusal) throw errorOf(refusal);
+}
+
+function errorOf({ workload, message }: Refusal): Error {
+  if (manifestFault.test(message)) {
+    return new SetupBroken(`${workload} cannot create its pods: ${message}`);
+  }
+  return new InfrastructureError(
+    `the cluster refuses the pods of ${workload}: ${message}; change the quota or admission policy, or choose another --namespace`,
+  );
+}
+
+async function refusals(stage: Cluster, workloads: readonly KubeObject[]): Promise<Refusal[]> {
+  const live = async (kind: string) => {
+    const names = workloads.filter((one) => one.kind === kind).map((one) => one.metadata.name);
+    if (names.length === 0) return [];
+    const found = await stage.provider.list(kind, null, stage.signal);
+    return found.filter(({ metadata }) => names.includes(metadata.name));
+  };
+  const [sets, ...others] = await Promise.all([
+    live('StatefulSet'),
+    live('Deployment'),
+    live('ReplicaSet'),
+  ]);
+  return [...(await statefulSetRefusals(stage, sets)), ...others.flat().flatMap(replicaFailure)];
+}
+
+function replicaFailure({ kind, metadata, status }: KubeObject): Refusal[] {
+  return asList(asMap(status).conditions)
+    .map(asMap)
+    .filter((one) => one.type === 'ReplicaFailure' && one.reason === 'FailedCreate')
+    .map((one) => ({ workload: `${kind} ${metadata.name}`, message: asText(one.message) ?? '' }));
+}
+
+/**
+ * A StatefulSet has no such condition, only Events, and those outlive their cause. One counts while
+ * the pod that it names is missing.
+ */
+async function statefulSetRefusals(
+  stage: Cluster,
+  sets: readonly KubeObject[],
+): Promise<Refusal[]> {
+  const incomplete = sets.filter(
+    ({ spec, status }) => Number(asMap(status).replicas ?? 0) < Number(asMap(spec).replicas ?? 1),
+  );
+  if (incomplete.length === 0) return [];
+  const events = (await listEvents(stage)) ?? [];
+  const pods = await stage.provider.list('Pod', null, stage.signal);
+  const existing = new Set(pods.map(({ metadata }) => metadata.name));
+  return incomplete.flatMap(({ metadata }) => {
+    const last = events.findLast(({ uid, reason, message }) => {
+      const pod = /\bPod (\S+) in StatefulSet/.exec(message)?.[1];
+      const isMissing = pod !== undefined && !existing.has(pod);
+      // "already exists" is a race with the deletion of its predecessor.
+      const isRefusal = reason === 'FailedCreate' && !message.includes('already exists');
+      return uid === metadata.uid && isRefusal && isMissing;
+    });
+    return last ? [{ workload: `StatefulSet ${metadata.name}`, message: last.message }] : [];
+  });
+}
