@@ -86,17 +86,21 @@ export function roleText(namespace: string, wanted: readonly Right[]): string {
   });
 }
 
-/** @throws UsageError with a Role that grants what is missing */
+/**
+ * @param optional rights that the Role grants too, although the run can do without them
+ * @throws UsageError with a Role that grants what is missing
+ */
 export async function demandRights(
   connection: KubeConnection,
   namespace: string,
   wanted: readonly Right[],
   signal: AbortSignal,
+  optional: readonly Right[] = [],
 ): Promise<void> {
   const missing = await missingRights(connection, namespace, wanted, signal);
   if (missing.length === 0) return;
   const list = missing.map(({ verb, resource }) => `${verb} ${resource}`).join(', ');
   throw new UsageError(
-    `context ${connection.context} does not have the rights that the run needs in namespace ${namespace} (${list}); nothing was changed. Bind this Role to its user:\n${roleText(namespace, wanted)}`,
+    `context ${connection.context} does not have the rights that the run needs in namespace ${namespace} (${list}); nothing was changed. Bind this Role to its user:\n${roleText(namespace, [...wanted, ...optional])}`,
   );
 }

@@ -5,6 +5,7 @@ import { asGiven, existingKinds } from '../../kube/existing-objects.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { allowedContext } from './kubeconfig.ts';
+import { optionalRights } from './run-rights.ts';
 
 export interface ExistingOptions {
   readonly kubeconfig: string | null;
@@ -40,7 +41,8 @@ export async function readExisting(
   try {
     const namespace =
       options.namespace ?? connection.config.getContextObject(context)?.namespace ?? 'default';
-    await demandRights(connection, namespace, existingRights(options), signal);
+    const optional = optionalRights({ holds: options.breaks });
+    await demandRights(connection, namespace, existingRights(options), signal, optional);
     const lists = await Promise.all(
       existingKinds.map((kind) => listObjects(connection, namespace, kind, null, signal)),
     );

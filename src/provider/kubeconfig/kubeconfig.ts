@@ -15,7 +15,7 @@ import { ownershipOf } from './ownership.ts';
 import { podRuns } from './pod-runs.ts';
 import { createReaper } from './reaper.ts';
 import { removeSelected } from './removal.ts';
-import { runRights } from './run-rights.ts';
+import { optionalRights, runRights } from './run-rights.ts';
 
 export interface KubeconfigOptions extends ProviderOptions {
   /** The kubeconfig file; null for `$KUBECONFIG` or `~/.kube/config`. */
@@ -61,7 +61,8 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
     const { applied, adopted } = options;
     if (!adopted && applied) {
       const wanted = await runRights(connection, applied, signal);
-      await demandRights(connection, namespace, wanted, signal);
+      const optional = optionalRights({ holds: options.holds ?? false });
+      await demandRights(connection, namespace, wanted, signal, optional);
     }
     const record: RunUndo = { kind: 'kubeconfig-run', ...target, namespace, runId };
     const undoId = await options.undo.record(record);

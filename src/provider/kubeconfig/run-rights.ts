@@ -2,14 +2,14 @@ import { type Right, rights } from '../../kube/client/access.ts';
 import type { KubeConnection } from '../../kube/client/connection.ts';
 import { findResource } from '../../kube/client/resource.ts';
 import { UsageError } from '../../model/errors.ts';
+import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 
 const own = ['get', 'list', 'create', 'patch', 'delete'] as const;
 
 /**
  * The rights that a run needs to create its set-up in somebody's namespace: to create, change and
- * remove each kind of its objects, and to read pods, execute commands in them and delete them. The
- * reaper's rights are checked separately, because there are holds without one.
+ * remove each kind of its objects, and to read pods, execute commands in them and delete them.
  */
 export async function runRights(
   connection: KubeConnection,
@@ -31,6 +31,11 @@ export async function runRights(
   );
   const all = [
     ...made.flat(),
+    // A StatefulSet leaves its claims behind, so we delete them.
+    ...(objects.some(hasClaimTemplates)
+      ? rights('', 'persistentvolumeclaims', 'list', 'delete')
+      : []),
+    ...rights('', 'serviceaccounts', 'get'), // no pod is admitted before `default` exists
     ...rights('', 'pods', ...own),
     ...rights('', 'pods/exec', 'get', 'create'),
     ...rights('', 'pods/log', 'get'),
@@ -38,4 +43,23 @@ export async function runRights(
   ];
   const text = ({ group, resource, verb }: Right) => `${group} ${resource} ${verb}`;
   return [...new Map(all.map((right) => [text(right), right])).values()];
+}
+
+function hasClaimTemplates({ spec }: KubeObject): boolean {
+  return asList(asMap(spec).volumeClaimTemplates).length > 0;
+}
+
+/**
+ * Rights that the printed Role includes but a run does not demand: Events tell why a pod does not
+ * start, and the reaper releases held pods if the run dies.
+ */
+export function optionalRights({ holds }: { readonly holds: boolean }): readonly Right[] {
+  const reaper = [
+    ...['serviceaccounts', 'configmaps'].flatMap((resource) => rights('', resource, ...own)),
+    ...rights('coordination.k8s.io', 'leases', ...own),
+    ...['roles', 'rolebindings'].flatMap((resource) =>
+      rights('rbac.authorization.k8s.io', resource, ...own),
+    ),
+  ];
+  return [...rights('', 'events', 'list'), ...(holds ? reaper : [])];
 }

@@ -1,8 +1,8 @@
 import { afterEach, expect, test } from 'vitest';
-import { demandRights } from '../../../../src/kube/client/access.ts';
-import { connectKube } from '../../../../src/kube/client/connection.ts';
+import { demandRights, rights } from '../../../../src/kube/client/access.ts';
+import { connectKube, type KubeConnection } from '../../../../src/kube/client/connection.ts';
 import { UsageError } from '../../../../src/model/errors.ts';
-import { runRights } from '../../../../src/provider/kubeconfig/run-rights.ts';
+import { optionalRights, runRights } from '../../../../src/provider/kubeconfig/run-rights.ts';
 import { type ScriptedApi, scriptedApi } from '../../kube/client/scripted-api.ts';
 
 /** What a run may not do is named before it does anything, with a Role that has all of it. */
@@ -28,5 +28,31 @@ test('one missing verb: refused, named, and nothing else was asked of the cluste
     /\(delete statefulsets\); nothing was changed[\s\S]*kind: Role/,
   );
   expect(api.seen.every((line) => line.endsWith('/selfsubjectaccessreviews'))).toBe(true);
+  await connection.close();
+});
+
+test('demands the default ServiceAccount, and claims only where a StatefulSet leaves some', async () => {
+  const demanded = async (spec: object) => {
+    const set = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'cache' }, spec };
+    const all = await runRights({} as KubeConnection, [set], new AbortController().signal);
+    return all.map(({ verb, resource }) => `${verb} ${resource}`);
+  };
+  const claims = ['list persistentvolumeclaims', 'delete persistentvolumeclaims'];
+  expect(await demanded({ volumeClaimTemplates: [{}] })).toEqual(
+    expect.arrayContaining(['get serviceaccounts', ...claims]),
+  );
+  expect((await demanded({})).join()).not.toContain('persistentvolumeclaims');
+});
+
+test('the printed Role includes optional rights, which are not demanded', async () => {
+  api = await scriptedApi({
+    answer: (_request, response) => response.end('{"status": {"allowed": false}}'),
+  });
+  const connection = await connectKube({ kubeconfig: api.kubeconfig, context: null });
+  const { signal } = new AbortController();
+  const optional = optionalRights({ holds: true });
+  await expect(
+    demandRights(connection, 'shop', rights('', 'pods', 'get'), signal, optional),
+  ).rejects.toThrow(/\(get pods\);[\s\S]*events[\s\S]*leases[\s\S]*rolebindings/);
   await connection.close();
 });
