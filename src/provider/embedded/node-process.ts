@@ -1,12 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Server } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { DeadlineError, InfrastructureError, UsageError } from '../../model/errors.ts';
-import { identify, isAlive, type ProcessIdentity } from '../../platform/process-identity.ts';
-import { waitFor } from '../../platform/wait.ts';
+import { identify, type ProcessIdentity } from '../../platform/process-identity.ts';
 import type { Undo } from '../provider.ts';
 import { findTools } from './agent/image/tools.ts';
 import { agentCommand } from './agent-command.ts';
 import { inNewNode, isRootless } from './namespaces.ts';
+import { childrenOf, killNode } from './node-end.ts';
 import type {
   AgentCalls,
   AgentOptions,
@@ -37,6 +38,8 @@ export class NodeProcess {
   readonly #pending = new Map<number, PendingCall>();
   readonly #log: (line: string) => void;
   readonly #ended: Promise<void>;
+  /** The `unshare` that was spawned, and the node's PID 1 once the node has started. */
+  #identity: ProcessIdentity;
   #stderr = '';
   #nextId = 1;
   #failure: Error | null = null;
@@ -45,6 +48,7 @@ export class NodeProcess {
   private constructor(child: ChildProcess, log: (line: string) => void) {
     this.#child = child;
     this.#log = log;
+    this.#identity = identify(child.pid ?? 0);
     this.#ended = new Promise((resolve) => {
       child.once('exit', (code, signal) => {
         this.#fail(`the embedded node ended (${code ?? signal})`);
@@ -94,6 +98,7 @@ export class NodeProcess {
     const agent = new NodeProcess(child, options.log);
     try {
       await agent.#boot(options);
+      agent.#identity = childrenOf(agent.#identity.pid)[0] ?? agent.#identity;
     } catch (error) {
       await agent.stop();
       throw error;
@@ -103,7 +108,7 @@ export class NodeProcess {
 
   /** For the journal: the process to kill if both the tool and its pdeathsig fail. */
   get identity(): ProcessIdentity {
-    return identify(this.#child.pid ?? 0);
+    return this.#identity;
   }
 
   /**
@@ -149,9 +154,11 @@ export class NodeProcess {
   /** Ends the node with everything in it. Idempotent. */
   async stop(): Promise<void> {
     if (this.#child.connected) this.#child.disconnect();
-    const timer = setTimeout(() => this.#child.kill('SIGKILL'), goodbyeMs);
+    if (this.#child.pid === undefined) return; // it could not be spawned
+    await Promise.race([this.#ended, sleep(goodbyeMs, undefined, { ref: false })]);
+    await killNode(this.#identity, new AbortController().signal);
+    this.#child.kill('SIGKILL');
     await this.#ended;
-    clearTimeout(timer);
   }
 
   #boot(options: NodeProcessOptions): Promise<unknown> {
@@ -223,11 +230,5 @@ function localError(error: RemoteError): Error {
 export async function undoEmbeddedNode(undo: Undo, signal: AbortSignal): Promise<void> {
   const { pid, startTicks } = undo as { pid?: unknown; startTicks?: unknown };
   if (typeof pid !== 'number' || pid <= 1 || typeof startTicks !== 'number') return;
-  const node = { pid, startTicks };
-  if (!isAlive(node)) return;
-  process.kill(pid, 'SIGKILL');
-  await waitFor(
-    { what: `process ${pid} of an embedded node to end`, timeoutMs: 5000, everyMs: 20, signal },
-    () => (isAlive(node) ? { done: false, seen: 'still there' } : { done: true, value: undefined }),
-  );
+  await killNode({ pid, startTicks }, signal);
 }

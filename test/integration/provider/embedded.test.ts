@@ -15,8 +15,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { KubeObject } from '../../../src/model/kube-object.ts';
+import { identify, isAlive } from '../../../src/platform/process-identity.ts';
 import { waitFor } from '../../../src/platform/wait.ts';
 import { findProgram } from '../../../src/provider/embedded/agent/image/tools.ts';
+import { childrenOf } from '../../../src/provider/embedded/node-end.ts';
 import { undoEmbeddedNode } from '../../../src/provider/embedded/node-process.ts';
 import { probeEmbedded } from '../../../src/provider/embedded/probe.ts';
 import { openEmbedded } from '../../../src/provider/embedded/provider.ts';
@@ -319,6 +321,33 @@ test('the journalled undo ends a node, and leaves a younger process of that pid 
   await undoEmbeddedNode(undo, signal);
 });
 
+test.each([
+  ['its PID 1', (pid: number) => pid],
+  ['the process that started it, as earlier releases wrote', parentOf],
+])('no process of a node outlives an undo that names %s', async (_, named) => {
+  const journal: Undo[] = [];
+  const doomed = await open(journal);
+  onTestFinished(() => doomed.dispose());
+  const init = Number(journal[0]?.pid);
+  const inside = [identify(init), ...childrenOf(init)];
+  expect(inside.some(({ pid }) => commandLine(String(pid)).startsWith(process.execPath))).toBe(
+    true,
+  );
+  await undoEmbeddedNode({ kind: 'embedded-node', ...identify(named(init)) }, signal);
+  expect(inside.filter(isAlive)).toEqual([]);
+});
+
+test('dispose ends a node whose agent hangs', async () => {
+  const journal: Undo[] = [];
+  const hung = await open(journal);
+  onTestFinished(() => hung.dispose());
+  const inside = childrenOf(Number(journal[0]?.pid));
+  expect(inside).not.toEqual([]);
+  for (const { pid } of inside) process.kill(pid, 'SIGSTOP');
+  await hung.dispose();
+  expect(inside.filter(isAlive)).toEqual([]);
+});
+
 test('an abort while it opens ends it again', async () => {
   const controller = new AbortController();
   const before = agents().length;
@@ -335,6 +364,10 @@ test('an abort while it opens ends it again', async () => {
 
 function processes(): string[] {
   return readdirSync('/proc').filter((name) => /^\d+$/.test(name));
+}
+
+function parentOf(pid: number): number {
+  return Number(/^PPid:\s+(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);
 }
 
 function commandLine(pid: string): string {
