@@ -1,18 +1,26 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import {
-  exporterEntrypoint,
-  haproxyEntrypoint,
+  entrypoints,
+  onlyProgram,
+} from '../../../../src/provider/embedded/agent/image/entrypoints.ts';
+import { launcherScript } from '../../../../src/provider/embedded/agent/image/launcher.ts';
+import {
   localServer,
-  nodeEntrypoint,
-  redisEntrypoint,
   redisExporter,
-  serverEntrypoint,
   stepDown,
-} from '../../../../src/provider/embedded/agent/container/entrypoints.ts';
+} from '../../../../src/provider/embedded/agent/image/stand-ins.ts';
 import {
   youngerOptions,
   youngerOptionsIn,
@@ -32,6 +40,9 @@ beforeEach(() => {
   for (const one of [bin, data]) mkdirSync(one);
 });
 afterEach(() => rmSync(join(bin, '..'), { recursive: true }));
+
+const scriptOf = (image: keyof typeof entrypoints, canChangeUser = true) =>
+  launcherScript(entrypoints[image], canChangeUser);
 
 const say = `#!/bin/sh\necho "RAN \${0##*/} $*"\n`;
 
@@ -64,7 +75,7 @@ while [ "\${1#--}" != "$1" ]; do
   [ "$1" = -- ] && { shift; break; }
   all="$all $1"; shift
 done
-[ "$1" = test ] && exec test -w "$4.usable"
+[ "$1" = test ] && exec test -e "$3.usable"
 echo "BECAME$all"
 FAKE_UID=999 exec "$@"
 `,
@@ -72,15 +83,15 @@ FAKE_UID=999 exec "$@"
   // its user is not one of this machine
   program(
     'find',
-    '#!/bin/sh\ncase "$*" in *-user*) echo "GIVES $*" ;; *) exec /usr/bin/find "$@" ;; esac\n',
+    '#!/bin/sh\ncase "$*" in *-user*) printf ".\\0" ;; *) exec /usr/bin/find "$@" ;; esac\n',
   );
   program('chown', '#!/bin/sh\necho "CHOWN $*"\n');
 }
 
 describe.each([
-  ['redis before 8', serverEntrypoint('redis', true), 'redis-server'],
-  ['redis from 8 on', redisEntrypoint(true), 'redis-server'],
-  ['valkey', serverEntrypoint('valkey', true), 'valkey-server'],
+  ['redis before 8', scriptOf('redisBefore8'), 'redis-server'],
+  ['redis from 8 on', scriptOf('redis'), 'redis-server'],
+  ['valkey', scriptOf('valkey'), 'valkey-server'],
 ])('%s', (_, script, server) => {
   beforeEach(() => {
     for (const name of [server, 'other']) program(name);
@@ -105,9 +116,7 @@ describe.each([
   it('becomes the user as root with the server, not with another program', () => {
     asRoot('chown,setgid,setuid');
     const user = server.replace('-server', '');
-    if (script === serverEntrypoint(user as 'redis' | 'valkey', true)) {
-      expect(run(script, [server])).toContain(`GIVES . ! -user ${user}`);
-    }
+    expect(run(script, [server])).toContain(`CHOWN ${user} .`);
     const became = run(script, [server]);
     expect(became).toMatch(new RegExp(`BECAME --reuid=${user} --regid=${user} --clear-groups`));
     expect(ranLast(became)).toBe(server);
@@ -121,7 +130,7 @@ describe('the flags of the environment', () => {
   it('are appended by valkey, word by word, to any command, and once', () => {
     for (const name of ['valkey-server', 'other']) program(name);
     asRoot('chown');
-    const valkey = serverEntrypoint('valkey', true);
+    const valkey = scriptOf('valkey');
     expect(ranLast(run(valkey, ['/a.conf'], env))).toBe(
       'valkey-server /a.conf --cluster-announce-ip 10.0.0.1',
     );
@@ -132,7 +141,7 @@ describe('the flags of the environment', () => {
 
   it('mean nothing to redis', () => {
     program('redis-server');
-    for (const script of [serverEntrypoint('redis', false), redisEntrypoint(false)]) {
+    for (const script of [scriptOf('redisBefore8', false), scriptOf('redis', false)]) {
       expect(ranLast(run(script, ['/a.conf'], env))).toBe('redis-server /a.conf');
     }
   });
@@ -186,6 +195,11 @@ describe('a local server in the place of a younger one', () => {
     expect(start(args)).toBe('RAN --masterauth x --save  --protected-mode no');
   });
 
+  it('leaves protected mode to the arguments only where they name that very option', () => {
+    expect(start(['--protected-mode', 'yes'])).toBe('RAN --protected-mode yes');
+    expect(start(['--cluster-bus-port-protected-mode', 'no'])).toMatch(/ --protected-mode no$/);
+  });
+
   it('is told all of it where it is no older', () => {
     const file = config();
     const same = youngerOptions(
@@ -228,7 +242,7 @@ describe('options that are younger than the local server', () => {
 });
 
 describe('redis from 8 on, as root,', () => {
-  const script = redisEntrypoint(true);
+  const script = scriptOf('redis');
   const all = 'chown,setgid,setuid,net_raw';
   beforeEach(() => {
     for (const name of ['redis-server', 'redis-sentinel']) program(name);
@@ -277,20 +291,130 @@ describe('redis from 8 on, as root,', () => {
   });
 });
 
+/** No fake programs here: the kernel says who the server is and what it may do. */
+describe.skipIf(process.getuid?.() !== 0)('with real users and capabilities', () => {
+  // `daemon` is a user and a group on every Linux; the images' own users exist only in pods.
+  const uid = Number(spawnSync('id', ['-u', 'daemon'], { encoding: 'utf8' }).stdout);
+  const start = (image: 'redis' | 'redisBefore8' | 'valkey', args: string[], without?: string) => {
+    const row = entrypoints[image];
+    const script = launcherScript({ ...row, server: { ...row.server, user: 'daemon' } }, true);
+    program('entry', script);
+    const bounding = `--bounding-set=-sys_resource${without ? `,-${without}` : ''}`;
+    return spawnSync('setpriv', [bounding, join(bin, 'entry'), ...args], {
+      cwd: data,
+      encoding: 'utf8',
+      env: { PATH: `${bin}:/usr/bin:/bin` },
+    });
+  };
+  const ownerOf = (...path: string[]) => statSync(join(data, ...path)).uid;
+  beforeEach(() => {
+    chmodSync(join(bin, '..'), 0o755);
+    const tell = '#!/bin/sh\necho "uid $(id -u) pid $$"\ncat /proc/self/status\n';
+    for (const name of ['redis-server', 'redis-sentinel', 'valkey-server']) program(name, tell);
+  });
+
+  it.each(['redisBefore8', 'valkey'] as const)('%s gets its whole working directory', (image) => {
+    mkdirSync(join(data, 'a b'));
+    writeFileSync(join(data, 'a b', 'nodes.conf'), '');
+    const { stdout, stderr, pid } = start(image, ['--port', '1']);
+    expect(stdout).toContain(`uid ${uid} pid ${pid}\n`);
+    expect(stderr).toBe('');
+    expect([ownerOf(), ownerOf('a b', 'nodes.conf')]).toEqual([uid, uid]);
+  });
+
+  it('redis before 8 stays root when called by its path', () => {
+    expect(start('redisBefore8', [join(bin, 'redis-server')]).stdout).toContain('uid 0 ');
+  });
+
+  it.each(['chown', 'setuid'])('redis before 8 does not start without %s', (capability) => {
+    const { status, stdout } = start('redisBefore8', ['redis-server'], capability);
+    expect(status).not.toBe(0);
+    expect(stdout).toBe('');
+  });
+
+  it('valkey warns of a directory that its user cannot write to', () => {
+    chmodSync(data, 0o555);
+    expect(start('valkey', ['valkey-server']).stderr).toContain(`cannot write to ${data}`);
+  });
+
+  it('redis from 8 on is confined, and gets its data', () => {
+    mkdirSync(join(data, 'appendonlydir'));
+    writeFileSync(join(data, 'appendonlydir', 'base.aof'), '', { mode: 0o400 });
+    const { stdout, pid } = start('redis', ['redis-server']);
+    expect(stdout).toContain(`Starting Redis Server\nuid ${uid} pid ${pid}\n`);
+    expect(stdout).toMatch(/^CapBnd:\s+0+$/m);
+    expect(stdout).toMatch(/^NoNewPrivs:\s+1$/m);
+    const { uid: owner, mode } = statSync(join(data, 'appendonlydir', 'base.aof'));
+    expect([owner, mode & 0o777]).toEqual([uid, 0o600]);
+  });
+
+  it('redis from 8 on starts without chown, and as root without setuid', () => {
+    expect(start('redis', ['redis-server'], 'chown').stdout).toMatch(
+      new RegExp(`^warning: .*uid ${uid} `, 's'),
+    );
+    expect(start('redis', ['redis-server'], 'setuid').stdout).toContain('uid 0 ');
+  });
+
+  it('a hidden file makes a directory foreign', () => {
+    writeFileSync(join(data, '.keep'), '');
+    expect(start('redis', ['redis-server']).stdout).toContain('also holds .keep');
+    expect(ownerOf()).toBe(0);
+  });
+
+  it.each([
+    [['redis-server'], [], false],
+    [['redis-sentinel'], [], true],
+    [['redis-server'], ['--sentinel'], true],
+  ])('%j %j becomes the owner of a configuration that it can only read: %s', (command, flags, isGiven) => {
+    mkdirSync(join(data, 'etc'));
+    writeFileSync(join(data, 'etc', 'a.conf'), '');
+    start('redis', [...command, join(data, 'etc', 'a.conf'), ...flags]);
+    expect(ownerOf('etc', 'a.conf')).toBe(isGiven ? uid : 0);
+    expect(ownerOf()).toBe(0);
+  });
+});
+
+it('without a second user, a server stays who it is', () => {
+  program('redis-server');
+  asRoot('chown,setgid,setuid');
+  expect(run(scriptOf('redisBefore8', false), ['redis-server'])).toBe('RAN redis-server');
+});
+
+it('an image that is one program gets every argument, whatever its name', () => {
+  const name = `it's $(an) app`;
+  for (const one of [name, 'other']) program(one);
+  const script = launcherScript(onlyProgram(join(bin, name)), true);
+  for (const args of [[], ['other'], ['-x'], ['a.conf'], ['missing']]) {
+    expect(run(script, args)).toBe(['RAN', name, ...args].join(' '));
+  }
+});
+
+it.each([
+  'plain',
+  'node',
+  'haproxy',
+  'redis',
+  'valkey',
+] as const)('%s passes arguments and environment on unchanged', (image) => {
+  program('other', '#!/bin/sh\nprintf "[%s]" "$@" "$name" "$path" "$one"\n');
+  const env = { name: 'n', path: 'p', one: 'o' };
+  expect(run(scriptOf(image), ['other', '', 'a  b', '*'], env)).toBe('[][a  b][*][n][p][o]');
+});
+
 it('node runs scripts and options, and any other program as it is', () => {
   for (const name of ['node', 'other']) program(name);
   writeFileSync(join(data, 'app.js'), '');
-  expect(ranLast(run(nodeEntrypoint, ['app.js', '-x']))).toBe('node app.js -x');
-  expect(ranLast(run(nodeEntrypoint, ['--version']))).toBe('node --version');
-  expect(ranLast(run(nodeEntrypoint, ['./app.js']))).toBe('node ./app.js');
-  expect(ranLast(run(nodeEntrypoint, ['other', 'a b']))).toBe('other a b');
+  expect(ranLast(run(scriptOf('node'), ['app.js', '-x']))).toBe('node app.js -x');
+  expect(ranLast(run(scriptOf('node'), ['--version']))).toBe('node --version');
+  expect(ranLast(run(scriptOf('node'), ['./app.js']))).toBe('node ./app.js');
+  expect(ranLast(run(scriptOf('node'), ['other', 'a b']))).toBe('other a b');
 });
 
 it('haproxy stays in the foreground as master and worker', () => {
   for (const name of ['haproxy', 'other']) program(name);
-  expect(ranLast(run(haproxyEntrypoint, ['-f', '/a.cfg']))).toBe('haproxy -W -db -f /a.cfg');
-  expect(ranLast(run(haproxyEntrypoint, ['haproxy', '-f', '/a']))).toBe('haproxy -W -db -f /a');
-  expect(ranLast(run(haproxyEntrypoint, ['other', '-f']))).toBe('other -f');
+  expect(ranLast(run(scriptOf('haproxy'), ['-f', '/a.cfg']))).toBe('haproxy -W -db -f /a.cfg');
+  expect(ranLast(run(scriptOf('haproxy'), ['haproxy', '-f', '/a']))).toBe('haproxy -W -db -f /a');
+  expect(ranLast(run(scriptOf('haproxy'), ['other', '-f']))).toBe('other -f');
 });
 
 describe('redis_exporter', () => {
@@ -317,9 +441,9 @@ describe('redis_exporter', () => {
   });
   it('is what its image runs, unless something else is asked for', () => {
     program('redis_exporter');
-    expect(ranLast(run(exporterEntrypoint, []))).toBe('redis_exporter');
-    expect(ranLast(run(exporterEntrypoint, ['--debug']))).toBe('redis_exporter --debug');
-    expect(ranLast(run(exporterEntrypoint, ['sh', '-c', 'redis_exporter -x']))).toBe(
+    expect(ranLast(run(scriptOf('exporter'), []))).toBe('redis_exporter');
+    expect(ranLast(run(scriptOf('exporter'), ['--debug']))).toBe('redis_exporter --debug');
+    expect(ranLast(run(scriptOf('exporter'), ['sh', '-c', 'redis_exporter -x']))).toBe(
       'redis_exporter -x',
     );
   });

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { onlyProgram } from '../../../../src/provider/embedded/agent/image/entrypoints.ts';
 import { programsFor } from '../../../../src/provider/embedded/agent/image/programs.ts';
 
 test('an app of the user is run as it is, with the arguments of its container', async () => {
@@ -6,7 +7,7 @@ test('an app of the user is run as it is, with the arguments of its container', 
   const programs = await programsFor(match, true);
   if (typeof programs === 'string') throw new Error(programs);
   expect(programs.files).toEqual({ sh: { file: '/bin/sh' } });
-  expect(programs.entrypoint).toContain('exec "/usr/local/bin/sh" "$@"');
+  expect(programs.entrypoint).toEqual(onlyProgram('/usr/local/bin/sh'));
 });
 
 /**

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { folders, mountAll } from '../kubelet/node-files.ts';
 import { type ImageBase, imageName, type Match, matchImage, publicNames } from './image-match.ts';
+import { launcherScript } from './launcher.ts';
 import { type Programs, programsFor } from './programs.ts';
 import type { Tools } from './tools.ts';
 import type { YoungerOptions } from './younger-options.ts';
@@ -74,7 +75,8 @@ export class ImageStore {
       writeFileSync(target, '');
       binds.push(`${fstabPath(realpathSync(file))} ${target} none bind,ro 0 0`);
     }
-    writeFileSync(join(bin, 'docker-entrypoint.sh'), programs.entrypoint, { mode: 0o755 });
+    const launcher = launcherScript(programs.entrypoint, !this.#options.rootless);
+    writeFileSync(join(bin, 'docker-entrypoint.sh'), launcher, { mode: 0o755 });
     await mountAll(this.#options.tools, binds);
     return {
       description: `${reference} is the local ${programs.version}`,

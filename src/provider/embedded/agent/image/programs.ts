@@ -2,19 +2,10 @@ import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { projectFolder } from '../../../../kube/shipped-files.ts';
-import {
-  exporterEntrypoint,
-  haproxyEntrypoint,
-  localServer,
-  nodeEntrypoint,
-  plainEntrypoint,
-  redisEntrypoint,
-  redisExporter,
-  serverEntrypoint,
-  stepDown,
-} from '../container/entrypoints.ts';
 import { busyboxPrograms } from './busybox.ts';
+import { type Entrypoint, entrypoints, onlyProgram } from './entrypoints.ts';
 import type { Match } from './image-match.ts';
+import { localServer, redisExporter, stepDown } from './stand-ins.ts';
 import { findProgram } from './tools.ts';
 import { type YoungerOptions, youngerOptions } from './younger-options.ts';
 
@@ -24,7 +15,7 @@ export interface Programs {
   readonly version: string;
   /** By name in the image's bin folder; one with a `script` is started by that script. */
   readonly files: Readonly<Record<string, { readonly file: string; readonly script?: string }>>;
-  readonly entrypoint: string;
+  readonly entrypoint: Entrypoint;
   readonly command: readonly string[];
   readonly workingDir: string;
   /** The image's user by name and number; null for root. */
@@ -75,7 +66,7 @@ async function nodePrograms(file: string): Promise<Programs> {
   return {
     version: await programVersion(file, 'node'),
     files: { node: { file } },
-    entrypoint: nodeEntrypoint,
+    entrypoint: entrypoints.node,
     command: ['node'],
     workingDir: '/',
     user: null,
@@ -88,7 +79,7 @@ async function nodePrograms(file: string): Promise<Programs> {
 const shellPrograms: Programs = {
   version: 'shell and its tools',
   files: {},
-  entrypoint: plainEntrypoint,
+  entrypoint: entrypoints.plain,
   command: ['sh'],
   workingDir: '/',
   user: null,
@@ -100,14 +91,14 @@ const shellPrograms: Programs = {
 function toolProgram(name: 'kubectl' | 'curl'): Programs | string {
   const file = findProgram(name);
   if (file === null) return `${name} is not installed here`;
-  const entrypoint = `#!/bin/sh\nexec ${name} "$@"\n`;
+  const entrypoint = onlyProgram(name);
   return { ...shellPrograms, version: name, files: { [name]: { file } }, entrypoint, command: [] };
 }
 
 /** An image that is one program of the user's; the arguments are for it. */
 function ownProgram(file: string): Programs {
   const name = basename(file);
-  const entrypoint = `#!/bin/sh\nexec "/usr/local/bin/${name}" "$@"\n`;
+  const entrypoint = onlyProgram(`/usr/local/bin/${name}`);
   return { ...shellPrograms, version: name, files: { [name]: { file } }, entrypoint, command: [] };
 }
 
@@ -127,7 +118,7 @@ async function exporterPrograms(node: string): Promise<Programs> {
     ...shellPrograms,
     version: 'exporter of this tool',
     files: { node: { file: node }, redis_exporter: { file: bundle, script } },
-    entrypoint: exporterEntrypoint,
+    entrypoint: entrypoints.exporter,
     command: [],
   };
 }
@@ -136,7 +127,7 @@ async function haproxyPrograms(file: string): Promise<Programs> {
   return {
     version: await programVersion(file, 'haproxy'),
     files: { haproxy: { file } },
-    entrypoint: haproxyEntrypoint,
+    entrypoint: entrypoints.haproxy,
     command: ['haproxy', '-f', '/usr/local/etc/haproxy/haproxy.cfg'],
     workingDir: '/var/lib/haproxy',
     user: { name: 'haproxy', uid: 99 },
@@ -192,10 +183,7 @@ async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Pro
   return {
     version,
     files,
-    entrypoint:
-      valkeyFirst || isBefore8
-        ? serverEntrypoint(valkeyFirst ? 'valkey' : 'redis', canBecomeUser)
-        : redisEntrypoint(canBecomeUser),
+    entrypoint: entrypoints[valkeyFirst ? 'valkey' : isBefore8 ? 'redisBefore8' : 'redis'],
     command: [name],
     workingDir: '/data',
     user: null,

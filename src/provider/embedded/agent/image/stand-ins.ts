@@ -1,0 +1,105 @@
+import type { YoungerOptions } from './younger-options.ts';
+
+/** Wrappers that let a local program take the place of one in a public image. */
+
+/**
+ * Lets a local program play the server of a public image. Those images are built with protected
+ * mode off (docker-library/redis patches the source), while other builds refuse clients from other
+ * pods unless configured otherwise. An older server also stops at options that came after it. They
+ * are removed from the arguments and from the configuration, which is read from standard input if
+ * its file cannot be written.
+ */
+export function localServer(program: string, { leftOut, renamed }: YoungerOptions): string {
+  return `#!/bin/sh
+case "$*" in
+  -v|--version|-h|--help|--test-memory*|--check-system) exec ${program} "$@" ;;
+  *--protected-mode*|*--sentinel*) ;;
+  *) if ! { [ -f "$1" ] && grep -qiE '^[[:space:]]*protected-mode[[:space:]]' "$1"; }; then
+       set -- "$@" --protected-mode no
+     fi ;;
+esac
+${leftOut.length === 0 ? '' : withoutYounger(program, leftOut, renamed)}exec ${program} "$@"
+`;
+}
+
+function withoutYounger(
+  program: string,
+  leftOut: readonly string[],
+  renamed: YoungerOptions['renamed'],
+): string {
+  const pairs = Object.entries(renamed);
+  const all = [...leftOut, ...pairs.map(([name]) => name)].join('|');
+  return `skip=
+for word; do
+  shift
+  case "$word" in
+    ${leftOut.map((name) => `--${name}`).join('|')}) skip=1; continue ;;
+${pairs.map(([name, old]) => `    --${name}) skip=; word=--${old} ;;\n`).join('')}    --*) skip= ;;
+    *) if [ "$skip" ]; then continue; fi ;;
+  esac
+  set -- "$@" "$word"
+done
+if [ -f "$1" ] && grep -qiE '^[[:space:]]*(${all})[[:space:]]' "$1"; then
+  text=$(sed -E -e '/^[[:space:]]*(${leftOut.join('|')})[[:space:]]/Id' \\
+${pairs.map(([name, old]) => `    -e 's/^[[:space:]]*${name}([[:space:]])/${old}\\1/I' \\\n`).join('')}    "$1")
+  if [ -w "$1" ]; then
+    printf '%s\\n' "$text" > "$1"
+  else
+    shift
+    exec ${program} - "$@" <<CONFIGURATION
+$text
+CONFIGURATION
+  fi
+fi
+`;
+}
+
+/**
+ * gosu (Debian) and su-exec (Alpine) of redis images before version 8, which users' start scripts
+ * call: they become `USER[:GROUP]` and then the program.
+ * @param folder where setpriv is available under both names
+ */
+export function stepDown(folder: string, canBecomeUser: boolean): string {
+  const become = `user=\${1%%:*} group=\${1#*:}
+shift
+exec ${folder}/\${0##*/} --reuid="$user" --regid="$group" --clear-groups "$@"
+`;
+  return `#!/bin/sh\n${canBecomeUser ? become : 'shift\nexec "$@"\n'}`;
+}
+
+/**
+ * Plays redis_exporter as far as Prometheus and probes can see, with our own exporter and the
+ * original's flags and variables. It does not support TLS, and says so.
+ * @param program the path of our bundled programs in the container
+ */
+export const redisExporter = (program: string) => `#!/bin/sh
+address=\${REDIS_ADDR:-redis://localhost:6379}
+listen=\${REDIS_EXPORTER_WEB_LISTEN_ADDRESS:-:9121}
+while [ $# -gt 0 ]; do
+  value=$2
+  case "$1" in *=*) value=\${1#*=} ;; esac
+  flag=\${1%%=*}
+  case "\${flag#-}" in
+    redis.addr | -redis.addr) address=$value ;;
+    redis.user | -redis.user) REDIS_USER=$value ;;
+    redis.password | -redis.password) REDIS_PASSWORD=$value ;;
+    web.listen-address | -web.listen-address) listen=$value ;;
+  esac
+  shift
+done
+case "$address" in
+  rediss://*) echo "this stand-in for redis_exporter speaks no TLS" >&2; exit 1 ;;
+esac
+server=\${address#*://}
+case "$server" in
+  *:*@*) login=\${server%@*}; REDIS_USER=\${login%%:*} REDIS_PASSWORD=\${login#*:} ;;
+esac
+server=\${server##*@}
+server=\${server%%/*}
+case "$server" in *:*) REDIS_PORT=\${server##*:} ;; *) REDIS_PORT=6379 ;; esac
+REDIS_HOST=\${server%:*}
+REDIS_USERNAME=$REDIS_USER
+PORT=\${listen##*:}
+export REDIS_HOST REDIS_PORT REDIS_USERNAME REDIS_PASSWORD PORT
+exec node ${program} exporter
+`;
