@@ -1,12 +1,14 @@
 import { existsSync } from 'node:fs';
-import { chmod, mkdir, stat, writeFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { chmod, mkdir, rm, stat, writeFile } from 'node:fs/promises';
+import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type BuildOptions, build, type Plugin } from 'esbuild';
+import { licenceNotices } from './licence-notices.ts';
 
 /**
  * Builds dist/: `pod.cjs`, which runs inside the cluster, and `index.cjs` with its three stubs, which
  * the Action and the command run. Bundles are minified whole and hold no path of this machine.
+ * A bundle that contains packages has their licence notices beside it, in BUNDLE.LICENSES.txt.
  */
 
 const root = resolve(fileURLToPath(import.meta.url), '../..');
@@ -33,11 +35,17 @@ const common: BuildOptions = {
   logLevel: 'warning',
 };
 
+async function bundle(options: BuildOptions & { readonly outfile: string }): Promise<void> {
+  const { metafile } = await build({ ...common, ...options, metafile: true });
+  const notices = licenceNotices(basename(options.outfile), metafile, root);
+  const file = `${options.outfile}.LICENSES.txt`;
+  await (notices === null ? rm(file, { force: true }) : writeFile(file, notices));
+}
+
 /** Writes pod.cjs and returns its size in bytes. @throws Error when it is over the limit. */
 export async function buildPod(outDir: string): Promise<number> {
   const outfile = join(outDir, 'pod.cjs');
-  await build({
-    ...common,
+  await bundle({
     entryPoints: ['src/pod/main.ts'],
     outfile,
     target: 'node20', // any stock Node image runs it
@@ -54,8 +62,7 @@ export async function buildEntries(outDir: string): Promise<void> {
   const lines = entries.map(
     ({ run, source }) => `export const ${run} = () => import('./${source}');`,
   );
-  await build({
-    ...common,
+  await bundle({
     stdin: { contents: lines.join('\n'), resolveDir: root, sourcefile: 'entries.ts', loader: 'ts' },
     outfile: join(outDir, 'index.cjs'),
     target: 'node22.19',

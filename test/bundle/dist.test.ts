@@ -7,13 +7,15 @@ import {
   readFileSync,
   rmSync,
   statSync,
+  writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { ratioOf } from '../../bench/figures/figure.ts';
 import { helpFigure } from '../../bench/figures/start-up.ts';
 import { buildEntries, buildPod } from '../../scripts/build.ts';
+import { licenceNotices } from '../../scripts/licence-notices.ts';
 
 /**
  * Goal: the committed bundles are what the source makes, small, and run with Node alone.
@@ -29,7 +31,7 @@ beforeAll(async () => {
 }, 300_000);
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
-test('dist/ is what `npm run build` makes', () => {
+test('dist/ is what `npm run bundle` makes', () => {
   expect(readdirSync(committed).sort()).toEqual(readdirSync(dir).sort());
   for (const name of readdirSync(dir)) {
     expect(readFileSync(join(committed, name)).equals(readFileSync(join(dir, name))), name).toBe(
@@ -45,6 +47,41 @@ test('the bundles hold no path of this machine and stay under 4 MB', () => {
     expect(readFileSync(join(dir, name), 'utf8').includes(root), name).toBe(false);
   }
   expect(bytes).toBeLessThan(4 * 1024 * 1024);
+});
+
+describe('the licence notices', () => {
+  const notices = () => readFileSync(join(dir, 'index.cjs.LICENSES.txt'), 'utf8');
+
+  test.each([
+    ['yaml', 'LICENSE'],
+    ['@actions/core', 'LICENSE.md'],
+    ['echarts', 'NOTICE'],
+    ['echarts', 'licenses/LICENSE-d3'],
+    ['zrender', 'LICENSE'], // only a dependency of a dependency
+  ])('hold the text of %s/%s', (name, file) => {
+    const read = (path: string) => readFileSync(join(root, 'node_modules', name, path), 'utf8');
+    expect(notices()).toContain(`\n${name} ${JSON.parse(read('package.json')).version} (`);
+    expect(notices()).toContain(read(file).replaceAll('\r\n', '\n').trim());
+  });
+
+  test('name no package that is not in the bundle', () => {
+    expect(notices()).not.toMatch(/^(vitest|esbuild|@actions\/http-client) \d/m);
+  });
+
+  test('are refused for a package without a licence file', () => {
+    const other = mkdtempSync(join(tmpdir(), 'rkc-notices-'));
+    onTestFinished(() => rmSync(other, { recursive: true }));
+    const folder = join(other, 'node_modules', 'a', 'node_modules', '@b', 'c');
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, 'package.json'), '{"name":"@b/c","version":"1.0.0"}');
+    const noticesFor = (bytesInOutput: number) => {
+      const inputs = { 'node_modules/a/node_modules/@b/c/lib/index.js': { bytesInOutput } };
+      const outputs = { 'x.cjs': { inputs, bytes: 1, imports: [], exports: [] } };
+      return licenceNotices('x.cjs', { inputs: {}, outputs }, other);
+    };
+    expect(() => noticesFor(1)).toThrow('@b/c 1.0.0 has no licence file');
+    expect(noticesFor(0)).toBeNull();
+  });
 });
 
 describe('without node_modules', () => {
