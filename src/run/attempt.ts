@@ -68,7 +68,7 @@ export async function attemptStory(
       throw await realEnd(error, stage);
     } finally {
       // The logs must be collected first, because they are gone with the pods.
-      if (!signal.aborted) await collectLogs(stage);
+      if (!records.disk.aborted) await collectLogs(stage);
     }
   } catch (error) {
     attempt.failure = isAnswer(error) ? null : error;

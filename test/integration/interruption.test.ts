@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { takeBerth } from '../support/machine/berth.ts';
@@ -40,7 +40,7 @@ async function startUntilLoad(workspace: Workspace) {
   return { ...started, startMs: performance.now() - beginMs };
 }
 
-test('SIGINT: healed, exit 130 sooner than it took to start, nothing left', async () => {
+test('SIGINT: healed, exit 130 sooner than it took to start, logs kept, nothing left', async () => {
   using _berth = await takeBerth();
   using workspace = openWorkspace();
   const { child, result, startMs } = await startUntilLoad(workspace);
@@ -52,6 +52,8 @@ test('SIGINT: healed, exit 130 sooner than it took to start, nothing left', asyn
   expect(performance.now() - sent).toBeLessThan(startMs);
   expect(stillAlive(family)).toEqual([]);
   expect(readdirSync(join(workspace.dir, 'state', 'redis-k8s-chaos', 'journal'))).toEqual([]);
+  const log = readFileSync(join(workspace.reportDir, 'logs', 'redis-cluster-0.redis.log'), 'utf8');
+  expect(log).toContain('Ready to accept connections');
 });
 
 test('SIGKILL: nothing alive soon after, and clean finds nothing or cleans it', async () => {

@@ -1,32 +1,104 @@
-import { describeError, WriteError } from '../../model/errors.ts';
+import { describeError } from '../../model/errors.ts';
+import { type PodState, restartedContainer } from '../../model/pod.ts';
 import type { Stage } from '../stage.ts';
 
+/** A cancelled job is killed 10 s after its SIGINT, and must still clean up and write its report. */
+export const afterInterruptionMs = 2000;
+/** The load is running and the fault is due, so a slow API server is not waited for. */
+export const beforeFaultMs = 5000;
+
+export interface LogStage extends Pick<Stage, 'redact' | 'signal'> {
+  readonly provider: Pick<Stage['provider'], 'logs'>;
+  readonly recorder: Pick<Stage['recorder'], 'world' | 'record'>;
+  readonly folder: Pick<Stage['folder'], 'write'>;
+  readonly clock: Pick<Stage['clock'], 'sleep'>;
+}
+
+/** The log of one instance of a container, not yet redacted, or why it could not be read. */
+type ContainerLog = {
+  readonly pod: PodState;
+  readonly container: string;
+  readonly previous: boolean;
+} & ({ readonly text: string } | { readonly error: unknown });
+
 /**
- * Saves every container's log as logs/POD.CONTAINER.log. A log that cannot be read is only a note.
+ * Saves every container's log as logs/POD.CONTAINER.log, also when the run is interrupted.
+ * A log that cannot be read is only a note.
  * @throws WriteError
  */
-export async function collectLogs(stage: Stage): Promise<void> {
-  const { provider, recorder, folder, redact, signal } = stage;
-  const pods = [...recorder.world.pods.values()].map(({ pod }) => pod);
-  await Promise.all(
-    pods.flatMap((pod) =>
-      pod.containers.map(async (container) => {
-        const name = `logs/${pod.name}.${container.name}`;
-        try {
-          const present = await provider.logs(pod.name, container.name, {}, signal);
-          folder.write(`${name}.log`, redact(present));
-          if (container.restarts > 0) {
-            const text = await provider.logs(pod.name, container.name, { previous: true }, signal);
-            folder.write(`${name}.previous.log`, redact(text));
-          }
-        } catch (error) {
-          if (error instanceof WriteError) throw error;
-          recorder.record({
-            kind: 'note',
-            text: `no log of ${pod.name}/${container.name}: ${describeError(error)}`,
-          });
-        }
-      }),
+export async function collectLogs(stage: LogStage): Promise<void> {
+  using deadline = openDeadline(stage);
+  const start = () => deadline.start(afterInterruptionMs);
+  if (stage.signal.aborted) start();
+  else stage.signal.addEventListener('abort', start, { once: true, signal: deadline.signal });
+  for (const log of await readLogs(stage, deadline.signal)) save(stage, log, null);
+}
+
+/**
+ * Reads every container's log before a fault, because Kubernetes deletes a pod's logs with the pod.
+ * On disposal it saves, as logs/FAULT-before/POD.CONTAINER.log, those of the pods that were deleted
+ * or restarted meanwhile. An interrupted run saves all, because it may not have seen a deletion yet.
+ * @throws the signal's reason when aborted; WriteError on disposal
+ */
+export async function keepLogsBeforeFault(stage: LogStage, faultId: string): Promise<Disposable> {
+  using deadline = openDeadline(stage);
+  deadline.start(beforeFaultMs);
+  const logs = await readLogs(stage, AbortSignal.any([stage.signal, deadline.signal]));
+  stage.signal.throwIfAborted();
+  return {
+    [Symbol.dispose]() {
+      for (const log of logs) {
+        if (stage.signal.aborted || isReplaced(stage, log.pod)) save(stage, log, faultId);
+      }
+    },
+  };
+}
+
+function isReplaced({ recorder }: LogStage, before: PodState): boolean {
+  const now = recorder.world.pods.get(before.uid)?.pod;
+  return now === undefined || now.terminating || restartedContainer(before, now) !== undefined;
+}
+
+function readLogs({ provider, recorder }: LogStage, signal: AbortSignal): Promise<ContainerLog[]> {
+  const read = (pod: PodState, container: string, previous: boolean): Promise<ContainerLog> =>
+    provider.logs(pod.name, container, { previous }, signal).then(
+      (text) => ({ pod, container, previous, text }),
+      (error: unknown) => ({ pod, container, previous, error: signal.reason ?? error }),
+    );
+  return Promise.all(
+    [...recorder.world.pods.values()].flatMap(({ pod }) =>
+      pod.containers.flatMap(({ name, restarts }) => [
+        read(pod, name, false),
+        ...(restarts > 0 ? [read(pod, name, true)] : []),
+      ]),
     ),
   );
+}
+
+function save(stage: LogStage, log: ContainerLog, faultId: string | null): void {
+  const { pod, container, previous } = log;
+  if ('text' in log) {
+    const folder = faultId === null ? 'logs' : `logs/${faultId}-before`;
+    const name = `${pod.name}.${container}${previous ? '.previous' : ''}.log`;
+    stage.folder.write(`${folder}/${name}`, stage.redact(log.text));
+    return;
+  }
+  const when = faultId === null ? '' : ` before ${faultId}`;
+  const what = `${previous ? 'previous ' : ''}log of ${pod.name}/${container}${when}`;
+  stage.recorder.record({ kind: 'note', text: `no ${what}: ${describeError(log.error)}` });
+}
+
+/** A signal that aborts some time after `start`, and at the latest on disposal. */
+function openDeadline({ clock }: LogStage) {
+  const controller = new AbortController();
+  return {
+    signal: controller.signal,
+    start(ms: number): void {
+      clock.sleep(ms, controller.signal).then(
+        () => controller.abort(new Error(`no answer within ${ms} ms`)),
+        () => {}, // disposed before it was due
+      );
+    },
+    [Symbol.dispose]: () => controller.abort(),
+  };
 }
