@@ -26,6 +26,7 @@ import { duplicatesFinding } from './counter/duplicates.ts';
 import { linearizableFinding } from './counter/linearizability.ts';
 import { lossWindow, starvedWindows } from './counter/loss/loss-window.ts';
 import { type Losses, lossesOf } from './counter/loss/losses.ts';
+import { withUserKeys } from './counter/loss/user-keys.ts';
 import { oneOwnerFinding } from './counter/one-owner.ts';
 import { totalsOf } from './counter/totals.ts';
 import { withEarlierDamage } from './earlier-damage.ts';
@@ -157,7 +158,7 @@ function wholeRun(
     behindTotals(continuityFinding(story, accounts, losses), story, accounts, dataKept),
     duplicatesFinding(story, accounts),
     linearizableFinding(story, accounts, losses),
-    ...(dataKept ? [dataKept] : []),
+    ...(dataKept ? [withUserKeys(dataKept, story)] : []),
   ];
 }
 

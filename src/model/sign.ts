@@ -1,3 +1,4 @@
+import type { WritesRefusedEvent } from './event/counter.ts';
 import type { Wrong } from './wrong.ts';
 
 /** Why a start failed, according to the run and the kubelet. */
@@ -18,6 +19,7 @@ export type StartSign =
   | { readonly kind: 'blank-in-address' }
   /** The nodes know each other, and none has slots. */
   | { readonly kind: 'no-slots-given' }
+  | { readonly kind: 'writes-refused'; readonly error: WritesRefusedEvent['error'] }
   | { readonly kind: 'unformed' };
 
 /** What the requests and reads of a key tell. */
@@ -29,6 +31,12 @@ export type CounterSign =
    * fault that server belonged to another shard.
    */
   | { readonly kind: 'vanished'; readonly owner: string | null; readonly moved?: true }
+  /** A master evicted keys that the one before it had room for. */
+  | { readonly kind: 'evicted' }
+  /** Sampled keys without a TTL are missing, and no client removed them. */
+  | { readonly kind: 'sample-missing' }
+  /** The counter grows by more than one for a request all through the load. */
+  | { readonly kind: 'counted-repeatedly' }
   /** Two visitors got the same number. */
   | { readonly kind: 'given-twice' }
   /** A server that never stopped gave a smaller number than before. */

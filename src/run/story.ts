@@ -74,7 +74,7 @@ export async function tellStory(stage: Stage): Promise<void> {
       contradiction: load.contradiction,
     });
     await phase(stage, 'drain', () => load.drain());
-    await phase(stage, 'audit', () => audit(observed, keys));
+    await phase(stage, 'audit', () => audit(observed, keys, load.acknowledged));
   } finally {
     await removeOwnKeys(observed, keys);
   }

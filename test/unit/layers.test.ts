@@ -130,6 +130,8 @@ test('what is true of one fault stays in its file: nobody else asks for its name
           // a plan says which writes may be lost, and the API has a subresource scale
           .filter((name) => !(name === 'loss' && file.startsWith('plan/')))
           .filter((name) => !(name === 'scale' && file.includes('/kube-api/')))
+          // INFO has a field maxmemory
+          .filter((name) => !(name === 'maxmemory' && file === 'run/evidence/keyspace.ts'))
           .filter((name) => new RegExp(`['"]${name}['"]`).test(text))
           .map((name) => `${file} asks for ${name}`)
       );

@@ -2,6 +2,7 @@ import type { Sign } from '../../model/sign.ts';
 import { isAcknowledged } from '../history.ts';
 import { ofKind, type RunStory } from '../run-story.ts';
 import type { KeyAccount } from './accounting.ts';
+import { surplusOfLoad } from './model/surplus.ts';
 import { mayBeResent } from './resent.ts';
 import { strangersOf } from './strangers.ts';
 
@@ -14,10 +15,17 @@ export function usesLedger(story: RunStory): boolean {
   return ofKind(story.events, 'app').at(-1)?.own ?? story.plan.load.pattern === null;
 }
 
+interface Duplicates {
+  readonly text: string;
+  readonly sign: Sign;
+  /** The increments that neither one for each request nor others' traffic explains. */
+  readonly atLeast: number;
+}
+
 /** What the bounds alone prove, one line each. */
 interface BoundsProblems {
   readonly continuity: readonly { readonly key: string; readonly text: string }[];
-  readonly duplicates: readonly { readonly text: string; readonly sign: Sign }[];
+  readonly duplicates: readonly Duplicates[];
   /** Surplus that may come from others who request the page too. */
   readonly strangers: readonly string[];
   /** Surplus that may as well be requests that were applied twice. */
@@ -31,7 +39,7 @@ interface BoundsProblems {
  */
 export function boundsProblems(story: RunStory, accounts: readonly KeyAccount[]): BoundsProblems {
   const continuity: { key: string; text: string }[] = [];
-  const duplicates: { text: string; sign: Sign }[] = [];
+  const duplicates: Duplicates[] = [];
   const strangers: string[] = [];
   const unexplained: string[] = [];
   const missing = story.missing;
@@ -57,7 +65,14 @@ export function boundsProblems(story: RunStory, accounts: readonly KeyAccount[])
     }
     if (more > 0) {
       const text = `${key} grew by ${grown}, more than the ${ok} acknowledged and ${unknown} unknown requests explain`;
-      if (missing !== null) unexplained.push(`${text}; ${missing}`);
+      const ofLoad = surplusOfLoad(story, account);
+      if (ofLoad > 0) {
+        duplicates.push({
+          text: `${text}; the surplus came all through the load, and others' traffic before and after it explains at most ${more - ofLoad}`,
+          sign: { kind: 'counted-repeatedly' },
+          atLeast: ofLoad,
+        });
+      } else if (missing !== null) unexplained.push(`${text}; ${missing}`);
       else if (others === null)
         unexplained.push(`${text}; nobody checked who else requests the page`);
       else {
@@ -65,7 +80,8 @@ export function boundsProblems(story: RunStory, accounts: readonly KeyAccount[])
         if (more <= others.seen || (more <= others.most && resent === 'no')) {
           strangers.push(`${key} grew by ${more} more than the load explains: ${others.text}`);
         } else if (resent === 'sure' || (more > others.most && resent === 'maybe')) {
-          duplicates.push({ text, sign: { kind: 'beyond-requests', unknown } });
+          const atLeast = Math.max(1, more - others.most);
+          duplicates.push({ text, sign: { kind: 'beyond-requests', unknown }, atLeast });
         } else {
           unexplained.push(`${text}; some were applied twice, or somebody else requested the page`);
         }

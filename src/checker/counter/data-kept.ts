@@ -4,6 +4,12 @@ import { shortened } from '../evidence.ts';
 import { ofKind, type RunStory } from '../run-story.ts';
 import { gravest, storageOf } from '../structure/storage.ts';
 import { agreedText, nodeOf, readText } from './canary-reads.ts';
+import {
+  isEvicting,
+  type KeyspaceChange,
+  keyspaceChanges,
+  mayEvictAnyKey,
+} from './loss/keyspace-changes.ts';
 
 /** `data-kept`: the canaries, which nobody has touched since, are still there and unchanged. */
 export function dataKeptFinding(story: RunStory): Finding {
@@ -29,9 +35,13 @@ export function dataKeptFinding(story: RunStory): Finding {
   // Compares with what was read before the fault, because what a later read claims to have expected
   // proves nothing.
   const was = new Map(planted.map(({ key, value }) => [key, value]));
-  const lost = answered.filter(
+  const changed = answered.filter(
     ({ key, value, expected }) => value !== expected || value !== was.get(key),
   );
+  const changes = keyspaceChanges(story);
+  const changesOf = (key: string) => changes.filter(({ shard }) => story.covers(shard, key));
+  const evicted = changed.filter(({ key, value }) => value === null && isCache(changesOf(key)));
+  const lost = changed.filter((read) => !evicted.includes(read));
   if (lost.length > 0) {
     const storage = storageOf(story);
     const graves = lost.map(({ key, value }) => (value === null ? storage.ofKey(key) : 'sure'));
@@ -51,9 +61,32 @@ export function dataKeptFinding(story: RunStory): Finding {
     const undecided = result('inconclusive', `${unread.join(', ')} could not be read`, lines);
     return asked ? { ...undecided, unanswered: true } : undecided;
   }
+  if (evicted.length > 0) {
+    const gone = [...new Set(evicted.map(({ key }) => key))];
+    const text = `${gone.length} of ${keys.length} canary keys are missing from a full cache that evicts any key, with or without a fault`;
+    const lines = evicted.map(readText);
+    // A server that restarted may have lost its data and been filled again.
+    return gone.flatMap(changesOf).every(({ survived }) => survived)
+      ? { ...result('pass', 'no key is missing that eviction does not explain', lines), note: text }
+      : result('inconclusive', `${text}, and its master restarted`, lines);
+  }
   const lines = keys.map((key) => agreedText(answered.filter((read) => read.key === key)));
   const kept = `all ${keys.length} canary keys, one for each shard, were kept`;
   return result('pass', kept, shortened(lines));
+}
+
+/**
+ * Whether a shard was evicting keys of any kind before its first fault, and no fault emptied it. A
+ * canary is never used, so it is among the first to go there.
+ */
+function isCache(changes: readonly KeyspaceChange[]): boolean {
+  const first = changes[0]?.before;
+  return (
+    first !== undefined &&
+    isEvicting(first) &&
+    mayEvictAnyKey(first) &&
+    changes.every(({ before, after }) => after !== null && 2 * after.keys >= before.keys)
+  );
 }
 
 /** Whether two servers belonged to different shards right before one of the faults. */

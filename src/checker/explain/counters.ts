@@ -22,6 +22,16 @@ const removed: Cause = (_, { fault, findings }) => {
     : null;
 };
 
+const evicted: Cause = (signs) =>
+  ofKind(signs, 'evicted').length > 0
+    ? 'The new master has a smaller maxmemory than the old one. A replica ignores its limit, so that shows only when it is promoted or restarted. Give every server of a shard the same maxmemory, in its configuration file'
+    : null;
+
+const incompleteCopy: Cause = (signs) =>
+  ofKind(signs, 'sample-missing').length > 0
+    ? 'The server that is now the master lacks keys that the old one had: its copy was incomplete (a replica that takes writes, or evicts with replica-ignore-maxmemory no)'
+    : null;
+
 const onReplicas =
   'The replicas take writes (replica-read-only no). An app that is led to one, as by a Service over all pods, counts there on its own: the master never gets those visits, and they are gone when the replica copies it anew. Set replica-read-only yes, and lead the app to the master';
 
@@ -156,7 +166,7 @@ export const counterCauses: Causes = {
     thrownAway,
     lostTail,
   ],
-  'data-kept': [removed, givenAway, forgotten, emptied],
+  'data-kept': [evicted, removed, givenAway, forgotten, emptied, incompleteCopy],
   linearizable: [
     removed,
     givenAway,
@@ -171,6 +181,10 @@ export const counterCauses: Causes = {
     lostFirst,
   ],
   'no-duplicates': [
+    (signs) =>
+      ofKind(signs, 'counted-repeatedly').length > 0
+        ? 'With or without a fault, something counts a visit more than once: the app increments in two places, its handler runs twice, or a proxy mirrors requests'
+        : null,
     (signs) =>
       ofKind(signs, 'beyond-requests').some(({ unknown }) => unknown === 0)
         ? 'Every request got an answer, so nobody repeated one: something counts a visit more than once, or others request the page too (a probe, a crawler)'

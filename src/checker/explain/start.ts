@@ -57,9 +57,23 @@ const neverReady: Cause = (signs) =>
     ? 'The server answers, and its pod is never ready: the readiness probe fails for good (it has no password, or waits for a state that does not come), or a container beside the server is not ready'
     : null;
 
+const refusalCauses = {
+  OOM: 'Redis is at its maxmemory and may evict nothing, so it refuses every write: raise maxmemory (replication buffers count too), or choose a maxmemory-policy that evicts',
+  MISCONF:
+    'Redis cannot save to its data folder, so it refuses every write: the volume is full or read-only, or belongs to another user',
+  NOREPLICAS:
+    'The master has fewer replicas in sync than min-replicas-to-write asks for, so it refuses every write: lower that setting, or add replicas',
+} as const;
+
+const writesRefused: Cause = (signs) => {
+  const [refused] = ofKind(signs, 'writes-refused');
+  return refused ? refusalCauses[refused.error] : null;
+};
+
 /** Causes why a set-up did not form. */
 export const startCauses: Causes = {
   'topology-formed': [
+    writesRefused,
     any(
       ['bus-protected'],
       'Redis refuses to start a cluster node whose bus has no TLS (cluster-bus-port-protected-mode, on by default in newer Redis 8). Set tls-cluster yes, or set cluster-bus-port-protected-mode no where only trusted pods reach the bus port. Older Redis and Valkey reject that option',

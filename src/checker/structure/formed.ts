@@ -8,6 +8,7 @@ import { readySinceUs } from '../../rules/ready-since.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
 import { wrongText } from '../../topology/wrong-text/wrong-text.ts';
 import { shortened } from '../evidence.ts';
+import { loadWithoutFault } from '../guards/load.ts';
 import { noProof, spansWithin } from '../guards/proof.ts';
 import { isPressed, lostMs, starvedIn, starvedText } from '../guards/starved.ts';
 import { phaseUs } from '../phases.ts';
@@ -35,7 +36,8 @@ interface Start {
 
 /**
  * `topology-formed`: before the fault the set-up was formed, ready and steady, and every master had
- * a replica in sync. Null when an infrastructure error ended the run before that could be judged.
+ * a replica in sync. Null when an infrastructure error or too little load ended the run before that
+ * could be judged.
  */
 export function formedFinding(story: RunStory): Finding | null {
   const [fault] = story.faults;
@@ -47,16 +49,15 @@ export function formedFinding(story: RunStory): Finding | null {
     world: fault?.before ?? worldAt(story.events, untilUs),
     unlisted: story.proof ? spansWithin(story.proof.pods, untilUs - steadyMs * 1000, untilUs) : [],
   };
-  const given = givenUp(start);
+  const given = refusingWrites(start) ?? givenUp(start);
   if (given) return given;
   if (!fault && story.events.some(({ kind }) => kind === 'infrastructure')) return null;
+  const crashed = crashing(start);
+  if (crashed) return crashed;
+  // `load-sufficient` tells why such a run ended.
+  if (loadWithoutFault(story) !== null) return null;
   return (
-    crashing(start) ??
-    unknownStart(start) ??
-    violated(start) ??
-    incomplete(start) ??
-    unsteady(start) ??
-    formed(start)
+    unknownStart(start) ?? violated(start) ?? incomplete(start) ?? unsteady(start) ?? formed(start)
   );
 }
 
@@ -98,6 +99,19 @@ function failure(
   const period = `the ${formatMs((still.toUs - still.fromUs) / 1000)} ${still.since}`;
   const lost = starvedText(lostMs(story, still.fromUs, still.toUs), period);
   return { ...finding('inconclusive', `${text}; ${lost}`, evidence), starved: true };
+}
+
+/** Redis itself refuses all writes. */
+function refusingWrites(start: Start): Finding | null {
+  const refused = ofKind(start.story.events, 'writes-refused');
+  if (refused.length === 0) return null;
+  return failure(
+    start,
+    // On a starved machine replicas lag, and then do not count for min-replicas-to-write.
+    refused.every(({ error }) => error === 'NOREPLICAS'),
+    refused.map(({ pod, message }) => `${pod} refuses all writes: ${message}`),
+    refused.map(({ kind, error }) => ({ kind, error })),
+  );
 }
 
 /** The run gave up waiting for the set-up. */

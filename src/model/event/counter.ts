@@ -1,5 +1,31 @@
-/** The counters as they were read outside the load, and others who increment them. */
-export type CounterEvent = AppEvent | InitialEvent | CanaryEvent | CounterReadEvent | LedgerEvent;
+import type { KeyspaceEvent } from './keyspace.ts';
+
+/** The counters and other keys as they were read outside the load, and others who increment them. */
+export type CounterEvent =
+  | AppEvent
+  | InitialEvent
+  | CanaryEvent
+  | CounterReadEvent
+  | LedgerEvent
+  | IdleGrowthEvent
+  | WritesRefusedEvent
+  | KeyspaceEvent;
+
+/** How much the counter of a user's app grew after the load had ended, that is, by others' traffic. */
+interface IdleGrowthEvent {
+  readonly kind: 'idle-growth';
+  readonly key: string;
+  readonly grown: number;
+  readonly overMs: number;
+}
+
+/** A master refused our own write several times in a row, before any fault. */
+export interface WritesRefusedEvent {
+  readonly kind: 'writes-refused';
+  readonly pod: string;
+  readonly error: 'OOM' | 'MISCONF' | 'NOREPLICAS';
+  readonly message: string;
+}
 
 /**
  * Whose app takes the load; recorded before the load begins. Ours keeps a ledger; a user's does

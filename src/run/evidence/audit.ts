@@ -1,3 +1,4 @@
+import { ofKind } from '../../checker/run-story.ts';
 import { DeadlineError, describeError, InfrastructureError } from '../../model/errors.ts';
 import type { CounterReadEvent } from '../../model/event/counter.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
@@ -92,7 +93,11 @@ const restTimeoutMs = 10_000;
  * request of ours is under way. The load generator may have given up on some that the app was still
  * handling.
  */
-export async function audit(stage: ObservedStage, keys: RunKeys): Promise<void> {
+export async function audit(
+  stage: ObservedStage,
+  keys: RunKeys,
+  acknowledged: ReadonlyMap<string, number>,
+): Promise<void> {
   await atRest(stage, keys);
   const untilUs = stage.clock.nowUs() + auditMs * 1000;
   for (const key of keys.load) {
@@ -102,6 +107,31 @@ export async function audit(stage: ObservedStage, keys: RunKeys): Promise<void> 
     await readFromEveryPod(stage, { key, purpose: 'counter', when: 'after', expected }, untilUs);
   }
   await readCanaries(stage, keys, 'after', untilUs);
+  if (stage.setup.app.own) return;
+  for (const key of keys.load) await measureIdleGrowth(stage, key, acknowledged.get(key) ?? 0);
+}
+
+/** How long others' traffic is measured after the load, ms. */
+const idleMs = 5000;
+
+/**
+ * Where a counter grew by more than our acknowledged requests, measures how it grows without our
+ * load. That tells others' traffic from requests that the app counts twice.
+ */
+async function measureIdleGrowth(
+  stage: ObservedStage,
+  key: string,
+  acknowledged: number,
+): Promise<void> {
+  const { clock, recorder, signal } = stage;
+  const initial = ofKind(recorder.events, 'initial').find((event) => event.key === key);
+  const startUs = clock.nowUs();
+  const from = Number(await counterText(stage, key));
+  if (!initial || !(from - initial.value > acknowledged)) return;
+  await clock.sleep(idleMs, signal);
+  const grown = Number(await counterText(stage, key)) - from;
+  const overMs = Math.round((clock.nowUs() - startUs) / 1000);
+  if (grown >= 0) recorder.record({ kind: 'idle-growth', key, grown, overMs });
 }
 
 /**

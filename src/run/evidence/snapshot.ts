@@ -7,11 +7,12 @@ import { workloadsOf } from '../setup/servers/wanted-pods.ts';
 import type { ObservedStage } from '../stage.ts';
 import { type RedisServer, redisServers } from '../watch/world.ts';
 import { diskFacts, nothingOnDisk } from './disk-facts.ts';
+import { recordKeyspaces } from './keyspace.ts';
 import { mayForget } from './may-forget.ts';
 import { hideByPlace } from './secret-places.ts';
 
 /**
- * Takes a snapshot of every pod's nodes.conf, INFO and settings: files for people, and an event for
+ * Takes a snapshot of every pod's nodes.conf, INFO and settings: files for people, and events for
  * the checker.
  */
 export async function takeSnapshots(
@@ -19,9 +20,10 @@ export async function takeSnapshots(
   when: 'before' | 'after',
   faultId: string,
 ): Promise<void> {
-  await Promise.all(
-    redisServers(stage).map((server) => takeSnapshot(stage, server, when, faultId)),
-  );
+  await Promise.all([
+    ...redisServers(stage).map((server) => takeSnapshot(stage, server, when, faultId)),
+    recordKeyspaces(stage, when, faultId),
+  ]);
 }
 
 async function takeSnapshot(

@@ -3,6 +3,7 @@ import type { ObservedStage } from '../stage.ts';
 import { readyAfterForming, startAppsAnew } from './apps-after-forming.ts';
 import { growthAtRest } from './counter-keys.ts';
 import { findPage, ownPage, type Page } from './find-page.ts';
+import { throwIfWritesRefused } from './refused-writes.ts';
 import { appService, portText } from './service-ports.ts';
 import { untriedApps } from './untried-apps.ts';
 import { probesThatHit } from './visitors.ts';
@@ -24,7 +25,12 @@ export async function appPage(stage: ObservedStage, formedByUs: boolean): Promis
   }
   const theirs = appService(objects, service);
   const startAnew = () => startAppsAnew(stage, 'answered with errors');
-  const page = await findPage(stage, theirs, formedByUs ? startAnew : null);
+  const page = await findPage(stage, theirs, formedByUs ? startAnew : null).catch(
+    async (error: unknown) => {
+      await throwIfWritesRefused(stage);
+      throw error;
+    },
+  );
   const { port, path, pattern, key, master } = page;
   const at = port === null ? '' : ` port ${portText(port)},`;
   stage.progress.say(`page: Service ${service},${at} path ${path}, counted under ${key}`);

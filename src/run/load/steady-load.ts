@@ -1,10 +1,11 @@
 import { plantCanaries, readInitials } from '../evidence/audit.ts';
 import { steady } from '../setup/start/settle.ts';
-import type { ObservedStage } from '../stage.ts';
+import { type ObservedStage, TooLittleLoad } from '../stage.ts';
 import type { Page } from './find-page.ts';
 import type { RunKeys } from './keys.ts';
 import { enoughBefore, type RunLoad, startLoad } from './load.ts';
 import { entrustOwnKeys } from './own-keys.ts';
+import { throwIfWritesRefused } from './refused-writes.ts';
 
 /**
  * Writes the canaries and reads the counters' initial values; then starts the load and waits until
@@ -26,6 +27,7 @@ export async function steadyLoad(
     await steady(stage);
   } catch (error) {
     await load.drain();
+    if (error instanceof TooLittleLoad) await throwIfWritesRefused(stage);
     throw error;
   }
   return load;

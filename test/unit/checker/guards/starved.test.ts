@@ -239,6 +239,9 @@ describe('a load that did not get far enough', () => {
       'before the fault only 10 requests for hits were acknowledged, 40 are needed; nothing was broken',
     );
   });
+  test('gives too little load as its first reason', () => {
+    expect(ended(40).reasons[0]).toMatch(/^load-sufficient .*only 10 requests/);
+  });
   test('says what came instead of acknowledgements', () => {
     const refused = ended(400, { outcome: 'rejected', value: null, error: 'no-slot-owner' });
     expect(check(refused, 'load-sufficient').observed).toMatch(

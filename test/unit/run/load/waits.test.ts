@@ -32,6 +32,8 @@ function countingTo(most: number) {
   return { stage, events, load: { acknowledged } as unknown as Load };
 }
 
+const keys = { load: ['hits'], probes: [], canaries: [], clients: [], aim: 'hits' };
+
 test('the fault waits for 200 acknowledged requests', async () => {
   const { stage, load } = countingTo(200);
   await enoughBefore(stage, load);
@@ -45,6 +47,16 @@ test('with one less there is no fault', async () => {
 
 test('the audit reads a counter once late increments have landed', async () => {
   const { stage, events } = countingTo(2000);
-  await audit(stage, { load: ['hits'], probes: [], canaries: [], clients: [], aim: 'hits' });
+  await audit(stage, keys, new Map([['hits', 2000]]));
   expect(events).toMatchObject([{ kind: 'counter-read', value: 2000 }]);
+});
+
+test.each([
+  [1000, [{ kind: 'idle-growth', key: 'hits', grown: 0, overMs: 5000 }]],
+  [2000, []],
+])('after %i acknowledged of 2000 increments the audit measures others: %j', async (ok, idle) => {
+  const { stage, events } = countingTo(2000);
+  events.push({ kind: 'initial', key: 'hits', slot: 0, value: 0, ledger: 0 });
+  await audit(stage, keys, new Map([['hits', ok]]));
+  expect(events.filter(({ kind }) => kind === 'idle-growth')).toEqual(idle);
 });

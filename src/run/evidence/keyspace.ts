@@ -1,0 +1,187 @@
+import { describeError, WriteError } from '../../model/errors.ts';
+import type { KeyspaceEvent } from '../../model/event/keyspace.ts';
+import type { AskReply } from '../../pod/observer/observer-protocol.ts';
+import { parseInfo } from '../../redis/info.ts';
+import type { ObservedStage } from '../stage.ts';
+
+type Observer = Pick<ObservedStage['observer'], 'ask' | 'askAll'>;
+type Counts = Omit<KeyspaceEvent, 'kind' | 'stage' | 'faultId' | 'shard' | 'pod' | 'master'>;
+/** Key names by database number. */
+type Sample = ReadonlyMap<string, readonly string[]>;
+
+const keysPerDatabase = 500;
+const maxDatabases = 16;
+/** SCAN may return an empty page in a sparse table. */
+const maxScanPages = 4;
+/** Keeps a request to the observer below its size limit. */
+const maxNameLength = 256;
+const ownKey = /^\{?rkc:/;
+/** What our load and probes write with. Neither command can remove a key. */
+const ownWrites: ReadonlySet<string> = new Set(['incr', 'rpush']);
+
+/** Each run's samples by fault and shard. Key names are sensitive, so they stay in memory. */
+const samples = new WeakMap<ObservedStage['recorder'], Map<string, Sample>>();
+
+/**
+ * Records every data server's key count, memory and evictions. Before a fault it samples keys
+ * without a TTL on each master; after the fault it counts how many of them are missing.
+ */
+export async function recordKeyspaces(
+  stage: ObservedStage,
+  when: KeyspaceEvent['stage'],
+  faultId: string,
+): Promise<void> {
+  const { topology, recorder, observer, signal } = stage;
+  const shards = topology.shards(recorder.world);
+  const kept = samples.get(recorder) ?? new Map<string, Sample>();
+  samples.set(recorder, kept);
+  const servers = [...recorder.world.views.values()].flatMap((view) => {
+    const id = topology.identityOf(view);
+    const shard = shards.find(({ members }) => id !== null && members.includes(id));
+    return shard ? [{ ...view, shard: shard.name, master: shard.masterId === id }] : [];
+  });
+  await Promise.all(
+    servers.map(async ({ pod, address, shard, master }) => {
+      const name = `${faultId} ${shard}`;
+      try {
+        // Sampled keys are read inside the period that the counters cover, so no write is missed.
+        const earlier = master && when === 'after' ? kept.get(name) : undefined;
+        const sample = earlier ? { sample: await readSample(observer, address, earlier) } : {};
+        const read = await readKeyspace(observer, address);
+        if (read === null) return;
+        const where = { stage: when, faultId, shard, pod, master };
+        recorder.record({ kind: 'keyspace', ...where, ...read.counts, ...sample });
+        if (earlier) kept.delete(name);
+        if (master && when === 'before') {
+          kept.set(name, await sampleKeys(observer, address, read.databases));
+        }
+      } catch (error) {
+        signal.throwIfAborted();
+        if (error instanceof WriteError) throw error;
+        recorder.record({ kind: 'note', text: `keyspace of ${pod}: ${describeError(error)}` });
+      }
+    }),
+  );
+}
+
+/** A server's counters and the databases that have keys; null when INFO does not give them. */
+export async function readKeyspace(
+  observer: Observer,
+  address: string,
+): Promise<{ readonly counts: Counts; readonly databases: readonly string[] } | null> {
+  const answer = await observer.ask(address, ['INFO', 'all']);
+  if (!answer.ok) return null;
+  const info = parseInfo(String(answer.reply));
+  const number = (section: string, name: string) => Number(info.get(section)?.get(name));
+  const runId = info.get('server')?.get('run_id');
+  const keyspace = info.get('keyspace');
+  if (runId === undefined || keyspace === undefined) return null;
+  const numbers = {
+    keys: sum([...keyspace.values()].map((line) => Number(/\bkeys=(\d+)/.exec(line)?.[1] ?? 0))),
+    evictedKeys: number('stats', 'evicted_keys'),
+    usedMemoryBytes: number('memory', 'used_memory'),
+    maxmemoryBytes: number('memory', 'maxmemory'),
+  };
+  if (!Object.values(numbers).every(Number.isFinite)) return null;
+  return {
+    counts: {
+      runId,
+      ...numbers,
+      maxmemoryPolicy: info.get('memory')?.get('maxmemory_policy') ?? 'unknown',
+      otherWrites: await otherWrites(observer, address, info.get('commandstats')),
+    },
+    databases: [...keyspace.keys()].flatMap((name) => /^db(\d+)$/.exec(name)?.[1] ?? []),
+  };
+}
+
+/** The server itself says which commands write. One that it does not describe may. */
+async function otherWrites(
+  observer: Observer,
+  address: string,
+  commandStats: ReadonlyMap<string, string> | undefined,
+): Promise<number | null> {
+  const used = [...(commandStats ?? [])]
+    .map(([name, line]) => ({
+      name: name.replace(/^cmdstat_/, ''),
+      calls: Number(/\bcalls=(\d+)/.exec(line)?.[1] ?? 0),
+    }))
+    .filter(({ name }) => !ownWrites.has(name));
+  if (used.length === 0) return null;
+  const answer = await observer.ask(address, ['COMMAND', 'INFO', ...used.map(({ name }) => name)]);
+  if (!answer.ok || !Array.isArray(answer.reply)) return null;
+  const described: readonly unknown[] = answer.reply;
+  const writes = used.filter((_, index) => {
+    const entry = described[index];
+    const flags: unknown = Array.isArray(entry) ? entry[2] : null;
+    return !Array.isArray(flags) || flags.includes('write');
+  });
+  return sum(writes.map(({ calls }) => calls));
+}
+
+/**
+ * Some keys without a TTL of each database. SCAN goes by hash, so its first pages are a random
+ * sample. Neither it nor PTTL or EXISTS counts as a use of a key for eviction.
+ */
+export async function sampleKeys(
+  observer: Observer,
+  address: string,
+  databases: readonly string[],
+): Promise<Sample> {
+  const sample = new Map<string, readonly string[]>();
+  for (const database of databases.slice(0, maxDatabases)) {
+    const ask = (argvs: readonly string[][]) => askIn(observer, address, database, argvs);
+    const found = new Set<string>();
+    let cursor = '0';
+    for (let page = 0; page < maxScanPages && found.size < keysPerDatabase; page++) {
+      const [answer] = await ask([['SCAN', cursor, 'COUNT', String(keysPerDatabase)]]);
+      if (!answer?.ok) break;
+      const [next, keys] = answer.reply as readonly [string, readonly string[]];
+      for (const key of keys) if (key.length <= maxNameLength && !ownKey.test(key)) found.add(key);
+      cursor = next;
+      if (cursor === '0') break;
+    }
+    const keys = [...found].slice(0, keysPerDatabase);
+    // A name that is not UTF-8 does not survive the way here, gets -2 and is left out too.
+    const ttls = await ask(keys.map((key) => ['PTTL', key]));
+    const lasting = keys.filter((_, index) => {
+      const ttl = ttls[index];
+      return ttl?.ok === true && ttl.reply === -1;
+    });
+    sample.set(database, lasting);
+  }
+  return sample;
+}
+
+/** A key that is answered with an error, such as MOVED, counts as neither read nor missing. */
+export async function readSample(
+  observer: Observer,
+  address: string,
+  sample: Sample,
+): Promise<NonNullable<KeyspaceEvent['sample']>> {
+  let read = 0;
+  let missing = 0;
+  for (const [database, keys] of sample) {
+    const argvs = keys.map((key) => ['EXISTS', key]);
+    for (const answer of await askIn(observer, address, database, argvs)) {
+      if (answer.ok) read++;
+      if (answer.ok && answer.reply === 0) missing++;
+    }
+  }
+  return { read, missing };
+}
+
+/** No replies when the database cannot be selected. */
+async function askIn(
+  observer: Observer,
+  address: string,
+  database: string,
+  argvs: readonly string[][],
+): Promise<readonly AskReply[]> {
+  if (database === '0' || argvs.length === 0) return observer.askAll(address, argvs);
+  const [selected, ...replies] = await observer.askAll(address, [['SELECT', database], ...argvs]);
+  return selected?.ok ? replies : [];
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, number) => total + number, 0);
+}

@@ -1,0 +1,135 @@
+import { describe, expect, test } from 'vitest';
+import { dataKeptFinding } from '../../../../../src/checker/counter/data-kept.ts';
+import { withUserKeys } from '../../../../../src/checker/counter/loss/user-keys.ts';
+import type { KeyspaceEvent } from '../../../../../src/model/event/keyspace.ts';
+import { at, initial, storyOf } from '../../small-story.ts';
+
+const mib = 2 ** 20;
+type Change = Partial<KeyspaceEvent>;
+
+const server = (change: Change) =>
+  at(change.stage === 'after' ? 3000 : 2000, {
+    ...{ kind: 'keyspace', stage: 'before', faultId: 'f1', shard: '0-16383' },
+    ...{ pod: 'kv-1', runId: 'b', master: false, keys: 20_000, evictedKeys: 0, otherWrites: 7 },
+    ...{ usedMemoryBytes: 24 * mib, maxmemoryBytes: 100 * mib, maxmemoryPolicy: 'allkeys-lru' },
+    ...change,
+  });
+const canary = (stage: 'before' | 'after', value: string | null) =>
+  at(stage === 'after' ? 4000 : 1000, {
+    ...{ kind: 'canary', purpose: 'canary', stage, seed: 'kv-1', key: 'c' },
+    ...{ expected: 'v', value, owner: 'n@10.0.0.1:6379', error: null },
+  });
+
+/** kv-0 is the master before the fault; its replica kv-1 is the master after it. */
+function judged(change: { old?: Change; replica?: Change; promoted?: Change; canary?: null }) {
+  const story = storyOf([
+    at(0, initial('c', 5)),
+    canary('before', 'v'),
+    server({ pod: 'kv-0', runId: 'a', master: true, ...change.old }),
+    server({ ...change.replica }),
+    server({ stage: 'after', master: true, sample: { read: 500, missing: 0 }, ...change.promoted }),
+    canary('after', change.canary === null ? null : 'v'),
+  ]);
+  return withUserKeys(dataKeptFinding(story), story);
+}
+
+const small = { maxmemoryBytes: 8 * mib, usedMemoryBytes: 8 * mib };
+const fullCache = { evictedKeys: 900, usedMemoryBytes: 100 * mib };
+
+test('passes without a note when all keys are kept', () => {
+  const finding = judged({});
+  expect(finding.verdict).toBe('pass');
+  expect(finding.note).toBeUndefined();
+  expect(finding.evidence[0]).toBe('500 of 500 sampled keys without a TTL were kept');
+});
+
+test('leaves evidence without keyspace events as it is', () => {
+  const story = storyOf([canary('before', 'v'), canary('after', 'v')]);
+  const canaries = dataKeptFinding(story);
+  expect(withUserKeys(canaries, story)).toBe(canaries);
+});
+
+describe('evictions', () => {
+  const evicting = { ...small, keys: 4664, evictedKeys: 15_340 };
+
+  test('fails when the new master evicts keys that the old one had room for', () => {
+    expect(judged({ promoted: evicting })).toMatchObject({
+      verdict: 'fail',
+      observed:
+        'kv-1 evicted 15340 keys as master of 0-16383 (maxmemory 8.0 MiB, allkeys-lru); before the fault kv-0 had room for them (24.0 MiB used, maxmemory 100.0 MiB); the key count went from 20000 to 4664',
+      signs: [{ kind: 'evicted' }],
+    });
+    expect(judged({ old: { maxmemoryBytes: 0 }, promoted: evicting }).verdict).toBe('fail');
+  });
+
+  test('counts from 0 after a restart or a reset, and otherwise from before the fault', () => {
+    const replica = { evictedKeys: 15_340 };
+    expect(judged({ replica, promoted: evicting }).verdict).toBe('pass');
+    const restarted = judged({ replica, promoted: { ...evicting, runId: 'c' } });
+    expect(restarted.observed).toContain('evicted 15340 keys');
+    const reset = judged({ replica, promoted: { ...evicting, evictedKeys: 40 } });
+    expect(reset.observed).toContain('evicted 40 keys');
+  });
+
+  test('only notes the evictions of a cache that evicts all the time', () => {
+    const promoted = { ...fullCache, maxmemoryBytes: 99 * mib, sample: { read: 500, missing: 30 } };
+    expect(judged({ old: fullCache, promoted: { ...promoted, keys: 19_000 } })).toMatchObject({
+      verdict: 'pass',
+      note: expect.stringContaining('kv-0 was evicting before the fault too'),
+    });
+  });
+
+  test('only notes a cache that others fill up during the fault', () => {
+    const filled = { ...fullCache, otherWrites: 80_000 };
+    expect(judged({ promoted: filled }).note).toContain('kv-1 evicted 900 keys');
+    expect(judged({ promoted: { ...filled, maxmemoryBytes: 50 * mib } }).verdict).toBe('pass');
+  });
+
+  test('names the eviction first when it took the canary too', () => {
+    const { verdict, signs } = judged({ promoted: evicting, canary: null });
+    expect([verdict, signs?.map(({ kind }) => kind)]).toEqual(['fail', ['evicted', 'vanished']]);
+  });
+
+  test('excuses a canary that a full cache evicted, unless the cache was emptied or restarted', () => {
+    const verdict = (promoted: Change, old: Change = fullCache) =>
+      judged({ old, promoted: { ...fullCache, ...promoted }, canary: null }).verdict;
+    expect(verdict({})).toBe('pass');
+    expect(verdict({ runId: 'c' })).toBe('inconclusive');
+    expect(verdict({ keys: 300 })).toBe('fail');
+    expect(verdict({}, { ...fullCache, maxmemoryPolicy: 'volatile-lru' })).toBe('fail');
+  });
+});
+
+describe('sampled keys without a TTL', () => {
+  const lacking = { keys: 18_000, sample: { read: 500, missing: 50 } };
+
+  test('fails when they vanish while nobody else writes', () => {
+    expect(judged({ promoted: lacking })).toMatchObject({
+      verdict: 'fail',
+      observed: expect.stringMatching(/^50 of 500 sampled keys without a TTL are missing on kv-1/),
+      signs: [{ kind: 'sample-missing' }],
+    });
+  });
+
+  test.each<[string, Change]>([
+    ['somebody else wrote', { otherWrites: 8 }],
+    ['the server does not tell who wrote', { otherWrites: null }],
+    ['a restart reset the count of writes', { runId: 'c', otherWrites: 0 }],
+  ])('is a note when %s', (_, change) => {
+    expect(judged({ promoted: { ...lacking, ...change } })).toMatchObject({
+      verdict: 'pass',
+      note: expect.stringContaining('50 of 500 sampled keys'),
+    });
+  });
+});
+
+test('keys that expire are a note', () => {
+  expect(judged({ promoted: { keys: 12 } })).toMatchObject({
+    verdict: 'pass',
+    note: 'in 0-16383 during fault f1, the key count went from 20000 to 12; expiry, eviction or other clients may explain that',
+  });
+});
+
+test('says so when no master was counted after the fault', () => {
+  expect(judged({ promoted: { master: false } }).note).toContain('could not be counted');
+});
