@@ -2,6 +2,7 @@ import type { Span } from '../model/duration.ts';
 import type { EventBody, RunEvent } from '../model/event.ts';
 import type { FaultName, FaultTarget, HoldMode, Prediction } from '../model/fault.ts';
 import { areTogether } from '../model/fault-step.ts';
+import type { CheckId } from '../model/finding.ts';
 import type { Operation } from '../model/operation.ts';
 import type { Plan, TopologyName } from '../model/plan.ts';
 import type { Draw } from '../model/target.ts';
@@ -22,6 +23,8 @@ export interface Evidence {
   readonly operations: readonly Operation[] | History;
   /** The ledgers, if they were read separately from the events; their events are then empty. */
   readonly ledgers?: Ledgers;
+  /** Checks that were added after the version that collected this evidence. They are not judged. */
+  readonly notApplicable?: readonly CheckId[];
 }
 
 /** The events of one kind. */
@@ -80,6 +83,7 @@ export interface RunStory {
   readonly plan: Plan;
   readonly topology: Topology;
   readonly topologyName: Evidence['topology'];
+  readonly notApplicable: readonly CheckId[];
   /** Sorted by time. */
   readonly events: readonly RunEvent[];
   readonly history: History;

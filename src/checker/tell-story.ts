@@ -36,6 +36,7 @@ export function tellStory(evidence: Evidence): RunStory {
     plan: evidence.plan,
     topology,
     topologyName: evidence.topology,
+    notApplicable: evidence.notApplicable ?? [],
     events,
     history,
     ledgers: evidence.ledgers ?? ledgersOf(history, events),

@@ -2,11 +2,15 @@ import { faultNames } from '../../model/fault.ts';
 import { count, list, number, object, oneOf, orNull, text } from './nodes.ts';
 
 const proportion = (what: string) =>
-  object(what, {
-    count: count('Failovers, number'),
-    of: count('Failovers for which it could be decided, number'),
-    upper: number('Exact one-sided upper bound on the probability (Clopper-Pearson)'),
-  });
+  object(
+    what,
+    {
+      count: count('Failovers, number'),
+      of: count('Failovers for which it could be decided, number'),
+      upper: number('Exact one-sided upper bound on the probability (Clopper-Pearson)'),
+    },
+    ['of'],
+  );
 
 const quantile = (what: string) =>
   orNull(

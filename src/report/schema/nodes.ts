@@ -3,7 +3,15 @@ export type SchemaNode = Readonly<Record<string, unknown>>;
 
 export const text = (description: string): SchemaNode => ({ type: 'string', description });
 
+/** A name from a list that later versions may extend, so other names are valid too. */
 export const oneOf = (values: readonly string[], description: string): SchemaNode => ({
+  type: 'string',
+  examples: values,
+  description,
+});
+
+/** A name from a list that never grows within a `schemaVersion`. */
+export const closedSet = (values: readonly string[], description: string): SchemaNode => ({
   type: 'string',
   enum: values,
   description,
@@ -36,7 +44,7 @@ export const orNull = (node: SchemaNode): SchemaNode => {
 
 /**
  * All properties are required except the named ones. Further properties are allowed, because later
- * versions may add some.
+ * versions may add some. A property that is added must be optional, or stored reports become invalid.
  */
 export const object = (
   description: string,

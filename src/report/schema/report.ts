@@ -3,6 +3,7 @@ import { checkIds } from '../../model/finding.ts';
 import { providerNames, topologyNames } from '../../model/plan.ts';
 import { beside, statistics, trials } from './failovers.ts';
 import {
+  closedSet,
   count,
   flag,
   list,
@@ -55,7 +56,7 @@ const check = object(
   'What one check found',
   {
     id: oneOf(checkIds, 'Check'),
-    verdict: oneOf(['pass', 'fail', 'inconclusive'], 'Result of the check'),
+    verdict: closedSet(['pass', 'fail', 'inconclusive'], 'Result of the check'),
     expected: text('What must hold'),
     observed: text('What was seen'),
     evidence: list(text('A line that a person can verify'), 'Evidence, the newest or worst first'),
@@ -100,7 +101,10 @@ const faultProperties = {
   ),
   oldIp: orNull(text('Address of the pod before')),
   newIp: orNull(text('Address of the pod after')),
-  verdict: oneOf(['pass', 'fail', 'inconclusive'], 'The worst result of the checks of this fault'),
+  verdict: closedSet(
+    ['pass', 'fail', 'inconclusive'],
+    'The worst result of the checks of this fault',
+  ),
   draws: list(draw, 'The choices that the seed made'),
 };
 
@@ -143,9 +147,14 @@ const environment = object('What it ran on', {
 
 /** The parts that comparing and merging need. Every version writes them. */
 const compared = {
-  tool: object('The program that wrote the report', {
-    version: text('Version of redis-k8s-chaos'),
-  }),
+  tool: object(
+    'The program that wrote the report',
+    {
+      version: text('Version of redis-k8s-chaos'),
+      checks: list(oneOf(checkIds, 'Check'), 'All checks that this version has'),
+    },
+    ['checks'],
+  ),
   run: object('Which run', {
     id: text('Run id'),
     seed: number('Seed of all choices'),
@@ -153,7 +162,7 @@ const compared = {
     wallMs: number('Length of the run, ms'),
   }),
   environment,
-  verdict: oneOf(['pass', 'fail', 'inconclusive', 'error'], 'The verdict'),
+  verdict: closedSet(['pass', 'fail', 'inconclusive', 'error'], 'The verdict'),
   reasons: list(text('One reason'), 'Reasons for the verdict, the decisive one first'),
   checks: list(check, 'The results of the checks; one that does not apply is absent'),
   faults: list(
@@ -174,37 +183,45 @@ export const comparedSchema: SchemaNode = object('The parts of a report that are
 export const reportSchema: SchemaNode = {
   $schema: 'https://json-schema.org/draft/2020-12/schema',
   title: 'Report of redis-k8s-chaos',
-  ...object('Report of one run. Times are ms since run start unless stated otherwise', {
-    schemaVersion: { const: 1, description: 'Version of this format' },
-    ...compared,
-    plan: resolvedPlanSchema,
-    statistics: orNull(statistics),
-    trials,
-    beside: orNull(beside),
-    evidence: list(
-      object('One file', {
-        file: text(
-          'Path below the report folder; report.json#/PART for a part of report.json itself',
-        ),
-        sha256: text(
-          'SHA-256 of its bytes in hexadecimal; for a part of report.json, of its JSON with sorted keys and no spaces',
-        ),
+  ...object(
+    'Report of one run. Times are ms since run start unless stated otherwise',
+    {
+      schemaVersion: { const: 1, description: 'Version of this format' },
+      ...compared,
+      plan: resolvedPlanSchema,
+      statistics: orNull(statistics),
+      trials,
+      beside: orNull(beside),
+      notApplicable: list(
+        oneOf(checkIds, 'Check'),
+        'In the output of `check`: the checks that were added after the version that wrote the report',
+      ),
+      evidence: list(
+        object('One file', {
+          file: text(
+            'Path below the report folder; report.json#/PART for a part of report.json itself',
+          ),
+          sha256: text(
+            'SHA-256 of its bytes in hexadecimal; for a part of report.json, of its JSON with sorted keys and no spaces',
+          ),
+        }),
+        'The evidence for the verdict, as the run wrote it',
+      ),
+      phases: list(
+        object('One phase', {
+          name: text('Phase'),
+          beginMs: number('Begin, ms since run start'),
+          endMs: number('End, ms since run start'),
+        }),
+        'The phases of the run, in the order in which they began',
+      ),
+      time: object('How the time was spent', {
+        redisMs: number('Redis forming, syncing, failing over, recovering, ms'),
+        windowsMs: number('Observation before and after the faults, ms'),
+        clusterMs: number('Creating the cluster and getting the pods ready, ms'),
+        toolMs: number('The rest, which the tool itself needed, ms'),
       }),
-      'The evidence for the verdict, as the run wrote it',
-    ),
-    phases: list(
-      object('One phase', {
-        name: text('Phase'),
-        beginMs: number('Begin, ms since run start'),
-        endMs: number('End, ms since run start'),
-      }),
-      'The phases of the run, in the order in which they began',
-    ),
-    time: object('How the time was spent', {
-      redisMs: number('Redis forming, syncing, failing over, recovering, ms'),
-      windowsMs: number('Observation before and after the faults, ms'),
-      clusterMs: number('Creating the cluster and getting the pods ready, ms'),
-      toolMs: number('The rest, which the tool itself needed, ms'),
-    }),
-  }),
+    },
+    ['trials', 'beside', 'notApplicable'],
+  ),
 };

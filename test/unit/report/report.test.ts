@@ -82,7 +82,7 @@ describe('report.json', () => {
     for (const wrong of [
       { ...report, verdict: 'maybe' },
       JSON.parse(JSON.stringify(without)),
-      { ...report, checks: [{ ...report.checks[0], id: 'invented' }] },
+      { ...report, checks: [{ ...report.checks[0], verdict: 'maybe' }] },
     ]) {
       expect(validate(wrong)).toBe(false);
     }
