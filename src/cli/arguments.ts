@@ -110,11 +110,11 @@ function flagOf(command: CommandName, spec: CommandSpec, label: string): FlagSpe
 }
 
 /**
- * The next word, unless it is a flag. `-1` counts as a value; whether it is a valid one is checked
+ * The next word, unless it is a flag. `-1` and `-` count as values; whether they are valid is checked
  * later. Null where there is none and none is needed: its placeholder stands in brackets.
  */
 function valueAfter(flag: FlagSpec, next: string | undefined): string | null {
-  if (next !== undefined && (!next.startsWith('-') || /^-[\d.]/.test(next))) return next;
+  if (next !== undefined && (!next.startsWith('-') || /^-([\d.]|$)/.test(next))) return next;
   if (flag.placeholder?.startsWith('[')) return null;
   throw new UsageError(
     `--${flag.name} needs a value: --${flag.name} ${flag.placeholder}${next === undefined ? '' : `, got the flag ${next}`}`,
@@ -124,7 +124,10 @@ function valueAfter(flag: FlagSpec, next: string | undefined): string | null {
 function checkOperands(command: CommandName, spec: CommandSpec, operands: readonly string[]): void {
   const extra = spec.operands.at(-1)?.repeated ? undefined : operands[spec.operands.length];
   if (extra !== undefined) {
-    throw new UsageError(`${command}: ${JSON.stringify(extra)} is one argument too many`);
+    const hint = /\.(ya?ml|json)$/.test(extra)
+      ? '; for several manifests, repeat --manifests or put the glob in quotes'
+      : '';
+    throw new UsageError(`${command}: ${JSON.stringify(extra)} is one argument too many${hint}`);
   }
   for (const [index, { name, optional, choices }] of spec.operands.entries()) {
     const word = operands[index];

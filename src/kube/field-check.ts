@@ -107,7 +107,7 @@ function isQuantity(value: unknown): boolean {
   if (typeof value === 'number') return true;
   return (
     typeof value === 'string' &&
-    /^[+-]?(\d+\.?\d*|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?\d+)?$/.test(value)
+    /^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?\d+)?$/.test(value)
   );
 }
 

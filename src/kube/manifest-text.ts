@@ -54,6 +54,12 @@ function objectsOf(document: YamlDocument, prefix: YamlPath, value: unknown): Ku
   if (!isMap(value)) {
     throw fail([], `expected a Kubernetes object (a map), got ${describeValue(value)}`);
   }
+  if (prefix.length === 0 && value.kind === undefined && value.metadata === undefined) {
+    throw fail(
+      [],
+      "not a Kubernetes object: it has no kind. If the file is no manifest (Helm values, a plan), move it out of the folder, or name only the manifests: --manifests FILE --manifests 'GLOB'",
+    );
+  }
   const kind = requireText(value, 'kind', fail);
   requireText(value, 'apiVersion', fail);
   if (kind.endsWith('List') && value.items !== undefined) {

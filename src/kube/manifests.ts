@@ -1,76 +1,112 @@
+import { glob } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { UsageError } from '../model/errors.ts';
 import type { KubeObject } from '../model/kube-object.ts';
-import { listFolder, pathKind, readTextOrNull } from '../platform/files.ts';
+import { listFolder, pathKind } from '../platform/files.ts';
+import { inputLabel, readInputText, standardInput } from '../platform/input-text.ts';
 import { eachOnce, parseManifests } from './manifest-text.ts';
 import { buildKustomization } from './render/kustomization.ts';
 import type { ProgramSearch } from './render/kustomize-program.ts';
 import { kustomizationNames } from './render/kustomize-words.ts';
 import { validateManifests } from './validate.ts';
 
+const manifestName = /\.(ya?ml|json)$/;
+
 /**
- * Loads a user's manifests: a file; a folder (its `*.yaml`, `*.yml` and `*.json` by name, without
- * subfolders, as `kubectl apply -f` does); or a folder with a kustomization, which kustomize or
- * kubectl builds. Unknown kinds are accepted. Objects keep their position (manifest-source.ts).
+ * Loads a user's manifests from one path on each line of `paths`: a file; `-` for standard input; a
+ * folder (its `*.yaml`, `*.yml` and `*.json` by name, without subfolders, as `kubectl apply -f`
+ * does); a folder with a kustomization, which kustomize or kubectl builds; or a glob. Custom kinds
+ * are accepted. Objects keep their position (manifest-source.ts).
  * @throws UsageError with file, line and column for anything that is not a Kubernetes object or
  * that the API would refuse (validate.ts)
  */
 export async function loadManifests(
-  path: string,
-  search: Partial<ProgramSearch> = {},
+  paths: string,
+  given: Partial<ProgramSearch> = {},
 ): Promise<KubeObject[]> {
-  if (/^[a-z+]+:\/\//.test(path)) {
-    throw new UsageError(
-      `manifests ${path}: URLs are not supported; download the file and pass its path`,
-    );
-  }
-  const objects = await loadPath(path, {
-    env: process.env,
-    log: () => {},
-    signal: new AbortController().signal,
-    ...search,
+  const { signal } = new AbortController();
+  const search = { env: process.env, log: () => {}, signal, ...given };
+  const objects = await loadEach(paths.split('\n'), async (path) => {
+    if (/^[a-z+]+:\/\//.test(path)) {
+      throw pathError(path, 'URLs are not supported; download the file and pass its path');
+    }
+    const loaded = await loadPath(path, search);
+    if (loaded.length === 0) throw pathError(path, 'contains no Kubernetes objects');
+    return loaded;
   });
-  if (objects.length === 0) {
-    throw new UsageError(`manifests ${path}: contains no Kubernetes objects`);
-  }
   const once = eachOnce(objects);
   validateManifests(once);
   return once;
 }
 
 async function loadPath(path: string, search: ProgramSearch): Promise<KubeObject[]> {
-  const kind = await pathKind(path);
-  if (kind === 'missing') {
-    throw new UsageError(`manifests ${path}: there is no such file or folder`);
-  }
+  const kind = path === standardInput ? 'file' : await pathKind(path);
+  if (kind === 'folder') return loadFolder(path, search);
   if (kind === 'file') {
     return kustomizationNames.includes(basename(path))
       ? buildKustomization(dirname(path), search)
-      : loadFile(path);
+      : loadFile(path, search);
   }
+  // A path that exists is never a glob, whatever characters it has.
+  if (!/[*?[{]/.test(path)) throw pathError(path, 'there is no such file or folder');
+  return loadEach(await filesMatching(path), (file) => loadPath(file, search));
+}
+
+async function loadFolder(path: string, search: ProgramSearch): Promise<KubeObject[]> {
   const names = await listFolder(path);
   if (names.some((name) => kustomizationNames.includes(name))) {
     return buildKustomization(path, search);
   }
-  if (names.includes('Chart.yaml')) {
-    throw new UsageError(`manifests ${path}: this is a Helm chart: --chart ${path}`);
-  }
-  const files = names.filter((name) => /\.(ya?ml|json)$/.test(name));
+  if (names.includes('Chart.yaml')) throw pathError(path, `this is a Helm chart: --chart ${path}`);
+  const files = await manifestFiles(names.map((name) => join(path, name)));
   if (files.length === 0) {
-    throw new UsageError(
-      `manifests ${path}: the folder has no *.yaml, *.yml or *.json (sub-folders are not searched)`,
+    throw pathError(
+      path,
+      `the folder has no *.yaml, *.yml or *.json (for sub-folders, use a glob: '${join(path, '**', '*.yaml')}')`,
     );
   }
-  const loaded: KubeObject[] = [];
-  for (const name of files) {
-    const file = join(path, name);
-    if ((await pathKind(file)) === 'file') loaded.push(...(await loadFile(file)));
-  }
-  return loaded;
+  return loadEach(files, (file) => loadFile(file, search));
 }
 
-async function loadFile(file: string): Promise<KubeObject[]> {
-  const text = await readTextOrNull(file);
-  if (text === null) throw new UsageError(`manifests ${file}: the file no longer exists`);
-  return parseManifests(text, file);
+/** The manifest files that a glob matches, by name. */
+async function filesMatching(pattern: string): Promise<readonly string[]> {
+  const matches: string[] = [];
+  for await (const path of glob(pattern)) matches.push(path);
+  const files = await manifestFiles(matches.sort());
+  if (files.length === 0) throw pathError(pattern, 'matches no *.yaml, *.yml or *.json file');
+  const kustomization = files.find((file) => kustomizationNames.includes(basename(file)));
+  // Its resources would be applied twice: as they are, and as it changes them.
+  if (kustomization !== undefined && files.length > 1) {
+    throw pathError(
+      pattern,
+      `matches ${kustomization} and other files; name a kustomization by its folder: --manifests ${dirname(kustomization)}`,
+    );
+  }
+  return files;
+}
+
+async function manifestFiles(paths: readonly string[]): Promise<readonly string[]> {
+  const files: string[] = [];
+  for (const path of paths) {
+    if (manifestName.test(path) && (await pathKind(path)) === 'file') files.push(path);
+  }
+  return files;
+}
+
+async function loadFile(file: string, { signal }: ProgramSearch): Promise<KubeObject[]> {
+  return parseManifests(await readInputText(file, 'the manifests', signal), inputLabel(file));
+}
+
+/** One after the other, so that the first error is always the same. */
+async function loadEach(
+  paths: readonly string[],
+  load: (path: string) => Promise<KubeObject[]>,
+): Promise<KubeObject[]> {
+  const loaded: KubeObject[][] = [];
+  for (const path of paths) loaded.push(await load(path));
+  return loaded.flat();
+}
+
+function pathError(path: string, message: string): UsageError {
+  return new UsageError(`manifests ${inputLabel(path)}: ${message}`);
 }

@@ -4,15 +4,20 @@ import { apiType, properApiVersion, typeOfKind } from './api-schema.ts';
 import { checkFields } from './field-check.ts';
 import { objectError } from './manifest-source.ts';
 import { problemsOf } from './validation/kinds.ts';
+import { unknownKind } from './validation/known-kinds.ts';
 
 /**
- * Refuses, before anything is touched, what a Kubernetes API server would refuse: unknown or
- * missing fields, wrong types, values that are not allowed, and contradictions. Kinds without a
- * table are left to the provider.
+ * Refuses, before anything is touched, what a Kubernetes API server would refuse: unknown kinds,
+ * unknown or missing fields, wrong types, values that are not allowed, and contradictions. Kinds
+ * without a table are left to the provider.
  * @throws UsageError with file, line and column, and with the field as the API server names it
  */
 export function validateManifests(objects: readonly KubeObject[]): void {
-  for (const object of objects) validateObject(object);
+  for (const object of objects) {
+    validateObject(object);
+    const problem = unknownKind(object.apiVersion, object.kind);
+    if (problem !== null) throw objectError(object, ['kind'], problem);
+  }
 }
 
 export function validateObject(object: KubeObject): void {

@@ -1,13 +1,18 @@
 const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
+/** Numbers with units, as in Go and Kubernetes. The plan's JSON Schema uses it too. */
+export const durationPattern = /^(\d+(\.\d+)?(ms|s|m|h))+$/;
+
 /**
- * Parses `500ms`, `5s`, `1.5s`, `2m`, `1h` to whole milliseconds; null when it is not a duration. A
- * number without a unit is refused, because the unit would be a guess.
+ * Parses `500ms`, `1.5s`, `2m`, `1h`, `1m30s` to whole milliseconds; null when it is not a duration.
+ * A number without a unit is refused, because the unit would be a guess.
  */
 export function parseDurationMs(text: string): number | null {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text.trim());
-  if (!match) return null;
-  const ms = Number(match[1]) * (unitMs[match[2] ?? ''] ?? Number.NaN);
+  if (!durationPattern.test(text.trim())) return null;
+  let ms = 0;
+  for (const [, count, unit = ''] of text.matchAll(/([\d.]+)(ms|s|m|h)/g)) {
+    ms += Number(count) * (unitMs[unit] ?? Number.NaN);
+  }
   return Number.isSafeInteger(Math.round(ms)) ? Math.round(ms) : null;
 }
 

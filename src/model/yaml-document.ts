@@ -1,6 +1,5 @@
 import {
-  type Document,
-  isAlias,
+  Composer,
   isCollection,
   isMap,
   isNode,
@@ -9,12 +8,12 @@ import {
   LineCounter,
   type Node,
   type ParsedNode,
-  parseAllDocuments,
   type ScalarTag,
   type Tags,
-  visit,
 } from 'yaml';
 import { describeError, type Position, UsageError } from './errors.ts';
+import { type ExpandedSize, expandAliases } from './yaml/aliases.ts';
+import { type Refuse, syntaxTree } from './yaml/tokens.ts';
 
 /** Keys and indexes from the root of a document, for example `['spec', 'ports', 0, 'name']`. */
 export type YamlPath = readonly (string | number)[];
@@ -35,10 +34,14 @@ export interface YamlDocument {
  */
 type YamlDialect = 'kubernetes' | 'core';
 
+/** The library's messages may quote a token of any length. */
+const maxMessageLength = 200;
+
 /**
- * Parses a file with any number of documents (JSON is YAML too). Empty documents are left out.
+ * Parses a file with any number of documents, or of JSON objects in a row, in linear time. Empty
+ * documents are left out.
  * @throws UsageError with file, line and column for a syntax error, a repeated key, an unknown tag,
- * or an alias without its anchor
+ * an alias without its anchor or inside it, and a file beyond `inputLimits`
  */
 export function parseYaml(text: string, file: string, dialect: YamlDialect): YamlDocument[] {
   const lineCounter = new LineCounter();
@@ -46,38 +49,47 @@ export function parseYaml(text: string, file: string, dialect: YamlDialect): Yam
     const { line, col } = lineCounter.linePos(offset);
     return { file, line: Math.max(1, line), column: Math.max(1, col) };
   };
-  const parsed = parseAllDocuments(text, {
-    lineCounter,
-    prettyErrors: false,
+  const refuse: Refuse = (offset, message) =>
+    new UsageError(message.slice(0, maxMessageLength), { position: at(offset) });
+  const composer = new Composer({
     logLevel: 'silent',
+    uniqueKeys: false, // expandAliases checks them
+    resolveKnownTags: false,
     ...(dialect === 'core'
       ? { version: '1.2' }
       : { version: '1.1', schema: 'yaml-1.1', customTags: goTags }),
   });
-  const documents: Document.Parsed[] = Array.isArray(parsed) ? parsed : [];
-  return documents.flatMap((document) => {
+  const documents: YamlDocument[] = [];
+  const size: ExpandedSize = { values: 0, characters: 0 };
+  const tree = syntaxTree(normalized(text), lineCounter.addNewLine, refuse);
+  // A document is forced, because errors outside of any document would be lost.
+  for (const document of composer.compose(tree, true)) {
     const problem = document.errors[0] ?? document.warnings[0];
-    if (problem)
-      throw new UsageError(`not valid YAML: ${problem.message}`, { position: at(problem.pos[0]) });
-    if (document.contents === null || isEmptyScalar(document.contents)) return [];
+    if (problem) throw refuse(problem.pos[0], `not valid YAML: ${problem.message}`);
+    const root = document.contents;
+    if (root === null || isEmptyScalar(root)) continue;
+    expandAliases(root, size, refuse);
     let value: unknown;
     try {
       value = document.toJS();
     } catch (cause) {
-      throw new UsageError(`not valid YAML: ${describeError(cause)}`, {
-        position: at(failedAt(document, document.contents)),
-        cause,
-      });
+      throw refuse(root.range[0], `not valid YAML: ${describeError(cause)}`);
     }
-    const root: ParsedNode = document.contents;
-    return [
-      {
-        value,
-        positionOf: (path) => at(locate(document, root, path).valueOffset),
-        positionOfKey: (path) => at(locate(document, root, path).keyOffset),
-      },
-    ];
-  });
+    documents.push({
+      value,
+      positionOf: (path) => at(locate(root, path).valueOffset),
+      positionOfKey: (path) => at(locate(root, path).keyOffset),
+    });
+  }
+  return documents;
+}
+
+/**
+ * YAML ends a line at a lone CR too, and the library does not. Files that were joined with `cat`
+ * keep the byte order mark of each.
+ */
+function normalized(text: string): string {
+  return text.replaceAll(/\r\n?/g, '\n').replaceAll(/^\ufeff+/gm, '');
 }
 
 const octal12: ScalarTag = {
@@ -99,12 +111,11 @@ function goTags(tags: Tags): Tags {
     if (tag.test.test('.')) return [{ ...tag, test: floatTest }];
     return tag.test.test('e5') ? [{ ...tag, test: exponentTest }] : [tag];
   });
-  return [octal12, ...kept.filter((tag) => typeof tag === 'string' || !isBinary(tag.tag))];
+  return [octal12, ...kept.filter((tag) => typeof tag === 'string' || !notJson.test(tag.tag))];
 }
 
-function isBinary(tag: string): boolean {
-  return tag.endsWith(':binary');
-}
+/** Tags whose values JSON cannot hold. */
+const notJson = /:(binary|omap|pairs|set)$/;
 
 function isEmptyScalar(node: ParsedNode): boolean {
   return isScalar(node) && node.value === null && (node.source ?? '') === '';
@@ -115,33 +126,13 @@ function isMergeKey(value: unknown): boolean {
   return value === '<<' || (typeof value === 'symbol' && value.description === '<<');
 }
 
-/**
- * Where toJS failed: at an alias before its anchor, or else (too many aliases) the whole document.
- */
-function failedAt(document: Document.Parsed, root: ParsedNode): number {
-  let offset = root.range[0];
-  visit(document, {
-    Alias: (_, alias) => {
-      if (alias.resolve(document) || !alias.range) return undefined;
-      offset = alias.range[0];
-      return visit.BREAK;
-    },
-  });
-  return offset;
-}
-
-/** Follows the path from the root as far as it exists, through aliases and merge keys. */
-function locate(
-  document: Document.Parsed,
-  root: ParsedNode,
-  path: YamlPath,
-): { valueOffset: number; keyOffset: number } {
+/** Follows the path from the root as far as it exists, through merge keys. */
+function locate(root: ParsedNode, path: YamlPath): { valueOffset: number; keyOffset: number } {
   let node: Node | null = root;
   let keyOffset = root.range[0];
   let valueOffset = keyOffset;
   for (const step of path) {
-    if (isAlias(node)) node = node.resolve(document) ?? null;
-    const next = child(document, node, step);
+    const next = child(node, step);
     if (!next) break;
     keyOffset = next.keyOffset;
     // The position of a map or list is best given by its key, that of a scalar by the value itself.
@@ -154,7 +145,6 @@ function locate(
 }
 
 function child(
-  document: Document.Parsed,
   node: Node | null,
   step: string | number,
 ): { node: Node | null; keyOffset: number } | null {
@@ -170,11 +160,8 @@ function child(
   }
   for (const pair of node.items) {
     if (!isScalar(pair.key) || !isMergeKey(pair.key.value)) continue;
-    const merged = isAlias(pair.value) ? pair.value.resolve(document) : pair.value;
-    const sources = isSeq(merged) ? merged.items : [merged];
-    for (const source of sources) {
-      const target = isAlias(source) ? source.resolve(document) : source;
-      const found = isNode(target) ? child(document, target, step) : null;
+    for (const source of isSeq(pair.value) ? pair.value.items : [pair.value]) {
+      const found = isNode(source) ? child(source, step) : null;
       if (found) return found;
     }
   }

@@ -3,8 +3,8 @@ import { isMap } from '../model/json-value.ts';
 import { closestName } from '../model/suggestion.ts';
 import { parseYaml, type YamlDocument } from '../model/yaml-document.ts';
 import { planField, planFieldIds } from './fields.ts';
-import { emptySource, type Origin, type PlanSource, valueError } from './plan-source.ts';
-import type { PlanFieldId, PlanValues } from './plan-values.ts';
+import { type Origin, type PlanSource, valueError } from './plan-source.ts';
+import { apiVersion, type PlanFieldId, type PlanValues } from './plan-values.ts';
 
 const idByPath: ReadonlyMap<string, PlanFieldId> = new Map(
   planFieldIds.map((id) => [planField(id).path, id]),
@@ -16,12 +16,22 @@ const sections: ReadonlySet<string> = new Set(
 /**
  * Reads a plan file: YAML of the shape that `planSchema` describes. This checks each value on its
  * own; resolvePlan checks that they fit together. A null is the same as leaving the key out.
- * @throws UsageError with file, line and column for a syntax error, an unknown key or an invalid
- * value
+ * @throws UsageError with file, line and column for an empty file, a syntax error, an unknown key
+ * or an invalid value
  */
 export function parsePlan(text: string, file: string): PlanSource {
   const [document, second] = parseYaml(text, file, 'core');
-  if (!document) return emptySource;
+  if (!document) {
+    throw new UsageError('the plan is empty; write settings into it, or run without a plan file', {
+      position: { file, line: 1, column: 1 },
+    });
+  }
+  if (isKubernetesObject(document.value)) {
+    throw new UsageError(
+      `these are Kubernetes manifests and not a plan; use --manifests ${file} (the flag once for each path, a glob in quotes)`,
+      { position: document.positionOf([]) },
+    );
+  }
   if (second) {
     throw new UsageError('a plan file has only one YAML document; this is a second one', {
       position: second.positionOf([]),
@@ -49,6 +59,11 @@ export function parsePlan(text: string, file: string): PlanSource {
     origins[id] = origin;
   }
   return { values: values as PlanValues, origins };
+}
+
+function isKubernetesObject(value: unknown): boolean {
+  if (!isMap(value) || typeof value.apiVersion !== 'string') return false;
+  return value.kind !== undefined && value.apiVersion !== apiVersion;
 }
 
 /** Points to the wrong part of the value, if it has parts. */

@@ -1,5 +1,5 @@
 import { topologyNames } from '../model/plan.ts';
-import { choice, duration, flag, integer, listOf, text } from './codec/codec.ts';
+import { choice, duration, flag, integer, listOf, paths, text } from './codec/codec.ts';
 import { authSource, imagePair, isDnsLabel } from './codec/setup.ts';
 import { setupSteps } from './codec/setup-steps.ts';
 import { certificateSource, keyPairSource } from './codec/tls.ts';
@@ -20,9 +20,10 @@ export const setupFields = {
     path: 'setup.manifests',
     flag: 'manifests',
     placeholder: 'PATH',
-    codec: text(),
+    codec: paths(),
     defaultText: 'the shipped ones',
-    description: 'your own manifests: a file, a folder or a kustomization',
+    description:
+      'your own manifests: a file, a folder, a glob, a kustomization or - for standard input (repeatable)',
     of: (plan) => plan.setup.manifests,
   },
   chart: {

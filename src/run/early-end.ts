@@ -1,5 +1,6 @@
 import { describeError } from '../model/errors.ts';
 import type { Wrong } from '../model/wrong.ts';
+import { withScriptCause } from './setup/start/script-cause.ts';
 import { NothingToCount, SetupBroken, type Stage, TooLittleLoad } from './stage.ts';
 
 /** Whether the story ended early for a reason that is itself a result. */
@@ -14,11 +15,12 @@ export function isAnswer(error: unknown): boolean {
  */
 export async function realEnd(
   error: unknown,
-  { provider, signal }: Pick<Stage, 'provider' | 'signal'>,
+  { provider, signal, setup, recorder }: Pick<Stage, 'provider' | 'signal' | 'setup' | 'recorder'>,
 ): Promise<unknown> {
   if (!isAnswer(error)) return error;
+  const pods = [...recorder.world.pods.values()].map(({ pod }) => pod);
   return provider.list('Pod', null, signal).then(
-    () => error,
+    () => (error instanceof SetupBroken ? withScriptCause(error, setup.objects, pods) : error),
     (gone: unknown) => (signal.aborted ? error : gone),
   );
 }

@@ -1,4 +1,4 @@
-import { parseDurationMs } from '../../model/duration.ts';
+import { durationPattern, parseDurationMs } from '../../model/duration.ts';
 import { didYouMean } from '../../model/suggestion.ts';
 import { parseBoolean } from '../boolean.ts';
 
@@ -68,6 +68,28 @@ export function text(
   };
 }
 
+/**
+ * One path or several. The value is one text with a path on each line, because reports and stored
+ * plans have a text here. Commas do not separate, because paths and globs may contain them.
+ */
+export function paths(): Codec<string> {
+  const one = text();
+  const read = (value: unknown) => {
+    const items = (Array.isArray(value) ? value : [value]).map(one.fromYaml);
+    if (items.length === 0 || items.includes(undefined)) return undefined;
+    const lines = items.join('\n').split('\n');
+    return lines.flatMap((line) => line.trim() || []).join('\n');
+  };
+  return {
+    ...plain,
+    expected: 'a path, or a list of paths',
+    schema: { anyOf: [one.schema, { type: 'array', minItems: 1, items: one.schema }] },
+    fromYaml: read,
+    fromText: read,
+    join: (values) => values.join('\n'),
+  };
+}
+
 export function integer(min: number, max: number): Codec<number> {
   const read = (value: unknown) =>
     typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max
@@ -104,7 +126,7 @@ export function duration(): Codec<number> {
   return {
     ...plain,
     expected: 'a duration above 0 with its unit, e.g. 500ms, 5s, 2m',
-    schema: { type: 'string', pattern: '^\\d+(\\.\\d+)?(ms|s|m|h)$' },
+    schema: { type: 'string', pattern: durationPattern.source },
     fromYaml: read,
     fromText: read,
     toYaml: (ms) => (ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`),

@@ -1,5 +1,5 @@
 import type { AwaitedObject, SetupStep } from '../../model/plan.ts';
-import { type Codec, listOf, text } from './codec.ts';
+import { type Codec, listOf, paths, text } from './codec.ts';
 import { stepList } from './maps.ts';
 
 const deeds = ['manifests', 'chart', 'command'] as const;
@@ -13,8 +13,8 @@ export function setupSteps(): Codec<readonly SetupStep[]> {
     {
       manifests: {
         key: 'manifests',
-        codec: text(),
-        description: 'Manifests to apply: a file, a folder or a kustomization',
+        codec: paths(),
+        description: 'Manifests to apply: files, folders, globs or kustomizations',
       },
       chart: { key: 'chart', codec: text(), description: 'A Helm chart to apply' },
       command: {

@@ -6,6 +6,7 @@ import { formatPlan } from '../../plan/format.ts';
 import { headline } from '../answers.ts';
 import type { Comparison } from '../compare/compare.ts';
 import { mostTelling } from '../most-telling.ts';
+import { replayOf } from '../replay.ts';
 import { timeText } from '../time-text.ts';
 import { besideLastTime } from './beside-last-time.ts';
 import { checkList } from './check-list.ts';
@@ -73,17 +74,19 @@ function chartsOf(
 }
 
 function settings(report: Report): Markup {
-  const { plan, environment, phases, run, tool } = report;
+  const { plan, environment, phases, tool } = report;
   const rows = phases
     .slice(0, mostPhases)
     .map(
       ({ name, beginMs, endMs }) =>
         html`<tr><th scope="row">${name}</th><td>${formatMs(beginMs)}</td><td>${formatMs(endMs - beginMs)}</td></tr>`,
     );
+  const replay = replayOf(plan);
   const remarks = environment.fidelity.map((line) => html`<li>${line}</li>`);
   return html`<section id="settings" tabindex="-1"><h2>Settings, and how to run it again</h2>
 <p>Version ${tool.version}, Node ${environment.host.node} on ${environment.host.platform} with ${environment.host.cpus} processors. ${timeText(report)}</p>
-<pre>redis-k8s-chaos run plan.yaml --seed ${run.seed}</pre>
+<p>Run this ${replay.where}:</p>
+<pre>${replay.command}</pre>
 <details><summary>plan.yaml</summary><pre>${formatPlan(plan)}</pre></details>
 <details><summary>phases</summary><table><thead><tr><th scope="col">phase</th><th scope="col">begun</th><th scope="col">took</th></tr></thead><tbody>${rows}</tbody></table>${phases.length > mostPhases ? html`<p>${phases.length - mostPhases} more are in report.json.</p>` : nothing}</details>
 ${remarks.length > 0 ? html`<details><summary>what this provider does otherwise</summary><ul class="plain">${remarks}</ul></details>` : nothing}

@@ -1,5 +1,6 @@
 import { loadNeeds } from '../../checker/guards/load.ts';
 import { DeadlineError } from '../../model/errors.ts';
+import { isTooSlow, throwIfTooSlow } from '../../workload/page-pattern.ts';
 import { type Stage, TooLittleLoad } from '../stage.ts';
 import { waitPatiently } from '../watch/patience.ts';
 import { startPulse } from '../watch/pulse.ts';
@@ -38,11 +39,17 @@ export async function startLoad(stage: Stage, keys: RunKeys, page: Page): Promis
     },
     onSample: (sample) => recorder.record({ kind: 'generator', ...sample }),
   });
-  const drain = () => {
+  const stop = () => {
     pulse[Symbol.dispose]();
     return load.drain();
   };
-  return { ...load, drain, [Symbol.asyncDispose]: drain, contradiction: () => repeated.first };
+  return {
+    ...load,
+    [Symbol.asyncDispose]: stop,
+    // Pages that were not searched would look like an outage, so such a history is never judged.
+    drain: () => stop().then(() => throwIfTooSlow(pattern)),
+    contradiction: () => (isTooSlow(pattern) ? '--pattern takes too long' : repeated.first),
+  };
 }
 
 /**

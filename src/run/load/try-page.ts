@@ -1,6 +1,7 @@
 import { formatMs } from '../../model/duration.ts';
 import { numberOn } from '../../workload/http-answer.ts';
 import { countingNumbers } from '../../workload/page-number.ts';
+import { throwIfTooSlow, UserPattern } from '../../workload/page-pattern.ts';
 import { pageRequest } from '../../workload/page-request.ts';
 import type { ObservedStage } from '../stage.ts';
 import { expiresInMs } from './counter-keys.ts';
@@ -63,6 +64,7 @@ export async function tryPage(
   for (const pattern of patterns) {
     const page = { ...site, path, pattern };
     const key = await keyOfPage(stage, page);
+    throwIfTooSlow(pattern);
     if ('why' in key) {
       whys.push(key);
       continue;
@@ -71,6 +73,7 @@ export async function tryPage(
     const raised = mayRaise ? await raiseApart(stage, page, [key.key]) : null;
     if (patterns.length > 1 && raised?.keys.length === 0) continue;
     const spread = await spreadCounter(stage, page, key);
+    throwIfTooSlow(pattern);
     if (spread !== null) return failed(spread);
     if (raised === null || (raised.seen.grown && raised.seen.value >= key.shown)) {
       return lasting(stage, page, key);
@@ -112,11 +115,13 @@ async function patternsOf(
   page: Site & { readonly path: string },
   body: string,
 ): Promise<readonly RegExp[] | Standing> {
-  const { pattern } = stage.setup.app;
+  const given = stage.plan.load.pattern;
+  const pattern = given === null ? stage.setup.app.pattern : new UserPattern(given);
   if (numberOn(body, pattern) !== null) return [pattern];
+  throwIfTooSlow(pattern);
   const shown = `shows ${shortText(body)}`;
-  if (stage.plan.load.pattern !== null) {
-    const why = `${shown}, where --pattern ${stage.plan.load.pattern} finds no number`;
+  if (given !== null) {
+    const why = `${shown}, where --pattern ${given} finds no number`;
     return { why, stands: true };
   }
   const bodies = [body];

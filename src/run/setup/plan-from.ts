@@ -1,11 +1,10 @@
 import { randomInt } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { findFault } from '../../fault/catalogue.ts';
-import { UsageError } from '../../model/errors.ts';
 import type { Plan } from '../../model/plan.ts';
 import { parsePlan } from '../../plan/parse.ts';
 import type { PlanSource } from '../../plan/plan-source.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
+import { inputLabel, readInputText } from '../../platform/input-text.ts';
 
 /**
  * Combines the plan file with flags or inputs into one plan.
@@ -15,9 +14,10 @@ export async function planFrom(
   planPath: string | null,
   flags: PlanSource,
   provider: 'auto' | 'kind',
+  signal?: AbortSignal,
 ): Promise<Plan> {
-  const text = planPath === null ? null : await readPlanFile(planPath);
-  const file = text === null || planPath === null ? null : parsePlan(text, planPath);
+  const text = planPath === null ? null : await readInputText(planPath, 'the plan', signal);
+  const file = text === null || planPath === null ? null : parsePlan(text, inputLabel(planPath));
   return resolvePlan(file, flags, {
     seed: randomInt(2 ** 32),
     provider,
@@ -26,12 +26,4 @@ export async function planFrom(
       overlaps: (fault) => findFault(fault).overlaps,
     },
   });
-}
-
-async function readPlanFile(path: string): Promise<string> {
-  try {
-    return await readFile(path, 'utf8');
-  } catch (cause) {
-    throw new UsageError(`cannot read the plan ${path}: ${(cause as Error).message}`, { cause });
-  }
 }

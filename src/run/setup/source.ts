@@ -1,3 +1,4 @@
+import { crlfWarnings } from '../../kube/crlf-scripts.ts';
 import { loadManifests } from '../../kube/manifests.ts';
 import { renderChart } from '../../kube/render/chart.ts';
 import type { ProgramSearch } from '../../kube/render/kustomize-program.ts';
@@ -25,10 +26,12 @@ export async function objectsOf(
   if (setup.chart !== null) {
     const { chart: path, values, set = [] } = setup;
     const namespace = provider.namespace ?? where.namespace;
-    return renderChart({ path, values, set, namespace }, search);
+    const { objects, remarks } = await renderChart({ path, values, set, namespace }, search);
+    return { objects, remarks: [...remarks, ...crlfWarnings(objects)] };
   }
   if (setup.manifests !== null) {
-    return { objects: await loadManifests(setup.manifests, search), remarks: [] };
+    const objects = await loadManifests(setup.manifests, search);
+    return { objects, remarks: crlfWarnings(objects) };
   }
   const objects = await shippedManifests(setup.topology ?? 'cluster', {
     nodeTimeoutMs: setup.nodeTimeoutMs ?? shippedNodeTimeoutMs,

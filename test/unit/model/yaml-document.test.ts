@@ -69,7 +69,9 @@ describe('what does not parse is a UsageError with its position', () => {
       return `a${i + 1}: &a${i + 1} [${row}]`;
     });
     const bomb = `a0: &a0 [x]\n${rows.join('\n')}\n`;
-    expect(() => parseYaml(bomb, 'f.yaml', 'kubernetes')).toThrow('f.yaml:1:1: not valid YAML');
+    expect(() => parseYaml(bomb, 'f.yaml', 'kubernetes')).toThrow(
+      /^f\.yaml:7:\d+: with its aliases expanded, the file exceeds the limit/,
+    );
   });
 });
 

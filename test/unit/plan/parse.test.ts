@@ -46,8 +46,8 @@ keep: on-failure
     });
   });
 
-  it('takes an empty file, an empty section and a null for "not given"', () => {
-    expect(parsePlan('# nothing\n', 'p').values).toEqual({});
+  it('takes an empty map, an empty section and a null for "not given"', () => {
+    expect(parsePlan('{}\n', 'p').values).toEqual({});
     expect(parsePlan('setup:\nfaults: {name: null}\n', 'p').values).toEqual({});
   });
 

@@ -18,7 +18,7 @@ function resolve(
     label: `--${id}`,
     texts: [text],
   }));
-  return resolvePlan(parsePlan(file, 'p.yaml'), readPlanOptions(options), {
+  return resolvePlan(file === '' ? null : parsePlan(file, 'p.yaml'), readPlanOptions(options), {
     ...defaults,
     ...changed,
   });

@@ -43,3 +43,9 @@ test('says file and line of what is not JSON, or of what is not wanted', () => {
   expect(() => readNdjson(path, refuse)).toThrow(UsageError);
   expect(() => readNdjson(path, refuse)).toThrow(/lines\.ndjson:2:1: .*two is not wanted/);
 });
+
+test.each(['', '\n'])('refuses a line beyond the limit with its number (line end %j)', (end) => {
+  const long = () => read(`1\n2\n${'x'.repeat(32 * 2 ** 20 + 1)}${end}`);
+  expect(long).toThrow(UsageError);
+  expect(long).toThrow('lines.ndjson:3:1: the line is longer than the limit of 32 MiB');
+});

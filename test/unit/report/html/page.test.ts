@@ -247,7 +247,7 @@ describe('report.html', () => {
 
   test('says how to run it again, and has the verdict as text to paste', () => {
     const [, settings = ''] = pageOf().split('<section id="settings"');
-    expect(settings).toContain('redis-k8s-chaos run plan.yaml --seed 7');
+    expect(settings).toContain('run report/plan.yaml --seed 7 --report-dir report-replay');
     expect(settings).toContain('topology: cluster');
     const red = pageOf({ promotedMs: null, releasedMs: 52_000, backMs: 56_000, endMs: 130_000 });
     const [, pasted = ''] = /<pre class="whole">([\s\S]*?)<\/pre>/.exec(red) ?? [];

@@ -563,3 +563,12 @@ describe('a page that counts on POST', () => {
     });
   });
 });
+
+test('a --pattern that backtracks without end is a usage error', async () => {
+  const page = counting('hits', (n) => `I have been hit ${n} times since the last deployment.`);
+  const load = { pattern: String.raw`(?:.*)*(\d+) visits` };
+  await expect(found({ ports: [{ port: 80, page }], load })).rejects.toMatchObject({
+    name: 'UsageError',
+    message: expect.stringContaining('takes too long'),
+  });
+});

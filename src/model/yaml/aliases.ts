@@ -1,0 +1,80 @@
+import { isAlias, isMap, isScalar, isSeq, type ParsedNode } from 'yaml';
+import { inputLimits, mebibytes } from '../input-limits.ts';
+import { type Refuse, tooDeep } from './tokens.ts';
+
+/** How much a file holds so far with its aliases expanded. */
+export interface ExpandedSize {
+  values: number;
+  characters: number;
+}
+
+interface Anchor {
+  readonly node: ParsedNode;
+  /** Null while the node is still being read. */
+  size: (ExpandedSize & { readonly levels: number }) | null;
+}
+
+/**
+ * Replaces each alias by the node that it names, refuses repeated keys, and adds to `total`. The
+ * library does the first two in quadratic time, and limits the number of aliases instead of their size.
+ */
+export function expandAliases(root: ParsedNode, total: ExpandedSize, refuse: Refuse): void {
+  const anchors = new Map<string, Anchor>();
+  /** The deepest level reached within the node that is being read. */
+  let deepest = 0;
+
+  function add(at: ParsedNode, values: number, characters: number, depth: number): void {
+    total.values += values;
+    total.characters += characters;
+    deepest = Math.max(deepest, depth);
+    if (depth > inputLimits.depth) throw refuse(at.range[0], tooDeep);
+    if (total.values <= inputLimits.values && total.characters <= inputLimits.fileBytes) return;
+    const limit = `${inputLimits.values} values or ${mebibytes(inputLimits.fileBytes)}`;
+    throw refuse(at.range[0], `with its aliases expanded, the file exceeds the limit of ${limit}`);
+  }
+
+  function expand(node: ParsedNode, depth: number): ParsedNode {
+    if (isAlias(node)) {
+      const name = `the alias *${node.source}`;
+      const anchor = anchors.get(node.source);
+      if (!anchor) throw refuse(node.range[0], `not valid YAML: ${name} has no anchor before it`);
+      if (!anchor.size) throw refuse(node.range[0], `${name} is inside the value that it names`);
+      add(node, anchor.size.values, anchor.size.characters, depth + anchor.size.levels);
+      return anchor.node;
+    }
+    if (node.anchor === undefined) return expandWithin(node, depth);
+    const anchor: Anchor = { node, size: null };
+    anchors.set(node.anchor, anchor);
+    const before = { ...total, deepest };
+    deepest = depth;
+    expandWithin(node, depth);
+    anchor.size = {
+      values: total.values - before.values,
+      characters: total.characters - before.characters,
+      levels: deepest - depth,
+    };
+    deepest = Math.max(deepest, before.deepest);
+    return node;
+  }
+
+  function expandWithin(node: ParsedNode, depth: number): ParsedNode {
+    if (isScalar(node)) add(node, 1, node.source.length, depth);
+    else add(node, 1, 0, depth + 1);
+    if (isSeq<ParsedNode>(node)) node.items = node.items.map((item) => expand(item, depth + 1));
+    if (!isMap<ParsedNode, ParsedNode | null>(node)) return node;
+    const keys = new Set<unknown>();
+    for (const pair of node.items) {
+      const [offset] = pair.key.range;
+      pair.key = expand(pair.key, depth + 1);
+      if (!isScalar(pair.key)) {
+        throw refuse(offset, 'a key must be text; if this is a {{ template }}, render it first');
+      }
+      if (keys.has(pair.key.value)) throw refuse(offset, 'not valid YAML: Map keys must be unique');
+      keys.add(pair.key.value);
+      if (pair.value !== null) pair.value = expand(pair.value, depth + 1);
+    }
+    return node;
+  }
+
+  expand(root, 0);
+}

@@ -1,0 +1,56 @@
+import { CST, Lexer, Parser } from 'yaml';
+import { inputLimits } from '../input-limits.ts';
+
+/** Makes the error for a problem at an offset of the text. */
+export type Refuse = (offset: number, message: string) => Error;
+
+export const tooDeep = `maps and lists are nested deeper than the limit of ${inputLimits.depth} levels`;
+
+/** The lexer's own markers, which are not part of the text. */
+const markers: ReadonlySet<string> = new Set([CST.DOCUMENT, CST.FLOW_END, CST.SCALAR]);
+
+/**
+ * The syntax tree of a text. It feeds the library's parser token by token, to stop at a limit before
+ * memory is spent and to start a new document where one JSON object follows another, as kubectl does.
+ */
+export function* syntaxTree(
+  text: string,
+  onNewLine: (offset: number) => void,
+  refuse: Refuse,
+): Generator<CST.Token> {
+  onNewLine(0);
+  if (hasTooManyTokens(text)) {
+    throw refuse(0, `more than the limit of ${inputLimits.tokens} YAML tokens; split the file`);
+  }
+  const parser = new Parser(onNewLine);
+  const isWellFormed = text.isWellFormed();
+  let isAfterRootMap = false;
+  for (const lexeme of new Lexer().lex(text)) {
+    const { offset } = parser;
+    if (isAfterRootMap && lexeme === '{') {
+      yield* parser.end();
+      yield* parser.next(CST.DOCUMENT);
+    }
+    yield* parser.next(lexeme);
+    // Besides the collections, the stack holds the document and one scalar.
+    if (parser.stack.length > inputLimits.depth + 2) throw refuse(offset, tooDeep);
+    if (!isWellFormed && parser.type !== 'comment' && !lexeme.isWellFormed()) {
+      throw refuse(offset, 'this text is neither UTF-8 nor UTF-16; save the file as UTF-8');
+    }
+    if (lexeme.trim() !== '') isAfterRootMap = lexeme === '}' && isRootFlow(parser.stack);
+  }
+  yield* parser.end();
+}
+
+function isRootFlow(stack: readonly CST.Token[]): boolean {
+  return stack.length === 2 && stack[1]?.type === 'flow-collection';
+}
+
+function hasTooManyTokens(text: string): boolean {
+  if (text.length <= inputLimits.tokens) return false;
+  let count = 0;
+  for (const lexeme of new Lexer().lex(text)) {
+    if (!markers.has(lexeme) && ++count > inputLimits.tokens) return true;
+  }
+  return false;
+}

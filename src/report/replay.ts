@@ -1,0 +1,25 @@
+import type { Plan } from '../model/plan.ts';
+
+/** How to run the plan of a report again. */
+export interface Replay {
+  /** Where and with what the command works. Paths in a plan are relative to the working folder. */
+  readonly where: string;
+  readonly command: string;
+}
+
+/** The replay writes to a folder of its own, because a run empties its report folder. */
+export function replayOf({ reportDir, seed, setup }: Plan): Replay {
+  const folder = reportDir.replace(/(?<=.)\/+$/, '').replace(/^-/, './-');
+  const paths = [setup, ...(setup.steps ?? [])].flatMap(
+    (step) => step.manifests?.split('\n') ?? [],
+  );
+  const isPiped = paths.some((path) => /^(-|\/dev\/stdin)$/.test(path));
+  return {
+    where: `in the folder where this run was started${isPiped ? ', with the same manifests on standard input' : ''}`,
+    command: `redis-k8s-chaos run ${shellWord(`${folder}/plan.yaml`)} --seed ${seed} --report-dir ${shellWord(`${folder}-replay`)}`,
+  };
+}
+
+function shellWord(text: string): string {
+  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
+}

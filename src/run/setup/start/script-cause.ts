@@ -1,0 +1,27 @@
+import { crlfScripts } from '../../../kube/crlf-scripts.ts';
+import type { KubeObject } from '../../../model/kube-object.ts';
+import { type PodState, workloadOf } from '../../../model/pod.ts';
+import { SetupBroken } from '../../stage.ts';
+
+/**
+ * Adds to a failed start that a container which is not ready runs a script with CRLF. Its log says
+ * only "No such file or directory" about a file that exists.
+ */
+export function withScriptCause(
+  error: SetupBroken,
+  objects: readonly KubeObject[],
+  pods: readonly PodState[],
+): SetupBroken {
+  const script = crlfScripts(objects).find(({ workload, container }) =>
+    pods.some(
+      (pod) =>
+        workloadOf(pod) === workload &&
+        pod.containers.some(({ name, ready }) => name === container && !ready),
+    ),
+  );
+  if (script === undefined) return error;
+  return new SetupBroken(`${error.message}; ${script.problem}`, {
+    cause: error.cause,
+    wrong: error.wrong,
+  });
+}
