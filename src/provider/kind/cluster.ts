@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { systemClock } from '../../platform/clock.ts';
-import { runOrThrow, runProcess } from '../../platform/process.ts';
+import { runProcess } from '../../platform/process.ts';
 import { waitFor } from '../../platform/wait.ts';
 import type { Undo } from '../provider.ts';
 import { giveUpAddresses } from './address-claim.ts';
@@ -47,6 +47,28 @@ export async function refuseTakenName(
   if (nodes.length === 0) return;
   throw new UsageError(
     `a kind cluster ${name} exists already (${nodes.map((node) => node.name).join(', ')})`,
+  );
+}
+
+/**
+ * Kubernetes 1.35 and later do not start on cgroup v1, and kind 0.31 and later default to them.
+ * kubeadm would say so only after minutes.
+ * @throws InfrastructureError that names an image that does start
+ */
+export function refuseCgroupV1(
+  kind: KindProgram,
+  runtime: ContainerRuntime,
+  nodeImage: string | null,
+): void {
+  if (!runtime.cgroupV1) return;
+  const [, major, minor] = /^v(\d+)\.(\d+)/.exec(kind.version) ?? [];
+  // Only the tags of kind's own images are known to be Kubernetes versions.
+  const [, kubernetes] = /(?:^|\/)kindest\/node:v1\.(\d+)\./.exec(nodeImage ?? '') ?? [];
+  const tooNew =
+    nodeImage === null ? Number(major) > 0 || Number(minor) >= 31 : Number(kubernetes) >= 35;
+  if (!tooNew) return;
+  throw new InfrastructureError(
+    `${runtime.program} uses cgroup v1, on which Kubernetes 1.35 and later do not start, and ${nodeImage ?? `the default node image of kind ${kind.version}`} is that new: add --node-image kindest/node:v1.34.3, or switch the host to cgroup v2`,
   );
 }
 
@@ -154,35 +176,4 @@ export async function undoKindCluster(undo: Undo, signal: AbortSignal): Promise<
     throw new InfrastructureError(`unknown container program in ${JSON.stringify(undo)}`);
   }
   await deleteKindCluster(provider, name, kubeconfig, signal);
-}
-
-/** @throws UsageError for a local image that does not exist */
-export async function refuseMissingImages(
-  runtime: ContainerRuntime,
-  images: readonly string[],
-  signal: AbortSignal,
-): Promise<void> {
-  for (const image of images) {
-    const options = { timeoutMs: 20_000, signal };
-    const { exitCode } = await runProcess(runtime.program, ['image', 'inspect', image], options);
-    if (exitCode === 0) continue;
-    throw new UsageError(
-      `image ${image} should be loaded into the cluster, but ${runtime.program} does not have it: build or pull it first`,
-    );
-  }
-}
-
-export async function loadImages(
-  kind: KindProgram,
-  runtime: ContainerRuntime,
-  name: string,
-  images: readonly string[],
-  signal: AbortSignal,
-): Promise<void> {
-  if (images.length === 0) return;
-  await runOrThrow(kind.path, ['load', 'docker-image', ...images, '--name', name], {
-    timeoutMs: 300_000,
-    signal,
-    env: { ...process.env, KIND_EXPERIMENTAL_PROVIDER: runtime.program },
-  });
 }

@@ -1,3 +1,4 @@
+import { formatMs } from '../../model/duration.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import { runOrThrow, runProcess } from '../../platform/process.ts';
 
@@ -10,26 +11,37 @@ export interface ContainerRuntime {
    * Windows, in Docker Desktop, when rootless, or when the daemon is on another host.
    */
   readonly direct: boolean;
+  /** Set when its containers run under cgroup v1. */
+  readonly cgroupV1?: true;
 }
 
-const infoFormat = '{{.ServerVersion}}\n{{.OperatingSystem}}\n{{json .SecurityOptions}}';
-const probeTimeoutMs = 10_000;
+const infoFormat =
+  '{{.ServerVersion}}\n{{.OperatingSystem}}\n{{json .SecurityOptions}}\n{{.CgroupVersion}}';
+/** The first call can take long, for example while Docker Desktop wakes its virtual machine. */
+const probeTimeoutMs = 60_000;
+
+interface Probe {
+  readonly signal: AbortSignal;
+  readonly env: NodeJS.ProcessEnv;
+  readonly timeoutMs: number;
+}
 
 /**
  * Finds Docker or else Podman, and checks that it answers. `KIND_EXPERIMENTAL_PROVIDER` (kind's own
- * variable) decides when it is set.
+ * variable) decides when it is set. A Docker that hangs is an error, and no reason to use Podman.
  * @throws InfrastructureError with the next step
  */
 export async function findContainerRuntime(
   signal: AbortSignal,
   env: NodeJS.ProcessEnv = process.env,
+  timeoutMs = probeTimeoutMs,
 ): Promise<ContainerRuntime> {
   const wanted = env.KIND_EXPERIMENTAL_PROVIDER;
   const programs = wanted === 'podman' ? ['podman'] : wanted === 'docker' ? ['docker'] : null;
   const failures: string[] = [];
   for (const program of programs ?? ['docker', 'podman']) {
-    const found =
-      program === 'docker' ? await askDocker(signal, env) : await askPodman(signal, env);
+    const probe = { signal, env, timeoutMs };
+    const found = program === 'docker' ? await askDocker(probe) : await askPodman(probe);
     if (typeof found !== 'string') return found;
     failures.push(found);
   }
@@ -38,49 +50,53 @@ export async function findContainerRuntime(
   );
 }
 
-async function askDocker(
-  signal: AbortSignal,
-  env: NodeJS.ProcessEnv,
-): Promise<ContainerRuntime | string> {
-  const answer = await ask('docker', ['info', '--format', infoFormat], signal, env);
+async function askDocker(probe: Probe): Promise<ContainerRuntime | string> {
+  const answer = await ask('docker', ['info', '--format', infoFormat], probe);
   if (typeof answer === 'string') return answer;
-  const [version = '', system = '', security = ''] = answer.stdout.split('\n');
+  const [version = '', system = '', security = '', cgroup] = answer.stdout.split('\n');
   if (answer.exitCode !== 0 || version === '') return `docker does not answer: ${answer.stderr}`;
-  const remote = /^(tcp|ssh|http)/.test(env.DOCKER_HOST ?? '');
+  const remote = /^(tcp|ssh|http)/.test(probe.env.DOCKER_HOST ?? '');
   const desktop = /Docker Desktop/i.test(system) || process.platform !== 'linux';
   const direct = !remote && !desktop && !security.includes('rootless');
-  return { program: 'docker', version, direct };
+  return { program: 'docker', version, direct, ...(cgroup === '1' && { cgroupV1: true }) };
 }
 
-async function askPodman(
-  signal: AbortSignal,
-  env: NodeJS.ProcessEnv,
-): Promise<ContainerRuntime | string> {
-  const answer = await ask('podman', ['info', '--format', 'json'], signal, env);
+async function askPodman(probe: Probe): Promise<ContainerRuntime | string> {
+  const answer = await ask('podman', ['info', '--format', 'json'], probe);
   if (typeof answer === 'string') return answer;
   if (answer.exitCode !== 0) return `podman does not answer: ${answer.stderr}`;
   const info = JSON.parse(answer.stdout) as {
-    host?: { security?: { rootless?: boolean }; serviceIsRemote?: boolean };
+    host?: { security?: { rootless?: boolean }; serviceIsRemote?: boolean; cgroupVersion?: string };
     version?: { Version?: string };
   };
   const rootless = info.host?.security?.rootless ?? true;
   const direct = process.platform === 'linux' && !rootless && info.host?.serviceIsRemote !== true;
-  return { program: 'podman', version: info.version?.Version ?? 'unknown', direct };
+  return {
+    program: 'podman',
+    version: info.version?.Version ?? 'unknown',
+    direct,
+    ...(info.host?.cgroupVersion === 'v1' && { cgroupV1: true }),
+  };
 }
 
 async function ask(
   program: string,
   args: readonly string[],
-  signal: AbortSignal,
-  env: NodeJS.ProcessEnv,
+  probe: Probe,
 ): Promise<{ exitCode: number; stdout: string; stderr: string } | string> {
   try {
-    const done = await runProcess(program, args, { timeoutMs: probeTimeoutMs, signal, env });
+    const done = await runProcess(program, args, probe);
     const stderr = done.stderr.toString('utf8').trim().slice(0, 400);
     return { exitCode: done.exitCode, stdout: done.stdout.toString('utf8'), stderr };
   } catch (error) {
     if (!(error instanceof InfrastructureError)) throw error;
-    const { code } = (error.cause ?? {}) as { code?: string };
+    // It started, since only a failed start has a cause.
+    if (error.cause === undefined) {
+      throw new InfrastructureError(
+        `\`${program} info\` did not answer within ${formatMs(probe.timeoutMs)}: restart ${program}, choose the other runtime with KIND_EXPERIMENTAL_PROVIDER, or use --provider embedded`,
+      );
+    }
+    const { code } = error.cause as { code?: string };
     return code === 'ENOENT' ? `${program} is not installed` : error.message;
   }
 }

@@ -11,7 +11,8 @@ interface KindDownload extends DownloadOptions {
 const kindReleases = 'https://github.com/kubernetes-sigs/kind/releases/download';
 
 /**
- * Downloads kind and compares it with its published checksum.
+ * Downloads kind and compares it with the checksum published in the same release. That detects a
+ * damaged download, but not a replaced release.
  * @returns the path of the program
  * @throws InfrastructureError
  */

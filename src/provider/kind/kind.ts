@@ -14,8 +14,7 @@ import {
   deleteHalfMadeCluster,
   deleteKindCluster,
   type KindClusterUndo,
-  loadImages,
-  refuseMissingImages,
+  refuseCgroupV1,
   refuseTakenName,
 } from './cluster.ts';
 import { type ContainerRuntime, findContainerRuntime } from './container-runtime.ts';
@@ -23,6 +22,7 @@ import { reachCluster } from './host-access.ts';
 import { innerUndos } from './inner-undos.ts';
 import { findKind, type KindProgram } from './kind-program.ts';
 import { createLoadBalancing, mappedNodePorts } from './load-balancer.ts';
+import { loadImages, refuseMissingImages } from './load-images.ts';
 import { createNodeDisturbances, onNode } from './node-disturbance.ts';
 import { createNodePower } from './node-power.ts';
 import { killFirstScript } from './node-scripts.ts';
@@ -59,6 +59,7 @@ export async function openKind(options: KindOptions): Promise<ApiProvider> {
   const { clusterName, signal, log } = options;
   const runtime = await findContainerRuntime(signal); // first: without it nothing is downloaded
   const kind = await findKind(options.kindVersion, log, signal);
+  refuseCgroupV1(kind, runtime, options.nodeImage);
   await refuseTakenName(runtime, clusterName, signal);
   await refuseMissingImages(runtime, options.loadImages, signal);
   const folder = join(options.stateDir, 'kind');
@@ -93,10 +94,12 @@ async function start(
   const { clusterName, nodes, nodeImage, namespace, signal, log, undo } = options;
   const expectDirect = options.access !== 'mapped' && runtime.direct;
   const mappedPorts = expectDirect ? [] : mappedNodePorts;
-  log(`creating kind cluster ${clusterName} (kind ${kind.version}, ${nodes} nodes)`);
+  log(
+    `creating kind cluster ${clusterName} (kind ${kind.version} at ${kind.path}, ${runtime.program} ${runtime.version}, ${nodes} ${nodes === 1 ? 'node' : 'nodes'})`,
+  );
   const cluster = { name: clusterName, nodes, nodeImage, kubeconfig, mappedPorts };
   await createKindCluster(kind, runtime, cluster, log, signal);
-  await loadImages(kind, runtime, clusterName, options.loadImages, signal);
+  await loadImages(kind, runtime, clusterName, options.loadImages, log, signal);
 
   const access = await reachCluster(runtime, cluster, undo, log, signal);
   const direct = options.access !== 'mapped' && access.direct;

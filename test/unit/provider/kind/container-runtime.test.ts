@@ -1,15 +1,18 @@
-import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { InfrastructureError, UsageError } from '../../../../src/model/errors.ts';
 import {
   clusterConfig,
+  refuseCgroupV1,
   refuseTakenName,
   undoKindCluster,
 } from '../../../../src/provider/kind/cluster.ts';
 import { findContainerRuntime } from '../../../../src/provider/kind/container-runtime.ts';
 import { findKind } from '../../../../src/provider/kind/kind-program.ts';
+import { loadImages } from '../../../../src/provider/kind/load-images.ts';
 import { containerIdOf } from '../../../../src/provider/kind/self-container.ts';
 
 /** Goal: what is missing is said at once, with the next step. Method: programs of our own on PATH. */
@@ -70,6 +73,56 @@ test('podman is asked where docker is missing, or where kind is told to use it',
   await program('docker', "printf '28.0.1\\nDebian\\n[]\\n'");
   const env = { PATH: path, KIND_EXPERIMENTAL_PROVIDER: 'podman' };
   expect(await findContainerRuntime(signal, env)).toEqual(rootless);
+});
+
+test('a docker that hangs is an error, although podman would answer', async () => {
+  await program('docker', 'exec /bin/sleep 600');
+  await program('podman', "echo '{}'");
+  const message = await failure(findContainerRuntime(signal, { PATH: path }, 200));
+  expect(message).toMatch(/`docker info` did not answer within .*restart docker/);
+});
+
+test('on cgroup v1 a node image of Kubernetes 1.35 or later is refused, naming one that starts', async () => {
+  const check = async (version: string, nodeImage: string | null) => {
+    const runtime = await findContainerRuntime(signal, { PATH: path });
+    refuseCgroupV1({ path: 'kind', version }, runtime, nodeImage);
+  };
+  const advice = /cgroup v1.*--node-image kindest\/node:v1\.34/;
+  await program('podman', `echo '{"host":{"cgroupVersion":"v1"}}'`);
+  await expect(check('v0.31.0', null)).rejects.toThrow(advice);
+  await program('docker', "printf '28.0.1\\nDebian\\n[]\\n1\\n'");
+  await expect(check('v0.33.0', null)).rejects.toThrow(advice);
+  await expect(check('v0.30.0', 'kindest/node:v1.35.0')).rejects.toThrow(advice);
+  await expect(check('v0.30.0', null)).resolves.toBeUndefined();
+  await expect(check('v0.33.0', 'kindest/node:v1.34.4')).resolves.toBeUndefined();
+  await expect(check('v0.33.0', 'own/node:v1.40.0')).resolves.toBeUndefined();
+  await program('docker', "printf '28.0.1\\nDebian\\n[]\\n2\\n'");
+  await expect(check('v0.33.0', null)).resolves.toBeUndefined();
+});
+
+test.each([
+  ['has --platform', '--output --platform', 'save --platform linux/arm64 --output'],
+  ['has no --platform', '--output', 'save --output'],
+])('images are saved by a runtime that %s and loaded as archives', async (_, help, save) => {
+  const calls = join(path, 'calls');
+  const answers = `"save --help") echo '${help}';; "image inspect") echo linux/arm64;;`;
+  await program('runtime', `case "$1 $2" in ${answers} *) echo "$*" >> ${calls};; esac`);
+  await program('kind', `echo "kind $*" >> ${calls}`);
+  const runtime = { program: join(path, 'runtime') as 'podman', version: '1', direct: true };
+  const kind = { path: join(path, 'kind'), version: 'v0.33.0' };
+  const images = ['app:1', 'registry:5000/app', 'app:latest'];
+  const logged: string[] = [];
+  await loadImages(kind, runtime, 'rkc-1', images, (line) => logged.push(line), signal);
+  const text = await readFile(calls, 'utf8');
+  const [archive = '', folder = ''] = /(\S+)\/image\.tar/.exec(text) ?? [];
+  expect(text.trim().split('\n')).toEqual(
+    images.flatMap((image) => [
+      `${save} ${archive} ${image}`,
+      `kind load image-archive ${archive} --name rkc-1`,
+    ]),
+  );
+  expect(existsSync(folder)).toBe(false);
+  expect(logged.map((line) => /pulls (\S+) although/.exec(line)?.[1])).toEqual(images.slice(1));
 });
 
 test('kind on PATH is taken when no version or its own is asked for', async () => {
