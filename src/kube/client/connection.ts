@@ -2,7 +2,9 @@ import type { KubeConfig, RequestContext } from '@kubernetes/client-node';
 import { Agent, type Dispatcher, request } from 'undici';
 import { InfrastructureError } from '../../model/errors.ts';
 import { systemClock } from '../../platform/clock.ts';
-import { apiError, isTransient, KubeNetworkError } from './errors.ts';
+import { apiError, isTransient, KubeApiError, KubeNetworkError } from './errors.ts';
+import { credentialError, withExecInfo } from './exec-plugin.ts';
+import { proxyFromEnvironment } from './proxy.ts';
 
 /**
  * The cluster to use: a kubeconfig file (null for `$KUBECONFIG` or `~/.kube/config`) and one of its
@@ -42,7 +44,7 @@ export interface KubeConnection {
   readonly context: string;
   readonly config: KubeConfig;
   /**
-   * Sends the request once.
+   * Sends the request once; after a 401, which changes nothing, once more with new credentials.
    * @throws KubeApiError, KubeNetworkError, or the signal's reason
    */
   send(request: KubeRequest, signal: AbortSignal): Promise<string>;
@@ -71,21 +73,57 @@ export async function readKubeConfig(kubeconfig: string | null): Promise<KubeCon
   return config;
 }
 
-/** Reads the kubeconfig and sends nothing yet. */
-export async function connectKube(target: KubeTarget): Promise<KubeConnection> {
+/** Our own kind clusters are on this host's container network, where no proxy leads. */
+const ownContextPrefix = 'kind-rkc-';
+
+/** Reads the kubeconfig, and adds what kubectl does and client-node leaves out. */
+async function loadContext(target: KubeTarget, env: NodeJS.ProcessEnv) {
   const config = await readKubeConfig(target.kubeconfig);
   if (target.context !== null) config.setCurrentContext(target.context);
-  const cluster = config.getCurrentCluster();
-  if (!cluster) {
+  const context = config.getCurrentContext();
+  const given = config.getCurrentCluster();
+  if (!given) {
     throw new InfrastructureError(
-      `the kubeconfig ${target.kubeconfig ?? '(default)'} has no cluster for context ${config.getCurrentContext()}`,
+      `the kubeconfig ${target.kubeconfig ?? '(default)'} has no cluster for context ${context}`,
     );
   }
-  const server = cluster.server.replace(/\/$/, '');
+  const proxyUrl =
+    given.proxyUrl ||
+    (context.startsWith(ownContextPrefix) ? null : proxyFromEnvironment(given.server, env));
+  const cluster = proxyUrl ? { ...given, proxyUrl } : given;
+  const user = config.getCurrentUser();
+  config.clusters = config.clusters.map((one) => (one === given ? cluster : one));
+  config.users = config.users.map((one) => (one === user ? withExecInfo(one, given) : one));
+  return { config, context, server: given.server.replace(/\/$/, '') };
+}
+
+/** Reads the kubeconfig and sends nothing yet. */
+export async function connectKube(
+  target: KubeTarget,
+  env: NodeJS.ProcessEnv = process.env,
+): Promise<KubeConnection> {
+  const first = await loadContext(target, env);
+  const { context, server } = first;
+  let { config } = first;
   const ownAgent = new Agent();
   let dispatcher: Dispatcher | null = null;
 
   async function send(spec: KubeRequest, signal: AbortSignal): Promise<string> {
+    const used = config;
+    try {
+      return await sendOnce(spec, signal);
+    } catch (error) {
+      if (!(error instanceof KubeApiError && error.status === 401)) throw error;
+      // client-node keeps a plugin's token until it expires; a new KubeConfig asks the plugin again.
+      const renewed = await loadContext({ ...target, context }, env).catch(() => null);
+      if (renewed?.server !== server) throw error;
+      if (config === used) config = renewed.config;
+      dispatcher = null; // a client certificate may have been renewed
+      return sendOnce(spec, signal);
+    }
+  }
+
+  async function sendOnce(spec: KubeRequest, signal: AbortSignal): Promise<string> {
     signal.throwIfAborted();
     const deadline = AbortSignal.timeout(spec.timeoutMs ?? requestTimeoutMs);
     const ended = AbortSignal.any([signal, deadline]);
@@ -110,7 +148,6 @@ export async function connectKube(target: KubeTarget): Promise<KubeConnection> {
       });
       const text = await answer.body.text();
       if (answer.statusCode >= 200 && answer.statusCode < 300) return text;
-      if (answer.statusCode === 401) dispatcher = null; // a client certificate may have been renewed
       throw apiError(spec.what, answer.statusCode, text);
     } catch (error) {
       if (signal.aborted) throw signal.reason;
@@ -121,8 +158,10 @@ export async function connectKube(target: KubeTarget): Promise<KubeConnection> {
 
   return {
     server,
-    context: config.getCurrentContext(),
-    config,
+    context,
+    get config() {
+      return config;
+    },
     send,
     async sendPersistently(spec, signal) {
       const endUs = systemClock.nowUs() + retryWindowMs * 1000;
@@ -162,7 +201,9 @@ async function authenticate(config: KubeConfig): Promise<Authentication> {
       dispatcher = given;
     },
   };
-  await config.applySecurityAuthentication(context as unknown as RequestContext);
+  await config.applySecurityAuthentication(context as unknown as RequestContext).catch((cause) => {
+    throw credentialError(config.getCurrentUser(), cause);
+  });
   return { headers, dispatcher };
 }
 

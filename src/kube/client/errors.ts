@@ -39,6 +39,17 @@ export class KubeNetworkError extends InfrastructureError {
   }
 }
 
+/** The kubeconfig's user gave no credentials, so nothing was sent. */
+export class KubeCredentialError extends InfrastructureError {
+  override readonly name: string = 'KubeCredentialError';
+  /** Whether another attempt may work: a plugin asks its own servers. */
+  readonly transient: boolean;
+  constructor(message: string, transient: boolean) {
+    super(message);
+    this.transient = transient;
+  }
+}
+
 export function isNotFound(error: unknown): boolean {
   return error instanceof KubeApiError && error.status === 404;
 }
@@ -76,6 +87,7 @@ export function isConflict(error: unknown): boolean {
 /** Whether the error may be temporary: no answer, throttling, or an API server that is starting. */
 export function isTransient(error: unknown): boolean {
   if (error instanceof KubeNetworkError) return true;
+  if (error instanceof KubeCredentialError) return error.transient;
   if (!(error instanceof KubeApiError) || typedPatch.test(error.detail)) return false;
   return [429, 500, 502, 503, 504].includes(error.status);
 }
