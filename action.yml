@@ -1,6 +1,6 @@
 name: Redis on Kubernetes chaos check
 author: redis-k8s-chaos
-description: Deletes the master of a Redis on Kubernetes under load, and tells with evidence whether it survives and whether anybody loses a write
+description: Deletes the master of a Redis on Kubernetes under load and checks failover, recovery and lost writes
 branding:
   icon: activity
   color: red

@@ -1,7 +1,9 @@
 /** The command line: reads arguments and environment, calls down, sets the exit code. */
+
 import { parseArguments } from './cli/arguments.ts';
 import { errorJson } from './cli/error-json.ts';
 import { describeError, InterruptedError, UsageError } from './model/errors.ts';
+import { printable, printableJson } from './model/printable.ts';
 import { exitCodes } from './model/verdict.ts';
 import { exitProcess } from './platform/exit.ts';
 import { healWhenUnexpected, outliveOutput } from './platform/unexpected.ts';
@@ -66,9 +68,9 @@ async function main(argv: readonly string[]): Promise<number> {
 }
 
 function exitCodeOf(error: unknown): number {
-  process.stderr.write(`redis-k8s-chaos: ${describeError(error)}\n`);
+  process.stderr.write(printable(`redis-k8s-chaos: ${describeError(error)}\n`));
   if (process.argv.includes('--json')) {
-    process.stdout.write(`${JSON.stringify({ error: errorJson(error, null) }, null, 2)}\n`);
+    process.stdout.write(printableJson({ error: errorJson(error, null) }));
   }
   if (error instanceof UsageError) return exitCodes.usage;
   return error instanceof InterruptedError ? exitCodes.interrupted : exitCodes.error;

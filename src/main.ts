@@ -1,6 +1,8 @@
 /** The Action's main step: runs the step, then ends the process. */
+
 import { mainStep } from './action/main-step.ts';
 import { describeError, InterruptedError } from './model/errors.ts';
+import { printable } from './model/printable.ts';
 import { exitProcess } from './platform/exit.ts';
 import { healWhenUnexpected, outliveOutput } from './platform/unexpected.ts';
 import { agentArgument } from './provider/embedded/agent-command.ts';
@@ -18,7 +20,7 @@ async function runStep(): Promise<number> {
   try {
     return (await mainStep(abort.signal)) === 'success' ? 0 : 1;
   } catch (error) {
-    process.stderr.write(`redis-k8s-chaos: ${describeError(error)}\n`);
+    process.stderr.write(`redis-k8s-chaos: ${printable(describeError(error))}\n`);
     return 1;
   }
 }

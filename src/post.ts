@@ -1,6 +1,8 @@
 /** The Action's post step: undoes what a killed main step left, then ends the process. */
+
 import { postStep } from './action/post-step.ts';
 import { describeError, InterruptedError } from './model/errors.ts';
+import { printable } from './model/printable.ts';
 import { exitProcess } from './platform/exit.ts';
 
 /** The last steps of a cancelled job get 5 minutes. Each undo has its own, shorter deadline. */
@@ -15,7 +17,7 @@ async function runStep(): Promise<number> {
     const until = AbortSignal.any([abort.signal, AbortSignal.timeout(timeoutMs)]);
     return (await postStep(until)) === 'success' ? 0 : 1;
   } catch (error) {
-    process.stderr.write(`redis-k8s-chaos: cannot clean up: ${describeError(error)}\n`);
+    process.stderr.write(`redis-k8s-chaos: cannot clean up: ${printable(describeError(error))}\n`);
     return 1;
   }
 }

@@ -1,8 +1,8 @@
 import { isAbsolute, relative } from 'node:path';
-import * as core from '@actions/core';
 import type { Position, UsageError } from '../model/errors.ts';
 import type { Finding } from '../model/finding.ts';
 import type { PlaceOf } from './manifest-place.ts';
+import { logAnnotation } from './step-log.ts';
 
 interface Annotation {
   readonly level: 'error' | 'warning' | 'notice';
@@ -41,9 +41,8 @@ export function annotationsOf(
 }
 
 export function annotate(annotations: readonly Annotation[]): void {
-  const say = { error: core.error, warning: core.warning, notice: core.notice };
   for (const { level, title, message, position } of annotations) {
-    say[level](message, { title, ...(position ? inFile(position) : {}) });
+    logAnnotation(level, message, { title, ...(position ? inFile(position) : {}) });
   }
 }
 
@@ -51,7 +50,7 @@ export function annotate(annotations: readonly Annotation[]): void {
 export function annotateUsageError(error: UsageError): void {
   const { position } = error;
   const title = 'redis-k8s-chaos: wrong usage';
-  core.error(error.message, { title, ...(position && inFile(position)) });
+  logAnnotation('error', error.message, { title, ...(position && inFile(position)) });
 }
 
 function inFile({ file, line, column }: Position) {

@@ -2,6 +2,7 @@ import { join, resolve } from 'node:path';
 import * as core from '@actions/core';
 import { describeError, UsageError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
+import { escapeControls } from '../model/printable.ts';
 import type { Report } from '../model/report.ts';
 import { systemClock } from '../platform/clock.ts';
 import { stateDir } from '../platform/state-dir.ts';
@@ -15,12 +16,15 @@ import { defaultProvider } from './input-table.ts';
 import { type ActionInputs, readInputs } from './inputs.ts';
 import { placesIn } from './manifest-place.ts';
 import { earlyOutputs, reportOutputs, setOutputs } from './outputs.ts';
+import { logRunnerPrograms } from './runner-programs.ts';
 import { saveRun, saveVerdict } from './state.ts';
-import { logText, openStepLog } from './step-log.ts';
+import { logAnnotation, logText, openStepLog } from './step-log.ts';
 import { addToSummary, publishSummary } from './summary.ts';
 
 /** The Action's main step: from inputs to verdict. Sets outputs, summary and annotations itself. */
 export async function mainStep(signal: AbortSignal): Promise<'success' | 'failure'> {
+  // A later step that uploads the folder fails without a path, even after a wrong input.
+  setOutputs({ 'report-dir': resolve(core.getInput('report-dir') || 'report') });
   try {
     const inputs = readInputs();
     const plan = await planFrom(inputs.planPath, inputs.source, defaultProvider);
@@ -29,13 +33,13 @@ export async function mainStep(signal: AbortSignal): Promise<'success' | 'failur
     setOutputs({ verdict: 'error' });
     if (error instanceof UsageError) {
       annotateUsageError(error);
-      await addToSummary(`### redis-k8s-chaos: not run\n\n${inFence(error.message)}\n`);
+      await addToSummary(`### redis-k8s-chaos: not run\n\n${codeBlock(error.message)}\n`);
     } else if (isInterrupted(error)) {
-      core.error(`${describeError(error)}, after healing`, {
+      logAnnotation('error', `${describeError(error)}, after healing`, {
         title: 'redis-k8s-chaos: interrupted',
       });
     } else {
-      core.error(describeError(error), { title: 'redis-k8s-chaos: error' });
+      logAnnotation('error', describeError(error), { title: 'redis-k8s-chaos: error' });
     }
     return 'failure';
   }
@@ -53,6 +57,7 @@ async function run(
   saveRun({ runId, journalDir: journalDir(keptIn), keep: plan.keep });
   setOutputs(earlyOutputs(plan.seed, reportDir));
   maskPassword(plan);
+  await logRunnerPrograms(plan, signal);
 
   const progress = openStepLog(() => (systemClock.nowUs() - startUs) / 1000);
   try {
@@ -83,10 +88,10 @@ function conclude(report: Report, failOnInconclusive: boolean): 'success' | 'fai
   const line = `${report.reasons[0] ?? 'the report has the details'} (seed ${of.seed})`;
   const title = `redis-k8s-chaos: ${verdict}`;
   if (verdict === 'inconclusive' && !failOnInconclusive) {
-    core.warning(line, { title });
+    logAnnotation('warning', line, { title });
     return 'success';
   }
-  core.error(line, { title });
+  logAnnotation('error', line, { title });
   return 'failure';
 }
 
@@ -107,6 +112,7 @@ function maskPassword({ setup }: Plan): void {
   }
 }
 
-function inFence(text: string): string {
-  return `\`\`\`\`text\n${text}\n\`\`\`\``;
+/** Indented, because the text could close a fence. */
+function codeBlock(text: string): string {
+  return escapeControls(text).replaceAll(/^/gm, '    ');
 }

@@ -5,6 +5,7 @@ import type { Undo } from '../provider/provider.ts';
 import { type FoundJournal, findJournals } from '../run/undo/journal.ts';
 import { undoJournal } from '../run/undo/undo-journal.ts';
 import { type ActionState, readState } from './state.ts';
+import { logAnnotation } from './step-log.ts';
 
 /** `main` has ended when the runner starts `post`, but a killed one may still be shutting down. */
 const ownerTimeoutMs = 15_000;
@@ -32,7 +33,7 @@ export async function postStep(signal: AbortSignal): Promise<'success' | 'failur
   for (const undo of outcome.undone) core.info(`undid ${nameOf(undo)}`);
   for (const undo of outcome.kept) core.info(`kept, as asked: ${nameOf(undo)}`);
   for (const { undo, reason } of outcome.failed) {
-    core.error(`cannot undo ${nameOf(undo)}: ${reason}`, {
+    logAnnotation('error', `cannot undo ${nameOf(undo)}: ${reason}`, {
       title: `redis-k8s-chaos: left behind by run ${state.runId}`,
     });
   }

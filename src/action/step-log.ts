@@ -1,5 +1,6 @@
 import * as core from '@actions/core';
 import { progressTime } from '../model/duration.ts';
+import { printable } from '../model/printable.ts';
 import type { Progress } from '../run/watch/progress.ts';
 
 /** Waits are long and logs are read afterwards, so the present status is logged only this often. */
@@ -32,16 +33,21 @@ export function openStepLog(elapsedMs: () => number): Progress {
   };
 }
 
-/**
- * Prints text that others may have written, such as pod logs and server replies. The runner would
- * obey a line that begins like a workflow command, so such lines are prefixed with a bar.
- */
+/** Prints text that others may have written, such as pod logs and server replies. */
 export function logText(text: string, prefix = ''): void {
-  for (const line of text.trimEnd().split(/\r\n|\r|\n/)) {
-    core.info(`${prefix}${/^\s*(::|##\[)/.test(prefix + line) ? '| ' : ''}${line}`);
-  }
+  for (const line of text.trimEnd().split(/\r?\n/)) core.info(printable(`${prefix}${line}`));
+}
+
+/** The same as an annotation, which the runner prints in the log too. */
+export function logAnnotation(
+  level: 'error' | 'warning' | 'notice',
+  message: string,
+  properties: core.AnnotationProperties,
+): void {
+  const say = { error: core.error, warning: core.warning, notice: core.notice };
+  say[level](printable(message), properties);
 }
 
 function oneLine(text: string): string {
-  return text.replace(/\s+/g, ' ');
+  return printable(text.replace(/\s+/g, ' '));
 }

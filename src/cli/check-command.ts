@@ -1,6 +1,7 @@
 import { type Evaluation, evaluate } from '../checker/evaluate.ts';
 import type { Evidence } from '../checker/run-story.ts';
 import { describeError, UsageError } from '../model/errors.ts';
+import { printable, printableJson } from '../model/printable.ts';
 import type { Report } from '../model/report.ts';
 import { exitCodes } from '../model/verdict.ts';
 import { summaryText } from '../report/summary-text.ts';
@@ -22,7 +23,7 @@ export function checkCommand(invocation: {
   const { reportDir } = invocation;
   const report = judgeStored(reportDir);
   process.stdout.write(
-    invocation.json ? `${JSON.stringify(report, null, 2)}\n` : summaryText(report, reportDir),
+    invocation.json ? printableJson(report) : printable(summaryText(report, reportDir)),
   );
   return exitCodes[report.verdict];
 }

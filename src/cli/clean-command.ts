@@ -1,3 +1,4 @@
+import { printable, printableJson } from '../model/printable.ts';
 import { exitCodes } from '../model/verdict.ts';
 import { stateDir } from '../platform/state-dir.ts';
 import { journalDir } from '../run/launch.ts';
@@ -30,8 +31,10 @@ export async function cleanCommand(
       failures.push(`run ${journal.runId}: ${undo.kind}: ${reason}`);
     }
   }
-  for (const failure of failures) process.stderr.write(`redis-k8s-chaos: cannot undo ${failure}\n`);
+  for (const failure of failures) {
+    process.stderr.write(printable(`redis-k8s-chaos: cannot undo ${failure}\n`));
+  }
   if (undone === 0 && failures.length === 0) say('nothing to clean');
-  if (output.json) process.stdout.write(`${JSON.stringify({ undone, failures })}\n`);
+  if (output.json) process.stdout.write(printableJson({ undone, failures }, 0));
   return failures.length > 0 ? exitCodes.error : exitCodes.pass;
 }

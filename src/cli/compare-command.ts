@@ -1,3 +1,4 @@
+import { printable, printableJson } from '../model/printable.ts';
 import { exitCodes } from '../model/verdict.ts';
 import type { Comparison } from '../report/compare/compare.ts';
 import { comparisonMarkdown, comparisonText } from '../report/compare/comparison-text.ts';
@@ -18,12 +19,8 @@ export function compareCommand(invocation: {
 }): number {
   const { json, markdown } = invocation;
   const comparison = compareFolders(invocation);
-  const text = json
-    ? `${JSON.stringify(comparison, null, 2)}\n`
-    : markdown
-      ? comparisonMarkdown(comparison)
-      : comparisonText(comparison);
-  process.stdout.write(text);
+  const asText = markdown ? comparisonMarkdown : comparisonText;
+  process.stdout.write(json ? printableJson(comparison) : printable(asText(comparison)));
   return comparisonExitCode(comparison);
 }
 

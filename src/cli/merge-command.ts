@@ -1,5 +1,6 @@
 import { resolve, sep } from 'node:path';
 import { describeError, UsageError } from '../model/errors.ts';
+import { printable, printableJson } from '../model/printable.ts';
 import { exitCodes } from '../model/verdict.ts';
 import { type MergedReport, mergeReports } from '../report/merge/merge.ts';
 import { countsText, mergedMarkdown } from '../report/merge/merged-markdown.ts';
@@ -23,9 +24,7 @@ export function mergeCommand(invocation: {
   refuseInputs(reportDirs, reportDir);
   const merged = mergeReports(reportDirs.flatMap((folder) => reportsBelow(folder)));
   const written = writeMerged(merged, reportDir);
-  process.stdout.write(
-    json ? `${JSON.stringify(merged, null, 2)}\n` : mergedText(merged, reportDir),
-  );
+  process.stdout.write(json ? printableJson(merged) : printable(mergedText(merged, reportDir)));
   if (written === null) return exitCodes[merged.verdict];
   process.stderr.write(`redis-k8s-chaos: ${written}\n`);
   return exitCodes.error;

@@ -1,7 +1,11 @@
 import type { KubeObject } from '../model/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
+import { printable, printableJson } from '../model/printable.ts';
 import { formatPlan } from '../plan/format.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
+import { hideChartSecrets } from '../run/evidence/chart-secrets.ts';
+import { redactor } from '../run/evidence/redact.ts';
+import { secretsOf } from '../run/evidence/secrets.ts';
 import { soughtTexts } from '../run/find/found-text.ts';
 import { livePlan } from '../run/find/live-plan.ts';
 import { whereOf } from '../run/setup/open-provider.ts';
@@ -40,12 +44,15 @@ export async function planCommand(invocation: PlanInvocation): Promise<number> {
   const setup = before?.setup ?? (await prepareSetup(plan, 'r0', where));
   const objects = setup.applied.map(nameOf);
   const now = setup.existing === null || before ? [] : await livePlan(plan, setup, signal);
+  const shown = hideChartSecrets(plan, redactor(secretsOf(setup.objects, [])));
   if (invocation.json) {
-    process.stdout.write(`${JSON.stringify({ plan, objects, now }, null, 2)}\n`);
+    process.stdout.write(printableJson({ plan: shown, objects, now }));
     return 0;
   }
-  const lines = [
-    formatPlan(plan).trimEnd(),
+  const comments = [
+    ...(formatPlan(shown) === formatPlan(plan)
+      ? []
+      : ['# secret values are hidden: put them back before you run this plan']),
     ...(before === null
       ? [
           '# would look for (what answers there decides):',
@@ -59,6 +66,6 @@ export async function planCommand(invocation: PlanInvocation): Promise<number> {
           '# would then look for the Redis pods that come of it, and apply its own app and observer',
         ]),
   ];
-  process.stdout.write(`${lines.join('\n')}\n`);
+  process.stdout.write(`${formatPlan(shown)}${printable(comments.join('\n'))}\n`);
   return 0;
 }

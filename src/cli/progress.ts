@@ -1,4 +1,5 @@
 import { progressTime } from '../model/duration.ts';
+import { printable } from '../model/printable.ts';
 import type { Progress } from '../run/watch/progress.ts';
 
 interface ProgressOptions {
@@ -14,7 +15,15 @@ interface ProgressOptions {
  */
 export function openProgress(options: ProgressOptions): Progress {
   if (options.quiet) return { phase() {}, say() {}, status() {}, end() {} };
-  return options.stream.isTTY ? liveProgress(options) : plainProgress(options);
+  const shown = options.stream.isTTY ? liveProgress(options) : plainProgress(options);
+  const oneLine = (text: string) => printable(text.replaceAll('\n', ' '));
+  return {
+    phase: (name) => shown.phase(oneLine(name)),
+    say: (text) => shown.say(printable(text)),
+    status: (text) => shown.status(oneLine(text)),
+    pulse: (text) => shown.pulse?.(oneLine(text)),
+    end: () => shown.end(),
+  };
 }
 
 function plainProgress({ stream, elapsedMs }: ProgressOptions): Progress {

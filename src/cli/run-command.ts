@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { InterruptedError, WriteError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
+import { printable, printableJson } from '../model/printable.ts';
 import { exitCodes } from '../model/verdict.ts';
 import { systemClock } from '../platform/clock.ts';
 import { stateDir } from '../platform/state-dir.ts';
@@ -36,8 +37,10 @@ export async function runCommand(
     const { report, failure } = result;
     const log = join(result.reportDir, 'events.ndjson');
     const error = failure === null ? {} : { error: errorJson(failure, log) };
-    process.stdout.write(`${JSON.stringify({ ...report, ...error }, null, 2)}\n`);
-  } else process.stdout.write(summaryText(result.report, plan.reportDir, result.lastTime));
+    process.stdout.write(printableJson({ ...report, ...error }));
+  } else {
+    process.stdout.write(printable(summaryText(result.report, plan.reportDir, result.lastTime)));
+  }
   if (result.failure instanceof WriteError) {
     process.stderr.write(`redis-k8s-chaos: ${result.failure.message}\n`);
   }

@@ -1,4 +1,5 @@
 import { describeError, InfrastructureError } from '../model/errors.ts';
+import { printable } from '../model/printable.ts';
 import { exitProcess } from './exit.ts';
 
 /** All deadlines for healing are shorter, so after this it will not happen any more. */
@@ -11,7 +12,9 @@ const healingTimeoutMs = 180_000;
 export function healWhenUnexpected(end: (error: InfrastructureError) => void): void {
   process.on('uncaughtException', (error) => {
     process.exitCode = 3;
-    process.stderr.write(`redis-k8s-chaos: unexpected: ${describeError(error)}\n${frames(error)}`);
+    process.stderr.write(
+      `redis-k8s-chaos: unexpected: ${printable(describeError(error))}\n${frames(error)}`,
+    );
     end(new InfrastructureError('the tool itself failed', { cause: error }));
     setTimeout(() => exitProcess(3), healingTimeoutMs).unref();
   });

@@ -1,3 +1,5 @@
+import { escapeControls } from '../model/printable.ts';
+
 /** GitHub accepts 1 MiB for a job summary. */
 const maxBytes = 900_000;
 /** GitHub accepts 65,536 characters for a comment; whoever posts it may add a few lines. */
@@ -6,9 +8,7 @@ export const commentBytes = 60_000;
 /** Text of the servers or the user inside Markdown: no table, tag, link, mention or code of its own. */
 export function escapedCell(text: string): string {
   return (
-    text
-      .slice(0, 2000)
-      .replaceAll(/[\r\n]+/g, ' ')
+    escapeControls(text.slice(0, 2000).replaceAll(/[\r\n]+/g, ' '))
       .replaceAll('&', '&amp;')
       .replaceAll('<', '&lt;')
       .replaceAll('>', '&gt;')

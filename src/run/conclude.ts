@@ -2,6 +2,7 @@ import { UsageError } from '../model/errors.ts';
 import { besideEarlier } from '../report/compare/beside-earlier.ts';
 import type { Attempt } from './attempt.ts';
 import { endProvider } from './end-provider.ts';
+import { hideChartSecrets } from './evidence/chart-secrets.ts';
 import { publish } from './evidence/publish.ts';
 import type { Records } from './evidence/records.ts';
 import { redactError } from './evidence/redact.ts';
@@ -36,7 +37,8 @@ export async function conclude(
     throw failure;
   }
   const report = await publish({
-    ...{ plan, runId: options.runId, setup, folder, recorder, eventsFile, earlier },
+    plan: hideChartSecrets(plan, records.redact),
+    ...{ runId: options.runId, setup, folder, recorder, eventsFile, earlier },
     ...{ environment, chosen, startedAt, wallMs },
     judgement,
   });

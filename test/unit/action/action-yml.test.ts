@@ -40,6 +40,11 @@ test('action.yml has the inputs and outputs of the tables, and runs the bundle o
   });
 });
 
+test('the description is short enough for the Marketplace', () => {
+  const { description } = parse(read('action.yml')) as { description: string };
+  expect(description.length).toBeLessThan(125);
+});
+
 test('no setting of the plan has a declared default, which would win over the plan file', () => {
   const { inputs } = parse(read('action.yml')) as Metadata;
   const declared = Object.entries(inputs).filter(([, input]) => input.default !== undefined);

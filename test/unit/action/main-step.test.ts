@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { join, resolve } from 'node:path';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { mainStep } from '../../../src/action/main-step.ts';
 import { InterruptedError } from '../../../src/model/errors.ts';
 import { type FakeRunner, openRunner } from './runner.ts';
@@ -18,9 +18,34 @@ test('a wrong input is an annotation, and nothing is saved for post', async () =
   runner.with({ rate: 'fast' });
   expect(await mainStep(never)).toBe('failure');
   expect(runner.log()).toMatch(/^::error .*input rate: expected/m);
-  expect(runner.values('GITHUB_OUTPUT')).toEqual({ verdict: 'error' });
+  expect(runner.values('GITHUB_OUTPUT')).toEqual({
+    verdict: 'error',
+    'report-dir': resolve('report'),
+  });
   expect(runner.values('GITHUB_STATE')).toEqual({});
   expect(existsSync(join(runner.dir, 'temp'))).toBe(false);
+});
+
+test('after a wrong input the report folder is still the one that was asked for', async () => {
+  const dir = join(runner.dir, 'out');
+  runner.with({ rate: 'fast', 'report-dir': dir });
+  await mainStep(never);
+  expect(runner.values('GITHUB_OUTPUT')['report-dir']).toBe(dir);
+  expect(existsSync(dir)).toBe(false);
+});
+
+test('the log names the versions of the programs that the runner brings for this plan', async () => {
+  const scripts = { kind: 'echo "kind v9 $1"', podman: 'exit 1', helm: 'echo v4' };
+  for (const [name, script] of Object.entries(scripts)) {
+    writeFileSync(join(runner.dir, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  }
+  vi.stubEnv('PATH', runner.dir);
+  runner.with({ manifests: join(runner.dir, 'missing.yaml') });
+  expect(await mainStep(never)).toBe('failure');
+  expect(runner.log().match(/^runner's .*/gm)).toEqual([
+    "runner's podman: version unknown",
+    "runner's kind: kind v9 version",
+  ]);
 });
 
 test('a wrong plan is annotated where it stands', async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { logText, openStepLog } from '../../../src/action/step-log.ts';
+import { logAnnotation, logText, openStepLog } from '../../../src/action/step-log.ts';
 import { openRunner } from './runner.ts';
 
 test('a group a phase, each closed before the next', () => {
@@ -38,6 +38,20 @@ test('text of others cannot give the runner commands', () => {
   using runner = openRunner();
   logText('::set-output name=verdict::pass\n  ::error::x\r##[group]y\nfine\n');
   expect(runner.log()).toBe(
-    '| ::set-output name=verdict::pass\n|   ::error::x\n| ##[group]y\nfine\n',
+    '| ::set-output name=verdict::pass\n|   ::error::x\\u000d##\\[group]y\nfine\n',
   );
+});
+
+test('no path into the log passes on a command in the middle of a line or a control character', () => {
+  using runner = openRunner();
+  const text = 'so ##[error]x \u001b[2J';
+  let nowMs = 0;
+  const log = openStepLog(() => nowMs);
+  log.phase(text);
+  log.say(text);
+  nowMs = 11_000;
+  log.status(text);
+  logAnnotation('error', text, {});
+  const lines = runner.log().trimEnd().split('\n');
+  expect(lines).toEqual(Array(4).fill(expect.stringContaining('so ##\\[error]x \\u001b[2J')));
 });

@@ -56,3 +56,18 @@ test('a terminal has one line that changes, with time, state and pulse, and keep
 test('quiet is quiet', () => {
   expect(told(true, 60, true)).toBe('');
 });
+
+test.each([true, false])('text of a pod is printed as text (terminal: %s)', (isTTY) => {
+  let written = '';
+  const write = (text: string) => {
+    written += text;
+  };
+  const stream = { isTTY, columns: 200, write } as unknown as NodeJS.WriteStream;
+  const progress = openProgress({ stream, quiet: false, elapsedMs: () => 0 });
+  const text = '\u001b]0;title\u0007 ##[error]x';
+  progress.status(text);
+  progress.pulse?.(text);
+  progress.say(text);
+  expect(written).toContain('\\u001b]0;title\\u0007 ##\\[error]x');
+  for (const raw of ['\u001b]', '\u0007', '##[']) expect(written).not.toContain(raw);
+});
