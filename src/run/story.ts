@@ -4,6 +4,7 @@ import type { Expectation } from '../topology/topology.ts';
 import { watchOnly } from './assert-only.ts';
 import { recordServers } from './evidence/around-fault.ts';
 import { audit } from './evidence/audit.ts';
+import { keepLogsBeforeFault } from './evidence/collect-logs.ts';
 import { campaign } from './fault/campaign.ts';
 import { recoveryTimeoutMs } from './fault/fault-timing.ts';
 import { followFault } from './fault/follow-fault.ts';
@@ -103,6 +104,7 @@ async function failover(
   await livenessAnswered(stage, faultId);
   if (number === 1) await steady(stage); // a probe may have had a server killed meanwhile
   const numbers = [number, ...overlapping(stage.plan.faults, number)];
+  using _logs = await keepLogsBeforeFault(stage, faultId);
   await record('before', numbers);
   const { faults, refused } = await followFault(stage, { keys, load, expectation }, number);
   const targets = faults.flatMap((fault) => fault.targets);

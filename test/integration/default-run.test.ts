@@ -113,6 +113,13 @@ describe('the default run, of dist/cli.cjs without node_modules', () => {
     expect(toolMs + clusterMs, JSON.stringify(time)).toBeLessThanOrEqual(run.wallMs / 3);
   });
 
+  test("keeps the deleted pod's log beside that of its successor", () => {
+    const victim = stored.report.faults[0]?.target.pod;
+    const firstStart = 'No cluster configuration found';
+    expect(stored.file(`logs/f1-before/${victim}.redis.log`)).toContain(firstStart);
+    expect(stored.file(`logs/${victim}.redis.log`)).not.toContain(firstStart);
+  });
+
   test('writes the whole folder', () => {
     for (const name of [
       'summary.md',
