@@ -34,7 +34,7 @@ export function* syntaxTree(
     yield* parser.next(lexeme);
     // Besides the collections, the stack holds the document and one scalar.
     if (parser.stack.length > inputLimits.depth + 2) throw refuse(offset, tooDeep);
-    if (!isWellFormed && parser.type !== 'comment' && !lexeme.isWellFormed()) {
+    if (!isWellFormed && !lexeme.startsWith('#') && !lexeme.isWellFormed()) {
       throw refuse(offset, 'this text is neither UTF-8 nor UTF-16; save the file as UTF-8');
     }
     if (lexeme.trim() !== '') isAfterRootMap = lexeme === '}' && isRootFlow(parser.stack);

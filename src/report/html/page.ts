@@ -81,7 +81,7 @@ function settings(report: Report): Markup {
       ({ name, beginMs, endMs }) =>
         html`<tr><th scope="row">${name}</th><td>${formatMs(beginMs)}</td><td>${formatMs(endMs - beginMs)}</td></tr>`,
     );
-  const replay = replayOf(plan);
+  const replay = replayOf({ ...plan, seed: report.run.seed });
   const remarks = environment.fidelity.map((line) => html`<li>${line}</li>`);
   return html`<section id="settings" tabindex="-1"><h2>Settings, and how to run it again</h2>
 <p>Version ${tool.version}, Node ${environment.host.node} on ${environment.host.platform} with ${environment.host.cpus} processors. ${timeText(report)}</p>
