@@ -5,6 +5,8 @@
 #
 #   kubectl create configmap hit-counter-app --from-file=pod.cjs=dist/pod.cjs
 #   kubectl apply -f hit-counter.yaml
+#
+# Applied by hand it has no token, and serves only GET / (the key hits) and GET /healthz.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,6 +1,8 @@
 # The observer: looks at every Redis pod from inside the cluster, each 100 ms, and streams what changed.
-# It is told its targets over its Service, so it needs no access to the API. redis-k8s-chaos adds this
-# (and the ConfigMap hit-counter-app, whose pod.cjs it runs) and removes it.
+# It is told its targets over HTTP, so it needs no access to the API. redis-k8s-chaos adds this (with
+# the ConfigMap hit-counter-app, whose pod.cjs it runs, and a Secret with the token that every request
+# needs) and removes it. On your own cluster it is a single pod without the Service and the node
+# affinity, reached by port-forward.
 apiVersion: v1
 kind: Service
 metadata:

@@ -15,11 +15,14 @@ export interface HttpService {
   stop(lameDuckMs: number, graceMs: number): Promise<void>;
 }
 
+/** A well-formed request for something outside the run. */
+export class ForbiddenError extends Error {}
+
 const bodyLimitBytes = 1024 * 1024;
 
 /**
  * Serves HTTP on all addresses, or on `host`; port 0 takes any free port. An error from a handler
- * becomes 400 (UsageError) or 500, with its message.
+ * becomes 400 (UsageError), 403 (ForbiddenError) or 500, with its message.
  * @throws InfrastructureError when the port cannot be used
  */
 export async function serveHttp(
@@ -108,7 +111,8 @@ function send(
 
 function sendError(response: ServerResponse, error: unknown): void {
   if (response.headersSent) return void response.destroy();
-  sendText(response, error instanceof UsageError ? 400 : 500, `${describeError(error)}\n`);
+  const status = error instanceof UsageError ? 400 : error instanceof ForbiddenError ? 403 : 500;
+  sendText(response, status, `${describeError(error)}\n`);
 }
 
 /** @throws InfrastructureError when the port cannot be used */

@@ -206,7 +206,8 @@ export interface Provider {
   release(hold: HoldRef, signal: AbortSignal): Promise<void>;
   /**
    * Waits until a LoadBalancer Service has an address that this host can reach, and returns it.
-   * `servicePort` is the number of one of its ports, by default the first.
+   * `servicePort` is the number of one of its ports, by default the first. On kubeconfig a Service of
+   * another type is reached by port-forward.
    */
   endpoint(
     service: string,

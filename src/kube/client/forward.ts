@@ -26,19 +26,22 @@ const greetingBytes = 2;
 /**
  * Listens on this host and passes every connection to the pod through the API server, as `kubectl
  * port-forward` does, for things that need no address of their own. A connection that cannot be
- * passed on is closed, and the client tries again.
+ * passed on is closed, and the client tries again. A function as `to` chooses the pod for each
+ * connection.
  */
 export async function forwardPort(
   connection: KubeConnection,
-  to: PodPort,
+  to: PodPort | (() => Promise<PodPort>),
   signal: AbortSignal,
 ): Promise<Forward> {
   const open = new Set<Socket>();
-  const server = createServer({ pauseOnConnect: true }, (socket) => {
+  const server = createServer({ pauseOnConnect: true, noDelay: true }, (socket) => {
     open.add(socket);
     socket.on('error', () => socket.destroy());
     socket.once('close', () => open.delete(socket));
-    passOn(connection, to, socket, signal).catch(() => socket.destroy());
+    Promise.resolve(typeof to === 'function' ? to() : to)
+      .then((pod) => passOn(connection, pod, socket, signal))
+      .catch(() => socket.destroy());
   });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -1,13 +1,14 @@
-import { isIP } from 'node:net';
 import { type Codec, listOf, text } from './codec.ts';
 
 /** `203.0.113.0/24` or `2001:db8::/32`. */
 export const sourceRange = text({
   expected: 'an address range such as 203.0.113.0/24 (one address: /32)',
   test: (value) => {
-    const [, address = '', bits] = /^([^/%]+)\/(0|[1-9]\d{0,2})$/.exec(value) ?? [];
-    const family = isIP(address);
-    return family !== 0 && Number(bits) <= (family === 4 ? 32 : 128);
+    const [, address = '', bits] = /^([\da-f:.]+)\/(0|[1-9]\d{0,2})$/i.exec(value) ?? [];
+    if (address.includes(':')) return URL.canParse(`http://[${address}]`) && Number(bits) <= 128;
+    // The URL parser also takes short and octal forms, which it then writes differently.
+    const isIpv4 = /^[\d.]+$/.test(address) && URL.parse(`http://${address}`)?.host === address;
+    return isIpv4 && Number(bits) <= 32;
   },
 });
 

@@ -4,8 +4,9 @@ import { UsageError } from '../../model/errors.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { ledgerKey } from '../../redis/ledger-key.ts';
 import { addresses, type Environment, integer, oneOf, requiredText } from '../environment.ts';
-import { type HttpService, sendText, serveHttp } from '../http.ts';
+import { ForbiddenError, type HttpService, sendText, serveHttp } from '../http.ts';
 import { loginsOf } from '../logins.ts';
+import { sendUnauthorized, tokenCheck } from '../token.ts';
 import { ClusterCounter } from './cluster-counter.ts';
 import type { Counter, CounterResult } from './counter.ts';
 import { DetectingCounter } from './detecting-counter.ts';
@@ -20,18 +21,28 @@ const statusOf = { ok: 200, rejected: 503, indeterminate: 504 } as const;
  * The hit-counter of docs/design/contract.md: `GET /` and `GET /?key=K` increment a counter. `GET
  * /healthz` only says that this process works and nothing about Redis, because restarting the app
  * when Redis is away would not help.
+ *
+ * Only `/healthz` and the public page (`GET /`, which counts `hits`) answer without `RKC_TOKEN`'s
+ * token. With it, the keys of the run `RKC_RUN_ID` can be counted too. `RKC_PAGE=none` is for a
+ * Redis in which `hits` may be the user's key.
  * @throws UsageError for an invalid environment, InfrastructureError when the port cannot be used
  */
 export async function startHitCounter(env: Environment, host?: string): Promise<HttpService> {
+  const hasToken = tokenCheck(env.RKC_TOKEN);
+  const keyPrefix = env.RKC_TOKEN ? `rkc:${requiredText(env, 'RKC_RUN_ID')}:` : null;
+  const hasPage = oneOf(env, 'RKC_PAGE', ['public', 'none']) === 'public';
+  const isOwnKey = (key: string) =>
+    key === 'hits' ? hasPage : keyPrefix !== null && key.startsWith(keyPrefix);
   const counter = counterOf(env);
   const replicas = integer(env, 'WAIT_REPLICAS', 0, { low: 0, high: 100 });
   const timeoutMs = integer(env, 'WAIT_TIMEOUT_MS', 100, { low: 1, high: 10_000 });
   const wait = replicas > 0 ? { replicas, timeoutMs } : null;
   const newOpId = opIds();
 
-  const hit = async (key: string, request: IncomingMessage, response: ServerResponse) => {
+  const hit = async (key: string, givenOpId: string | null, response: ServerResponse) => {
     checkKey(key);
-    const opId = opIdOf(request) ?? newOpId();
+    if (!isOwnKey(key)) throw new ForbiddenError('the key does not belong to this run');
+    const opId = givenOpId ?? newOpId();
     const result = copied(await counter.increment({ key, opId, wait }), replicas);
     sendText(
       response,
@@ -44,13 +55,18 @@ export async function startHitCounter(env: Environment, host?: string): Promise<
   };
   const service = await serveHttp(
     (request, response) => {
-      if (request.method !== 'GET') return sendText(response, 405, 'only GET\n');
-      const url = request.url ?? '/';
-      if (url === '/') return hit('hits', request, response);
-      if (url === '/healthz') return sendText(response, 200, 'ok\n');
-      const { pathname, searchParams } = new URL(url, 'http://hit-counter');
-      if (pathname !== '/') return sendText(response, 404, 'GET /, GET /?key=K or GET /healthz\n');
-      return hit(searchParams.get('key') ?? 'hits', request, response);
+      const [path, query] = splitUrl(request.url ?? '/');
+      const isGet = request.method === 'GET';
+      if (isGet && path === '/healthz') return sendText(response, 200, 'ok\n');
+      const key = query === '' ? null : new URLSearchParams(query).get('key');
+      if (!hasToken(request)) {
+        if (!(isGet && path === '/' && key === null && hasPage)) return sendUnauthorized(response);
+        // In a run, an id from outside could pass for one of its operations in the ledger.
+        return hit('hits', keyPrefix === null ? opIdOf(request) : null, response);
+      }
+      if (!isGet) return sendText(response, 405, 'only GET\n');
+      if (path !== '/') return sendText(response, 404, 'GET /, GET /?key=K or GET /healthz\n');
+      return hit(key ?? 'hits', opIdOf(request), response);
     },
     integer(env, 'PORT', 5000, { low: 0, high: 65535 }),
     host,
@@ -62,6 +78,11 @@ export async function startHitCounter(env: Environment, host?: string): Promise<
       counter.close();
     },
   };
+}
+
+function splitUrl(url: string): readonly [path: string, query: string] {
+  const at = url.indexOf('?');
+  return at < 0 ? [url, ''] : [url.slice(0, at), url.slice(at + 1)];
 }
 
 function counterOf(env: Environment): Counter {

@@ -1,5 +1,6 @@
 import type { NodeView } from '../../model/view.ts';
 import { openRunQueue } from '../../platform/run-queue.ts';
+import type { AllowedAddresses } from './allowed-addresses.ts';
 import type { EventLog } from './event-log.ts';
 import type { ClientRequest, Probes, Target } from './observer-protocol.ts';
 import { PlainClient } from './plain-client.ts';
@@ -13,6 +14,7 @@ const tellEveryMs = 1000;
 export class ObservedServers {
   readonly #options: WatchOptions;
   readonly #log: EventLog;
+  readonly #allowed: AllowedAddresses;
   /** By uid, in the order in which their views last changed. */
   readonly #watches = new Map<string, TargetWatch>();
   readonly #probes = new Map<string, Probe>();
@@ -26,9 +28,10 @@ export class ObservedServers {
   readonly #telling: NodeJS.Timeout;
   readonly #runDelay = openRunQueue();
 
-  constructor(options: WatchOptions, log: EventLog) {
+  constructor(options: WatchOptions, log: EventLog, allowed: AllowedAddresses) {
     this.#options = options;
     this.#log = log;
+    this.#allowed = allowed;
     this.#telling = setInterval(() => {
       for (const watch of this.#watches.values()) watch.tellOffset();
       this.#tellLooks();
@@ -39,6 +42,7 @@ export class ObservedServers {
    * Replaces the list of servers. Those that stay (same uid, address and kind) are not disturbed.
    */
   watch(targets: readonly Target[]): void {
+    this.#allowed.addPods(targets);
     const wanted = new Map(targets.map((target) => [target.uid, target]));
     this.#owners.clear();
     for (const [uid, watch] of [...this.#watches]) {
@@ -56,6 +60,7 @@ export class ObservedServers {
           this.#watches.delete(target.uid);
           this.#watches.set(target.uid, watch);
           this.#owners.clear();
+          this.#allowed.addAnnounced(view);
           const turn = (this.#turns.get(target.uid) ?? 0) + 1;
           this.#turns.set(target.uid, turn);
           this.#log.append({ kind: 'view', view, turn }, atUs);

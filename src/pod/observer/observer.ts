@@ -4,9 +4,11 @@ import { UsageError } from '../../model/errors.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { kernelClock } from '../../platform/kernel-clock.ts';
 import { parseAddress } from '../../redis/address.ts';
-import { type Environment, integer } from '../environment.ts';
+import { type Environment, integer, requiredText } from '../environment.ts';
 import { type HttpService, readJson, sendJson, sendText, serveHttp } from '../http.ts';
 import { loginsOf } from '../logins.ts';
+import { sendUnauthorized, tokenCheck } from '../token.ts';
+import { AllowedAddresses } from './allowed-addresses.ts';
 import { ArmedUndos, checkUndos } from './armed-undos.ts';
 import { ask } from './ask.ts';
 import { EventLog } from './event-log.ts';
@@ -37,10 +39,13 @@ const lastWritesMs = 100;
 /**
  * The observer looks at every server from inside the cluster and reports changes
  * (observer-protocol.ts). It needs no access to the API, because the run tells it which servers
- * there are.
+ * there are. Every route but `GET /healthz` needs the token in `RKC_TOKEN`. `RKC_SERVICES` names the
+ * Services to which it may connect, separated by commas.
  * @throws UsageError for an invalid environment, InfrastructureError when the port cannot be used
  */
 export async function startObserver(env: Environment, host?: string): Promise<HttpService> {
+  const hasToken = tokenCheck(requiredText(env, 'RKC_TOKEN'));
+  const allowed = new AllowedAddresses(env.RKC_SERVICES ? env.RKC_SERVICES.split(',') : []);
   const logins = loginsOf(env);
   const clock = systemClock;
   const boot = randomUUID();
@@ -50,7 +55,7 @@ export async function startObserver(env: Environment, host?: string): Promise<Ht
   );
   const log = new EventLog(clock);
   const pollMs = integer(env, 'POLL_MS', 100, { low: 10, high: 60_000 });
-  const servers = new ObservedServers({ logins, pollMs, clock }, log);
+  const servers = new ObservedServers({ logins, pollMs, clock }, log, allowed);
   let keys: readonly string[] = [];
   // Each master is told of every key: one that does not own it refuses, or has nothing to delete.
   const removeKeys = async () => {
@@ -73,6 +78,7 @@ export async function startObserver(env: Environment, host?: string): Promise<Ht
     },
     'PUT /undos': async (request, response) => {
       const { undos } = checkUndos(await readJson(request));
+      await allowed.require(...undos.map(({ address }) => address));
       armed.replace(undos);
       sendJson(response, { undos: undos.length });
     },
@@ -92,30 +98,39 @@ export async function startObserver(env: Environment, host?: string): Promise<Ht
     },
     'PUT /clients': async (request, response) => {
       const { clients } = checkClients(await readJson(request));
+      await allowed.require(...clients.map(({ address }) => address));
       servers.write(clients);
       sendJson(response, { clients: clients.length });
     },
     'POST /ask': async (request, response) => {
       const body = checkAsk(await readJson(request));
+      await allowed.require(body.address);
       const replies = await ask(body, body.argvs ?? [body.argv ?? []], logins);
       sendJson(response, body.argvs ? { replies } : replies[0]);
     },
     'POST /greet': async (request, response) => {
       const { address, timeoutMs } = checkGreet(await readJson(request));
+      await allowed.require(address);
       sendJson(response, await greet(parseAddress(address), timeoutMs));
     },
     'POST /scrape': async (request, response) => {
       const { address, timeoutMs } = checkScrape(await readJson(request));
+      await allowed.require(address);
       sendJson(response, await scrape(parseAddress(address), timeoutMs));
     },
     'POST /read': async (request, response) => {
-      sendJson(response, await naiveRead(checkRead(await readJson(request)), logins));
+      const body = checkRead(await readJson(request));
+      // The hops after the seed are announced by the server that is asked.
+      await allowed.require(body.seed);
+      sendJson(response, await naiveRead(body, logins));
     },
   };
   const service = await serveHttp(
     (request, response) => {
       const [path = '/'] = (request.url ?? '/').split('?');
-      const route = routes[`${request.method} ${path}`];
+      const name = `${request.method} ${path}`;
+      if (name !== 'GET /healthz' && !hasToken(request)) return sendUnauthorized(response);
+      const route = routes[name];
       if (route) return route(request, response);
       sendText(response, 404, `there are: ${Object.keys(routes).join(', ')}\n`);
     },

@@ -15,8 +15,6 @@ export interface ExistingOptions {
   readonly namespace: string | null;
   /** The Secrets that the plan names. No others are read. */
   readonly secrets: readonly string[];
-  /** Whether our own pods need credentials or certificates, for which we create a Secret. */
-  readonly login: boolean;
   /** Whether something will be broken, and not only looked at. */
   readonly breaks: boolean;
 }
@@ -71,7 +69,7 @@ export async function readExisting(
  * The rights that a run needs for an existing set-up: to read it, to create its own pods, and to
  * break one.
  */
-function existingRights({ login, breaks }: ExistingOptions): readonly Right[] {
+function existingRights({ breaks }: ExistingOptions): readonly Right[] {
   const own = ['get', 'list', 'create', 'patch', 'delete'] as const;
   return [
     ...rights('', 'pods', ...own),
@@ -81,7 +79,7 @@ function existingRights({ login, breaks }: ExistingOptions): readonly Right[] {
     ...rights('apps', 'statefulsets', 'get', 'list'),
     ...['deployments', 'replicasets', 'daemonsets'].flatMap((kind) => rights('apps', kind, 'list')),
     ...rights('discovery.k8s.io', 'endpointslices', 'list'),
-    ...(login ? rights('', 'secrets', ...own) : []),
+    ...rights('', 'secrets', ...own), // our pods get the run's token through one
     ...(breaks
       ? [
           ...rights('', 'pods/exec', 'get', 'create'),

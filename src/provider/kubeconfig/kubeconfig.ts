@@ -3,6 +3,7 @@ import { connectKube, type KubeConnection, readKubeConfig } from '../../kube/cli
 import { type Forward, forwardPort } from '../../kube/client/forward.ts';
 import { getObject, listObjects, serverVersion } from '../../kube/client/read.ts';
 import { findResource } from '../../kube/client/resource.ts';
+import { ownImage } from '../../kube/images.ts';
 import { runLabel } from '../../kube/labels.ts';
 import { describeError, InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
@@ -16,6 +17,7 @@ import { podRuns } from './pod-runs.ts';
 import { createReaper } from './reaper.ts';
 import { removeSelected } from './removal.ts';
 import { optionalRights, runRights } from './run-rights.ts';
+import { serviceForwards } from './service-forward.ts';
 
 export interface KubeconfigOptions extends ProviderOptions {
   /** The kubeconfig file; null for `$KUBECONFIG` or `~/.kube/config`. */
@@ -27,7 +29,7 @@ export interface KubeconfigOptions extends ProviderOptions {
   readonly runId: string;
   /** Whether pods will be held down. */
   readonly holds?: boolean;
-  /** The image for our own pods; left out for `node:24`. */
+  /** The image for our own pods; left out for the default. */
   readonly podImage?: string;
   /**
    * How long the cluster may take to give a LoadBalancer an address, by default 5 minutes, because
@@ -69,8 +71,9 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
     if (!adopted) await ensureNamespace(connection, namespace, runId, signal);
     const ofRun = ownershipOf(connection, namespace, runId);
     const forwards: Forward[] = [];
+    const internal = serviceForwards(connection, namespace);
     const fidelity: string[] = [];
-    const image = options.podImage ?? 'node:24';
+    const image = options.podImage ?? ownImage;
     const reaper = createReaper(connection, { namespace, runId, image });
     // The reaper starts while the set-up does. If it fails, the first hold reports that.
     if (options.holds) reaper.start(signal).catch(() => {});
@@ -105,7 +108,8 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
         return forward;
       },
       narrow: (selector) => `${selector},${runLabel}=${runId}`,
-      endpoint: (service, during, servicePort) =>
+      endpoint: async (service, during, servicePort) =>
+        (await internal.open(service, during, servicePort)) ??
         awaitEndpoint(
           {
             connection,
@@ -113,13 +117,15 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
             service,
             servicePort,
             timeoutMs: options.addressTimeoutMs ?? defaultAddressTimeoutMs,
+            unreachable:
+              'the load balancer may be internal or may not admit this host: see --service-annotation and --source-range',
             assign: async () =>
               'the cluster has not given it an address: that takes a load balancer controller (a cloud, MetalLB, k3s)',
           },
           during,
         ),
       end: async (kept, during) => {
-        await Promise.all(forwards.map((forward) => forward[Symbol.asyncDispose]()));
+        await Promise.all([...forwards, internal].map((forward) => forward[Symbol.asyncDispose]()));
         if (kept) return; // its undo stays in the journal
         await removeRun(connection, namespace, runId, during);
         await options.undo.done(undoId);

@@ -38,6 +38,8 @@ interface EndpointWait {
   /** The number of the Service's port; left out for its first. */
   readonly servicePort: number | undefined;
   readonly timeoutMs: number;
+  /** The advice for an address that does not answer although pods are ready behind it. */
+  readonly unreachable?: string;
   /**
    * Called while the Service has no address. Assigns one, or says what it is waiting for. The
    * result may also be another place where the Service can be reached.
@@ -87,7 +89,8 @@ export async function awaitEndpoint(options: EndpointWait, signal: AbortSignal):
         return { done: true, value: endpoint };
       }
       const seen = `${endpoint.host}:${endpoint.port} is ${answer}, ${ready.length} ready endpoints`;
-      return { done: false, seen };
+      const isCutOff = ready.length > 0 && options.unreachable !== undefined;
+      return { done: false, seen: isCutOff ? `${seen}; ${options.unreachable}` : seen };
     },
   );
 }

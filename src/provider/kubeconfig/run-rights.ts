@@ -9,7 +9,8 @@ const own = ['get', 'list', 'create', 'patch', 'delete'] as const;
 
 /**
  * The rights that a run needs to create its set-up in somebody's namespace: to create, change and
- * remove each kind of its objects, and to read pods, execute commands in them and delete them.
+ * remove each kind of its objects, and to read pods, execute commands in them, forward ports to
+ * them and delete them.
  */
 export async function runRights(
   connection: KubeConnection,
@@ -38,6 +39,7 @@ export async function runRights(
     ...rights('', 'serviceaccounts', 'get'), // no pod is admitted before `default` exists
     ...rights('', 'pods', ...own),
     ...rights('', 'pods/exec', 'get', 'create'),
+    ...rights('', 'pods/portforward', 'get', 'create'),
     ...rights('', 'pods/log', 'get'),
     ...rights('discovery.k8s.io', 'endpointslices', 'list'),
   ];

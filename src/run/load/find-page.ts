@@ -1,5 +1,6 @@
 import { UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
+import { tokenHeader } from '../../pod/token.ts';
 import { authorityOf } from '../../redis/address.ts';
 import { ownPattern } from '../../workload/http-target.ts';
 import { mostRedirects } from '../../workload/page-request.ts';
@@ -113,5 +114,6 @@ async function tryPages(stage: ObservedStage, site: Site): Promise<CountingPage 
 export async function ownPage({ setup, provider, signal }: ObservedStage): Promise<Page> {
   const origin = `http://${authorityOf(await provider.endpoint(setup.app.service, signal))}`;
   const found = { key: 'hits', shown: 0, master: null };
-  return { origin, headers: {}, port: null, path: '/', pattern: ownPattern, ...found };
+  const headers = tokenHeader(setup.token);
+  return { origin, headers, port: null, path: '/', pattern: ownPattern, ...found };
 }

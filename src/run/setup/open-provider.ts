@@ -40,7 +40,6 @@ export async function whereOf(plan: Plan, runId: string, signal: AbortSignal): P
     {
       ...{ kubeconfig, context, allowContext, namespace },
       secrets: sources.flatMap((source) => (source.kind === 'secret' ? [source.name] : [])),
-      login: sources.length > 0,
       breaks: !plan.faults.assertOnly,
     },
     signal,

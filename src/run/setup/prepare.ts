@@ -10,8 +10,10 @@ import { isShipped, type Plan } from '../../model/plan.ts';
 import { ownPattern } from '../../workload/http-target.ts';
 import { refuseUnfit, withoutIdleHolds } from '../fault/fault-needs.ts';
 import { operatorsIn } from '../find/operators.ts';
+import { newAccess } from './harness/access.ts';
 import { besideTheirs } from './harness/beside.ts';
 import { credentialsOf } from './harness/credentials.ts';
+import { mayExpose, shippedExposure, withLoadBalancerSettings } from './harness/exposure.ts';
 import { loadEntry, theirAppService } from './harness/load-entry.ts';
 import { harnessObjects } from './harness/objects.ts';
 import { ownAppObjects } from './harness/own-app.ts';
@@ -40,7 +42,10 @@ export async function prepareSetup(
   const { setup } = plan;
   const shipped = isShipped(setup);
   const existing = where.existing !== undefined;
-  const { objects: theirs, remarks } = await objectsOf(plan, where, search);
+  const source = await objectsOf(plan, where, search);
+  const { objects: theirs, remarks } = shipped
+    ? shippedExposure(source.objects, plan.provider)
+    : source;
   const namespace = plan.provider.namespace ?? namespaceOf(theirs) ?? where.namespace;
   const app = appUnderLoad(plan, theirs);
   const operators = operatorsIn(theirs, plan.faults.operator ?? null);
@@ -54,8 +59,12 @@ export async function prepareSetup(
     app.own && !plan.faults.assertOnly // nobody asks for its page
       ? await ownAppObjects({ ...plan.load, theirs, redis, sentinels, topology: setup.topology })
       : app.entry;
-  const forwarded = existing && plan.provider.name === 'kubeconfig';
-  const ours = await harnessObjects(besideServers, credentials, { alone: forwarded });
+  const forwarded = plan.provider.name === 'kubeconfig';
+  const access = newAccess(runId, shipped, theirs);
+  const ours = withLoadBalancerSettings(
+    await harnessObjects(besideServers, credentials, access, { alone: forwarded }),
+    plan.provider,
+  );
   // From here on labels tell the parts apart, because a replaced image no longer shows what it is.
   const told = theirs.flatMap((object) => {
     const part = partIn(object);
@@ -65,7 +74,7 @@ export async function prepareSetup(
   const { objects, used } = mapImages(
     existing
       ? besideTheirs(ours, app.entry[0] ?? null, runId)
-      : [...told, ...ours, ...throughPolicies(theirs)],
+      : [...told, ...ours, ...throughPolicies(theirs, app.admitted)],
     setup.images,
   );
   refuseUnfit(plan, asMapped(redis, objects), operators);
@@ -88,6 +97,7 @@ export async function prepareSetup(
       own: app.own,
       pattern: plan.load.pattern === null ? ownPattern : new RegExp(plan.load.pattern),
     },
+    token: access.token,
     observerService: runName(observerService),
     observerPod: forwarded ? runName(observerService) : null,
     redisPorts: servers.redisPorts,
@@ -122,10 +132,15 @@ interface AppUnderLoad {
   readonly service: string;
   /** The LoadBalancer that we add where the app has none: one Service, or none. */
   readonly entry: readonly KubeObject[];
+  /** The LoadBalancer of the user's app, if we may admit the load through their NetworkPolicies. */
+  readonly admitted: KubeObject | null;
   readonly remarks: readonly string[];
 }
 
-function appUnderLoad({ load, faults }: Plan, theirs: readonly KubeObject[]): AppUnderLoad {
+function appUnderLoad(
+  { load, faults, provider }: Plan,
+  theirs: readonly KubeObject[],
+): AppUnderLoad {
   const service = load.service ?? defaultAppService;
   const theirApp = theirAppService(theirs, service, load);
   if (theirApp !== null && (load.through ?? load.waitReplicas ?? load.pods) !== undefined) {
@@ -133,11 +148,21 @@ function appUnderLoad({ load, faults }: Plan, theirs: readonly KubeObject[]): Ap
       `--through, --wait-replicas and --load-pods are about our own app, and the load goes to yours (Service ${service}); set it there`,
     );
   }
-  const entry = theirApp === null || faults.assertOnly ? null : loadEntry(theirApp);
-  if (entry === null) return { own: theirApp === null, service, entry: [], remarks: [] };
+  const asItIs = { own: theirApp === null, service, entry: [], admitted: null, remarks: [] };
+  if (theirApp === null || faults.assertOnly) return asItIs;
+  const entry = loadEntry(theirApp);
+  if (!mayExpose(provider, 'app')) {
+    if (entry === null) return asItIs;
+    const remark = `Service ${service} is not a LoadBalancer, so the load reaches its pods by port-forward: latencies include the API server, and the Service's own routing is not tested; --expose app adds a LoadBalancer`;
+    return { ...asItIs, remarks: [remark] };
+  }
+  if (entry === null) {
+    const selectsPods = Object.keys(asMap(asMap(theirApp.spec).selector)).length > 0;
+    return { ...asItIs, admitted: selectsPods ? theirApp : null };
+  }
   const { name } = entry.metadata;
   const remark = `Service ${service} is not a LoadBalancer, so the load goes through ${name}, which leads to the same pods`;
-  return { own: false, service: name, entry: [entry], remarks: [remark] };
+  return { own: false, service: name, entry: [entry], admitted: entry, remarks: [remark] };
 }
 
 /** `namespace` is where an existing set-up was looked for; null for manifests. */

@@ -25,8 +25,10 @@ export interface Setup {
    * there were no steps.
    */
   readonly before?: readonly KubeObject[];
-  /** The app's LoadBalancer Service, and whether the app behind it is ours. */
+  /** The Service that the load goes to, and whether the app behind it is ours. */
   readonly app: { readonly service: string; readonly own: boolean; readonly pattern: RegExp };
+  /** What our observer and our hit-counter demand of each request; never sent to a user's app. */
+  readonly token: string;
   readonly observerService: string;
   /**
    * The observer's pod, when it is reached through the API server; null when it is reached through

@@ -1,5 +1,6 @@
 import { Client } from 'undici';
 import { DeadlineError, describeError, InfrastructureError } from '../../model/errors.ts';
+import { tokenHeader } from '../../pod/token.ts';
 import { type ObserverClock, observerClock, type RunClock } from './observer-clock.ts';
 import { type ObserverEvents, observerEvents } from './observer-events.ts';
 import { observerHttp } from './observer-http.ts';
@@ -13,6 +14,7 @@ export interface ObserverClient extends ObserverSettings, ObserverQuestions {
 
 interface ObserverOptions extends RunClock {
   readonly origin: string;
+  readonly token: string;
   readonly signal: AbortSignal;
 }
 
@@ -24,7 +26,7 @@ export async function openObserver(options: ObserverOptions): Promise<ObserverCl
   const { clock, origin, record } = options;
   const closing = new AbortController();
   const signal = AbortSignal.any([options.signal, closing.signal]);
-  const http = observerHttp(origin, signal);
+  const http = observerHttp(origin, options.token, signal);
   const { tellAgain, ...settings } = observerSettings(http, clock, signal);
   const theirs = observerClock(http, options, () => {
     record({ kind: 'note', text: 'the observer restarted' });
@@ -47,7 +49,7 @@ export async function openObserver(options: ObserverOptions): Promise<ObserverCl
   await firstAnswer(theirs, options);
   const running = Promise.all([
     repeat('observer stream broke', reconnectAfterMs, () =>
-      readStream(origin, theirs, events, signal),
+      readStream(options, theirs, events, signal),
     ),
     repeat('echo failed', compareEveryMs, () => theirs.compare()),
   ]);
@@ -63,7 +65,7 @@ export async function openObserver(options: ObserverOptions): Promise<ObserverCl
 
 /** Reads events until the stream ends. */
 async function readStream(
-  origin: string,
+  { origin, token }: ObserverOptions,
   theirs: ObserverClock,
   events: ObserverEvents,
   signal: AbortSignal,
@@ -71,7 +73,12 @@ async function readStream(
   const client = new Client(origin, { bodyTimeout: 2000, headersTimeout: 2000 });
   try {
     const path = `/events?from=${events.next}`;
-    const { statusCode, headers, body } = await client.request({ method: 'GET', path, signal });
+    const { statusCode, headers, body } = await client.request({
+      method: 'GET',
+      path,
+      headers: tokenHeader(token),
+      signal,
+    });
     if (statusCode !== 200 || headers['x-boot'] !== theirs.boot) {
       // The observer restarted, so its clock and its targets must be set up again first.
       return await theirs.compare();

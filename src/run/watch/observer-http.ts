@@ -1,5 +1,6 @@
 import { request } from 'undici';
 import { describeError, InfrastructureError } from '../../model/errors.ts';
+import { tokenHeader } from '../../pod/token.ts';
 
 /**
  * The observer's HTTP interface, with JSON in both directions (pod/observer/observer-protocol.ts).
@@ -14,7 +15,8 @@ export interface ObserverHttp {
 
 const answerMs = 5000;
 
-export function observerHttp(origin: string, signal: AbortSignal): ObserverHttp {
+export function observerHttp(origin: string, token: string, signal: AbortSignal): ObserverHttp {
+  const headers = tokenHeader(token);
   const within = (timeoutMs: number) => AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]);
   const send = async (
     method: 'PUT' | 'POST',
@@ -25,7 +27,7 @@ export function observerHttp(origin: string, signal: AbortSignal): ObserverHttp 
     try {
       const response = await request(`${origin}${path}`, {
         method,
-        headers: { 'content-type': 'application/json' },
+        headers: { ...headers, 'content-type': 'application/json' },
         body: JSON.stringify(body),
         signal: within(timeoutMs),
       });
@@ -43,8 +45,10 @@ export function observerHttp(origin: string, signal: AbortSignal): ObserverHttp 
   };
   return {
     async get(path) {
-      const response = await request(`${origin}${path}`, { signal: within(answerMs) });
-      return response.body.json();
+      const response = await request(`${origin}${path}`, { headers, signal: within(answerMs) });
+      if (response.statusCode === 200) return response.body.json();
+      const text = (await response.body.text()).slice(0, 200).trim();
+      throw new InfrastructureError(`GET ${origin}${path}: HTTP ${response.statusCode}: ${text}`);
     },
     async put(path, body) {
       await send('PUT', path, body, answerMs);

@@ -3,6 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { waitFor } from '../../../src/platform/wait.ts';
 import { startHitCounter } from '../../../src/pod/hit-counter/hit-counter.ts';
 import type { HttpService } from '../../../src/pod/http.ts';
+import { tokenHeader } from '../../../src/pod/token.ts';
 import { ledgerKey } from '../../../src/redis/ledger-key.ts';
 import { keyForRange, keySlot } from '../../../src/redis/slot.ts';
 import { RedisCluster } from '../support/redis-cluster.ts';
@@ -23,8 +24,9 @@ interface Hit {
 let app: HttpService | null = null;
 /** Where no answer is to be late: a server on a busy machine is slow, and not away. */
 const patient = { COMMAND_TIMEOUT_MS: '20000' };
+const run = { RKC_TOKEN: 'token', RKC_RUN_ID: 'r1' };
 const startApp = async (env: Record<string, string>): Promise<void> => {
-  app = await startHitCounter({ PORT: '0', REDIS_HOST: '127.0.0.1', ...env }, '127.0.0.1');
+  app = await startHitCounter({ PORT: '0', REDIS_HOST: '127.0.0.1', ...run, ...env }, '127.0.0.1');
 };
 const stopApp = async () => {
   await app?.stop(0, 1000);
@@ -32,7 +34,9 @@ const stopApp = async () => {
 };
 
 async function hit(path = '/', headers: Record<string, string> = {}): Promise<Hit> {
-  const response = await fetch(`http://127.0.0.1:${app?.port}${path}`, { headers });
+  const response = await fetch(`http://127.0.0.1:${app?.port}${path}`, {
+    headers: { ...tokenHeader(run.RKC_TOKEN), ...headers },
+  });
   const body = await response.text();
   const value = /^I have been hit (\d+) times since deployment\.\n$/.exec(body)?.[1];
   return {
@@ -91,7 +95,7 @@ describe('on a cluster', () => {
   const startKnowingAll = async () => {
     await startApp({ ...seed(), ...patient });
     for (const from of [0, 5461, 10923]) {
-      await hitUntilOk(`/?key=${keyForRange('known', [{ from, to: from + 5460 }])}`);
+      await hitUntilOk(`/?key=${keyForRange('rkc:r1:known', [{ from, to: from + 5460 }])}`);
     }
   };
 
@@ -116,8 +120,10 @@ describe('on a cluster', () => {
   it('counts every key by itself: a value is the op’s place in the ledger', async () => {
     await startKnowingAll();
     const keys = [
-      ...['a', 'b', 'c'].map((name) => keyForRange(`count:${name}:`, [{ from: 0, to: 16383 }])),
-      'rkc:{tag}:0',
+      ...['a', 'b', 'c'].map((name) =>
+        keyForRange(`rkc:r1:count:${name}:`, [{ from: 0, to: 16383 }]),
+      ),
+      'rkc:r1:{tag}:0',
     ];
     const hits = await Promise.all(
       Array.from({ length: 200 }, async (_, n) => {
@@ -139,8 +145,8 @@ describe('on a cluster', () => {
 
   it('makes up op ids, each another', async () => {
     await startKnowingAll();
-    await Promise.all([hit('/?key=made-up'), hit('/?key=made-up')]);
-    const ledger = await ledgerOf(await cluster.ownerOf('made-up'), 'made-up');
+    await Promise.all([hit('/?key=rkc:r1:made-up'), hit('/?key=rkc:r1:made-up')]);
+    const ledger = await ledgerOf(await cluster.ownerOf('rkc:r1:made-up'), 'rkc:r1:made-up');
     expect(new Set(ledger).size).toBe(2);
     expect(ledger.every((id) => /^[0-9a-f]{16}$/.test(id))).toBe(true);
   });
@@ -160,10 +166,22 @@ describe('on a cluster', () => {
     expect((await hit('/')).value).toBe(before + 1);
   });
 
+  it("leaves a foreign key alone, and keeps a browser's op id out of the ledger", async () => {
+    await startApp(seed());
+    await hitUntilOk('/');
+    expect(await hit('/?key=cart')).toMatchObject({ status: 403, outcome: null });
+    expect(await (await cluster.ownerOf('cart')).call('EXISTS', 'cart')).toBe(0);
+    const page = await hit('/', { authorization: '', 'x-op-id': 'from-outside' });
+    expect(page).toMatchObject({ status: 200, outcome: 'ok' });
+    const ledger = await ledgerOf(await cluster.ownerOf('hits'), 'hits');
+    expect(ledger).toHaveLength(page.value ?? 0);
+    expect(ledger).not.toContain('from-outside');
+  });
+
   it('says that an error reply is a rejection', async () => {
     await startApp(seed());
-    await (await cluster.ownerOf('text')).call('SET', 'text', 'x');
-    expect(await hit('/?key=text')).toMatchObject({
+    await (await cluster.ownerOf('rkc:r1:text')).call('SET', 'rkc:r1:text', 'x');
+    expect(await hit('/?key=rkc:r1:text')).toMatchObject({
       status: 503,
       outcome: 'rejected',
       error: 'ERR',
@@ -172,7 +190,7 @@ describe('on a cluster', () => {
 
   it('follows MOVED and ASK of a slot on its way', async () => {
     await startApp(seed());
-    const key = 'moving';
+    const key = 'rkc:r1:moving';
     const slot = String(keySlot(key));
     await hitUntilOk(`/?key=${key}`);
     const source = await cluster.ownerOf(key);
@@ -207,7 +225,7 @@ describe('on a cluster', () => {
 
   it('a stopped master: 504 after the time-out, then 503, then the promoted one, none lost', async () => {
     await startApp({ ...seed(), COMMAND_TIMEOUT_MS: '400' });
-    const key = keyForRange('stop', [{ from: 0, to: 5460 }]);
+    const key = keyForRange('rkc:r1:stop', [{ from: 0, to: 5460 }]);
     const path = `/?key=${key}`;
     const counted = (await hitUntilOk(path)).value ?? Number.NaN;
     const owner = await cluster.ownerOf(key);
@@ -224,7 +242,7 @@ describe('on a cluster', () => {
       // The connection is replaced; a frozen server accepts one, but says nothing on it.
       expect(await hit(path)).toMatchObject({ status: 503, outcome: 'rejected', node: null });
       // Other shards never notice.
-      const other = keyForRange('other', [{ from: 5461, to: 10922 }]);
+      const other = keyForRange('rkc:r1:other', [{ from: 5461, to: 10922 }]);
       await hitUntilOk(`/?key=${other}`);
       const after = await hitUntilOk(path);
       expect(after.node).not.toContain(owner.address);
@@ -236,7 +254,7 @@ describe('on a cluster', () => {
 
   it('a killed master: closed or refused, then the promoted one', async () => {
     await startApp(seed());
-    const key = keyForRange('kill', [{ from: 10923, to: 16383 }]);
+    const key = keyForRange('rkc:r1:kill', [{ from: 10923, to: 16383 }]);
     const path = `/?key=${key}`;
     await hitUntilOk(path);
     const owner = await cluster.ownerOf(key);
@@ -258,12 +276,14 @@ describe('on a cluster', () => {
 
   it('carries thousands of requests a second on shared connections', async () => {
     await startKnowingAll();
-    await hitUntilOk('/?key=many');
-    const before = (await hit('/?key=many')).value ?? 0;
+    await hitUntilOk('/?key=rkc:r1:many');
+    const before = (await hit('/?key=rkc:r1:many')).value ?? 0;
     const hits: Hit[] = [];
     // more new connections at once than the kernel keeps for a listener (511 in Node) are its matter
     while (hits.length < 2000) {
-      hits.push(...(await Promise.all(Array.from({ length: 400 }, () => hit('/?key=many')))));
+      hits.push(
+        ...(await Promise.all(Array.from({ length: 400 }, () => hit('/?key=rkc:r1:many')))),
+      );
     }
     expect(hits.filter(({ outcome }) => outcome !== 'ok')).toEqual([]);
     expect(new Set(hits.map(({ value }) => value)).size).toBe(2000);

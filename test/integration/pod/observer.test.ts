@@ -4,11 +4,14 @@ import { waitFor } from '../../../src/platform/wait.ts';
 import type { HttpService } from '../../../src/pod/http.ts';
 import { startObserver } from '../../../src/pod/observer/observer.ts';
 import type { ObserverEvent, ObserverLine } from '../../../src/pod/observer/observer-protocol.ts';
+import { tokenHeader } from '../../../src/pod/token.ts';
 import { keyForRange, keySlot } from '../../../src/redis/slot.ts';
 import { RedisCluster } from '../support/redis-cluster.ts';
 import { RedisProcess } from '../support/redis-process.ts';
 
 const signal = new AbortController().signal;
+const env = { PORT: '0', RKC_TOKEN: 'token' };
+const headers = tokenHeader(env.RKC_TOKEN);
 
 let observer: HttpService;
 let lines: ObserverLine[] = [];
@@ -17,6 +20,7 @@ let hangUp: AbortController;
 async function request(method: string, path: string, body?: unknown) {
   const response = await fetch(`http://127.0.0.1:${observer.port}${path}`, {
     method,
+    headers,
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
   });
   const text = await response.text();
@@ -27,6 +31,7 @@ async function listen(): Promise<void> {
   hangUp = new AbortController();
   lines = [];
   const response = await fetch(`http://127.0.0.1:${observer.port}/events?from=1`, {
+    headers,
     signal: hangUp.signal,
   });
   void (async () => {
@@ -55,7 +60,7 @@ function until<T>(what: string, look: () => T | undefined): Promise<T> {
 }
 
 beforeEach(async () => {
-  observer = await startObserver({ PORT: '0' }, '127.0.0.1');
+  observer = await startObserver(env, '127.0.0.1');
   await listen();
 });
 afterEach(async () => {
@@ -92,7 +97,7 @@ describe('a cluster', () => {
     await request('PUT', '/keys', { keys });
     expect((await request('PUT', '/keys', { keys: ['hits'] })).status).toBe(400);
     const ending = observer;
-    observer = await startObserver({ PORT: '0' }, '127.0.0.1');
+    observer = await startObserver(env, '127.0.0.1');
     await ending.stop(0, 1000);
     expect(await Promise.all(all.map((key) => call('EXISTS', key)))).toEqual([0, 0, 0, 0, 1]);
   });
@@ -140,7 +145,7 @@ describe('a cluster', () => {
   it('can be read again from any number on, and not from one that is to come', async () => {
     await request('PUT', '/targets', targetsOf(cluster.servers.slice(0, 1)));
     await until('a view', () => views('u0')[0]);
-    const response = await fetch(`http://127.0.0.1:${observer.port}/events?from=1`);
+    const response = await fetch(`http://127.0.0.1:${observer.port}/events?from=1`, { headers });
     const reader = response.body?.getReader();
     const first = Buffer.from((await reader?.read())?.value ?? []).toString('utf8');
     await reader?.cancel();
@@ -165,6 +170,7 @@ describe('a cluster', () => {
   });
 
   it('answers to single commands, with errors as they are', async () => {
+    await request('PUT', '/targets', targetsOf(cluster.servers));
     const [server] = cluster.servers;
     const address = server?.address;
     expect(await request('POST', '/ask', { address, argv: ['PING'] })).toEqual({
@@ -193,6 +199,7 @@ describe('a cluster', () => {
   });
 
   it('is read as by a new client: from any seed the same value of the same owner', async () => {
+    await request('PUT', '/targets', targetsOf(cluster.servers));
     const key = 'canary';
     const owner = await cluster.ownerOf(key);
     await owner.call('SET', key, 'frozen');
@@ -366,7 +373,7 @@ describe('with the password', () => {
 
   it('uses it to look, to ask, to read and to probe, and not when told so', async () => {
     await observer.stop(0, 1000);
-    observer = await startObserver({ PORT: '0', REDIS_PASSWORD: 'right' }, '127.0.0.1');
+    observer = await startObserver({ ...env, REDIS_PASSWORD: 'right' }, '127.0.0.1');
     await listen();
     server = await RedisProcess.start(['--requirepass', 'right']);
     const { address } = server;

@@ -37,7 +37,7 @@ export class HitCounterProcess {
     return waitFor(wait, async () => {
       const port = /listens on port (\d+)/.exec(output)?.[1];
       if (port === undefined) return { done: false, seen: output };
-      const { status } = await fetch(`http://127.0.0.1:${port}/?key=ready`);
+      const { status } = await fetch(`http://127.0.0.1:${port}/`);
       return status === 200
         ? { done: true, value: new HitCounterProcess(child, port) }
         : { done: false, seen: `status ${status}` };

@@ -26,12 +26,12 @@ function withRunNames(objects: readonly KubeObject[], runId: string): KubeObject
  * Texts such as arguments and file contents may contain the same words without naming an object.
  */
 function isText(key: string): boolean {
-  return ['command', 'args', 'data', 'stringData', 'image'].includes(key);
+  return ['command', 'args', 'data', 'stringData', 'image', 'value'].includes(key);
 }
 
 /**
- * A workload's pod on its own, for a look of a few seconds. No Service is needed, because the pod's
- * name is known.
+ * A workload's pod on its own, to be reached by port-forward. No Service is needed, because the
+ * pod's name is known.
  */
 export function podAlone(object: KubeObject): readonly KubeObject[] {
   if (object.kind === 'Service') return [];

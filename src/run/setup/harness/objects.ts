@@ -1,7 +1,9 @@
 import { withoutSidecars } from '../../../kube/no-sidecars.ts';
 import { observerManifests } from '../../../kube/shipped.ts';
+import { asMap, changeAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { marked } from '../servers/part.ts';
+import { type Access, withAccess } from './access.ts';
 import { podAlone } from './beside.ts';
 import type { Credentials } from './credentials.ts';
 import { withPassword } from './password.ts';
@@ -9,17 +11,27 @@ import { withTls } from './tls-files.ts';
 
 /**
  * Everything that we add to the servers, with the credentials that it needs: the app or the way to
- * the user's app, and the observer (with `alone`, its pod without a Service).
+ * the user's app, and the observer (with `alone`, for the user's cluster, its pod without a Service).
  */
 export async function harnessObjects(
   app: readonly KubeObject[],
   credentials: Credentials,
+  access: Access,
   { alone }: { readonly alone: boolean },
 ): Promise<KubeObject[]> {
   const watching = withoutDuplicates(await observerManifests(), app);
-  const observer = alone ? watching.flatMap(podAlone) : watching;
-  const ours = [...marked(app, 'app'), ...marked(observer, 'observer')];
+  const observer = alone ? watching.flatMap(podAlone).map(withoutNodeAffinity) : watching;
+  const ours = withAccess([...marked(app, 'app'), ...marked(observer, 'observer')], access);
   return withTls(withPassword(ours, credentials), credentials.tls).map(withoutSidecars);
+}
+
+/** Managed clusters such as GKE Autopilot refuse an affinity for the control plane's label. */
+function withoutNodeAffinity(object: KubeObject): KubeObject {
+  if (object.kind !== 'Pod') return object;
+  return changeAt(object, ['spec', 'affinity'], (affinity) => {
+    const { nodeAffinity: _, ...others } = asMap(affinity);
+    return others;
+  }) as KubeObject;
 }
 
 function withoutDuplicates(

@@ -53,6 +53,7 @@ export async function watchAndObserve(stage: Stage): Promise<Watching> {
       await observerStarted(stage);
       const client = await openObserver({
         origin: `http://${authorityOf(await observerAt(stage))}`,
+        token: stage.setup.token,
         clock: stage.clock,
         zeroUs: stage.clock.nowUs() - stage.recorder.nowUs(),
         record: stage.recorder.record,

@@ -76,6 +76,7 @@ function toCome(
   return {
     ...{ topology: setup.topology, shipped: false, namespace, objects, applied: objects, remarks },
     existing: null,
+    token: '',
     app: { service: load.service ?? '', own: load.service === null, pattern: ownPattern },
     ...{ observerService: '', observerPod: null, redisPorts: new Map(), sentinelPorts: new Map() },
     ...{ selector: null, password: null, user: null, tls: false, sentinelPassword: null },

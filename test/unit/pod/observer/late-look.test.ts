@@ -4,6 +4,7 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { afterEach, expect, it } from 'vitest';
 import { systemClock } from '../../../../src/platform/clock.ts';
 import { loginsOf } from '../../../../src/pod/logins.ts';
+import { AllowedAddresses } from '../../../../src/pod/observer/allowed-addresses.ts';
 import { EventLog } from '../../../../src/pod/observer/event-log.ts';
 import { ObservedServers } from '../../../../src/pod/observer/observed-servers.ts';
 
@@ -57,7 +58,11 @@ const server = createServer((socket) => {
   socket.on('error', () => {});
 });
 const log = new EventLog(systemClock);
-const servers = new ObservedServers({ logins: loginsOf({}), pollMs: 50, clock: systemClock }, log);
+const servers = new ObservedServers(
+  { logins: loginsOf({}), pollMs: 50, clock: systemClock },
+  log,
+  new AllowedAddresses([]),
+);
 afterEach(() => {
   servers.stop();
   log.close();

@@ -74,14 +74,15 @@ test('what a controller of the list made, and what does a Job, is given by nobod
   expect(asGiven(listed)[0]).not.toHaveProperty('status');
 });
 
-test('applied are a pod of ours and its program, under names of the run', async () => {
+test('applied are a pod of ours, its token and its program, under names of the run', async () => {
   const { applied, observerPod } = await prepared();
   expect(applied.map(({ kind, metadata }) => `${kind} ${metadata.name}`)).toEqual([
+    'Secret rkc-token-r1',
     'ConfigMap hit-counter-app-r1',
     'Pod rkc-observer-r1',
   ]);
   expect(observerPod).toBe('rkc-observer-r1');
-  const [, observer] = applied;
+  const [, , observer] = applied;
   expect(observer).toMatchObject({
     metadata: {
       namespace: 'shop',

@@ -68,6 +68,7 @@ test('an observer that starts anew', async () => {
   const recorded: EventBody[] = [];
   client = await openObserver({
     origin: `http://127.0.0.1:${port}`,
+    token: 'token',
     clock: systemClock,
     zeroUs: 0,
     record: (body) => recorded.push(body),

@@ -23,3 +23,29 @@ test('ours open the same pods to our own, and only where they were closed', () =
   expect(added[0]?.spec).toMatchObject({ podSelector, ingress: [{ from: [{}] }] });
   expect(JSON.stringify(added[0]?.spec)).toContain('"values":["app","observer"]');
 });
+
+test("the load is admitted to the app's target ports, on those of its pods that are isolated", () => {
+  const app = {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name: 'shop' },
+    spec: { selector: { app: 'shop' }, ports: [{ port: 80, targetPort: 'http' }, { port: 81 }] },
+  };
+  const isolated = { matchLabels: { tier: 'web' } };
+  const added = throughPolicies([policy('in', { podSelector: isolated })], app);
+  expect(added.find(({ metadata }) => metadata.name === 'rkc-load-0')?.spec).toEqual({
+    podSelector: {
+      ...isolated,
+      matchExpressions: [{ key: 'app', operator: 'In', values: ['shop'] }],
+    },
+    policyTypes: ['Ingress'],
+    ingress: [
+      {
+        ports: [
+          { protocol: 'TCP', port: 'http' },
+          { protocol: 'TCP', port: 81 },
+        ],
+      },
+    ],
+  });
+});

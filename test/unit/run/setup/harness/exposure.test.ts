@@ -1,0 +1,135 @@
+import { expect, test } from 'vitest';
+import { parseManifests } from '../../../../../src/kube/manifest-text.ts';
+import { asMap } from '../../../../../src/model/json-value.ts';
+import type { Plan } from '../../../../../src/model/plan.ts';
+import { redactor } from '../../../../../src/run/evidence/redact.ts';
+import { secretsOf } from '../../../../../src/run/evidence/secrets.ts';
+import { isLoadBalancer } from '../../../../../src/run/setup/harness/exposure.ts';
+import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
+import type { Setup } from '../../../../../src/run/setup/setup.ts';
+import { plan } from '../../../checker/script-plan.ts';
+
+/** Goal: on the user's cluster nothing is public unless asked. Method: the prepared objects. */
+type Settings = Partial<Plan['provider']>;
+const where = { namespace: 'shop', clusterScoped: 'refuse' } as const;
+const provider = (settings: Settings) => ({
+  ...plan.provider,
+  name: 'kubeconfig' as const,
+  ...settings,
+});
+const shipped = (settings: Settings = {}) =>
+  prepareSetup(
+    { ...plan, provider: provider(settings), setup: { ...plan.setup, topology: 'sentinel' } },
+    'r1',
+    where,
+  );
+
+const running = parseManifests(
+  `
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: cache}
+spec:
+  serviceName: cache
+  selector: {matchLabels: {app: cache}}
+  template:
+    metadata: {labels: {app: cache}}
+    spec: {containers: [{name: redis, image: 'redis:8.0'}]}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: cache}
+spec: {selector: {app: cache}, ports: [{port: 6379}]}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: shop}
+spec: {selector: {app: shop}, ports: [{port: 80}]}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: elsewhere}
+spec: {type: ExternalName, externalName: db.example}
+`,
+  'running.yaml',
+);
+const existing = (service: string | null, settings: Settings = {}) =>
+  prepareSetup(
+    {
+      ...plan,
+      provider: provider(settings),
+      setup: { ...plan.setup, topology: null, existing: true, nodeTimeoutMs: null },
+      load: { ...plan.load, service },
+    },
+    'r1',
+    { ...where, existing: running },
+  );
+
+const balancers = ({ applied }: Setup) => applied.filter(isLoadBalancer);
+const publicNames = (setup: Setup) => balancers(setup).map(({ metadata }) => metadata.name);
+const textOf = ({ applied }: Setup, name: string) =>
+  JSON.stringify(applied.filter(({ metadata }) => metadata.name === name));
+
+test.each<Settings>([
+  {},
+  { expose: ['app', 'redis'] },
+])('with %j the observer is a pod without a Service or a node affinity', async (settings) => {
+  for (const setup of [await shipped(settings), await existing(null, settings)]) {
+    const observer = setup.applied.filter(({ metadata }) => metadata.name.includes('observer'));
+    expect(observer.map(({ kind, metadata }) => [kind, metadata.name])).toEqual([
+      ['Pod', setup.observerPod],
+    ]);
+    expect(Object.keys(asMap(asMap(observer[0]?.spec).affinity))).toEqual(['podAntiAffinity']);
+  }
+});
+
+test('the shipped Redis Services are internal unless exposed, or on a cluster of our own', async () => {
+  const setup = await shipped({ sourceRanges: ['203.0.113.0/24'] });
+  expect(publicNames(setup)).toEqual(['hit-counter-lb']);
+  expect(setup.remarks.join()).toMatch(/redis-master.* ClusterIP .*--expose redis/);
+  expect(publicNames(await shipped({ expose: ['redis'] }))).toContain('redis-master');
+  expect(publicNames(await shipped({ name: 'kind' }))).toContain('redis-master');
+});
+
+test("the user's internal app is reached by port-forward unless exposed", async () => {
+  const setup = await existing('shop');
+  expect(setup.applied.filter(({ kind }) => kind === 'Service')).toEqual([]);
+  expect(setup.app.service).toBe('shop');
+  expect(setup.remarks.join()).toMatch(/Service shop .* by port-forward/);
+  expect(publicNames(await existing('shop', { expose: ['app'] }))).toEqual(['shop-rkc-load']);
+});
+
+test('every LoadBalancer that we add has the source ranges and the annotations', async () => {
+  const settings: Settings = {
+    expose: ['app', 'redis'],
+    sourceRanges: ['203.0.113.0/24'],
+    serviceAnnotations: ['lb.example/tags=a=1,b=2'],
+  };
+  const added = [await shipped(settings), await existing('shop', settings)].flatMap(balancers);
+  expect(added).toHaveLength(5);
+  for (const service of added) {
+    expect(service).toMatchObject({
+      metadata: { annotations: { 'lb.example/tags': 'a=1,b=2' } },
+      spec: { loadBalancerSourceRanges: ['203.0.113.0/24'] },
+    });
+  }
+});
+
+test('the token is random, stands only in a Secret and is redacted', async () => {
+  const setup = await shipped();
+  expect(setup.token).not.toBe((await shipped()).token);
+  const holders = setup.applied.filter((object) => JSON.stringify(object).includes(setup.token));
+  expect(holders.map(({ kind }) => kind)).toEqual(['Secret']);
+  const redact = redactor(secretsOf(setup.objects, []));
+  expect(redact(`saw ${setup.token}`)).not.toContain(setup.token);
+});
+
+test("beside the user's data our app has no public page, and the observer no external name", async () => {
+  const setup = await existing(null);
+  expect(textOf(setup, 'hit-counter-r1')).toContain('{"name":"RKC_PAGE","value":"none"}');
+  expect(textOf(setup, 'hit-counter-r1')).toContain('{"name":"rkc-token-r1","key":"token"}');
+  expect(textOf(setup, 'rkc-observer-r1')).toContain(
+    '{"name":"RKC_SERVICES","value":"cache,shop"}',
+  );
+  expect(textOf(await shipped(), 'hit-counter')).toContain('{"name":"RKC_PAGE","value":"public"}');
+});
