@@ -180,12 +180,16 @@ export interface OperationTotals {
   readonly ok: number;
   readonly rejected: number;
   readonly indeterminate: number;
-  /** Acknowledged requests that are missing from the ledger. */
+  /** Acknowledged requests that are missing from the ledger, or else from the counter's total. */
   readonly lost: number;
+  /** False when `lost` is only a lower bound. Earlier versions left it out. */
+  readonly lostExact?: boolean;
   /** Rejected requests that are in the ledger all the same. */
   readonly phantom: number;
-  /** Requests that are in the ledger more than once. */
+  /** Requests that are in the ledger more than once, or else the counter's surplus increments. */
   readonly duplicate: number;
+  /** False when `duplicate` is only a lower bound. Earlier versions left it out. */
+  readonly duplicateExact?: boolean;
   /**
    * Acknowledged requests whose value was not above that of an operation which had ended before.
    */

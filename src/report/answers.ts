@@ -7,6 +7,7 @@ import type { Comparison, FigureChange } from './compare/compare.ts';
 import { type FigureId, lostWrites, outageDecided } from './compare/figures.ts';
 import { countedText, deedsText, deedText, outcomes, victimText } from './fault-words.ts';
 import { escapedCell } from './markdown.ts';
+import { duplicateTally, lostTally, tallyText } from './tally.ts';
 
 /**
  * What was done, in a line that needs no other: `Master redis-0 deleted`, `Master deleted 5 times`.
@@ -172,21 +173,33 @@ function whatWasLost(report: Report): Answered {
   if (lostWrites(report) === null) {
     return { answer: 'Not known', tone: 'open', more: 'it could not be judged' };
   }
-  const twice = o.duplicate === 0 ? '' : `; ${amount(o.duplicate)} were applied twice`;
+  const lost = lostTally(report);
+  const twice =
+    o.duplicate === 0 ? '' : `; ${tallyText(duplicateTally(report), amount)} were applied twice`;
   if (o.lost === 0) {
     const red = continuity.find(({ verdict }) => verdict === 'fail');
-    return red
-      ? { answer: 'Yes', tone: 'bad', more: `${red.observed}${twice}` }
-      : {
-          answer: 'No',
-          tone: o.duplicate === 0 ? 'good' : 'bad',
-          more: `all ${amount(o.ok)} acknowledged writes are there${twice}`,
-        };
+    if (red) return { answer: 'Yes', tone: 'bad', more: `${red.observed}${twice}` };
+    const kept = lost.exact
+      ? `all ${amount(o.ok)} acknowledged writes are there`
+      : `the counter's total covers all ${amount(o.ok)} acknowledged writes, but without a ledger other increments can hide a loss`;
+    const keysLost = checks.some(({ id, verdict }) => id === 'data-kept' && verdict === 'fail');
+    if (keysLost) {
+      return {
+        answer: 'Yes',
+        tone: 'bad',
+        more: `other keys are gone (data-kept); of the load, ${kept}${twice}`,
+      };
+    }
+    return {
+      answer: lost.exact ? 'No' : 'None proven',
+      tone: o.duplicate === 0 ? 'good' : 'bad',
+      more: `${kept}${twice}`,
+    };
   }
   const isAllowed = continuity.some(({ verdict }) => verdict === 'pass');
   const allowed = isAllowed ? ', as many as such a fault may cost' : '';
   return {
-    answer: `${amount(o.lost)} lost`,
+    answer: `${lost.exact ? '' : 'At least '}${amount(o.lost)} lost`,
     tone: isAllowed ? 'open' : 'bad',
     more: `of ${amount(o.ok)} acknowledged writes${allowed}${twice}`,
   };

@@ -13,6 +13,7 @@ import { mostTelling } from './most-telling.ts';
 import type { RateSlices } from './rate-slices.ts';
 import { provenLines, stageLines } from './statistics-lines.ts';
 import { checksMarkdown, marks } from './summary-checks.ts';
+import { duplicateTally, lostTally, tallyText } from './tally.ts';
 import { timeText } from './time-text.ts';
 import { signedText, sinceText, timelineRows } from './timeline-rows.ts';
 
@@ -145,14 +146,15 @@ function failovers({ statistics, faults }: Report): string {
     .join('\n\n');
 }
 
-function operations({ operations: o }: Report): string {
+function operations(report: Report): string {
+  const o = report.operations;
   const us = (value: number | null) => (value === null ? '–' : `${(value / 1000).toFixed(1)} ms`);
   return [
     '### Requests',
     '',
     '| attempted | ok | rejected | unknown | lost | applied twice | applied though rejected | final counter |',
     '|---|---|---|---|---|---|---|---|',
-    `| ${o.attempted} | ${o.ok} | ${o.rejected} | ${o.indeterminate} | ${o.lost} | ${o.duplicate} | ${o.phantom} | ${o.finalCounter ?? '–'} |`,
+    `| ${o.attempted} | ${o.ok} | ${o.rejected} | ${o.indeterminate} | ${tallyText(lostTally(report))} | ${tallyText(duplicateTally(report))} | ${o.phantom} | ${o.finalCounter ?? '–'} |`,
     '',
     `Latency of acknowledged requests: p50 ${us(o.latencyUs.p50)}, p95 ${us(o.latencyUs.p95)}, p99 ${us(o.latencyUs.p99)}, max ${us(o.latencyUs.max)}.`,
   ].join('\n');

@@ -36,6 +36,15 @@ export function duplicatesFinding(story: RunStory, accounts: readonly KeyAccount
   };
 }
 
+/** The duplicates that the totals of a counter without a ledger prove. */
+export function provenSurplus(story: RunStory, account: KeyAccount): number {
+  if (usesLedger(story)) return 0;
+  const { duplicates } = boundsProblems(story, lastCounters(story, [account]));
+  const surplus = duplicates.reduce((sum, { atLeast }) => sum + atLeast, 0);
+  // A request that was applied three times is still one request.
+  return Math.min(surplus, account.counts.ok + account.counts.indeterminate);
+}
+
 /** Where a counter began anew, only what came since can show a surplus. */
 function lastCounters(story: RunStory, accounts: readonly KeyAccount[]): readonly KeyAccount[] {
   const storage = storageOf(story);

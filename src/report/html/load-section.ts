@@ -3,12 +3,14 @@ import { firstFrom } from '../../checker/counter/ascending.ts';
 import { type History, isAcknowledged } from '../../checker/history.ts';
 import type { FaultRecord } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
+import { duplicateTally, lostTally, tallyText } from '../tally.ts';
 import { html, type Markup } from './markup.ts';
 import { table } from './table.ts';
 
 /** The outcomes of the requests, and their latency before, during and after the faults. */
-export function load({ operations: o, faults }: Report, history: History): Markup {
-  const totals = html`<tr><td>${o.attempted}</td><td>${o.ok}</td><td>${o.rejected}</td><td>${o.indeterminate}</td><td>${o.lost}</td><td>${o.duplicate}</td><td>${o.phantom}</td><td>${o.stale}</td><td>${o.finalCounter}</td></tr>`;
+export function load(report: Report, history: History): Markup {
+  const { operations: o, faults } = report;
+  const totals = html`<tr><td>${o.attempted}</td><td>${o.ok}</td><td>${o.rejected}</td><td>${o.indeterminate}</td><td>${tallyText(lostTally(report))}</td><td>${tallyText(duplicateTally(report))}</td><td>${o.phantom}</td><td>${o.stale}</td><td>${o.finalCounter}</td></tr>`;
   const { p50, p95, p99, max } = o.latencyUs;
   const whole = { what: 'the whole run', rate: null, p50, p95, p99, max };
   const parts = history.size === 0 ? [] : stretches(faults, history);

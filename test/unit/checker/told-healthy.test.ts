@@ -18,6 +18,8 @@ describe('a healthy held delete is told', () => {
       rejected: 148,
       indeterminate: 0,
       lost: 0,
+      lostExact: true,
+      duplicateExact: true,
       phantom: 0,
       duplicate: 0,
       stale: 0,
