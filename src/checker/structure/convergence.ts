@@ -31,7 +31,10 @@ export function recoveryOf(story: RunStory, fault: FaultStory): Recovery {
   const baseUs = overUs(inForceWith(story, fault));
   if (baseUs === null) return { parts, baseUs, greenUs: null };
   const neededUs = story.timing.stableMs * 1000;
-  const green = runsOf(since(parts, baseUs), (part) => part.violations.length === 0);
+  const green = runsOf(
+    afterLastTarget(story, fault, parts, baseUs),
+    (part) => part.violations.length === 0,
+  );
   const lasting = green.find((run) => run.value && run.toUs - run.fromUs >= neededUs);
   return { parts, baseUs, greenUs: lasting?.fromUs ?? null };
 }
@@ -82,7 +85,7 @@ export function convergenceFindings(
             observed: 'the run ended before the fault was injected and released',
             evidence: [],
           }
-        : judgeStructure(id, since(recovery.parts, baseUs), {
+        : judgeStructure(id, afterLastTarget(story, fault, recovery.parts, baseUs), {
             baseUs,
             deadlineUs: afterUs(story.standstills, goneUs(story, fault, baseUs), deadlineMs * 1000),
             contentUs: goneUs(story, fault, baseUs) + deadlineMs * 1000,
@@ -116,6 +119,19 @@ function goneUs({ events }: RunStory, fault: FaultStory, baseUs: number): number
     ({ faultId, stage }) => faultId === fault.id && stage === 'landed',
   );
   return Math.max(baseUs, landed?.atUs ?? baseUs);
+}
+
+/**
+ * The periods that count as recovery. A rollout or a drain takes its targets one after the other, so
+ * a calm time between two of them is no recovery, and the next one's restart is no relapse.
+ */
+function afterLastTarget(
+  story: RunStory,
+  fault: FaultStory,
+  parts: readonly Stretch[],
+  baseUs: number,
+): readonly Stretch[] {
+  return since(parts, fault.targets.length > 1 ? goneUs(story, fault, baseUs) : baseUs);
 }
 
 /** A failure that says "not as before" needs proof of what was before. */

@@ -6,6 +6,7 @@ import {
 } from '../../../../../src/checker/structure/convergence.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import { worldOf } from '../../../topology/replication-world.ts';
+import { victim } from '../../script-plan.ts';
 import { faultStory } from '../../small-story.ts';
 import { bareStory, gapAt, overlapPlan, unlistedFrom, us, wrongFrom } from './bare-story.ts';
 
@@ -55,6 +56,24 @@ describe('the deadline', () => {
   ])('%s', (_, last, change, verdict) => {
     const events = [wrongFrom(10, 'link'), landed(11), last, wrongFrom(55)];
     expect(judged(events, faultStory(change))?.verdict).toBe(verdict);
+  });
+
+  describe('of a rollout that is calm for 15 s between its two pods', () => {
+    const targets = [victim, { ...victim, pod: 'redis-1', uid: 'uid-1' }];
+    const fault = faultStory({ name: 'rolling-restart', targets });
+    const restart = (at: number) => [wrongFrom(at, 'link'), landed(at + 1), wrongFrom(at + 8)];
+    const rollout = [...restart(10), ...restart(33)];
+    test('the second restart is no relapse', () => {
+      expect(judged(rollout, fault)?.verdict).toBe('pass');
+      expect(recoveryOf(bareStory(rollout), fault).greenUs).toBe(us(41));
+    });
+    test('a violation after the last pod has recovered is one', () => {
+      const relapse = [wrongFrom(60, 'link'), wrongFrom(68)];
+      expect(judged([...rollout, ...relapse], fault)?.verdict).toBe('fail');
+    });
+    test('a last pod that never recovers fails', () => {
+      expect(judged(rollout.slice(0, -1), fault)?.verdict).toBe('fail');
+    });
   });
 });
 
