@@ -11,6 +11,7 @@ import {
   type Patience,
   undecidedFor,
 } from './judgement.ts';
+import { allowingRediscovery } from './rediscovery.ts';
 import type { Stretch } from './stretches.ts';
 
 /**
@@ -38,8 +39,20 @@ export function judgeRest(
   patience: Patience,
   greenAfter: string,
 ): Judgement {
-  const { neededUs, relapseUs } = patience;
   const rest = parts.filter((part) => part.toUs > fromUs);
+  return allowingRediscovery(id, rest, patience, (judged) =>
+    judgeRelapse(id, judged, fromUs, patience, greenAfter),
+  );
+}
+
+function judgeRelapse(
+  id: CheckId,
+  rest: readonly Stretch[],
+  fromUs: number,
+  patience: Patience,
+  greenAfter: string,
+): Judgement {
+  const { neededUs, relapseUs } = patience;
   const lasting = unreadyToTheEnd(id, rest, patience, greenAfter);
   if (lasting) return lasting;
   const away = rest.filter((part) => !staysGreen(part, id));
