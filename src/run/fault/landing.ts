@@ -1,5 +1,6 @@
 import type { Hold } from '../../fault/fault.ts';
 import type { FaultTarget } from '../../model/fault.ts';
+import type { PodState } from '../../model/pod.ts';
 import { type Look, waitFor } from '../../platform/wait.ts';
 import type { ObservedStage } from '../stage.ts';
 import { waitPatiently } from '../watch/patience.ts';
@@ -10,6 +11,8 @@ import { type InjectedFault, recordFault } from './injected.ts';
 /** A held pod must have no successor for this long (docs/design/contract.md, fault-landed). */
 const noSuccessorMs = 2000;
 const landTimeoutMs = 60_000;
+/** How long a restarted container has to show its new run_id, which is the better proof. */
+const firstAnswerMs = 3000;
 const mostGraceMs = 600_000;
 /** The longest that a kubelet waits before it starts a container again (kubelet.go), and the start. */
 const mostBackOffMs = 300_000 + 10_000;
@@ -80,11 +83,15 @@ function graceMs({ recorder }: ObservedStage, { uid }: FaultTarget): number {
 /** The proof that the target was hit, which depends on whether it is held. */
 function looksOf(
   stage: ObservedStage,
-  { fault, runIds }: InjectedFault,
+  { fault, runIds, injectedUs }: InjectedFault,
   target: FaultTarget,
   hold: Hold | undefined,
 ): Readonly<Record<'held' | 'plain', () => Look<Landing> | Promise<Look<Landing>>>> {
-  const again = () => restarted(stage, target, runIds.get(target.uid) ?? null);
+  const byKubelet = endedByStatus(stage, target, injectedUs);
+  const again = () => {
+    const look = restarted(stage, target, runIds.get(target.uid) ?? null);
+    return look.done ? look : (byKubelet() ?? look);
+  };
   switch (fault.shownBy) {
     case 'uid-gone':
       return { held: () => stoppedAndKept(stage, target), plain: () => gone(stage, target) };
@@ -190,6 +197,35 @@ function restarted(
   return now !== null && now !== before
     ? { done: true, value: { landed: true, detail: `${what} changed` } }
     : { done: false, seen: now === null ? 'it does not answer' : `its ${what} is the same` };
+}
+
+/**
+ * For a killed server that does not answer again: its container's status proves the kill. Whether it
+ * recovers is then for the checks to say, within their deadline. Null while nothing proves it.
+ */
+function endedByStatus(
+  { recorder }: ObservedStage,
+  { uid, container }: FaultTarget,
+  injectedUs: number,
+): () => Look<Landing> | null {
+  const restartsIn = (pod: PodState | undefined) =>
+    pod?.containers.find(({ name }) => name === container)?.restarts;
+  const last = recorder.events.findLast(
+    (event) => event.kind === 'pod' && event.pod.uid === uid && event.atUs <= injectedUs,
+  );
+  const before = last?.kind === 'pod' ? restartsIn(last.pod) : undefined;
+  let restartedUs: number | null = null;
+  return () => {
+    const pod = recorder.world.pods.get(uid)?.pod;
+    if (pod?.phase === 'Failed') {
+      return { done: true, value: { landed: true, detail: 'its pod has failed for good' } };
+    }
+    if (before === undefined || (restartsIn(pod) ?? before) <= before) return null;
+    restartedUs ??= recorder.nowUs();
+    if (recorder.nowUs() - restartedUs < firstAnswerMs * 1000) return null;
+    const detail = 'its container was restarted, and the server does not answer yet';
+    return { done: true, value: { landed: true, detail } };
+  };
 }
 
 async function successorWithin(stage: ObservedStage, target: FaultTarget): Promise<string | null> {

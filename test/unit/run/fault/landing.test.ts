@@ -32,6 +32,7 @@ async function landing(
 ) {
   let nowUs = 0;
   const recorded: EventBody[] = [];
+  const before = { ...podState(0, ipOf(0)), containers: [container('redis', 'running')] };
   const stage = {
     clock: {
       nowUs: () => nowUs,
@@ -42,7 +43,7 @@ async function landing(
     },
     signal: new AbortController().signal,
     recorder: {
-      events: [],
+      events: [{ atUs: 0, kind: 'pod', part: 'redis', pod: before }],
       nowUs: () => nowUs,
       record: (event: EventBody) => recorded.push(event),
       get world() {
@@ -63,6 +64,7 @@ async function landing(
     held,
     holds: held ? [{}] : [],
     predicted: null,
+    injectedUs: 0,
     runIds: new Map([[target.uid, 'before']]),
   } as unknown as InjectedFault;
   await confirmLanded(stage, injected);
@@ -103,4 +105,31 @@ test('a server that was killed often is waited for as long as its kubelet makes 
     detail: 'redis-0: run_id changed',
   });
   expect(await killed('ImagePullBackOff')).toMatchObject({ stage: 'missed' });
+});
+
+test.each<[string, ContainerState]>([
+  ['crashes at every start', { ...container('redis', 'waiting'), reason: 'CrashLoopBackOff' }],
+  ['hangs in its start script', container('redis', 'running')],
+])('a kill has landed although the server then %s', async (_, state) => {
+  let polledUntilSeconds = 0;
+  const podAt = (seconds: number) => {
+    polledUntilSeconds = seconds;
+    return { terminating: false, containers: [{ ...state, restarts: 1 }] };
+  };
+  expect(await landing(false, podAt, () => null)).toEqual({
+    stage: 'landed',
+    detail: 'redis-0: its container was restarted, and the server does not answer yet',
+  });
+  expect(polledUntilSeconds).toBeLessThan(10); // on the test's own clock
+});
+
+test('a kill has landed when its pod is never restarted', async () => {
+  const failed = () => ({ terminating: false, phase: 'Failed' as const });
+  expect(await landing(false, failed, () => null)).toMatchObject({ stage: 'landed' });
+});
+
+test('the restart of a sidecar does not prove a kill', async () => {
+  const sidecar = { ...container('exporter', 'running'), restarts: 1 };
+  const pod = () => ({ terminating: false, containers: [container('redis', 'running'), sidecar] });
+  expect(await landing(false, pod, () => 'before')).toMatchObject({ stage: 'missed' });
 });
