@@ -92,7 +92,9 @@ export function timelineOf(moments: Moments): FaultTimeline {
 
 /**
  * When the container exited. The observer's broken connection shows it first, because Kubernetes
- * reports it only later. Without a connection, the container's own status counts.
+ * reports it only later. Without a connection, the container's own status counts. A connection that
+ * broke while the same process answered again later was no exit: a Sentinel closes all connections of
+ * a master that it demotes.
  */
 function stopped(story: RunStory, fault: FaultStory, target: FaultTarget): number | null {
   const { ends } = natureOf(fault.name);
@@ -101,9 +103,10 @@ function stopped(story: RunStory, fault: FaultStory, target: FaultTarget): numbe
   // out. If it is not held, the power is back by the time the injection is done.
   if (ends === 'power') return fault.held ? fault.injectedUs : fault.beginUs;
   const hadContact = fault.before.views.get(target.uid)?.status === 'ok';
+  const aliveUs = lastAnswerUs(story, fault, target);
   for (const event of during(story.events, fault)) {
     if (hadContact && event.kind === 'view' && event.view.uid === target.uid) {
-      if (event.view.status === 'unreachable') return event.atUs;
+      if (event.view.status === 'unreachable' && event.atUs >= aliveUs) return event.atUs;
     }
     if (event.kind === 'pod' && event.pod.uid === target.uid) {
       const { containers } = event.pod;
@@ -114,6 +117,15 @@ function stopped(story: RunStory, fault: FaultStory, target: FaultTarget): numbe
     if (event.kind === 'pod-gone' && event.uid === target.uid) return event.atUs;
   }
   return null;
+}
+
+/** The time of the last view from the process that the fault aimed at. */
+function lastAnswerUs({ events }: RunStory, fault: FaultStory, { uid }: FaultTarget): number {
+  const runId = fault.before.views.get(uid)?.server?.runId;
+  const last = during(ofKind(events, 'view'), fault).findLast(
+    ({ view }) => view.uid === uid && view.server !== null && view.server.runId === runId,
+  );
+  return last?.atUs ?? fault.beginUs;
 }
 
 const undetected = { suspectedUs: null, failedUs: null };

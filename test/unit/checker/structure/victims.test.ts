@@ -66,7 +66,11 @@ describe('a fault with several victims', () => {
     ]);
     expect(faults.map(({ mode }) => mode)).toEqual(['promoted', 'restarted']);
     expect(faults.map(({ predictedMs }) => predictedMs?.lowMs)).toEqual([6000, 6000]);
-    const deleted = hitting([victim, second], { events: adding(stop) }).faults;
+    const answersLater = (event: RunEvent) =>
+      event.kind === 'view' && event.view.uid === second.uid && event.atUs > stop.atUs;
+    const deleted = hitting([victim, second], {
+      events: (events) => adding(stop)(events.filter((event) => !answersLater(event))),
+    }).faults;
     expect(deleted.map(({ timeline }) => timeline.stoppedMs)).toEqual([
       times.stopped,
       times.stopped + 300,

@@ -128,3 +128,14 @@ test.each(['UNSEEN', 'UNKNOWN'] as const)('replicas are not back while a pod is 
   }));
   expect(momentsOf(sentinelStory(), sentinelFault(), parts).redundantUs).toBe(2);
 });
+
+describe('a connection that is closed at 12 s', () => {
+  const closed = seenAt(12_000, { ...unreachable(serverView(0, null)), error: 'closed' });
+  test('is no exit when the same process answers again', () => {
+    expect(timeline([closed, seenAt(12_100, serverView(0, 1)), exit]).stoppedMs).toBe(20_000);
+  });
+  test('is the exit when another process answers next', () => {
+    const restarted = { ...serverView(7, null), pod: 'redis-0', uid: 'uid-0' };
+    expect(timeline([closed, seenAt(12_100, restarted), exit]).stoppedMs).toBe(12_000);
+  });
+});
