@@ -14,7 +14,7 @@ type Away = Span;
 
 /** The moments that show how the set-up did while the victim was away. */
 export type AwayMoments = Pick<Moments, 'promotedUs' | 'lastAckUs' | 'firstAckUs'> &
-  Partial<Pick<Moments, 'stoppedUs'>>;
+  Partial<Pick<Moments, 'stoppedUs' | 'switchedUs'>>;
 
 /**
  * How much shorter than planned this time may be, ms, because there are two clocks and a release

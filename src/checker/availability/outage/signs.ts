@@ -1,5 +1,7 @@
 import type { Span } from '../../../model/duration.ts';
 import type { Sign } from '../../../model/sign.ts';
+import { budgetSlackMs } from '../../../rules/outage-budget.ts';
+import { lostMs } from '../../guards/starved.ts';
 import { type FaultStory, ofKind, type RunStory } from '../../run-story.ts';
 import { isGraceful } from '../beside.ts';
 import { type AwayMoments, refusesAlone } from './away.ts';
@@ -20,14 +22,25 @@ interface LongOutage {
 
 /** What the outage itself tells about its cause. */
 export function signOf(outage: LongOutage): Sign | null {
-  const { story, fault, moments, worst, away } = outage;
+  const { story, fault, moments, worst } = outage;
   if (isOfHook(outage)) return { kind: 'silent-before-exit' };
   const keys = worst.key ? [worst.key] : story.keys;
-  const isWaiting = away !== null && worst.fromUs <= away.fromUs && away.toUs <= worst.toUs;
-  if (isWaiting && worst.toUs !== story.load?.toUs) return { kind: 'silent-until-return' };
+  if (waitedForVictim(outage)) return { kind: 'silent-until-return' };
   if (mastersStay(story, fault) && refusesAlone(story, keys, worst))
     return { kind: 'silent-alone' };
   return neverAgain(story, worst, moments) ? { kind: 'silent-after-return' } : null;
+}
+
+/**
+ * Whether the app served nobody until the victim was back, although it had the time to find the new
+ * master. A healthy client learns of it only when the Sentinels name it, a second or so after the
+ * promotion, so a victim that was released sooner than that shows nothing about the client.
+ */
+function waitedForVictim({ story, moments, worst, away }: LongOutage): boolean {
+  if (away === null || worst.toUs === story.load?.toUs) return false;
+  if (worst.fromUs > away.fromUs || worst.toUs < away.toUs) return false;
+  const knownUs = Math.max(away.fromUs, moments.switchedUs ?? away.fromUs);
+  return (away.toUs - knownUs) / 1000 - lostMs(story, knownUs, away.toUs) >= budgetSlackMs;
 }
 
 /** A server without a hook stops taking writes at most this long before it exits, µs. */

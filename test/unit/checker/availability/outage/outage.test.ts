@@ -178,6 +178,17 @@ describe('the cause of a red outage', () => {
     expect(causes(loadOf(silent('hits', from, to)), held, { promotedUs: 20e6 })).toEqual(wanted);
   });
 
+  test.each([
+    ['not the client when the victim is released 1 s after a late promotion', 41, {}, [], []],
+    ['the client when it had 3 s to find the new master', 43, {}, [], ['silent-until-return']],
+    ['not the client when the Sentinels named the master late', 43, { switchedUs: 41e6 }, [], []],
+    ['not the client when the host stalled in that time', 43, {}, [still(41, 42)], []],
+  ])('is %s', (_, release, moments, standstills, wanted) => {
+    const story = { ...loadOf(silent('hits', 10, release + 0.3)), standstills };
+    const held = { held: true, releaseUs: us(release) };
+    expect(causes(story, held, { promotedUs: 40e6, ...moments })).toEqual(wanted);
+  });
+
   test('is no preStop hook after a kill, which runs none', () => {
     const story = loadOf(silent('hits', 12, 30), hook);
     expect(causes(story, { name: 'process-kill' }, { stoppedUs: 20e6 })).toEqual([]);
