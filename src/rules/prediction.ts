@@ -9,10 +9,20 @@ export const defaultNodeTimeoutMs = 15_000;
  * When a replica takes over from a master that stays down, ms after the container's exit: [node
  * timeout + 1 s, 1.5 x node timeout + 2.5 s]. A ping may start half a node timeout after the last
  * pong and then waits for a whole one; a majority must report the failure; and the election waits
- * 500-1000 ms (cluster-spec, cluster_legacy.c; measured at 2, 5 and 15 s).
+ * 500-1000 ms (cluster-spec, cluster_legacy.c; measured at 2, 5 and 15 s). Without that wait
+ * (`electsAtOnce`) the lower end is the node timeout.
  */
-export function predictPromotion(nodeTimeoutMs: number): Prediction {
-  return { lowMs: nodeTimeoutMs + 1000, highMs: Math.round(1.5 * nodeTimeoutMs) + 2500 };
+export function predictPromotion(nodeTimeoutMs: number, electsAtOnce = false): Prediction {
+  const lowMs = nodeTimeoutMs + (electsAtOnce ? 0 : 1000);
+  return { lowMs, highMs: Math.round(1.5 * nodeTimeoutMs) + 2500 };
+}
+
+/**
+ * Whether a replica of this version (ServerView's) may start its election with little or no delay,
+ * as from Valkey 9 on (valkey-io/valkey, pull requests 2227 and 2449).
+ */
+export function hasShortElectionDelay(version: string): boolean {
+  return Number(/^valkey (\d+)\./.exec(version)?.[1]) >= 9;
 }
 
 /**

@@ -99,6 +99,8 @@ export interface Settings {
   /** How much less the fastest of those who watch a master waits; left out where all agree. */
   readonly spreadMs?: number;
   readonly failoverTimeoutMs?: number;
+  /** A replica may start its election without the usual delay. */
+  readonly electsAtOnce?: true;
   readonly known: boolean;
 }
 

@@ -7,6 +7,7 @@ import { keyForRange, keySlot, slotCount } from '../../redis/slot.ts';
 import {
   defaultNodeTimeoutMs,
   failedElectionMs,
+  hasShortElectionDelay,
   leastHoldMs,
   predictPromotion,
   recoveryDeadlineMs,
@@ -103,14 +104,18 @@ export const clusterTopology: Topology = {
       name,
       address: world.views.get(uid)?.address ?? null,
     })),
-  told: (events, _world, uids) => {
+  told: (events, world, uids) => {
     const said = events.filter(
       (event): event is SnapshotEvent & { readonly atUs: number } =>
         event.kind === 'snapshot' && event.nodeTimeoutMs !== null,
     );
     const asked = uids?.length ? said.filter(({ uid }) => uids.includes(uid)) : said;
     const silenceMs = asked.at(uids === undefined ? 0 : -1)?.nodeTimeoutMs ?? null;
-    return silenceMs === null ? null : { silenceMs, known: true };
+    if (silenceMs === null) return null;
+    const atOnce = [...world.views.values()].some(
+      ({ server }) => server !== null && hasShortElectionDelay(server.version),
+    );
+    return { silenceMs, known: true, ...(atOnce ? { electsAtOnce: true } : {}) };
   },
   timing,
   defaults: { silenceMs: defaultNodeTimeoutMs, known: false },
@@ -179,10 +184,10 @@ function storage(
   return persists === null ? 'unknown' : persists ? 'yes' : 'no';
 }
 
-function timing({ silenceMs }: Settings): Timing {
+function timing({ silenceMs, electsAtOnce }: Settings): Timing {
   return {
     silenceMs,
-    promotion: predictPromotion(silenceMs),
+    promotion: predictPromotion(silenceMs, electsAtOnce),
     failedElectionMs: failedElectionMs(silenceMs),
     leastHoldMs: leastHoldMs(silenceMs),
     recoveryMs: recoveryDeadlineMs(silenceMs),
