@@ -1,6 +1,7 @@
 import type { LooksEvent } from '../model/event/servers.ts';
 import type { GeneratorEvent, HostEvent } from '../model/event/watcher.ts';
 import type { RunEvent } from '../model/event.ts';
+import { type Tilt, tilts } from './tilt.ts';
 
 /**
  * A period in which programs on this machine did not get the CPU that they asked for; µs since run
@@ -40,8 +41,32 @@ const pressedSamples = 10;
 /** The length of the period that the first sample speaks of, µs. */
 const sampleUs = 1_000_000;
 
-/** The standstills of a run, from its own samples; ascending and without overlap. */
+/**
+ * The standstills of a run; ascending and without overlap. The TILT that a stall of the host causes
+ * belongs to it, because it costs a Sentinel's vote and perhaps the quorum.
+ */
 export function standstills(events: readonly RunEvent[]): readonly Standstill[] {
+  const stalls = measured(events);
+  const ofHost = tiltsGiven(events, stalls).filter(({ selfInflicted }) => !selfInflicted);
+  return merged([...stalls, ...ofHost.map(({ fromUs, toUs }) => ({ fromUs, toUs, share: 1 }))]);
+}
+
+/** The TILT periods that the host did not cause. */
+export function selfInflictedTilts(events: readonly RunEvent[]): readonly Tilt[] {
+  return tiltsGiven(events, measured(events)).filter(({ selfInflicted }) => selfInflicted);
+}
+
+function tiltsGiven(events: readonly RunEvent[], stalls: readonly Standstill[]): readonly Tilt[] {
+  return tilts(
+    events,
+    ({ fromUs, toUs }) =>
+      lostUs(stalls, fromUs, toUs) < mostlyStill * (toUs - fromUs) &&
+      events.some(({ kind, atUs }) => kind === 'host' && atUs > fromUs && atUs <= toUs),
+  );
+}
+
+/** The stalls that the run's own samples show. */
+function measured(events: readonly RunEvent[]): readonly Standstill[] {
   const hosts: (HostEvent & { atUs: number })[] = [];
   const generators: (GeneratorEvent & { atUs: number })[] = [];
   const observers: (LooksEvent & { atUs: number })[] = [];
@@ -55,30 +80,7 @@ export function standstills(events: readonly RunEvent[]): readonly Standstill[] 
     ...spans(hosts, (host, index) => shareOfHost(host, pressed[index] ?? false)),
     ...spans(generators, ({ maxLagUs }) => (maxLagUs > lateMs * 1000 ? 1 : 0)),
     ...spans(observers, ({ runDelay }) => queued(runDelay)),
-    ...tilts(events),
   ]);
-}
-
-/**
- * A Sentinel whose clock jumped, or whose machine stood still for 2 s, starts no failover for the
- * next 30 s (sentinel.c, TILT mode). That costs a vote, and perhaps the quorum.
- */
-function tilts(events: readonly RunEvent[]): readonly Standstill[] {
-  const since = new Map<string, number>();
-  const found: Standstill[] = [];
-  const end = (uid: string, toUs: number) => {
-    const fromUs = since.get(uid);
-    if (fromUs !== undefined && toUs > fromUs) found.push({ fromUs, toUs, share: 1 });
-    since.delete(uid);
-  };
-  for (const event of events) {
-    if (event.kind !== 'view' || event.view.kind !== 'sentinel') continue;
-    const { uid, sentinel } = event.view;
-    if (sentinel?.tilt) since.set(uid, since.get(uid) ?? event.atUs);
-    else end(uid, event.atUs);
-  }
-  for (const uid of [...since.keys()]) end(uid, events.at(-1)?.atUs ?? 0);
-  return found;
 }
 
 /** How much of a period was lost, µs. */

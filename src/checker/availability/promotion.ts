@@ -1,10 +1,11 @@
 import { natureOf, promotionAfter } from '../../fault/catalogue.ts';
-import { formatMs, momentText } from '../../model/duration.ts';
+import { formatMs, momentText, type Span } from '../../model/duration.ts';
 import type { FaultTarget, Prediction } from '../../model/fault.ts';
 import { masteredShard } from '../../model/fault.ts';
 import type { Finding } from '../../model/finding.ts';
 import type { PodState } from '../../model/pod.ts';
 import type { NodeView } from '../../model/view.ts';
+import { selfInflictedTilts } from '../../rules/standstill.ts';
 import { livePods } from '../../topology/state.ts';
 import { successorOf } from '../../topology/successor.ts';
 import { shortened } from '../evidence.ts';
@@ -96,7 +97,7 @@ export function unknownTimeout({ timing: { silenceMs } }: Pick<RunStory, 'timing
   return `the node timeout is not known: no server tells it (CONFIG GET is refused) and the manifests do not set it; ${formatMs(silenceMs)}, Redis's default, was assumed`;
 }
 
-type Result = Pick<Finding, 'verdict' | 'observed' | 'note' | 'starved'>;
+type Result = Pick<Finding, 'verdict' | 'observed' | 'note' | 'starved' | 'signs'>;
 
 function heldResult(
   story: RunStory,
@@ -133,7 +134,7 @@ function heldResult(
   const stillMs = lostMs(story, fromUs, downUntilUs);
   if (downMs - stillMs >= neededMs) {
     return story.timingKnown
-      ? { verdict: 'fail', observed }
+      ? notPromoted(story, observed, { fromUs, toUs: downUntilUs })
       : { verdict: 'inconclusive', observed: `${observed}; ${unknownTimeout(story)}` };
   }
   return downMs >= neededMs
@@ -142,6 +143,20 @@ function heldResult(
         verdict: 'inconclusive',
         observed: `${observed}; one failed election alone may take until ${formatMs(neededMs)}`,
       };
+}
+
+/** A failure that names the Sentinels which were in TILT through no fault of the host. */
+function notPromoted({ events }: RunStory, observed: string, down: Span): Result {
+  const tilted = selfInflictedTilts(events).filter(
+    ({ fromUs, toUs }) => fromUs < down.toUs && toUs > down.fromUs,
+  );
+  const pods = [...new Set(tilted.map(({ pod }) => pod))].sort();
+  if (pods.length === 0) return { verdict: 'fail', observed };
+  return {
+    verdict: 'fail',
+    observed: `${observed}; Sentinel was in TILT mode in ${pods.join(', ')}`,
+    signs: pods.map((sentinel) => ({ kind: 'tilt', sentinel })),
+  };
 }
 
 /**
@@ -167,9 +182,13 @@ function startedAgainResult(
   return { verdict: 'inconclusive', observed: `${observed}; ${why}` };
 }
 
+/** Too short for a server to be promoted and demoted again, µs. */
+const slowAnswerUs = 3_000_000;
+
 /**
  * Pods that may have taken over by this moment: nothing proves that anybody looked at them, or they
- * are ready and did not answer the observer.
+ * are ready and did not answer the observer. One whose process answers again as a replica a moment
+ * later was only slow.
  */
 function unheardSurvivors(
   { events, proof }: RunStory,
@@ -179,9 +198,16 @@ function unheardSurvivors(
   if (proof === null) return [];
   if (spanAt(proof.pods, atUs) !== null) return ['the pods'];
   const world = worldAt(events, atUs);
+  const staysReplica = (uid: string) => {
+    const answers = ofKind(events, 'view').filter(({ view }) => view.uid === uid && view.server);
+    const last = answers.findLast((one) => one.atUs <= atUs)?.view.server;
+    const next = answers.find((one) => one.atUs > atUs && one.atUs <= atUs + slowAnswerUs)?.view
+      .server;
+    return next?.replication.role === 'slave' && next.runId === last?.runId;
+  };
   const isUnheard = ({ uid, ready }: PodState) => {
     const unseen = proof.servers.get(uid);
-    const isSilent = ready && world.views.get(uid)?.status === 'unreachable';
+    const isSilent = ready && world.views.get(uid)?.status === 'unreachable' && !staysReplica(uid);
     return unseen === undefined || spanAt(unseen, atUs) !== null || isSilent;
   };
   return livePods(world)

@@ -82,6 +82,12 @@ export const nodeCauses: Causes = {
         ? 'The replica dials an address where none of these pods is any more: nobody told it of a new master, or its start script was told the old one'
         : null,
     full,
+    (signs, { wrong }) =>
+      ofKind(signs, 'link-down').some(({ master }) =>
+        ofKind(wrong, 'unreachable').some(({ server }) => server === master),
+      )
+        ? 'The replica still follows a master that does not answer, and nobody gave it another one'
+        : null,
     any(
       ['link-down'],
       'The replica knows the right master and cannot copy from it: most often masterauth is missing or wrong',

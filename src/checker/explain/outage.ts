@@ -3,6 +3,7 @@ import type { Sign } from '../../model/sign.ts';
 import type { FaultStory } from '../run-story.ts';
 import { appText } from './ends.ts';
 import { full } from './full-servers.ts';
+import { blockedSentinels } from './sentinels.ts';
 import { any, type Causes, ofKind, type Symptoms, struckShards } from './symptoms.ts';
 import { hopeless, tooFewMasters, tooFewVotes } from './votes.ts';
 
@@ -26,6 +27,7 @@ export const outageCauses: Causes = {
         : null,
     (_, { fault }) =>
       fault ? (tooFewVotes(fault) ?? hopeless(fault) ?? tooFewMasters(fault)) : null,
+    any(['tilt'], blockedSentinels),
     (_, { fault }) =>
       fault?.expectation.sentinels
         ? 'The Sentinels put nobody in its place: fewer of them saw it down than their quorum, none was elected by the majority of all that they list (ghosts count), or no replica was fit (its link was down for too long, its priority is 0), or the servers refuse what a Sentinel tells them (CONFIG or REPLICAOF renamed, or denied by an ACL)'

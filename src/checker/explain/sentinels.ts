@@ -3,6 +3,9 @@ import { any, type Causes, ofKind } from './symptoms.ts';
 export const sameId =
   'Several Sentinels have the same id (a sentinel myid that was copied with the rest of the configuration), so each takes the others for itself. None can get a majority, and no replica is ever promoted';
 
+export const blockedSentinels =
+  'The Sentinels stopped answering for seconds, again and again, while this machine kept running. Each time they enter TILT mode and start no failover for 30 s. The usual cause is a slow DNS lookup: with resolve-hostnames a Sentinel waits in its only thread for the name of a pod that is gone (check the search domains and upstream servers, or announce stable addresses). A tight CPU limit or a slow disk under sentinel.conf does the same';
+
 /** Causes of trouble with masters, Sentinels and the way to the master. */
 export const sentinelCauses: Causes = {
   'single-master': [
@@ -23,6 +26,10 @@ export const sentinelCauses: Causes = {
       ['named-astray'],
       'The Sentinels send clients to an address where none of these pods is any more: they know servers by address, and a pod that comes back has a new one',
     ),
+    (signs, { promoted }) =>
+      !promoted && ofKind(signs, 'master-flags').some(({ flags }) => flags.includes('s_down'))
+        ? 'The Sentinels see that the master is down, and have not replaced it'
+        : null,
     () => 'Which master a client finds depends on the Sentinel that it asks',
   ],
   'no-ghosts': [

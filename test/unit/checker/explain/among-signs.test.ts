@@ -203,3 +203,24 @@ test.each<[string, Wrong[]]>([
   expect(told).toContain(words);
   expect(told).toContain('its name changes with the pod');
 });
+
+test('a missing promotion names TILT only with its sign', () => {
+  expect(why('promotion', [{ kind: 'tilt', sentinel: 's' }])).toContain('TILT');
+  expect(why('promotion', [])).not.toContain('TILT');
+});
+
+test('a link that is down is blamed on masterauth only when its master answers', () => {
+  const signs: Sign[] = [{ kind: 'link-down', pod: 'r', link: 'down', master: 'm' }];
+  const whileSilent = (server: string) =>
+    why('replication-restored', signs, {
+      wrong: [{ kind: 'unreachable', server, ready: false, error: 'ECONNREFUSED' }],
+    });
+  expect(whileSilent('m')).toContain('a master that does not answer');
+  expect(whileSilent('another')).toContain('masterauth');
+});
+
+test('Sentinels that flag a master as down have not replaced it, unless one was promoted', () => {
+  const signs: Sign[] = [{ kind: 'master-flags', sentinel: 's', name: 'm', flags: ['s_down'] }];
+  expect(why('sentinels-agree', signs)).toContain('have not replaced it');
+  expect(why('sentinels-agree', signs, { promoted: true })).not.toContain('have not replaced it');
+});

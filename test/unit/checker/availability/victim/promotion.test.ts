@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { promotionFinding } from '../../../../../src/checker/availability/promotion.ts';
 import type { FaultStory, RunStory } from '../../../../../src/checker/run-story.ts';
-import { podOf, serverView } from '../../../topology/replication-world.ts';
+import { podOf, serverView, unreachable } from '../../../topology/replication-world.ts';
 import { at } from '../../small-story.ts';
 import { masterAt, seenAt, sentinelFault, sentinelStory, unseenMoments } from './sentinel-story.ts';
 
@@ -50,6 +50,20 @@ describe('a master that is held just as long as a failed election takes', () => 
   test('no promotion decides nothing if nobody looked at the pods', () => {
     const blind = { ...story, proof: { ...proof, pods: [{ fromUs: 30e6, toUs: 40e6 }] } };
     expect(judged(blind, held)?.verdict).toBe('inconclusive');
+  });
+  test.each([
+    ['as a replica a second later was only slow', 38_000, serverView(1, 0), 'fail'],
+    ['as a master may have taken over', 38_000, serverView(1, null), 'inconclusive'],
+    ['only much later may have taken over', 50_000, serverView(1, 0), 'inconclusive'],
+  ])('a silent survivor that answers %s', (_, ms, view, verdict) => {
+    const events = [
+      at(0, { kind: 'pod', part: 'redis', pod: podOf(1) }),
+      seenAt(1, serverView(1, 0)),
+      seenAt(36_000, unreachable(serverView(1, 0))),
+      seenAt(ms, view),
+    ];
+    const looked = { ...proof, servers: new Map([['uid-1', []]]) };
+    expect(judged({ ...sentinelStory(events), proof: looked }, held)?.verdict).toBe(verdict);
   });
   test('only survivors have to be heard, and none of several victims', () => {
     const pods = [0, 1, 2].map((i) => at(0, { kind: 'pod', part: 'redis', pod: podOf(i) }));

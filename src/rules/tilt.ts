@@ -1,0 +1,75 @@
+import type { Span } from '../model/duration.ts';
+import type { RunEvent } from '../model/event.ts';
+
+/**
+ * A period in which a Sentinel was in TILT mode. It enters that when its timer is 2 s late or its
+ * clock goes back, and starts no failover for the next 30 s (sentinel.c).
+ */
+export interface Tilt extends Span {
+  readonly uid: string;
+  readonly pod: string;
+  /** The Sentinel blocks by itself, as in a slow DNS lookup; otherwise the host is to blame. */
+  readonly selfInflicted: boolean;
+}
+
+/** The observer reports a timeout after this long without an answer, µs. */
+const blockedUs = 2_000_000;
+/** A Sentinel shows TILT with its next timer tick, but may block again before that, µs. */
+const shownWithinUs = 10_000_000;
+/** One block may be a pause of its node that nothing measured. Two so close together are not, µs. */
+const repeatedWithinUs = 60_000_000;
+
+/**
+ * The TILT periods of all Sentinels. One is self-inflicted when the Sentinel repeatedly stopped
+ * answering and was in TILT afterwards, while no fault aimed at it and `hostRan` in that time.
+ */
+export function tilts(
+  events: readonly RunEvent[],
+  hostRan: (span: Span) => boolean,
+): readonly Tilt[] {
+  const { periods, timeouts } = readViews(events);
+  const blocks = timeouts.filter(
+    ({ uid, atUs }) =>
+      periods.some(
+        (one) => one.uid === uid && one.fromUs >= atUs && one.fromUs <= atUs + shownWithinUs,
+      ) && hostRan({ fromUs: atUs - blockedUs, toUs: atUs }),
+  );
+  return periods.map((period) => {
+    const near = blocks.filter(
+      ({ uid, atUs }) => uid === period.uid && Math.abs(atUs - period.fromUs) <= repeatedWithinUs,
+    );
+    return { ...period, selfInflicted: near.length >= 2 };
+  });
+}
+
+function readViews(events: readonly RunEvent[]) {
+  const periods: Omit<Tilt, 'selfInflicted'>[] = [];
+  const timeouts: { readonly uid: string; readonly atUs: number }[] = [];
+  const open = new Map<string, { readonly pod: string; readonly fromUs: number }>();
+  const answering = new Set<string>();
+  const targeted = new Map<string, readonly string[]>();
+  const end = (uid: string, toUs: number) => {
+    const since = open.get(uid);
+    if (since && toUs > since.fromUs) periods.push({ uid, ...since, toUs });
+    open.delete(uid);
+  };
+  for (const event of events) {
+    if (event.kind === 'fault' && event.stage === 'inject') {
+      targeted.set(
+        event.faultId,
+        event.targets.map(({ pod }) => pod),
+      );
+    }
+    if (event.kind === 'phase' && event.name === 'recover') targeted.clear();
+    if (event.kind !== 'view' || event.view.kind !== 'sentinel') continue;
+    const { uid, pod, sentinel, error } = event.view;
+    if (sentinel?.tilt) open.set(uid, open.get(uid) ?? { pod, fromUs: event.atUs });
+    else end(uid, event.atUs);
+    if (sentinel) answering.add(uid);
+    else if (answering.delete(uid) && error === 'timeout') {
+      if (![...targeted.values()].flat().includes(pod)) timeouts.push({ uid, atUs: event.atUs });
+    }
+  }
+  for (const uid of [...open.keys()]) end(uid, events.at(-1)?.atUs ?? 0);
+  return { periods, timeouts };
+}
