@@ -108,7 +108,7 @@ export function judge({ story, accounts }: JoinedEvidence): Evaluation {
     ...whole,
     ...(auth && (story.faults.length > 0 || existing) ? [auth] : []),
     ...(metrics ? [metrics] : []),
-  ];
+  ].filter(({ id }) => !story.notApplicable.includes(id));
   // In the order of docs/design/contract.md. The sort is stable, so the faults of one check stay in
   // order.
   const place = ({ id }: Finding) => checkIds.indexOf(id);

@@ -19,6 +19,8 @@ export type StartSign =
   | { readonly kind: 'blank-in-address' }
   /** The nodes know each other, and none has slots. */
   | { readonly kind: 'no-slots-given' }
+  /** No node met another, and an operator owns the pods; `owner` is its resource, `KIND/NAME`. */
+  | { readonly kind: 'operator-did-not-form'; readonly owner: string }
   | { readonly kind: 'writes-refused'; readonly error: WritesRefusedEvent['error'] }
   | { readonly kind: 'unformed' };
 

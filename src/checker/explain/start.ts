@@ -70,6 +70,13 @@ const writesRefused: Cause = (signs) => {
   return refused ? refusalCauses[refused.error] : null;
 };
 
+const operatorDidNotForm: Cause = (signs) => {
+  const [sign] = ofKind(signs, 'operator-did-not-form');
+  return sign
+    ? `The operator of ${sign.owner} owns the pods and did not join them into a cluster: see its log and the resource's status. If forming is not its job, --form tool does it`
+    : null;
+};
+
 /** Causes why a set-up did not form. */
 export const startCauses: Causes = {
   'topology-formed': [
@@ -83,6 +90,7 @@ export const startCauses: Causes = {
       'A master without a replica in sync cannot be replaced: there are no replicas, or they cannot copy from it (masterauth missing, an access rule, a closed port)',
     ),
     crashText,
+    operatorDidNotForm,
     any(
       ['command-missing'],
       'The servers do not know a command that every client needs: it was renamed or removed (rename-command)',

@@ -1,5 +1,6 @@
 import { formatMs, momentText, type Span } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
+import { isShipped } from '../../model/plan.ts';
 import type { PodState } from '../../model/pod.ts';
 import type { Sign } from '../../model/sign.ts';
 import type { Wrong } from '../../model/wrong.ts';
@@ -224,7 +225,13 @@ function formed({ story, world, untilUs }: Start): Finding {
   const { nodeCount, shards } = story.topology.expect(world);
   const readyFor = formatMs(steadyForMs(story, untilUs));
   const observed = `${nodeCount} nodes, ${shards.length} masters, ready for ${readyFor}`;
-  return finding('pass', observed, formedEvidence(story, world, untilUs));
+  const evidence = formedEvidence(story, world, untilUs);
+  const byTool = ofKind(story.events, 'formed').some(({ ok, by }) => ok && by === 'tool');
+  if (!byTool) return finding('pass', observed, evidence);
+  const found = finding('pass', observed, evidence);
+  const note =
+    'This tool formed the cluster (redis-cli --cluster create), so the run does not show that the set-up forms by itself; --form self tests that';
+  return isShipped(story.plan.setup) ? found : { ...found, note };
 }
 
 function steadyForMs({ events }: RunStory, untilUs: number): number {
@@ -258,6 +265,9 @@ function brokenSigns(story: RunStory, untilUs: number, text: string): readonly S
   const [ended] = ofKind(story.events, 'broken').filter(
     ({ atUs }) => story.faults.length === 0 || atUs <= untilUs,
   );
+  const owner = ofKind(story.events, 'formed').at(-1)?.owner;
+  // Nodes that never met have no address or replica yet, which is no cause of its own.
+  if (owner !== undefined) return [{ kind: 'operator-did-not-form', owner }];
   return [...signsOf(ended?.wrong?.slice(0, 1) ?? []), ...toldSigns(text)];
 }
 

@@ -52,6 +52,8 @@ interface FormedEvent {
   readonly kind: 'formed';
   readonly ok: boolean;
   readonly by: 'tool' | 'self' | 'already';
+  /** Set when no node met another and forming was left to an operator: its resource, `KIND/NAME`. */
+  readonly owner?: string;
   readonly detail: string;
 }
 

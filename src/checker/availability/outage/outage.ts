@@ -50,7 +50,8 @@ export function outageFinding(
     .sort((a, b) => lengthMs(b) - lengthMs(a));
   const [worst] = gaps;
   if (!worst) return finding(budget, 'inconclusive', 'no key was under load');
-  const away = awayOf(story, fault, moments);
+  // A plan cannot ask for 0; it stands for a stored run that released its victim at the promotion.
+  const away = story.plan.faults.awayMs === 0 ? null : awayOf(story, fault, moments);
   const outage = { ...budget, story, moments, span, gaps, worst, away };
   return (
     silentAllAlong(outage) ??

@@ -48,13 +48,10 @@ export async function form(stage: ObservedStage): Promise<FormedBy> {
       if (!(error instanceof DeadlineError)) throw error;
       await throwClusterTrouble(stage);
       await throwSentinelTrouble(stage);
-      const owner = by === 'self' && former !== null ? operatorResource(stage) : null;
-      const detail =
-        owner === null
-          ? error.message
-          : `${error.message}; left to the operator of ${owner}, which owns the pods`;
-      stage.recorder.record({ kind: 'formed', ok: false, by, detail });
       const { world } = stage.recorder;
+      const owner = by === 'self' && former?.met(world) === false ? operatorResource(stage) : null;
+      const left = owner === null ? {} : { owner };
+      stage.recorder.record({ kind: 'formed', ok: false, by, detail: error.message, ...left });
       const wrong = stage.topology.violations(world, stage.topology.expect(world));
       const ofServers = wrong.filter(isOfServers).map((violation) => violation.wrong);
       throw new SetupBroken(error.message, { cause: error, wrong: ofServers });

@@ -1,0 +1,132 @@
+import { describe, expect, test } from 'vitest';
+import { evaluate } from '../../../../../src/checker/evaluate.ts';
+import type { KubeObject } from '../../../../../src/model/kube-object.ts';
+import type { SetupPlan } from '../../../../../src/model/plan.ts';
+import type { PodState } from '../../../../../src/model/pod.ts';
+import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
+import { form } from '../../../../../src/run/setup/start/form.ts';
+import type { ObservedStage } from '../../../../../src/run/stage.ts';
+import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
+import { topologyOf } from '../../../../../src/topology/catalogue.ts';
+import { scriptRun } from '../../../checker/script.ts';
+import { podState, type ViewChange, viewEvent } from '../../../checker/script-cluster.ts';
+import { ipOf, plan } from '../../../checker/script-plan.ts';
+
+const six = [0, 1, 2, 3, 4, 5];
+const now = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
+const alone: ViewChange = (_pod, _ms, server) => ({
+  ...server,
+  clusterState: 'fail',
+  slots: [],
+  nodes: server.nodes
+    .filter(({ flags }) => flags.includes('myself'))
+    .map((own) => ({ ...own, ip: '', flags: ['myself', 'master'], masterId: null, slots: [] })),
+});
+const resource = { kind: 'RedisCluster', name: 'cache' };
+const statefulSet = { kind: 'StatefulSet', name: 'redis' };
+const workload = (owned: boolean): KubeObject => ({
+  apiVersion: 'apps/v1',
+  kind: 'StatefulSet',
+  metadata: {
+    name: 'redis',
+    ownerReferences: owned ? [{ ...resource, uid: 'cache', controller: true }] : [],
+  },
+  spec: { template: { metadata: {}, spec: { containers: [{ name: 'redis', image: 'redis:8' }] } } },
+});
+
+/** Six ready nodes that know only themselves, on a clock that only sleeping moves. */
+function unformed(
+  owner: PodState['owner'],
+  objects: readonly KubeObject[],
+  { wish = 'auto' as SetupPlan['form'], operatorFormsAtMs = Number.POSITIVE_INFINITY } = {},
+) {
+  let nowUs = 0;
+  const commands: string[] = [];
+  const join = () => {
+    for (const index of six) recorder.record(viewEvent(index, 0, now));
+  };
+  const clock = {
+    nowUs: () => nowUs,
+    wallMs: () => nowUs / 1000,
+    sleep: async (ms: number) => {
+      nowUs += ms * 1000;
+      if (nowUs >= operatorFormsAtMs * 1000) join();
+    },
+  };
+  const recorder = openRecorder(clock, 0, { write: () => {} } as unknown as NdjsonWriter);
+  for (const index of six) {
+    recorder.record({ kind: 'pod', part: 'redis', pod: { ...podState(index, ipOf(0)), owner } });
+    recorder.record(viewEvent(index, 0, now, alone));
+  }
+  const provider = {
+    list: async () => [],
+    exec: async (_pod: string, _container: string, argv: readonly string[]) => {
+      commands.push(argv.join(' '));
+      join();
+      return { exitCode: 0, stdout: Buffer.from('[OK]'), stderr: Buffer.from('') };
+    },
+  };
+  const asked = { ...plan, setup: { ...plan.setup, manifests: 'cluster.yaml', form: wish } };
+  const stage = {
+    ...{ plan: asked, recorder, clock, provider, topology: topologyOf('cluster') },
+    setup: {
+      objects,
+      selector: null,
+      redisPorts: new Map([['redis', 6379]]),
+      password: null,
+      user: null,
+    },
+    signal: new AbortController().signal,
+    progress: { status: () => {} },
+  } as unknown as ObservedStage;
+  const judged = () =>
+    evaluate({ plan: asked, topology: 'cluster', events: recorder.events, operations: [] });
+  return { stage, commands, judged };
+}
+
+describe.each<[string, PodState['owner'], KubeObject[]]>([
+  ['the pods', resource, []],
+  ['their StatefulSet', statefulSet, [workload(true)]],
+])('an operator owns %s', (_, owner, objects) => {
+  test('topology-formed fails and names it when it never forms the cluster', async () => {
+    const { stage, commands, judged } = unformed(owner, objects);
+    await expect(form(stage)).rejects.toMatchObject({ name: 'SetupBroken' });
+    expect(commands).toEqual([]);
+    expect(judged().verdict).toBe('fail');
+    expect(judged().findings[0]).toMatchObject({
+      id: 'topology-formed',
+      why: expect.stringContaining('The operator of RedisCluster/cache'),
+    });
+  });
+
+  test('a slow one forms it alone', async () => {
+    const { stage, commands } = unformed(owner, objects, { operatorFormsAtMs: 40_000 });
+    expect(await form(stage)).toBe('self');
+    expect(commands).toEqual([]);
+  });
+
+  test('--form tool forms it', async () => {
+    const { stage, commands } = unformed(owner, objects, { wish: 'tool' });
+    expect(await form(stage)).toBe('tool');
+    expect(commands).toEqual([expect.stringContaining('--cluster create')]);
+  });
+});
+
+test('the tool forms the nodes of a plain StatefulSet that stay alone', async () => {
+  expect(await form(unformed(statefulSet, [workload(false)]).stage)).toBe('tool');
+});
+
+test('a pass of the user’s manifests says whether the tool formed the cluster', () => {
+  const run = scriptRun();
+  const judged = (by: 'tool' | 'self') =>
+    evaluate({
+      ...run,
+      plan: { ...run.plan, setup: { ...run.plan.setup, manifests: 'cluster.yaml' } },
+      events: run.events.map((event) => (event.kind === 'formed' ? { ...event, by } : event)),
+    });
+  expect(judged('tool')).toMatchObject({
+    verdict: 'pass',
+    reasons: [expect.stringContaining('This tool formed the cluster')],
+  });
+  expect(judged('self')).toMatchObject({ verdict: 'pass', reasons: [] });
+});
