@@ -1,10 +1,17 @@
 import type { ChildProcess } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { parse } from 'yaml';
+import { applyObjects } from '../../src/kube/client/apply.ts';
+import { connectKube } from '../../src/kube/client/connection.ts';
+import { listObjects } from '../../src/kube/client/read.ts';
+import { removableKinds } from '../../src/kube/client/resource.ts';
 import { loadManifests } from '../../src/kube/manifests.ts';
+import type { KubeObject } from '../../src/model/kube-object.ts';
 import type { Report } from '../../src/model/report.ts';
 import { waitFor } from '../../src/platform/wait.ts';
+import { ensureNamespace } from '../../src/provider/kubeconfig/namespace.ts';
 import { clusterManifest } from '../support/broken-cluster.ts';
 import { runForVerdict, starvation } from '../support/machine/run-for-verdict.ts';
 import {
@@ -21,6 +28,7 @@ import {
 } from '../support/run-tool.ts';
 import { type Cloud, startCloud } from './cloud.ts';
 import { containersOf, findLab, type LabCluster, openLabCluster } from './lab.ts';
+import { writeAccountKubeconfig } from './service-account.ts';
 
 /**
  * Goal: the whole job on real Kubernetes: the verdict, and what it costs. Method: the command as a user
@@ -186,6 +194,57 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     expect(report.operations.lost).toBe(0);
   });
 
+  test('a ServiceAccount with exactly the printed Role passes and leaves nothing', async () => {
+    using workspace = openWorkspace();
+    const { context } = cluster;
+    const [namespace, name] = ['rkc-role', 'ci'];
+    const signal = AbortSignal.timeout(280_000);
+    const admin = await connectKube({ kubeconfig: cluster.kubeconfig, context });
+    onTestFinished(() => admin.close());
+    await ensureNamespace(admin, namespace, 'another-run', signal);
+    const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name } };
+    await applyObjects(admin, namespace, [account], signal);
+    const kubeconfig = join(workspace.dir, 'kubeconfig');
+    const files = { from: cluster.kubeconfig, to: kubeconfig };
+    await writeAccountKubeconfig(admin, { namespace, name }, files, signal);
+    const args = [
+      ...['run', '--provider', 'kubeconfig', '--kubeconfig', kubeconfig, '--namespace', namespace],
+      ...['--context', context, '--allow-context', context],
+    ];
+
+    const refused = await runTool(workspace, args);
+    expect(refused.exitCode, refused.stderr).toBe(64);
+    const role = parse(/^apiVersion:.*\n(?:.+\n)+/m.exec(refused.stderr)?.[0] ?? '') as KubeObject;
+    const binding = {
+      ...{ apiVersion: role.apiVersion, kind: 'RoleBinding', metadata: { name } },
+      roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: role.metadata.name },
+      subjects: [{ kind: 'ServiceAccount', name, namespace }],
+    };
+    await applyObjects(admin, namespace, [role, binding], signal);
+
+    cloud.serve(namespace);
+    rmSync(workspace.reportDir, { recursive: true, force: true });
+    const { exitCode, stdout, stderr } = await runForVerdict(workspace, args);
+    expect(exitCode, stderr + stdout).toBe(0);
+    expect(readReport(workspace.reportDir).report.environment.fidelity.join()).not.toContain(
+      'reaper',
+    );
+    const lists = await Promise.all(
+      removableKinds.map((kind) => listObjects(admin, namespace, kind, null, signal)),
+    );
+    const left = lists
+      .flat()
+      .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+      .map(({ kind, metadata }) => `${kind} ${metadata.name}`);
+    expect(left.sort()).toEqual([
+      'ConfigMap kube-root-ca.crt',
+      'Role redis-k8s-chaos',
+      'RoleBinding ci',
+      'ServiceAccount ci',
+      'ServiceAccount default',
+    ]);
+  });
+
   test('Sentinels: one is promoted, and the Service of the master leads to it', async () => {
     using workspace = openWorkspace();
     const once = ['--topology', 'sentinel', '--failovers', '1', '--away', '1s'];
@@ -294,7 +353,9 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
 
   // those that never get to a fault mostly wait, and their verdicts are no matter of time: side by side
   test.concurrent('an image that cannot be pulled: named soon, exit 3', async () => {
-    const stored = await run(edited('image: redis:8.0', 'image: redis:no-such-tag'));
+    const stored = await run(
+      edited('image: redis:8.0', 'image: redis:no-such-tag\n          imagePullPolicy: Never'),
+    );
     expect(stored.exitCode, stored.output).toBe(3);
     expect(stored.report.verdict).toBe('error');
     expect(stored.report.reasons.join()).toContain('redis:no-such-tag cannot be pulled');
@@ -313,13 +374,24 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     expect(stored.report.faults).toEqual([]);
   });
 
-  test.concurrent('no room for the pods: exit 3', async () => {
-    const stored = await run(edited('cpu: 50m', 'cpu: 1000'));
+  test.concurrent('a quota that admits no pod: exit 3, in the API server’s words', async () => {
+    const quota = { apiVersion: 'v1', kind: 'ResourceQuota', metadata: { name: 'none' } };
+    const limited = JSON.stringify({ ...quota, spec: { hard: { pods: '0' } } });
+    const stored = await run(`${clusterManifest('none', 5000)}\n---\n${limited}\n`);
     expect(stored.exitCode, stored.output).toBe(3);
-    expect(stored.report.verdict).toBe('error');
-    expect(stored.report.reasons.join()).toContain('Insufficient cpu');
-    expect(namedAfterMs(stored)).toBeLessThan(3 * sideBySide * healthyMs);
+    expect(stored.report.reasons.join()).toContain('exceeded quota');
   });
+});
+
+// With a kubeconfig the run would wait five minutes for an autoscaler.
+test.skipIf(lab.missing !== null)('no room for the pods on kind: exit 3', async () => {
+  using workspace = openWorkspace();
+  const path = join(workspace.dir, 'cluster.yaml');
+  writeFileSync(path, edited('cpu: 50m', 'cpu: 1000'));
+  const flags = ['--provider', 'kind', '--node-image', lab.nodeImage, '--manifests', path];
+  const { exitCode, stdout, stderr } = await runTool(workspace, ['run', ...flags]);
+  expect(exitCode, stderr + stdout).toBe(3);
+  expect(readReport(workspace.reportDir).report.reasons.join()).toContain('Insufficient cpu');
 });
 
 /** The shipped cluster.yaml with one edit that must hit. */
