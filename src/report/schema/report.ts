@@ -110,26 +110,32 @@ const faultProperties = {
 
 const fault = object('One victim of one fault', faultProperties, ['verdict', 'draws']);
 
-const operations = object('The results of the requests', {
-  attempted: count('Requests started, number'),
-  ok: count('Acknowledged, number'),
-  rejected: count('Certainly not applied, number'),
-  indeterminate: count('Without a known outcome, number'),
-  lost: count('Acknowledged and missing from the ledger, number'),
-  phantom: count('Rejected but in the ledger, number'),
-  duplicate: count('More than once in the ledger, number'),
-  stale: count('Acknowledged with a number that was already passed, number'),
-  finalCounter: orNull(number('Final value of the counter; null: it could not be read')),
-  latencyUs: object('Latency of acknowledged requests, from their scheduled start', {
-    p50: orNull(number('Median, µs')),
-    p95: orNull(number('95th percentile, µs')),
-    p99: orNull(number('99th percentile, µs')),
-    max: orNull(number('Largest, µs')),
-  }),
-  longestOutageMs: orNull(
-    number('Longest time without an acknowledged write of any one key at the LoadBalancer, ms'),
-  ),
-});
+const operations = object(
+  'The results of the requests',
+  {
+    attempted: count('Requests started, number'),
+    ok: count('Acknowledged, number'),
+    rejected: count('Certainly not applied, number'),
+    indeterminate: count('Without a known outcome, number'),
+    lost: count('Acknowledged and missing from the ledger, or else from the total, number'),
+    lostExact: flag('False when lost is only a lower bound'),
+    phantom: count('Rejected but in the ledger, number'),
+    duplicate: count('More than once in the ledger, or else surplus increments, number'),
+    duplicateExact: flag('False when duplicate is only a lower bound'),
+    stale: count('Acknowledged with a number that was already passed, number'),
+    finalCounter: orNull(number('Final value of the counter; null: it could not be read')),
+    latencyUs: object('Latency of acknowledged requests, from their scheduled start', {
+      p50: orNull(number('Median, µs')),
+      p95: orNull(number('95th percentile, µs')),
+      p99: orNull(number('99th percentile, µs')),
+      max: orNull(number('Largest, µs')),
+    }),
+    longestOutageMs: orNull(
+      number('Longest time without an acknowledged write of any one key at the LoadBalancer, ms'),
+    ),
+  },
+  ['lostExact', 'duplicateExact'],
+);
 
 const environment = object('What it ran on', {
   provider: oneOf(providerNames, 'Provider'),
