@@ -55,7 +55,7 @@ inputs:
     description: 'what is tested: cluster, cluster-auth, cluster-dns, cluster-tls, standalone, sentinel, sentinel-claims, sentinel-proxy (default: cluster; with manifests, read from the servers)'
     required: false
   manifests:
-    description: 'your own manifests: a file, a folder or a kustomization (default: the shipped ones)'
+    description: 'your own manifests: a file, a folder, a glob, a kustomization or - for standard input, one a line (default: the shipped ones)'
     required: false
   chart:
     description: 'your own Helm chart, instead of manifests (needs helm on PATH)'

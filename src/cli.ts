@@ -27,12 +27,12 @@ async function main(argv: readonly string[]): Promise<number> {
     case 'run': {
       const { planFrom } = await import('./run/setup/plan-from.ts');
       const { runCommand } = await import('./cli/run-command.ts');
-      const plan = await planFrom(invocation.planPath, invocation.flags, 'auto');
+      const plan = await planFrom(invocation.planPath, invocation.flags, 'auto', abort.signal);
       return runCommand(plan, invocation, abort.signal);
     }
     case 'plan': {
       const { planCommand } = await import('./cli/plan-command.ts');
-      return planCommand(invocation);
+      return planCommand(invocation, abort.signal);
     }
     case 'clean': {
       const { cleanCommand } = await import('./cli/clean-command.ts');

@@ -1,3 +1,4 @@
+import { crlfWarnings } from '../kube/crlf-scripts.ts';
 import type { KubeObject } from '../model/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
 import { printable, printableJson } from '../model/printable.ts';
@@ -36,17 +37,20 @@ function stepLines({ called, command, objects, waitFor }: PreparedStep): readonl
  * `plan`: prints what a run would do, as a plan file with the seed, and what it would apply.
  * Touches nothing.
  */
-export async function planCommand(invocation: PlanInvocation): Promise<number> {
-  const plan: Plan = await planFrom(invocation.planPath, invocation.flags, 'auto');
-  const { signal } = new AbortController();
+export async function planCommand(
+  invocation: PlanInvocation,
+  signal: AbortSignal,
+): Promise<number> {
+  const plan: Plan = await planFrom(invocation.planPath, invocation.flags, 'auto', signal);
   const where = await whereOf(plan, 'r0', signal);
-  const before = plan.setup.steps ? await prepareSteps(plan, 'r0', where, {}) : null;
-  const setup = before?.setup ?? (await prepareSetup(plan, 'r0', where));
+  const before = plan.setup.steps ? await prepareSteps(plan, 'r0', where, { signal }) : null;
+  const setup = before?.setup ?? (await prepareSetup(plan, 'r0', where, { signal }));
   const objects = setup.applied.map(nameOf);
   const now = setup.existing === null || before ? [] : await livePlan(plan, setup, signal);
   const shown = hideChartSecrets(plan, redactor(secretsOf(setup.objects, [])));
+  const warnings = crlfWarnings(setup.objects);
   if (invocation.json) {
-    process.stdout.write(printableJson({ plan: shown, objects, now }));
+    process.stdout.write(printableJson({ plan: shown, objects, now, warnings }));
     return 0;
   }
   const comments = [
@@ -65,6 +69,7 @@ export async function planCommand(invocation: PlanInvocation): Promise<number> {
           ...before.steps.flatMap(stepLines),
           '# would then look for the Redis pods that come of it, and apply its own app and observer',
         ]),
+    ...warnings.map((warning) => `# warning: ${warning}`),
   ];
   process.stdout.write(`${formatPlan(shown)}${printable(comments.join('\n'))}\n`);
   return 0;

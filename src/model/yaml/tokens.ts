@@ -31,7 +31,10 @@ export function* syntaxTree(
       yield* parser.end();
       yield* parser.next(CST.DOCUMENT);
     }
-    yield* parser.next(lexeme);
+    for (const token of parser.next(lexeme)) {
+      yield token;
+      if (token.type === 'error') return; // only the first error is reported
+    }
     // Besides the collections, the stack holds the document and one scalar.
     if (parser.stack.length > inputLimits.depth + 2) throw refuse(offset, tooDeep);
     if (!isWellFormed && !lexeme.startsWith('#') && !lexeme.isWellFormed()) {
