@@ -43,7 +43,7 @@ function unformed(
   let nowUs = 0;
   const commands: string[] = [];
   const join = () => {
-    for (const index of six) recorder.record(viewEvent(index, 0, now));
+    for (const index of six) recorder.record(viewEvent(index, 0, now, undefined));
   };
   const clock = {
     nowUs: () => nowUs,
