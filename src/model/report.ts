@@ -1,12 +1,16 @@
 import type { FaultName, FaultRecord, RecoveryMode } from './fault.ts';
-import type { Finding } from './finding.ts';
+import type { CheckId, Finding } from './finding.ts';
 import type { Plan, ProviderName, TopologyName } from './plan.ts';
 import type { Verdict } from './verdict.ts';
 
 /** The content of report.json, as docs/design/contract.md describes it. */
 export interface Report {
   readonly schemaVersion: 1;
-  readonly tool: { readonly version: string };
+  readonly tool: {
+    readonly version: string;
+    /** All checks that this version has. Old versions left it out. */
+    readonly checks?: readonly CheckId[];
+  };
   readonly run: {
     readonly id: string;
     readonly seed: number;
@@ -23,6 +27,8 @@ export interface Report {
   /** The reasons for the verdict, the worst first; empty when the run passed without a remark. */
   readonly reasons: readonly string[];
   readonly checks: readonly Finding[];
+  /** Set on reading: the checks that were added after the version that wrote the report. */
+  readonly notApplicable?: readonly CheckId[];
   readonly faults: readonly FaultRecord[];
   readonly operations: OperationTotals;
   /** What several failovers prove together; null for fewer than two. */

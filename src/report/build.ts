@@ -1,6 +1,7 @@
 import type { Evaluation } from '../checker/evaluate.ts';
 import { ofKind } from '../checker/run-story.ts';
 import type { RunEvent } from '../model/event.ts';
+import { checkIds } from '../model/finding.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Environment, PhaseTime, Report, TimeShares } from '../model/report.ts';
 
@@ -21,7 +22,7 @@ export function buildReport(input: ReportInput): Report {
   const phases = phaseTimes(events);
   return {
     schemaVersion: 1,
-    tool: { version: input.toolVersion },
+    tool: { version: input.toolVersion, checks: checkIds },
     run: input.run,
     environment: input.environment,
     plan,

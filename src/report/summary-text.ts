@@ -9,6 +9,15 @@ import { causesOf } from './causes.ts';
 import type { Comparison } from './compare/compare.ts';
 import { statisticsLines } from './statistics-lines.ts';
 
+/** The files of a report folder that the last line names. */
+export const reportFiles: readonly string[] = [
+  'report.html',
+  'report.json',
+  'summary.md',
+  'history.ndjson',
+  'events.ndjson',
+];
+
 /**
  * The end of a run for a terminal: each fault and each check first, and last, where it stays in sight, the verdict,
  * why, and the answers. `lastTime`: this run held against the one before; left out where nobody looked for one.
@@ -17,6 +26,7 @@ export function summaryText(
   report: Report,
   reportDir: string,
   lastTime?: Comparison | null,
+  files = reportFiles,
 ): string {
   const lines = [
     '',
@@ -26,11 +36,14 @@ export function summaryText(
     ...(report.beside ? besideLines(report.beside) : []),
     '',
     ...report.checks.flatMap(checkLines),
+    ...(report.notApplicable ?? []).map(
+      (id) => `  n/a   ${id.padEnd(22)} not applicable: added after the version that made this run`,
+    ),
     '',
     ...verdictLines(report, lastTime),
     '',
     environmentLine(report),
-    `report: ${reportDir}/report.html, report.json, summary.md, history.ndjson, events.ndjson`,
+    `report: ${reportDir}/${files.join(', ')}`,
   ];
   return `${lines.join('\n')}\n`;
 }

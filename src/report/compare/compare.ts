@@ -1,7 +1,9 @@
-import { faultsText } from '../../model/fault-step.ts';
+import { formatMs } from '../../model/duration.ts';
+import { faultsText, stepsOf } from '../../model/fault-step.ts';
 import { checkIds, type Finding } from '../../model/finding.ts';
 import type { Report } from '../../model/report.ts';
 import type { CheckVerdict, Verdict } from '../../model/verdict.ts';
+import { topologyOf } from '../../topology/catalogue.ts';
 import { type Figure, type FigureId, figuresOf } from './figures.ts';
 
 /** One figure of the new run next to those of the base. */
@@ -51,7 +53,12 @@ export function compareReports(
   head: Report,
   thresholdPercent: number,
 ): Comparison {
-  const baseFigures = base.map(figuresOf);
+  // A victim that is held down longer is back in sync later, through no fault of the set-up.
+  const baseFigures = base.map((report) =>
+    figuresOf(report).filter(
+      ({ id }) => id !== 'redundancy' || awayText(report) === awayText(head),
+    ),
+  );
   const figures = figuresOf(head).map((figure) =>
     figureChange(
       figure,
@@ -76,13 +83,14 @@ export function compareReports(
 
 /** Why two reports cannot be compared; null when they can. */
 export function incomparable(base: Report, head: Report): string | null {
+  const isSameCount = base.plan.faults.failovers === head.plan.faults.failovers;
   const said = (report: Report) => {
     const { faults, load } = report.plan;
     return {
       topology: report.environment.topology,
       fault: faultsText(faults),
       hold: faults.hold,
-      failovers: String(faults.failovers ?? 'the default'),
+      failovers: isSameCount ? '' : failoversText(report),
       repetitions: String(faults.repetitions ?? 1),
       minutes: String(faults.minutes ?? 'not set'),
       rate: String(load.rate),
@@ -93,6 +101,21 @@ export function incomparable(base: Report, head: Report): string | null {
   return other.length === 0
     ? null
     : other.map((name) => `${name} is ${was[name]} there and ${is[name]} here`).join(', ');
+}
+
+/** The number of failovers that the plan asks for, with its default resolved. */
+function failoversText({ plan, environment, faults }: Report): string {
+  const { failovers, hold } = plan.faults;
+  if (failovers !== null) return String(failovers);
+  // Only the default adds a plain delete to the held ones.
+  const hasPlainDelete = faults.some((fault) => fault.hold !== hold);
+  return hasPlainDelete ? 'the default' : String(topologyOf(environment.topology).failovers);
+}
+
+function awayText({ plan }: Report): string {
+  return stepsOf(plan.faults)
+    .map(({ awayMs }) => (awayMs === null ? 'the default' : formatMs(awayMs)))
+    .join(', ');
 }
 
 function figureChange(
@@ -151,10 +174,19 @@ function differencesOf(base: Report, head: Report): readonly string[] {
     ['Kubernetes', base.environment.kubernetes, head.environment.kubernetes],
     ['tool', base.tool.version, head.tool.version],
     ['processors', base.environment.host.cpus, head.environment.host.cpus],
+    ['--away', awayText(base), awayText(head)],
   ] as const;
-  return pairs
-    .filter(([, was, is]) => was !== is)
-    .map(([name, was, is]) => `${name}: ${was} there, ${is} here`);
+  const lacking = (report: Report, other: Report, where: string) => {
+    const ids = (report.notApplicable ?? []).filter((id) => verdictOf(other, id) !== null);
+    return ids.length > 0 ? [`not applicable ${where}, added later: ${ids.join(', ')}`] : [];
+  };
+  return [
+    ...pairs
+      .filter(([, was, is]) => was !== is)
+      .map(([name, was, is]) => `${name}: ${was} there, ${is} here`),
+    ...lacking(base, head, 'there'),
+    ...lacking(head, base, 'here'),
+  ];
 }
 
 const order: readonly Verdict[] = ['error', 'fail', 'inconclusive', 'pass'];

@@ -82,7 +82,6 @@ export function mergeReports(reports: readonly Report[]): MergedReport {
       duplicate: sum('duplicate'),
       stale: sum('stale'),
     },
-    // The report of an older version has no trials, so only its verdict counts.
     statistics: failoverStatistics(sorted.flatMap(({ trials }) => trials ?? [])),
   };
 }

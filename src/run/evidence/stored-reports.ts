@@ -2,10 +2,16 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeError, UsageError } from '../../model/errors.ts';
 import type { Report } from '../../model/report.ts';
+import { toolVersion } from '../../platform/tool-version.ts';
 import { misfit } from '../../report/misfit.ts';
 import { comparedSchema } from '../../report/schema/report.ts';
+import { judgeAgain } from '../stored/judge-stored.ts';
+import { migrateReport } from '../stored/migrate.ts';
 
-/** @throws UsageError when there is no report that this version can read. */
+/**
+ * report.json as it was written.
+ * @throws UsageError when there is no report that this version can read
+ */
 export function readStoredReport(reportDir: string): Report {
   const path = join(reportDir, 'report.json');
   let report: Report;
@@ -20,16 +26,23 @@ export function readStoredReport(reportDir: string): Report {
 }
 
 /**
- * A report that has everything that comparing and merging need.
+ * A report that has everything that comparing and merging need. One of another version is judged
+ * again where its evidence is there, so that it has the verdict and the figures that `check` gives.
  * @throws UsageError naming the part that is missing
  */
 export function readWholeReport(reportDir: string): Report {
   const report = readStoredReport(reportDir);
   const lack = misfit(comparedSchema, report);
-  if (lack === null) return report;
-  throw new UsageError(
-    `${join(reportDir, 'report.json')} is not a complete report: ${lack}; name a folder as a run wrote it`,
+  if (lack !== null) {
+    throw new UsageError(
+      `${join(reportDir, 'report.json')} is not a complete report: ${lack}; name a folder as a run wrote it`,
+    );
+  }
+  const isCurrent = report.tool.version === toolVersion && report.tool.checks !== undefined;
+  const hasEvidence = ['events.ndjson', 'history.ndjson'].every((file) =>
+    existsSync(join(reportDir, file)),
   );
+  return !isCurrent && hasEvidence ? judgeAgain(reportDir, report) : migrateReport(report);
 }
 
 /**

@@ -1,13 +1,14 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { openLedgers } from '../checker/counter/ledgers.ts';
-import { buildHistory } from '../checker/history.ts';
-import type { Evidence } from '../checker/run-story.ts';
-import { UsageError } from '../model/errors.ts';
-import type { RunEvent } from '../model/event.ts';
-import { type Operation, outcomes } from '../model/operation.ts';
-import type { Report } from '../model/report.ts';
-import { readNdjson } from '../platform/ndjson/reader.ts';
+import { openLedgers } from '../../checker/counter/ledgers.ts';
+import { buildHistory } from '../../checker/history.ts';
+import type { Evidence } from '../../checker/run-story.ts';
+import { UsageError } from '../../model/errors.ts';
+import type { RunEvent } from '../../model/event.ts';
+import { type Operation, outcomes } from '../../model/operation.ts';
+import type { Report } from '../../model/report.ts';
+import { readNdjson } from '../../platform/ndjson/reader.ts';
+import { migrateEvents, migrateReport } from './migrate.ts';
 
 /**
  * Lines of history.ndjson are hardly ever shorter than this; it decides how much memory is reserved
@@ -17,9 +18,10 @@ const leastLineBytes = 150;
 
 /**
  * Reads the evidence of a stored run line by line. Requests are kept in columns and ledger entries
- * as indexes into them, so that ten million requests fit into 1 GB.
+ * as indexes into them, so that ten million requests fit into 1 GB. `stored` is report.json as it was
+ * written; the evidence of an earlier version is migrated.
  */
-export function readEvidence(reportDir: string, report: Report): Evidence {
+export function readEvidence(reportDir: string, stored: Report): Evidence {
   const path = join(reportDir, 'history.ndjson');
   // A run that ended before its load started may have no history.
   const bytes = existsSync(path) ? statSync(path).size : 0;
@@ -40,8 +42,15 @@ export function readEvidence(reportDir: string, report: Report): Evidence {
       events.push(event);
     }
   });
-  const { plan, environment } = report;
-  return { plan, topology: environment.topology, events, operations: history, ledgers };
+  const { plan, environment, notApplicable = [] } = migrateReport(stored);
+  return {
+    plan,
+    topology: environment.topology,
+    events: migrateEvents(stored, events),
+    operations: history,
+    ledgers,
+    notApplicable,
+  };
 }
 
 function asOperation(value: unknown): Operation {

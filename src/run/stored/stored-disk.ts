@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SnapshotEvent } from '../model/event/fault.ts';
-import type { RunEvent } from '../model/event.ts';
-import { diskFacts, diskFile, nothingOnDisk } from '../run/evidence/disk-facts.ts';
+import type { SnapshotEvent } from '../../model/event/fault.ts';
+import type { RunEvent } from '../../model/event.ts';
+import { diskFacts, diskFile, nothingOnDisk } from '../evidence/disk-facts.ts';
 
 /** The events, corrected by the files under nodes/, and where the two differ. */
 interface BorneOut {

@@ -1,0 +1,35 @@
+import { evaluate } from '../../checker/evaluate.ts';
+import { describeError, UsageError } from '../../model/errors.ts';
+import type { Report } from '../../model/report.ts';
+import { changedEvidence } from '../evidence/evidence-files.ts';
+import { migrateReport } from './migrate.ts';
+import { withStoredDisk } from './stored-disk.ts';
+import { readEvidence } from './stored-evidence.ts';
+
+/**
+ * The report with everything that follows from the evidence computed again. `stored` is report.json
+ * as it was written, which is what the digests cover.
+ * @throws UsageError when the evidence cannot be read or judged
+ */
+export function judgeAgain(reportDir: string, stored: Report): Report {
+  try {
+    const report = migrateReport(stored);
+    const digests = stored.evidence ?? [];
+    const written = new Set(digests.map(({ file }) => file));
+    const evidence = readEvidence(reportDir, stored);
+    const { events, mismatches } = withStoredDisk(reportDir, evidence.events, written);
+    const { findings, ...decided } = evaluate({ ...evidence, events });
+    const changes =
+      digests.length > 0
+        ? changedEvidence(reportDir, { ...stored, evidence: digests })
+        : ['report.json has no digests, so nobody can tell whether and where'];
+    const remarks = [
+      ...changes.map((line) => `the evidence was changed: ${line}`),
+      ...mismatches.map((line) => `nodes/: ${line}`),
+    ];
+    return { ...report, ...decided, checks: findings, reasons: [...decided.reasons, ...remarks] };
+  } catch (cause) {
+    if (cause instanceof UsageError) throw cause;
+    throw new UsageError(`cannot judge ${reportDir}: ${describeError(cause)}`, { cause });
+  }
+}
