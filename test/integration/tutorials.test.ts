@@ -87,10 +87,8 @@ describe.concurrent('the plain one: a start script, no probes, an app of its own
   });
 
   test('a pattern of three octets: ip-rewrite', async () => {
-    const octet = String.raw`[0-9]\{1,3\}`;
-    const four = [octet, octet, octet, octet].join(String.raw`\.`);
-    const three = [octet, octet, octet].join(String.raw`\.`);
-    expectRed(await judge('plain', [[four, three]], [...oldImage, ...soon]), 'ip-rewrite');
+    const edit: Edit = ['[.]){3}', '[.]){2}'];
+    expectRed(await judge('plain', [edit], [...oldImage, ...soon]), 'ip-rewrite');
   });
 });
 
