@@ -16,7 +16,8 @@ export async function readyAfterForming(stage: Stage): Promise<void> {
   const endUs = clock.nowUs() + noticeMs * 1000;
   const unready = () => appPods(stage).filter(({ ready }) => !ready);
   while (unready().length > 0 && clock.nowUs() < endUs) await clock.sleep(100, signal);
-  const late = unready();
+  // One that has not run yet, for example during a slow pull, has not seen the unformed cluster.
+  const late = unready().filter(hasRun);
   if (late.length > 0) await startAnew(stage, late, 'was not ready');
   else await othersReady(stage);
 }
@@ -41,6 +42,10 @@ async function startAnew(stage: Stage, pods: readonly PodState[], how: string): 
     pods.map(({ name, uid }) => provider.deletePod({ name, uid }, options, signal)),
   );
   await othersReady(stage);
+}
+
+function hasRun({ containers }: PodState): boolean {
+  return containers.some(({ state, restarts }) => state === 'running' || restarts > 0);
 }
 
 /** The pods of the user's apps; whoever made them replaces them. */

@@ -53,7 +53,7 @@ export async function throwClusterTrouble(
 }
 
 /** What the cluster has yet to do for the pod; null when the pod does not wait for the cluster. */
-function clusterDelay(pod: PodState, events: readonly KubeEvent[] | null): string | null {
+export function clusterDelay(pod: PodState, events: readonly KubeEvent[] | null): string | null {
   if (events === null) {
     // Without Events a slow pull looks like a missing ConfigMap or a hook that hangs.
     return isBeingCreated(pod)

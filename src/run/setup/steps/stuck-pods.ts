@@ -2,7 +2,9 @@ import { podState } from '../../../kube/pod-state.ts';
 import { describeError, InfrastructureError } from '../../../model/errors.ts';
 import { SetupBroken, type Stage } from '../../stage.ts';
 import { partOf } from '../servers/part.ts';
-import { isPulling } from '../start/kube-events.ts';
+import { clusterDelay } from '../start/cluster-trouble.ts';
+import { isPulling, listEvents } from '../start/kube-events.ts';
+import { throwRefusedPods } from '../start/refused-pods.ts';
 import { startTrouble } from '../start/start-trouble.ts';
 
 /**
@@ -39,6 +41,28 @@ export function watchStuckPods({
       throw new SetupBroken(`${text}; it wrote: ${tellingLine(log)}`);
     }
   };
+}
+
+/**
+ * To be called when a wait for a step has failed, before the set-up is blamed for it. An operator
+ * names its own workloads, so all of the namespace count.
+ * @throws InfrastructureError when the cluster delays or refuses a pod; SetupBroken when the API
+ * server refuses one because of its manifest
+ */
+export async function throwStepTrouble(stage: Pick<Stage, 'provider' | 'signal'>): Promise<void> {
+  const { provider, signal } = stage;
+  const events = await listEvents(stage);
+  for (const pod of (await provider.list('Pod', null, signal)).map(podState)) {
+    const trouble = pod.terminating ? null : startTrouble(pod, provider.name);
+    const stuck = trouble?.kind === 'infrastructure' ? trouble.text + trouble.next : null;
+    const delay = pod.terminating ? null : (stuck ?? clusterDelay(pod, events));
+    if (delay !== null) throw new InfrastructureError(`pod ${pod.name} has not started: ${delay}`);
+  }
+  // Our Role may not cover a kind that the manifests do not use.
+  const lists = await Promise.all(
+    ['StatefulSet', 'Deployment'].map((kind) => provider.list(kind, null, signal).catch(() => [])),
+  );
+  await throwRefusedPods(stage, lists.flat());
 }
 
 /** The line that names the error, even if a stack trace follows it; otherwise the last line. */

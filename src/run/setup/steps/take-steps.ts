@@ -6,7 +6,7 @@ import { runProcess } from '../../../platform/process.ts';
 import { SetupBroken, type Stage } from '../../stage.ts';
 import { waitPatiently } from '../../watch/patience.ts';
 import type { PreparedStep } from './prepare-steps.ts';
-import { watchStuckPods } from './stuck-pods.ts';
+import { throwStepTrouble, watchStuckPods } from './stuck-pods.ts';
 
 /**
  * How long to wait for a step, ms; on a real cluster an operator's image may have to be pulled
@@ -72,8 +72,9 @@ async function untilTrue(
     if (seen === 'True') return { done: true, value: undefined };
     await throwStuck();
     return { done: false, seen };
-  }).catch((error: unknown) => {
+  }).catch(async (error: unknown) => {
     if (!(error instanceof DeadlineError)) throw error;
+    await throwStepTrouble(stage);
     throw new SetupBroken(`${called}: ${error.message}`, { cause: error });
   });
 }

@@ -62,6 +62,26 @@ test('an operator that crashes is the set-up’s fault, in its own words', async
   );
 });
 
+test('an operator whose image is still being pulled at the deadline is an error', async () => {
+  const state = { waiting: { reason: 'ContainerCreating' } };
+  const status = { containerStatuses: [{ name: 'operator', image: 'operator:1', state }] };
+  const pod = { ...object('Pod', 'operator-x', status), spec: { nodeName: 'n' } };
+  const involvedObject = { uid: 'operator-x', fieldPath: 'spec.containers{operator}' };
+  const ended = (...reasons: readonly string[]) => {
+    const events = reasons.map((reason) => ({ involvedObject, reason }));
+    const list = async (kind: string) => ({ Pod: [pod], Event: events })[kind] ?? [];
+    let nowUs = 0;
+    const clock = { nowUs: () => (nowUs += 60e6), sleep: async () => {} };
+    const { stage } = stageOf();
+    const slow = { ...stage, clock, provider: { ...stage.provider, list } } as unknown as Stage;
+    return takeSteps(slow, [step('a')]).catch(String);
+  };
+  expect(await ended('Pulling')).toMatch(
+    /^InfrastructureError: .*operator:1 is still being pulled/,
+  );
+  expect(await ended('Pulling', 'Pulled')).toMatch(/^SetupBroken: /);
+});
+
 test('a command needs an API server that programs of this host reach', async () => {
   const { stage } = stageOf();
   const command = step('c', { objects: [], waitFor: [], command: 'true' });
