@@ -27,6 +27,18 @@ export async function listObjects(
   const resource = Object.hasOwn(knownResources, kind)
     ? knownResource(kind)
     : await definedResource(connection, kind, signal);
+  return listResource(connection, namespace, { ...resource, kind }, selector, signal);
+}
+
+/** Like `listObjects`, for a kind whose place in the API is known. */
+export async function listResource(
+  connection: KubeConnection,
+  namespace: string,
+  resource: Resource & { readonly kind: string },
+  selector: string | null,
+  signal: AbortSignal,
+): Promise<KubeObject[]> {
+  const { kind } = resource;
   const items: KubeObject[] = [];
   let page: string | undefined;
   do {

@@ -15,7 +15,7 @@ import { deleteOwnNamespace, ensureNamespace } from './namespace.ts';
 import { ownershipOf } from './ownership.ts';
 import { podRuns } from './pod-runs.ts';
 import { createReaper } from './reaper.ts';
-import { removeSelected } from './removal.ts';
+import { type ObjectType, otherTypesOf, removeSelected } from './removal.ts';
 import { optionalRights, runRights } from './run-rights.ts';
 import { serviceForwards } from './service-forward.ts';
 
@@ -47,6 +47,8 @@ interface RunUndo extends Undo {
   readonly context: string;
   readonly namespace: string;
   readonly runId: string;
+  /** Missing in the journals of earlier versions. */
+  readonly otherTypes?: readonly ObjectType[];
 }
 
 /**
@@ -66,7 +68,8 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
       const optional = optionalRights({ holds: options.holds ?? false });
       await demandRights(connection, namespace, wanted, signal, optional);
     }
-    const record: RunUndo = { kind: 'kubeconfig-run', ...target, namespace, runId };
+    const otherTypes = otherTypesOf(applied ?? []);
+    const record: RunUndo = { kind: 'kubeconfig-run', ...target, namespace, runId, otherTypes };
     const undoId = await options.undo.record(record);
     if (!adopted) await ensureNamespace(connection, namespace, runId, signal);
     const ofRun = ownershipOf(connection, namespace, runId);
@@ -127,7 +130,7 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
       end: async (kept, during) => {
         await Promise.all([...forwards, internal].map((forward) => forward[Symbol.asyncDispose]()));
         if (kept) return; // its undo stays in the journal
-        await removeRun(connection, namespace, runId, during);
+        await removeRun(connection, record, during);
         await options.undo.done(undoId);
       },
     });
@@ -139,13 +142,13 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
 
 /** Deletes what a run from the journal left on somebody's cluster. Idempotent. */
 export async function undoKubeconfigRun(undo: Undo, signal: AbortSignal): Promise<void> {
-  const { kind, kubeconfig, context, namespace, runId } = undo as RunUndo;
+  const { kind, kubeconfig, context } = undo as RunUndo;
   if (kind !== 'kubeconfig-run') {
     throw new InfrastructureError(`not a kubeconfig run: ${JSON.stringify(undo)}`);
   }
   const connection = await connectKube({ kubeconfig, context });
   try {
-    await removeRun(connection, namespace, runId, signal);
+    await removeRun(connection, undo as RunUndo, signal);
   } finally {
     await connection.close();
   }
@@ -201,12 +204,11 @@ async function refuseForeign(
 
 async function removeRun(
   connection: KubeConnection,
-  namespace: string,
-  runId: string,
+  { namespace, runId, otherTypes }: RunUndo,
   signal: AbortSignal,
 ): Promise<void> {
   const selector = `${runLabel}=${runId}`;
-  await removeSelected(connection, namespace, selector, signal);
+  await removeSelected(connection, namespace, selector, signal, otherTypes);
   if (await deleteOwnNamespace(connection, namespace, runId, signal)) return;
   await waitFor(
     {

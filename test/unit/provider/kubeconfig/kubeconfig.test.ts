@@ -1,10 +1,12 @@
 import { afterEach, expect, test } from 'vitest';
+import { runLabel } from '../../../../src/kube/labels.ts';
 import { UsageError } from '../../../../src/model/errors.ts';
 import { undoHold } from '../../../../src/provider/kubeconfig/hold.ts';
 import {
   openKubeconfig,
   undoKubeconfigRun,
 } from '../../../../src/provider/kubeconfig/kubeconfig.ts';
+import { otherTypesOf } from '../../../../src/provider/kubeconfig/removal.ts';
 import type { Undo, UndoLog } from '../../../../src/provider/provider.ts';
 import { refuse, type ScriptedApi, scriptedApi } from '../../kube/client/scripted-api.ts';
 
@@ -64,6 +66,30 @@ test('the undo is in the journal before anything is made', async () => {
   });
   await expect(open(null, 'scripted', undo)).rejects.toThrow(/create namespace ns: no/);
   expect(api.seen).toContain('POST /api/v1/namespaces');
+});
+
+test('the undo of a run also deletes its custom resources, by the run’s label', async () => {
+  const group = '/apis/example.test/v1';
+  const monitors = `${group}/namespaces/ns/monitors`;
+  const answers: Readonly<Record<string, object>> = {
+    [group]: { resources: [{ name: 'monitors', kind: 'Monitor', namespaced: true }] },
+    [`${monitors}?limit=500&labelSelector=${encodeURIComponent(`${runLabel}=r1`)}`]: {
+      items: [{ metadata: { name: 'redis', uid: 'u' } }],
+    },
+  };
+  api = await scriptedApi({
+    answer: ({ url = '' }, response) =>
+      response.end(JSON.stringify(answers[url] ?? { metadata: {} })),
+  });
+  const otherTypes = otherTypesOf([
+    { apiVersion: 'example.test/v1', kind: 'Monitor', metadata: { name: 'redis' } },
+    { apiVersion: 'example.test/v1', kind: 'NotServed', metadata: { name: 'redis' } },
+  ]);
+  const where = { kubeconfig: api.kubeconfig, context: 'scripted', namespace: 'ns' };
+  await undoKubeconfigRun({ kind: 'kubeconfig-run', ...where, runId: 'r1', otherTypes }, signal);
+  expect(api.seen.filter((line) => line.startsWith('DELETE'))).toEqual([
+    `DELETE ${monitors}/redis`,
+  ]);
 });
 
 test('an undo of another kind is refused', async () => {
