@@ -39,33 +39,14 @@ data:
     # default) for others to share it: the shard is without a spare for a shorter time.
     repl-diskless-sync yes
     repl-diskless-sync-delay 0
-  update-node.sh: |
+  start.sh: |
     #!/bin/sh
-    # Usage: update-node.sh PROGRAM [ARGUMENT…]
-    # Puts this pod's present address into its own line of nodes.conf, then becomes PROGRAM.
-    # Only the line flagged `myself`: writing our address into a peer's line splits the cluster.
-    # A first start has no file, or an empty one, and nothing to rewrite.
-    file="${NODES_CONF:-/data/nodes.conf}"
 
-    case "$POD_IP" in
-      '' | *[!0-9A-Fa-f.:]*)
-        echo "update-node.sh: POD_IP is '$POD_IP', not an address: set it from status.podIP" >&2
-        exit 1
-        ;;
-    esac
-
-    # ID ADDRESS:PORT@BUS[,host…] FLAGS … : the address may be empty (`:0@0`), IPv4 or IPv6, and ends at
-    # the last colon before the port. `noaddr` says that it was unknown; now it is not.
-    if [ -s "$file" ]; then
-      if sed -E "/^[^ ]+ [^ ]+ ([^ ]+,)?myself[, ]/{
-          s/^([^ ]+) [^ ,]*:([0-9]+)/\1 $POD_IP:\2/
-          s/^([^ ]+ [^ ]+ [^ ]*),noaddr/\1/
-        }" "$file" > "$file.new" && mv "$file.new" "$file"; then
-        echo "update-node.sh: own address in $file is $POD_IP"
-      else
-        echo "update-node.sh: cannot rewrite $file" >&2
-        exit 1
-      fi
+    # Newer Redis 8 does not start with a cluster bus that has no TLS, unless it is told to. Restrict that
+    # port with a NetworkPolicy, or use cluster-tls.yaml. Other servers reject the option, so ask:
+    # only one that knows it objects to the value. The invalid port keeps it from starting.
+    if "$1" --cluster-bus-port-protected-mode ask --port none 2>&1 | grep -q "must be 'yes' or 'no'"; then
+      set -- "$@" --cluster-bus-port-protected-mode no
     fi
 
     exec "$@"
@@ -144,7 +125,8 @@ spec:
       containers:
         - name: redis
           image: redis:8.0
-          command: [redis-server, /conf/redis.conf]
+          command: [/conf/start.sh]
+          args: [redis-server, /conf/redis.conf]
           env:
             - name: POD_IP
               valueFrom:

@@ -7,46 +7,42 @@ const setting = (from: string, to: string): ClusterEdit => {
   return () => [{ from: `    ${from}\n`, to: `    ${to}\n` }];
 };
 
-/** Puts another start script in the place of ours, as it would stand in a ConfigMap. */
-function startScript(...lines: readonly string[]): ClusterEdit {
-  const text = lines.map((line) => (line === '' ? '' : `    ${line}`)).join('\n');
+/** Replaces our start script up to its last part, which starts the server on any version. */
+function startScript(name: string, ...lines: readonly string[]): ClusterEdit {
+  const text = lines.map((line) => `    ${line}\n`).join('');
   return (cluster) => [
     {
-      from: blockOf(cluster, '  update-node.sh: |\n', '---\n'),
-      to: `  update-node.sh: |\n${text}\n`,
+      from: blockOf(cluster, '  update-node.sh: |\n', '    # Newer Redis 8 '),
+      to: `  ${name}: |\n${text}\n`,
     },
+    { from: 'command: [/conf/update-node.sh]', to: `command: [/conf/${name}]` },
   ];
 }
 
 const octets = (count: number) => Array(count).fill('[0-9]\\{1,3\\}').join('\\.');
 const rewrite = (address: string, pattern: string, to: string) =>
   startScript(
+    'update-node.sh',
     '#!/bin/sh',
     'file=/data/nodes.conf',
     'if [ -f "$file" ]; then',
     `  sed -i -e "${address}s/${pattern}/${to}/" "$file"`,
     'fi',
-    'exec "$@"',
   );
 
-export const noRewrite: ClusterEdit = () => [
-  {
-    from: 'command: [/conf/update-node.sh]\n          args: [redis-server, /conf/redis.conf]',
-    to: 'command: [redis-server, /conf/redis.conf]',
-  },
-];
+export const noRewrite = startScript('start.sh', '#!/bin/sh');
 // biome-ignore lint/suspicious/noTemplateCurlyInString: it is the shell's
 const podIp = '${POD_IP}';
 export const threeOctets = rewrite('/myself/ ', octets(3), podIp);
 export const literalPlaceholder = rewrite('/myself/ ', octets(4), '{POD_IP}');
 export const everyAddress = rewrite('', octets(4), podIp);
 export const missingFile = startScript(
+  'update-node.sh',
   '#!/bin/sh',
   'set -e',
   'file=/data/nodes.conf',
   'old=$(grep myself "$file" | cut -d " " -f 2 | cut -d : -f 1)',
   `sed -i -e "s/$old/${podIp}/" "$file"`,
-  'exec "$@"',
 );
 
 export const emptyDir: ClusterEdit = (cluster) => [

@@ -75,6 +75,7 @@ const releases: readonly Release[] = [
     leftOut:
       'aof-load-corrupt-tail-max-size cluster-slot-migration-handoff-max-lag-bytes cluster-slot-migration-write-pause-timeout lookahead',
   },
+  { redis: '8.12', leftOut: 'cluster-bus-port-protected-mode' },
   {
     valkey: '8.0',
     leftOut:
