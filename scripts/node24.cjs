@@ -18,6 +18,7 @@ const programs = {
   unshare: 'util-linux',
   nsenter: 'util-linux',
   setpriv: 'util-linux',
+  pivot_root: 'util-linux-extra',
 };
 
 function onPath(name) {

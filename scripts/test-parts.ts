@@ -1,3 +1,5 @@
+import { relative } from 'node:path';
+
 /** The parts of `npm test`, in the order in which they run: what is quick to fail comes first. */
 export const partNames = ['checks', 'unit', 'bundle', 'browser', 'integration', 'e2e'] as const;
 export type PartName = (typeof partNames)[number];
@@ -54,6 +56,22 @@ export function failuresOf({ testResults }: VitestSummary, root: string): string
       told(`${file} > ${test.fullName}`, (test.failureMessages ?? []).join('\n')),
     );
   });
+}
+
+/**
+ * The test files in which every test was skipped, which is what a file does when the machine lacks
+ * something, without those that are `expected` to.
+ */
+export function skippedFiles(
+  { testResults }: VitestSummary,
+  root: string,
+  expected: readonly string[],
+): string[] {
+  const ran = ({ status }: { readonly status: string }) => ['passed', 'failed'].includes(status);
+  return testResults
+    .filter(({ status, assertionResults }) => status !== 'failed' && !assertionResults.some(ran))
+    .map(({ name }) => relative(root, name))
+    .filter((file) => !expected.includes(file));
 }
 
 function told(what: string, why: string): string {

@@ -2,6 +2,7 @@
  * `npm test [-- PART…] [--timings FILE] [VITEST ARGS]`: all tests that this machine can run, part by part:
  * `checks` of the source, `unit`, `bundle`, `browser`, `integration`, `e2e`. Says what it runs, how far it is, what
  * it skips and why, and how long each part took; ends with the line `N passed, N failed`.
+ * With `--no-skip`, for CI, a skipped part or test file is a failure; `--may-skip FILE` exempts a file.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,12 +16,13 @@ import {
   type PartName,
   type PartResult,
   partNames,
+  skippedFiles,
   timeTable,
   type VitestSummary,
 } from './test-parts.ts';
 
 const root = join(import.meta.dirname, '..');
-const { parts: wanted, timings, rest } = readArguments(process.argv.slice(2));
+const { parts: wanted, timings, noSkip, maySkip, rest } = readArguments(process.argv.slice(2));
 const chosen = wanted.length > 0 ? wanted : partNames;
 
 interface Outcome extends Pick<PartResult, 'passed' | 'failed'> {
@@ -73,7 +75,9 @@ function vitest(projects: readonly string[]): Outcome {
     const failures = failuresOf(summary, root);
     if (failures.length === 0 && unclean > 0)
       failures.push(`${projects.join(', ')}: an error outside of a test; its text is above`);
-    return { passed, failed: summary.numFailedTests + unclean, failures, turns };
+    const skips = noSkip ? skippedFiles(summary, root, maySkip) : [];
+    failures.push(...skips.map((name) => `${name}: every test was skipped`));
+    return { passed, failed: summary.numFailedTests + unclean + skips.length, failures, turns };
   } catch (error) {
     return {
       passed: 0,
@@ -162,17 +166,21 @@ function run(part: PartName): Outcome {
 function readArguments(args: readonly string[]) {
   const parts = new Set<PartName>();
   const left: string[] = [];
+  const maySkip: string[] = [];
   let timings: string | null = null;
+  let noSkip = false;
   for (let at = 0; at < args.length; at++) {
     const arg = args[at] ?? '';
     const part = partNames.find((name) => name === arg);
     if (part) parts.add(part);
     else if (arg === '--timings') timings = args[++at] ?? null;
+    else if (arg === '--no-skip') noSkip = true;
+    else if (arg === '--may-skip') maySkip.push(args[++at] ?? '');
     else left.push(arg);
   }
   // with arguments for vitest, tests are meant
   const named = parts.size === 0 && left.length > 0 ? partNames.slice(1) : [...parts];
-  return { parts: named, timings, rest: left };
+  return { parts: named, timings, noSkip, maySkip, rest: left };
 }
 
 const results: PartResult[] = [];
@@ -186,6 +194,10 @@ for (const [index, part] of chosen.entries()) {
   if (missing !== null) {
     skipped.push(`skipped ${part}: ${missing}`);
     console.log(`== ${index + 1} of ${chosen.length}: ${part}: skipped: ${missing}`);
+    if (noSkip) {
+      results.push({ part, passed: 0, failed: 1, seconds: 0 });
+      failures.push(`${part}: skipped despite --no-skip: ${missing}`);
+    }
     continue;
   }
   console.log(`== ${index + 1} of ${chosen.length}: ${part}`);

@@ -40,11 +40,14 @@ jobs:
     permissions:
       pull-requests: write
     steps:
-      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
-          name: redis-chaos-report
+          # unlike a name, a pattern may match nothing: a run that did not start has no report
+          pattern: redis-chaos-report
+          merge-multiple: true
           path: report
       - name: One comment, renewed by each push
+        if: hashFiles('report/comment.md') != ''
         env:
           GH_TOKEN: ${{ github.token }}
           PULL_REQUEST: ${{ github.event.pull_request.html_url }}
@@ -62,7 +65,7 @@ jobs:
       id-token: write
       attestations: write
     steps:
-      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           name: redis-chaos-report
           path: report

@@ -10,8 +10,14 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 jobs:
   test:
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04, ubuntu-26.04]
+    runs-on: ${{ matrix.os }}
+    # The embedded provider has not yet run on 26.04's coreutils and AppArmor profiles.
+    continue-on-error: ${{ matrix.os == 'ubuntu-26.04' }}
+    timeout-minutes: 60
     permissions:
       contents: read
     steps:
@@ -24,9 +30,31 @@ jobs:
       - name: Install what the embedded provider needs
         run: |
           sudo apt-get update -qq
-          sudo apt-get install -y -qq --no-install-recommends redis-tools iproute2 nftables
+          sudo apt-get install -y -qq --no-install-recommends redis-tools iproute2 nftables util-linux-extra
       - name: npm test, as root for the namespaces of the embedded provider
-        run: sudo env "PATH=$PATH" npm test
+        run: >-
+          sudo env "PATH=$PATH" npm test -- checks unit bundle browser integration
+          --no-skip --may-skip test/integration/valkey.test.ts
+  test-kind:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@6044e13b5dc448c55e2357c09f80417699197238 # v6.2.0
+        with:
+          node-version: 24
+      - name: Pull the node image of the runner's kind
+        run: |
+          kind create cluster --name pull
+          image=$(docker inspect --format '{{.Config.Image}}' pull-control-plane)
+          kind delete cluster --name pull
+          echo "KIND_NODE_IMAGE=$image" >> "$GITHUB_ENV"
+      - name: The tests on kind; the jobs below do what those under act do
+        run: npm test -- e2e --no-skip --may-skip test/e2e/act.test.ts
   dist:
     runs-on: ubuntu-latest
     timeout-minutes: 10
@@ -127,7 +155,7 @@ jobs:
           test -z "$(docker ps --all --quiet)"
   all-passed:
     if: always()
-    needs: [test, dist, action-passes, action-fails, action-refuses]
+    needs: [test, test-kind, dist, action-passes, action-fails, action-refuses]
     runs-on: ubuntu-latest
     timeout-minutes: 5
     permissions: {}

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { createLinter } from 'actionlint';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { partNames } from '../../../scripts/test-parts.ts';
 import { actionInputs } from '../../../src/action/input-table.ts';
 import { actionOutputs } from '../../../src/action/outputs.ts';
 
@@ -49,19 +50,27 @@ const writes: Readonly<Record<string, readonly string[]>> = {
   // a comment on the pull request; a signature
   'workflows/comment-and-attest.yml': ['pull-requests', 'id-token', 'attestations'],
   // the release and its tag, the image, their signatures
-  '.github/workflows/release.yml': ['contents', 'packages', 'id-token', 'attestations'],
+  '.github/workflows/release.yml': [
+    'contents',
+    'packages',
+    'id-token',
+    'attestations',
+    'artifact-metadata',
+  ],
 };
 
-/** A scope that GitHub has and this actionlint does not know yet. */
-const isUnknownScope = (message: string) =>
-  message.startsWith('unknown permission scope "attestations"');
+/** Scopes and runner labels that GitHub has and this actionlint does not know yet. */
+const isTooNew = (message: string) =>
+  /^unknown permission scope "(attestations|artifact-metadata)"|^label "ubuntu-2[46]\.04" is unknown/.test(
+    message,
+  );
 
 /** Everything wrong with a workflow, one line each. */
 function complaints(file: string, text: string): string[] {
   const workflow = parse(text) as Workflow;
   return [
     ...lint(text, file)
-      .filter(({ message }) => !isUnknownScope(message))
+      .filter(({ message }) => !isTooNew(message))
       .map(({ line, message }) => `${line}: ${message}`),
     ...unpinned(text),
     ...permissionsOf(workflow, writes[file] ?? []),
@@ -184,6 +193,16 @@ test('our own gate waits for every job', () => {
   expect(permissions).toEqual({});
   const { 'all-passed': gate, ...others } = jobs;
   expect(gate).toMatchObject({ if: 'always()', needs: Object.keys(others) });
+});
+
+test('our own workflow runs every part of npm test, and a skip fails it', () => {
+  const { jobs } = parse(read('.github/workflows/ci.yml')) as Workflow;
+  const commands = Object.values(jobs)
+    .flatMap(({ steps }) => steps.flatMap(({ run }) => run ?? []))
+    .filter((run) => run.includes('npm test'))
+    .map((run) => run.split(/\s+/));
+  for (const words of commands) expect(words).toContain('--no-skip');
+  expect(commands.flat()).toEqual(expect.arrayContaining([...partNames]));
 });
 
 test('the example in docs/action.md is right too', () => {

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compileFunction } from 'node:vm';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { requiredTools } from '../../../src/provider/embedded/agent/image/tools.ts';
 
 /** Goal: another apt at work is waited for, not taken for the end. Method: an apt-get that says what apt says. */
 
@@ -104,4 +105,11 @@ test('`npm start` and `npm test` install what is missing with that wait', () => 
   bareMachine(openPatience({ everyMs: 1, say: (text) => said.push(text) })).ensurePackages();
   expect(readFileSync(join(dir, 'calls'), 'utf8')).toMatch(/^(install .*redis-tools.*\n){4}$/);
   expect(said).toEqual([expect.stringContaining('another apt is at work')]);
+});
+
+test('pivot_root is installed from the package that newer systems have it in', () => {
+  fakeApt(0, '');
+  bareMachine(openPatience({})).ensurePackages();
+  expect(readFileSync(join(dir, 'calls'), 'utf8').split(/\s/)).toContain('util-linux-extra');
+  expect(requiredTools.pivot_root).toBe('util-linux-extra');
 });

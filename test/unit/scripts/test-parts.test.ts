@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { failuresOf, timeTable } from '../../../scripts/test-parts.ts';
+import { failuresOf, skippedFiles, timeTable } from '../../../scripts/test-parts.ts';
 
 test('each part has its time, and so have all together', () => {
   expect(
@@ -50,4 +50,20 @@ test('tests that failed are told by file, name and the first lines of why', () =
   expect(failures).toHaveLength(2);
   expect(failures[0]).toMatch(/^test\/a\.test\.ts > b heals\n {2}expected 1\n(.*at x\n){11} {2}…$/);
   expect(failures[1]).toBe('test/c.test.ts did not load\n  SyntaxError: no');
+});
+
+test('a file in which no test ran counts as skipped, unless that is expected', () => {
+  const file = (name: string, ...statuses: string[]) => ({
+    name: `/repo/${name}`,
+    status: 'passed',
+    message: '',
+    assertionResults: statuses.map((status) => ({ fullName: 't', status, failureMessages: null })),
+  });
+  const testResults = [
+    file('kind.test.ts', 'skipped', 'skipped'),
+    file('partly.test.ts', 'skipped', 'passed'),
+    file('act.test.ts', 'skipped'),
+  ];
+  const summary = { numPassedTests: 1, numFailedTests: 0, success: true, testResults };
+  expect(skippedFiles(summary, '/repo', ['act.test.ts'])).toEqual(['kind.test.ts']);
 });

@@ -9,7 +9,8 @@ export const requiredTools = {
   setsid: 'util-linux',
   mount: 'mount',
   umount: 'mount',
-  pivot_root: 'util-linux',
+  // Before Ubuntu 26.04 it is in util-linux itself, and so never missing.
+  pivot_root: 'util-linux-extra',
   ip: 'iproute2',
   nft: 'nftables',
   mkfifo: 'coreutils',
