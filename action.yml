@@ -66,6 +66,9 @@ inputs:
   set:
     description: 'one value of the chart, one a line'
     required: false
+  release-name:
+    description: 'name of the chart''s release (default: the name of the chart''s folder or file)'
+    required: false
   images:
     description: 'run the same manifests on another image, one a line'
     required: false

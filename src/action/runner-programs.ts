@@ -1,5 +1,5 @@
 import { getExecOutput } from '@actions/exec';
-import type { Plan } from '../model/plan.ts';
+import { hasChart, type Plan } from '../model/plan.ts';
 import { findOnPath } from '../platform/find-on-path.ts';
 import { logText } from './step-log.ts';
 
@@ -20,10 +20,9 @@ const versionTimeoutMs = 5000;
  */
 export async function logRunnerPrograms(plan: Plan, signal: AbortSignal): Promise<void> {
   const { provider, setup } = plan;
-  const hasChart = [setup, ...(setup.steps ?? [])].some(({ chart }) => Boolean(chart));
   const programs: Program[] = [
     ...(provider.name === 'kind' ? (['docker', 'podman', 'kind'] as const) : []),
-    ...(hasChart ? (['helm'] as const) : []),
+    ...(hasChart(setup) ? (['helm'] as const) : []),
   ];
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(versionTimeoutMs)]);
   const lines = await Promise.all(programs.map((program) => versionLine(program, deadline)));

@@ -101,6 +101,8 @@ export interface SetupPlan {
   readonly values: readonly string[];
   /** `KEY=VALUE`, as for helm's `--set`. Old versions left it out. */
   readonly set?: readonly string[];
+  /** The chart's release; left out for the name of its folder or file. */
+  readonly releaseName?: string;
   /** Pairs for `NAME=NAME`, to run the same manifests with other images. */
   readonly images: readonly { readonly from: string; readonly to: string }[];
   /**
@@ -148,6 +150,11 @@ export function isShipped({
   existing = false,
 }: Pick<SetupPlan, 'manifests' | 'chart' | 'existing'>): boolean {
   return manifests === null && chart === null && !existing;
+}
+
+/** Whether the set-up, or a step before it, is a Helm chart. */
+export function hasChart({ chart, steps = [] }: Pick<SetupPlan, 'chart' | 'steps'>): boolean {
+  return chart !== null || steps.some((step) => step.chart !== undefined);
 }
 
 /**

@@ -23,6 +23,9 @@ export function checkConsistency(values: PlanValues, origins: Origins): void {
   if (values.set !== undefined && values.chart === undefined) {
     refuse('set', 'it sets a value of a chart, and no chart is given');
   }
+  if (values.releaseName !== undefined && values.chart === undefined) {
+    refuse('releaseName', 'it names the release of a chart, and no chart is given');
+  }
   if (own && values.nodeTimeoutMs !== undefined) {
     refuse(
       'nodeTimeoutMs',

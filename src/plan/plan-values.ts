@@ -40,6 +40,7 @@ export interface PlanValues {
   readonly chart?: string;
   readonly values?: readonly string[];
   readonly set?: readonly string[];
+  readonly releaseName?: string;
   readonly images?: readonly ImagePair[];
   readonly nodeTimeoutMs?: number;
   readonly form?: Plan['setup']['form'];

@@ -64,6 +64,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       chart: values.chart ?? null,
       values: values.values ?? [],
       set: values.set ?? [],
+      ...(values.releaseName && { releaseName: values.releaseName }),
       images: values.images ?? [],
       nodeTimeoutMs: shipped ? (values.nodeTimeoutMs ?? 5000) : null,
       ...(values.storageClass && { storageClass: values.storageClass }),

@@ -1,6 +1,6 @@
 import { topologyNames } from '../model/plan.ts';
 import { choice, duration, flag, integer, listOf, paths, text } from './codec/codec.ts';
-import { authSource, imagePair, isDnsLabel } from './codec/setup.ts';
+import { authSource, dnsLabel, imagePair, isDnsLabel } from './codec/setup.ts';
 import { setupSteps } from './codec/setup-steps.ts';
 import { certificateSource, keyPairSource } from './codec/tls.ts';
 import type { PlanFieldId, PlanFieldsOf } from './plan-values.ts';
@@ -52,6 +52,15 @@ export const setupFields = {
     defaultText: null,
     description: 'one value of the chart (repeatable)',
     of: (plan) => plan.setup.set ?? [],
+  },
+  releaseName: {
+    path: 'setup.releaseName',
+    flag: 'release-name',
+    placeholder: 'NAME',
+    codec: dnsLabel,
+    defaultText: "the name of the chart's folder or file",
+    description: "name of the chart's release",
+    of: (plan) => plan.setup.releaseName ?? null,
   },
   images: {
     path: 'setup.images',

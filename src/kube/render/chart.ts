@@ -9,6 +9,15 @@ import { validateManifests } from '../validate.ts';
 import { byHooks } from './chart-hooks.ts';
 import type { ProgramSearch } from './kustomize-program.ts';
 
+/** What a chart sees as `.Capabilities`. Without it, helm assumes the version it was built with. */
+export interface Capabilities {
+  readonly kubeVersion: string | null;
+  /** Why the version is not known. */
+  readonly unknown?: string;
+  /** APIs besides helm's built-in list: `GROUP/VERSION` or `GROUP/VERSION/KIND`. */
+  readonly apiVersions?: readonly string[];
+}
+
 /** A user's Helm chart, from the plan. */
 interface Chart {
   /** A folder or a packed `.tgz`. */
@@ -17,11 +26,14 @@ interface Chart {
   /** `KEY=VALUE`, as for Helm's `--set`. */
   readonly set: readonly string[];
   readonly namespace: string;
+  /** By default the name of the chart's folder or file. */
+  readonly releaseName?: string | undefined;
+  readonly capabilities?: Capabilities | undefined;
 }
 
 interface RenderedChart {
   readonly objects: readonly KubeObject[];
-  /** Which objects of the chart are not applied and why, one line each. */
+  /** How the result differs from an installation, one line each. */
   readonly remarks: readonly string[];
 }
 
@@ -46,9 +58,12 @@ export async function renderChart(
   }
   await refuseMissing(chart);
   const helm = await findOnPath('helm', env);
-  const name = releaseName(chart.path);
+  const name = chart.releaseName ?? releaseName(chart.path);
+  const { kubeVersion, unknown, apiVersions = [] } = chart.capabilities ?? {};
   const args = [
     ...['template', name, chart.path, '--namespace', chart.namespace, '--include-crds'],
+    ...(kubeVersion ? ['--kube-version', kubeVersion] : []),
+    ...apiVersions.flatMap((api) => ['--api-versions', api]),
     ...chart.values.flatMap((file) => ['--values', file]),
     ...chart.set.flatMap((pair) => ['--set', pair]),
   ];
@@ -72,7 +87,8 @@ export async function renderChart(
   }
   const once = eachOnce(objects);
   validateManifests(once);
-  return { objects: once, remarks };
+  const assumed = `chart ${chart.path} is rendered for helm's default Kubernetes version: ${unknown}`;
+  return { objects: once, remarks: unknown === undefined ? remarks : [...remarks, assumed] };
 }
 
 /**

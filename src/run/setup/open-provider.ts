@@ -2,9 +2,10 @@ import { findFault } from '../../fault/catalogue.ts';
 import { mappedOwnImage } from '../../kube/images.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { stepsOf } from '../../model/fault-step.ts';
-import type { Plan, ProviderName } from '../../model/plan.ts';
+import { hasChart, type Plan, type ProviderName } from '../../model/plan.ts';
 import type { Provider } from '../../provider/provider.ts';
 import type { ProviderContext } from '../run-options.ts';
+import { chartCapabilities } from './chart-capabilities.ts';
 import type { Where } from './source.ts';
 
 /**
@@ -29,6 +30,13 @@ export async function chooseProvider(plan: Plan, signal: AbortSignal): Promise<P
  * @throws UsageError for a cluster or namespace that must not be used like this
  */
 export async function whereOf(plan: Plan, runId: string, signal: AbortSignal): Promise<Where> {
+  const where = await placeOf(plan, runId, signal);
+  return hasChart(plan.setup)
+    ? { ...where, capabilities: await chartCapabilities(plan, signal) }
+    : where;
+}
+
+async function placeOf(plan: Plan, runId: string, signal: AbortSignal): Promise<Where> {
   const { name, kubeconfig, context, allowContext, namespace } = plan.provider;
   if (name !== 'kubeconfig') return { namespace: 'default', clusterScoped: 'allow' };
   const clusterScoped = 'refuse';

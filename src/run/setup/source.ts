@@ -1,6 +1,6 @@
 import { crlfWarnings } from '../../kube/crlf-scripts.ts';
 import { loadManifests } from '../../kube/manifests.ts';
-import { renderChart } from '../../kube/render/chart.ts';
+import { type Capabilities, renderChart } from '../../kube/render/chart.ts';
 import type { ProgramSearch } from '../../kube/render/kustomize-program.ts';
 import { shippedManifests, shippedNodeTimeoutMs } from '../../kube/shipped.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
@@ -14,6 +14,8 @@ export interface Where {
   readonly clusterScoped: 'allow' | 'refuse';
   /** The objects that already run there, if the plan is about an existing set-up. */
   readonly existing?: readonly KubeObject[];
+  /** What charts are told about the cluster; left out when the plan has none. */
+  readonly capabilities?: Capabilities;
 }
 
 /** The objects under test, from files, a chart or the cluster. */
@@ -24,9 +26,10 @@ export async function objectsOf(
 ): Promise<{ readonly objects: readonly KubeObject[]; readonly remarks: readonly string[] }> {
   if (where.existing !== undefined) return { objects: where.existing, remarks: [] };
   if (setup.chart !== null) {
-    const { chart: path, values, set = [] } = setup;
+    const { chart: path, values, set = [], releaseName } = setup;
     const namespace = provider.namespace ?? where.namespace;
-    const { objects, remarks } = await renderChart({ path, values, set, namespace }, search);
+    const chart = { path, values, set, namespace, releaseName, capabilities: where.capabilities };
+    const { objects, remarks } = await renderChart(chart, search);
     return { objects, remarks: [...remarks, ...crlfWarnings(objects)] };
   }
   if (setup.manifests !== null) {

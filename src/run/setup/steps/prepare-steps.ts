@@ -3,6 +3,7 @@ import { addRunLabels, namespaceOf } from '../../../kube/labels.ts';
 import { loadManifests } from '../../../kube/manifests.ts';
 import { renderChart } from '../../../kube/render/chart.ts';
 import type { ProgramSearch } from '../../../kube/render/kustomize-program.ts';
+import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { AwaitedObject, Plan, SetupStep } from '../../../model/plan.ts';
 import { usualCondition } from '../../../plan/codec/setup-steps.ts';
@@ -54,11 +55,26 @@ export async function prepareSteps(
   async function objectsOf(step: SetupStep, inNamespace: string) {
     if (step.chart !== undefined) {
       const { chart: path, values: files = [], set: single = [] } = step;
-      return renderChart({ path, values: files, set: single, namespace: inNamespace }, search);
+      const chart = { path, values: files, set: single, namespace: inNamespace };
+      const releaseName = step === own ? plan.setup.releaseName : undefined;
+      const known = where.capabilities ?? { kubeVersion: null };
+      const defined = loaded.flatMap(({ objects }) => objects.flatMap(definedApis));
+      const capabilities = { ...known, apiVersions: [...(known.apiVersions ?? []), ...defined] };
+      return renderChart({ ...chart, releaseName, capabilities }, search);
     }
     if (step.manifests === undefined) return { objects: [], remarks: [] };
     return { objects: await loadManifests(step.manifests, search), remarks: [] };
   }
+}
+
+/** The APIs that a CustomResourceDefinition adds, which the charts of later steps may ask for. */
+function definedApis({ kind, spec }: KubeObject): readonly string[] {
+  if (kind !== 'CustomResourceDefinition') return [];
+  const { group, names, versions } = asMap(spec);
+  return asList(versions)
+    .map(asMap)
+    .filter(({ served }) => served !== false)
+    .flatMap(({ name }) => [`${group}/${name}`, `${group}/${name}/${asMap(names).kind}`]);
 }
 
 /** Objects that others can use only once they are ready. */

@@ -3,7 +3,7 @@ import type { ObjectStore } from '../store/store.ts';
 import { noSuchPath } from './api-error.ts';
 import { apiResources, apiVersionOf } from './resources.ts';
 
-const version = {
+export const version = {
   major: '1',
   minor: '34',
   gitVersion: 'v1.34.0',

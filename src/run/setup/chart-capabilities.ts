@@ -1,0 +1,42 @@
+import type { Capabilities } from '../../kube/render/chart.ts';
+import { describeError, InfrastructureError, UsageError } from '../../model/errors.ts';
+import type { Plan } from '../../model/plan.ts';
+
+/**
+ * What a chart may know of the cluster that it is rendered for. A kubeconfig cluster is asked; the
+ * others do not exist yet, so only their version is known.
+ */
+export async function chartCapabilities(
+  { provider }: Plan,
+  signal: AbortSignal,
+): Promise<Capabilities> {
+  if (provider.name === 'kubeconfig') return askCluster(provider, signal);
+  if (provider.name !== 'kind') {
+    const { probeEmbedded } = await import('../../provider/embedded/probe.ts');
+    if (provider.name === 'embedded' || (await probeEmbedded(signal)).ok) {
+      const { version } = await import('../../provider/embedded/agent/kube-api/discovery.ts');
+      return { kubeVersion: version.gitVersion };
+    }
+  }
+  const image = provider.nodeImage ?? process.env.KIND_NODE_IMAGE ?? '';
+  const kubeVersion = /:(v1\.\d+\.\d+)[\w.-]*(@|$)/.exec(image)?.[1];
+  return kubeVersion
+    ? { kubeVersion }
+    : { kubeVersion: null, unknown: 'no --node-image has the version in its tag' };
+}
+
+/** `plan` works without a cluster, and a run reports the same trouble when it connects. */
+async function askCluster(provider: Plan['provider'], signal: AbortSignal): Promise<Capabilities> {
+  const { allowedContext } = await import('../../provider/kubeconfig/kubeconfig.ts');
+  const { connectKube } = await import('../../kube/client/connection.ts');
+  const { readCapabilities } = await import('../../kube/client/capabilities.ts');
+  try {
+    const context = await allowedContext(provider);
+    const connection = await connectKube({ kubeconfig: provider.kubeconfig, context });
+    return await readCapabilities(connection, signal).finally(() => connection.close());
+  } catch (error) {
+    signal.throwIfAborted();
+    if (!(error instanceof InfrastructureError || error instanceof UsageError)) throw error;
+    return { kubeVersion: null, unknown: describeError(error) };
+  }
+}
