@@ -5,7 +5,7 @@ import { errorJson } from './cli/error-json.ts';
 import { describeError, InterruptedError, UsageError } from './model/errors.ts';
 import { printable, printableJson } from './model/printable.ts';
 import { exitCodes } from './model/verdict.ts';
-import { exitProcess } from './platform/exit.ts';
+import { exitProcess, flushOutput } from './platform/exit.ts';
 import { healWhenUnexpected, outliveOutput } from './platform/unexpected.ts';
 import { agentArgument } from './provider/embedded/agent-command.ts';
 
@@ -89,5 +89,6 @@ if (process.argv[2] === agentArgument) {
   // by now.
   void main(process.argv.slice(2))
     .catch(exitCodeOf)
+    .finally(() => flushOutput(abort.signal))
     .then((code) => exitProcess(code === 0 && lostOutput() !== null ? exitCodes.error : code));
 }

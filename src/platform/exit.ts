@@ -16,3 +16,17 @@ export function exitProcess(code: number): never {
   (runInNewContext('gc') as () => void)();
   process.exit(code);
 }
+
+/**
+ * Waits until the reader of standard output has taken all of it. Writes to a pipe are asynchronous, so
+ * an exit would cut off what exceeds the pipe's 64 KiB. `signal` ends the wait.
+ */
+export async function flushOutput(signal: AbortSignal): Promise<void> {
+  if (process.stdout.writableLength === 0) return;
+  await new Promise<unknown>((resolve) => {
+    process.stdout.write('', resolve);
+    signal.addEventListener('abort', resolve);
+    // Long enough for a person with a pager; after an interrupt nobody wants to wait.
+    setTimeout(resolve, signal.aborted ? 2000 : 600_000);
+  });
+}

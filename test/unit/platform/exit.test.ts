@@ -25,3 +25,17 @@ test('ends at once with its code, whatever is still going on', () => {
   expect(result.status).toBe(3);
   expect(result.stdout).toBe('exit handlers run\n');
 });
+
+test('output that is larger than a pipe arrives whole', () => {
+  const exit = join(import.meta.dirname, '..', '..', '..', 'src', 'platform', 'exit.ts');
+  const program = `
+    import { exitProcess, flushOutput } from ${JSON.stringify(exit)};
+    process.stdout.write('x'.repeat(2 ** 24));
+    await flushOutput(new AbortController().signal);
+    exitProcess(0);
+  `;
+  const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', program], {
+    maxBuffer: 2 ** 25,
+  });
+  expect(stdout.length).toBe(2 ** 24);
+});
