@@ -10,6 +10,8 @@ export type StartSign =
   | { readonly kind: 'crash-loop'; readonly how: 'ended' | 'stopped' | 'memory' | 'failed' }
   /** A server refuses to start because its cluster bus has no TLS. */
   | { readonly kind: 'bus-protected' }
+  /** A container that did not start runs this script, which has CRLF line ends. */
+  | { readonly kind: 'crlf-script'; readonly script: string }
   | { readonly kind: 'no-replicas' }
   | { readonly kind: 'too-few-servers' }
   | { readonly kind: 'sentinels-unformed' }

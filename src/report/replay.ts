@@ -10,12 +10,15 @@ export interface Replay {
 /** The replay writes to a folder of its own, because a run empties its report folder. */
 export function replayOf({ reportDir, seed, setup }: Plan): Replay {
   const folder = reportDir.replace(/(?<=.)\/+$/, '').replace(/^-/, './-');
-  const paths = [setup, ...(setup.steps ?? [])].flatMap(
-    (step) => step.manifests?.split('\n') ?? [],
-  );
-  const isPiped = paths.some((path) => /^(-|\/dev\/stdin)$/.test(path));
+  const sources = [setup, ...(setup.steps ?? [])];
+  const isPiped = sources.some(({ manifests }) => /^(-|\/dev\/stdin)$/m.test(manifests ?? ''));
+  const hasHidden = sources.some(({ set }) => set?.some((text) => text.includes('=***')));
   return {
-    where: `in the folder where this run was started${isPiped ? ', with the same manifests on standard input' : ''}`,
+    where: [
+      'in the folder where this run was started',
+      ...(isPiped ? ['with the same manifests on standard input'] : []),
+      ...(hasHidden ? ['after putting the hidden values back into plan.yaml'] : []),
+    ].join(', '),
     command: `redis-k8s-chaos run ${shellWord(`${folder}/plan.yaml`)} --seed ${seed} --report-dir ${shellWord(`${folder}-replay`)}`,
   };
 }

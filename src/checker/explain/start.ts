@@ -77,9 +77,17 @@ const operatorDidNotForm: Cause = (signs) => {
     : null;
 };
 
+const crlfScript: Cause = (signs) => {
+  const [sign] = ofKind(signs, 'crlf-script');
+  return sign
+    ? `${sign.script} has CRLF line ends, and the kernel and the shell take the CR for a part of each line's last word. Save it with LF (dos2unix, or eol=lf in .gitattributes)`
+    : null;
+};
+
 /** Causes why a set-up did not form. */
 export const startCauses: Causes = {
   'topology-formed': [
+    crlfScript,
     writesRefused,
     any(
       ['bus-protected'],

@@ -46,7 +46,9 @@ const told: readonly (readonly [words: RegExp, sign: StartSign])[] = [
 /** The signs in the message that a run wrote when it gave up on a start. */
 export function toldSigns(message: string): readonly StartSign[] {
   const found = told.find(([words]) => words.test(message));
-  return found ? [found[1]] : [];
+  const signs = found ? [found[1]] : [];
+  const script = /; (\S+ in \w+ \S+) has CRLF line ends/.exec(message)?.[1];
+  return script === undefined ? signs : [{ kind: 'crlf-script', script }, ...signs];
 }
 
 /** Log lines with which a program says why it does not start. */

@@ -30,6 +30,11 @@ spec:
       volumes: [{name: conf, configMap: {name: conf}}]
 ---
 apiVersion: v1
+kind: Service
+metadata: {name: piped}
+spec: {selector: {app: redis}, ports: [{port: 6379}]}
+---
+apiVersion: v1
 kind: ConfigMap
 metadata: {name: conf}
 data: {start.sh: "#!/bin/sh\\r\\nexec redis-server\\r\\n"}

@@ -40,7 +40,9 @@ test.each([
   expect(resolve(folder, again.reportDir)).toBe(`${join(folder, reportDir)}-replay`);
 });
 
-test('says where it works, and that piped manifests are needed again', async () => {
+test('says where it works, and what the stored plan lacks', async () => {
   expect(replayOf(await planOf(['run'])).where).toBe('in the folder where this run was started');
   expect(replayOf(await planOf(['run', '--manifests', '-'])).where).toContain('on standard input');
+  const hidden = await planOf(['run', '--chart', 'c', '--set', 'password=***']);
+  expect(replayOf(hidden).where).toContain('hidden values');
 });

@@ -815,3 +815,12 @@ test('nobody takes over where the replicas are told not to, and that is said', (
   expect(told('nofailover')).toContain('cluster-replica-no-failover is yes');
   expect(told()).toContain('did not stand for election');
 });
+
+test('a script with CRLF line ends is the cause of the crash that it makes', () => {
+  const crash = 'pod redis-0: redis crashed: Error, exit code 127, 2 restarts';
+  const whyOf = (message: string) => why(red('topology-formed', ...toldSigns(message)));
+  expect(whyOf(`${crash}; start.sh in ConfigMap redis has CRLF line ends`)).toMatch(
+    /^start\.sh in ConfigMap redis has CRLF line ends.*Save it with LF/,
+  );
+  expect(whyOf(crash)).toMatch(/^A pod crashes again and again/);
+});
