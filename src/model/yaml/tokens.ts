@@ -9,6 +9,15 @@ export const tooDeep = `maps and lists are nested deeper than the limit of ${inp
 /** The lexer's own markers, which are not part of the text. */
 const markers: ReadonlySet<string> = new Set([CST.DOCUMENT, CST.FLOW_END, CST.SCALAR]);
 
+/** What copying from a web page leaves at the start of a line. The parser's errors would not name it. */
+const pasted: readonly (readonly [start: RegExp, message: string])[] = [
+  [/^```/, 'this is the fence of a Markdown code block; remove the lines with ```'],
+  [
+    /^([\w./-]+:|-)?\u00a0/,
+    'this line has a no-break space (U+00A0); replace it with a plain space',
+  ],
+];
+
 /**
  * The syntax tree of a text. It feeds the library's parser token by token, to stop at a limit before
  * memory is spent and to start a new document where one JSON object follows another, as kubectl does.
@@ -25,8 +34,12 @@ export function* syntaxTree(
   const parser = new Parser(onNewLine);
   const isWellFormed = text.isWellFormed();
   let isAfterRootMap = false;
+  let isLineStart = true;
   for (const lexeme of new Lexer().lex(text)) {
     const { offset } = parser;
+    const mistake = isLineStart && pasted.find(([start]) => start.test(lexeme));
+    if (mistake) throw refuse(offset, mistake[1]);
+    if (!markers.has(lexeme) && !/^ *$/.test(lexeme)) isLineStart = lexeme.endsWith('\n');
     if (isAfterRootMap && lexeme === '{') {
       yield* parser.end();
       yield* parser.next(CST.DOCUMENT);

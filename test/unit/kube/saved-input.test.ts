@@ -55,6 +55,12 @@ it('keeps positions in a JSON stream', async () => {
   ]);
 });
 
+it('keeps no-break spaces and fences within values', async () => {
+  const data = 'data:\n  a: Note:\u00a0x\n  b: |\n    ```\n    \u00a0y\n';
+  const [loaded] = await load(configMap('a', data));
+  expect(loaded).toMatchObject({ data: { a: 'Note:\u00a0x', b: '```\n\u00a0y\n' } });
+});
+
 const lines = (count: number, line: (index: number) => string) =>
   Array.from({ length: count }, (_, index) => `${line(index)}\n`).join('');
 
@@ -99,6 +105,9 @@ describe('refuses', () => {
       Buffer.from(text, 'latin1'),
       /a\.yaml:\d+:\d+: .*save the file as UTF-8/,
     ],
+    ['a Markdown fence', `\`\`\`yaml\n${text}\`\`\`\n`, /a\.yaml:1:1: .*Markdown code block/],
+    ['a no-break space after a key', text.replace('name: ', 'name:\u00a0'), /:5:3: .*no-break/],
+    ['no-break spaces as indentation', text.replace('  name', '\u00a0 name'), /:5:1: .*no-break/],
     ['a binary file', Buffer.from([31, 139, 8, 0, 0, 0]), /a\.yaml: it is not text/],
     ['an unrendered template', configMap('{{ .Values.name }}'), /a\.yaml:4:10: .*render it first/],
     [

@@ -32,7 +32,7 @@ export async function prepareSteps(
   const loaded: (PreparedStep & { readonly remarks: readonly string[] })[] = [];
   for (const [index, step] of [...given, own].entries()) {
     const { objects, remarks } = await objectsOf(step, plan.provider.namespace ?? where.namespace);
-    const what = step.manifests ?? step.chart ?? step.command;
+    const what = step.manifests?.replaceAll('\n', ', ') ?? step.chart ?? step.command;
     loaded.push({
       called: step === own ? 'the set-up' : `step ${index + 1} (${what})`,
       ...{ objects, remarks, command: step.command ?? null },
