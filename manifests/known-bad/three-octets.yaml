@@ -42,10 +42,8 @@ data:
     repl-diskless-sync-delay 0
   update-node.sh: |
     #!/bin/sh
-    file=/data/nodes.conf
-    if [ -f "$file" ]; then
-      sed -i -e "/myself/ s/[0-9]\{1,3\}\.[0-9]\{1,3\}\.[0-9]\{1,3\}/${POD_IP}/" "$file"
-    fi
+    address='([0-9]+[.]){2}[0-9]+'
+    [ ! -s /data/nodes.conf ] || sed -E -i "/ myself,/ s/ $address/ ${POD_IP}/" /data/nodes.conf
 
     # Newer Redis 8 does not start with a cluster bus that has no TLS, unless it is told to. Restrict that
     # port with a NetworkPolicy, or use cluster-tls.yaml. Other servers reject the option, so ask:

@@ -19,22 +19,20 @@ function startScript(name: string, ...lines: readonly string[]): ClusterEdit {
   ];
 }
 
-const octets = (count: number) => Array(count).fill('[0-9]\\{1,3\\}').join('\\.');
-const rewrite = (address: string, pattern: string, to: string) =>
+const octets = (count: number) => `([0-9]+[.]){${count - 1}}[0-9]+`;
+const rewrite = (lines: string, pattern: string, to: string) =>
   startScript(
     'update-node.sh',
     '#!/bin/sh',
-    'file=/data/nodes.conf',
-    'if [ -f "$file" ]; then',
-    `  sed -i -e "${address}s/${pattern}/${to}/" "$file"`,
-    'fi',
+    `address='${pattern}'`,
+    `[ ! -s /data/nodes.conf ] || sed -E -i "${lines}s/ $address/ ${to}/" /data/nodes.conf`,
   );
 
 export const noRewrite = startScript('start.sh', '#!/bin/sh');
 // biome-ignore lint/suspicious/noTemplateCurlyInString: it is the shell's
 const podIp = '${POD_IP}';
-export const threeOctets = rewrite('/myself/ ', octets(3), podIp);
-export const literalPlaceholder = rewrite('/myself/ ', octets(4), '{POD_IP}');
+export const threeOctets = rewrite('/ myself,/ ', octets(3), podIp);
+export const literalPlaceholder = rewrite('/ myself,/ ', octets(4), '{POD_IP}');
 export const everyAddress = rewrite('', octets(4), podIp);
 export const missingFile = startScript(
   'update-node.sh',
