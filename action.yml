@@ -222,7 +222,9 @@ outputs:
   report-dir:
     description: 'absolute path of the report folder'
   lost:
-    description: 'acknowledged writes that are gone; blank when that could not be judged'
+    description: 'acknowledged writes that are gone, or a lower bound (see lost-exact); blank when that could not be judged'
+  lost-exact:
+    description: 'true when lost is exact; false when it is a lower bound or blank'
   promotion-ms:
     description: 'ms from the container''s exit to the promotion, the longest of all faults; blank when nothing was promoted'
   outage-ms:

@@ -2,13 +2,16 @@ import * as core from '@actions/core';
 import type { FaultRecord } from '../model/fault.ts';
 import { silentFromMs } from '../model/fault.ts';
 import type { Report } from '../model/report.ts';
+import { lostWrites } from '../report/compare/figures.ts';
+import { lostTally } from '../report/tally.ts';
 
 /** Every output with its description, in the order of action.yml. */
 export const actionOutputs = {
   verdict: 'pass, fail, inconclusive or error',
   seed: 'the seed; the same seed makes the same choices',
   'report-dir': 'absolute path of the report folder',
-  lost: 'acknowledged writes that are gone; blank when that could not be judged',
+  lost: 'acknowledged writes that are gone, or a lower bound (see lost-exact); blank when that could not be judged',
+  'lost-exact': 'true when lost is exact; false when it is a lower bound or blank',
   'promotion-ms':
     "ms from the container's exit to the promotion, the longest of all faults; blank when nothing was promoted",
   'outage-ms':
@@ -37,6 +40,7 @@ export function reportOutputs(
     seed: String(report.run.seed),
     'report-dir': reportDir,
     lost: numberText(knownLosses(report)),
+    'lost-exact': String(knownLosses(report) !== null && lostTally(report).exact),
     'promotion-ms': numberText(longestPromotionMs(report.faults)),
     'outage-ms': numberText(report.operations.longestOutageMs),
     'summary-file': summaryFile,
@@ -48,12 +52,11 @@ export function setOutputs(outputs: Partial<ActionOutputs>): void {
   for (const [name, value] of Object.entries(outputs)) core.setOutput(name, value);
 }
 
-/** Null when nobody looked: a run that ended early must not read like one that lost nothing. */
-function knownLosses({ operations: { lost }, checks }: Report): number | null {
-  const judged = checks.some(
-    ({ id, verdict }) => id === 'counter-continuity' && verdict !== 'inconclusive',
-  );
-  return judged || lost > 0 ? lost : null;
+/** Null when nobody looked or could count: such a run must not read like one that lost nothing. */
+function knownLosses(report: Report): number | null {
+  const { count, exact } = lostTally(report);
+  const lost = lostWrites(report);
+  return count > 0 || lost === false || (lost === true && exact) ? count : null;
 }
 
 /**

@@ -8,6 +8,7 @@ import { besideLines } from './beside-lines.ts';
 import { causesOf } from './causes.ts';
 import type { Comparison } from './compare/compare.ts';
 import { statisticsLines } from './statistics-lines.ts';
+import { duplicateTally, lostTally, tallyText } from './tally.ts';
 
 /** The files of a report folder that the last line names. */
 export const reportFiles: readonly string[] = [
@@ -145,11 +146,12 @@ function faultLines(fault: FaultRecord): string[] {
   ];
 }
 
-function lossLines({ operations }: Report): string[] {
+function lossLines(report: Report): string[] {
+  const { operations } = report;
   if (operations.attempted === 0) return ['no request was sent'];
   return [
     `${operations.attempted} requests: ${operations.ok} acknowledged, ${operations.rejected} rejected, ${operations.indeterminate} unknown`,
-    `  ${operations.lost} lost, ${operations.duplicate} applied twice, ${operations.phantom} applied though rejected, ${operations.stale} got an older number; longest time without a write ${operations.longestOutageMs === null ? '–' : formatMs(operations.longestOutageMs)}`,
+    `  ${tallyText(lostTally(report))} lost, ${tallyText(duplicateTally(report))} applied twice, ${operations.phantom} applied though rejected, ${operations.stale} got an older number; longest time without a write ${operations.longestOutageMs === null ? '–' : formatMs(operations.longestOutageMs)}`,
   ];
 }
 

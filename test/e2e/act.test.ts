@@ -48,6 +48,7 @@ describe.skipIf(missing !== null)('act', () => {
       seed: expect.stringMatching(/^\d+$/),
       'report-dir': expect.stringMatching(/^\/.*\/report$/),
       lost: '0',
+      'lost-exact': 'true',
       'promotion-ms': expect.stringMatching(/^\d+$/),
       'outage-ms': expect.stringMatching(/^\d+$/),
       'summary-file': expect.stringMatching(/^\/.*\/report\/summary\.md$/),

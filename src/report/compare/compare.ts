@@ -16,6 +16,9 @@ export interface FigureChange {
   /** The highest value that is no regression; null when there is nothing to compare with. */
   readonly limit: number | null;
   readonly regressed: boolean;
+  /** Set when `base` or `head` is only a lower bound. */
+  readonly baseAtLeast?: true;
+  readonly headAtLeast?: true;
 }
 
 /** A check whose verdict differs from the base. */
@@ -62,7 +65,7 @@ export function compareReports(
   const figures = figuresOf(head).map((figure) =>
     figureChange(
       figure,
-      baseFigures.map((list) => list.find(({ id }) => id === figure.id)?.value ?? null),
+      baseFigures.flat().filter(({ id }) => id === figure.id),
       thresholdPercent,
     ),
   );
@@ -119,12 +122,14 @@ function awayText({ plan }: Report): string {
 }
 
 function figureChange(
-  { id, unit, value, spread }: Figure,
-  bases: readonly (number | null)[],
+  { id, unit, value, spread, atLeast }: Figure,
+  bases: readonly Figure[],
   thresholdPercent: number,
 ): FigureChange {
-  const known = bases.filter((base) => base !== null).sort((a, b) => a - b);
-  const top = known.at(-1);
+  const known = bases.flatMap((base) => base.value ?? []).sort((a, b) => a - b);
+  const baseAtLeast = bases.some((base) => base.atLeast && base.value !== null);
+  // Nothing is proven to be worse than a lower bound.
+  const top = baseAtLeast ? undefined : known.at(-1);
   const limit = top === undefined ? null : top + Math.max((top * thresholdPercent) / 100, spread);
   return {
     id,
@@ -133,6 +138,8 @@ function figureChange(
     head: value,
     limit,
     regressed: value !== null && limit !== null && value > limit,
+    ...(baseAtLeast ? { baseAtLeast } : {}),
+    ...(atLeast && value !== null ? { headAtLeast: true } : {}),
   };
 }
 

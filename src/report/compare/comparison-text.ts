@@ -1,4 +1,5 @@
 import { formatMs } from '../../model/duration.ts';
+import { tallyText } from '../tally.ts';
 import type { CheckChange, Comparison, FigureChange } from './compare.ts';
 import { figureNames } from './figures.ts';
 
@@ -10,7 +11,7 @@ export function comparisonText(comparison: Comparison): string {
     '',
     ...figures.map(
       (figure) =>
-        `  ${figure.regressed ? 'WORSE' : 'ok   '}  ${figureNames[figure.id].padEnd(46)} ${amountText(figure, figure.base)} → ${amountText(figure, figure.head)}${limitText(figure)}`,
+        `  ${figure.regressed ? 'WORSE' : 'ok   '}  ${figureNames[figure.id].padEnd(46)} ${amountText(figure, 'base')} → ${amountText(figure, 'head')}${limitText(figure)}`,
     ),
     ...checks.map(
       (check) =>
@@ -27,7 +28,7 @@ export function comparisonMarkdown(comparison: Comparison): string {
   const rows = [
     ...figures.map(
       (figure) =>
-        `| ${mark(figure)} | ${figureNames[figure.id]} | ${amountText(figure, figure.base)} | ${amountText(figure, figure.head)} | ${figure.limit === null ? '–' : amountText(figure, figure.limit)} |`,
+        `| ${mark(figure)} | ${figureNames[figure.id]} | ${amountText(figure, 'base')} | ${amountText(figure, 'head')} | ${figure.limit === null ? '–' : amountText(figure, 'limit')} |`,
     ),
     ...checks.map(
       (check) => `| ${mark(check)} | ${check.id} | ${check.base} | ${check.head} | – |`,
@@ -61,13 +62,16 @@ function mark({ regressed }: FigureChange | CheckChange): string {
 }
 
 function limitText(figure: FigureChange): string {
-  return figure.limit === null ? '' : ` (up to ${amountText(figure, figure.limit)})`;
+  return figure.limit === null ? '' : ` (up to ${amountText(figure, 'limit')})`;
 }
 
 /** An amount with the figure's unit. */
-export function amountText({ unit }: FigureChange, amount: number | null): string {
+export function amountText(figure: FigureChange, which: 'base' | 'head' | 'limit'): string {
+  const amount = figure[which];
   if (amount === null) return '–';
-  return unit === 'ms' ? formatMs(amount) : String(Math.floor(amount));
+  if (figure.unit === 'ms') return formatMs(amount);
+  const exact = which === 'limit' || !figure[`${which}AtLeast`];
+  return tallyText({ count: Math.floor(amount), exact });
 }
 
 /** Versions come from the servers, so they must not act as Markdown. */

@@ -1,6 +1,7 @@
 import type { FaultRecord } from '../../model/fault.ts';
 import { silentFromMs } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
+import { lostTally } from '../tally.ts';
 
 export type FigureId = 'outage' | 'promotion' | 'redundancy' | 'latency' | 'lost';
 
@@ -12,6 +13,8 @@ export interface Figure {
   readonly value: number | null;
   /** By how much two healthy runs of the same set-up differ without any change. */
   readonly spread: number;
+  /** Set when the value is only a lower bound. */
+  readonly atLeast?: true;
 }
 
 export const figureNames: Readonly<Record<FigureId, string>> = {
@@ -72,6 +75,7 @@ export function figuresOf(report: Report): readonly Figure[] {
       unit: 'count',
       value: lost === 0 && lostWrites(report) !== false ? null : lost,
       spread: 0,
+      ...(lostTally(report).exact ? {} : { atLeast: true }),
     },
   ];
 }

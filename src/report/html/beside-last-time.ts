@@ -12,7 +12,7 @@ export function besideLastTime({ figures, checks, differences, latest, runs }: C
   const rows = [
     ...figures.map(
       (figure) =>
-        html`<tr>${mark(figure.regressed)}<th scope="row">${figureNames[figure.id]}</th><td>${amountText(figure, figure.base)}</td><td>${amountText(figure, figure.head)}</td><td>${amountText(figure, figure.limit)}</td></tr>`,
+        html`<tr>${mark(figure.regressed)}<th scope="row">${figureNames[figure.id]}</th><td>${amountText(figure, 'base')}</td><td>${amountText(figure, 'head')}</td><td>${amountText(figure, 'limit')}</td></tr>`,
     ),
     ...checks.map(
       (check) =>

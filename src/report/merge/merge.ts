@@ -5,6 +5,7 @@ import type { Verdict } from '../../model/verdict.ts';
 import { causesOf } from '../causes.ts';
 import { worst } from '../compare/compare.ts';
 import { lostWrites } from '../compare/figures.ts';
+import { duplicateTally, lostTally } from '../tally.ts';
 
 /** The merged reports of a matrix; the content of merged.json. */
 export interface MergedReport {
@@ -17,13 +18,20 @@ export interface MergedReport {
   /** How often each fault was injected, over all runs. */
   readonly faults: Readonly<Record<string, number>>;
   /** Totals over all runs. */
-  readonly operations: Pick<
-    OperationTotals,
-    'attempted' | 'ok' | 'rejected' | 'indeterminate' | 'lost' | 'phantom' | 'duplicate' | 'stale'
-  >;
+  readonly operations: Required<Pick<OperationTotals, Summed | 'lostExact' | 'duplicateExact'>>;
   /** Over the failovers of all runs; null for fewer than two. */
   readonly statistics: FailoverStatistics | null;
 }
+
+type Summed =
+  | 'attempted'
+  | 'ok'
+  | 'rejected'
+  | 'indeterminate'
+  | 'lost'
+  | 'phantom'
+  | 'duplicate'
+  | 'stale';
 
 /** One run, in one line. */
 interface MergedRun {
@@ -36,6 +44,8 @@ interface MergedRun {
   readonly fault: string;
   readonly longestOutageMs: number | null;
   readonly lost: number;
+  /** False when `lost` is only a lower bound. */
+  readonly lostExact: boolean;
   /** Whether acknowledged writes were lost, also uncounted ones; null when it could not be judged. */
   readonly lostWrites: boolean | null;
   readonly reason: string | null;
@@ -57,8 +67,7 @@ export function mergeReports(reports: readonly Report[]): MergedReport {
       a.run.seed - b.run.seed ||
       a.run.id.localeCompare(b.run.id),
   );
-  const sum = (of: keyof MergedReport['operations']) =>
-    sorted.reduce((total, { operations }) => total + operations[of], 0);
+  const sum = (of: Summed) => sorted.reduce((total, { operations }) => total + operations[of], 0);
   const count = (verdict: Verdict) => sorted.filter((report) => report.verdict === verdict).length;
   return {
     schemaVersion: 1,
@@ -78,8 +87,10 @@ export function mergeReports(reports: readonly Report[]): MergedReport {
       rejected: sum('rejected'),
       indeterminate: sum('indeterminate'),
       lost: sum('lost'),
+      lostExact: sorted.every((report) => lostTally(report).exact),
       phantom: sum('phantom'),
       duplicate: sum('duplicate'),
+      duplicateExact: sorted.every((report) => duplicateTally(report).exact),
       stale: sum('stale'),
     },
     statistics: failoverStatistics(sorted.flatMap(({ trials }) => trials ?? [])),
@@ -131,6 +142,7 @@ function runOf(report: Report): MergedRun {
     fault: faultsText(plan.faults),
     longestOutageMs: operations.longestOutageMs,
     lost: operations.lost,
+    lostExact: lostTally(report).exact,
     lostWrites: lostWrites(report),
     reason: verdict === 'pass' ? null : (causesOf(report)[0]?.text ?? null),
   };

@@ -41,7 +41,10 @@ function whatWasLost({ runs, operations: o }: MergedReport): Omit<Answer, 'topic
   if (lossy.length > 0) {
     const allowed = lossy.every(({ verdict }) => verdict === 'pass');
     return {
-      answer: o.lost === 0 ? 'Yes' : `${o.lost.toLocaleString('en')} lost`,
+      answer:
+        o.lost === 0
+          ? 'Yes'
+          : `${o.lostExact ? '' : 'At least '}${o.lost.toLocaleString('en')} lost`,
       more: `of ${written}, in ${lossy.length} of ${runs.length} runs${allowed ? ', as many as such faults may cost' : ''}`,
       tone: allowed ? 'open' : 'bad',
     };
@@ -52,5 +55,11 @@ function whatWasLost({ runs, operations: o }: MergedReport): Omit<Answer, 'topic
         more: `${open} of ${runs.length} runs could not judge it`,
         tone: 'open',
       }
-    : { answer: 'No', more: `all ${written} are there`, tone: 'good' };
+    : o.lostExact
+      ? { answer: 'No', more: `all ${written} are there`, tone: 'good' }
+      : {
+          answer: 'None proven',
+          more: `the counters' totals cover all ${written}, but without a ledger other increments can hide a loss`,
+          tone: 'good',
+        };
 }

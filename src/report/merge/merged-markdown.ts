@@ -2,6 +2,7 @@ import { formatMs } from '../../model/duration.ts';
 import { answersMarkdown } from '../answers.ts';
 import { escapedCell, folded, withinLimit } from '../markdown.ts';
 import { provenLines, stageLines } from '../statistics-lines.ts';
+import { tallyText } from '../tally.ts';
 import type { MergedReport } from './merge.ts';
 import { mergedAnswers } from './merged-answers.ts';
 
@@ -46,14 +47,14 @@ export function mergedMarkdown(merged: MergedReport): string {
       '|---|---|---|---|---|---|---|---|',
       ...rows,
     ].join('\n'),
-    `${o.attempted} requests in all: ${o.ok} acknowledged, ${o.rejected} rejected, ${o.indeterminate} unknown; lost ${o.lost}, applied twice ${o.duplicate}, phantom ${o.phantom}.`,
+    `${o.attempted} requests in all: ${o.ok} acknowledged, ${o.rejected} rejected, ${o.indeterminate} unknown; lost ${tallyText({ count: o.lost, exact: o.lostExact })}, applied twice ${tallyText({ count: o.duplicate, exact: o.duplicateExact })}, phantom ${o.phantom}.`,
   ];
   return withinLimit(`${parts.filter((part) => part !== '').join('\n\n')}\n`, 'merged.json');
 }
 
 /** Of a run that could not judge it, 0 would be a promise. */
-export function lostText({ lost, lostWrites }: MergedReport['runs'][number]): string {
-  if (lost > 0 || lostWrites === false) return String(lost);
+export function lostText({ lost, lostExact, lostWrites }: MergedReport['runs'][number]): string {
+  if (lost > 0 || lostWrites === false) return tallyText({ count: lost, exact: lostExact });
   return lostWrites === null ? 'not known' : 'yes';
 }
 

@@ -62,6 +62,7 @@ test('the inputs and outputs of docs/design/contract.md are all there', () => {
     'seed',
     'report-dir',
     'lost',
+    'lost-exact',
     'promotion-ms',
     'outage-ms',
     'summary-file',

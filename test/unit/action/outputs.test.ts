@@ -24,6 +24,7 @@ test('every output is set from the report; promotion counts from the containerâ€
     seed: '7',
     'report-dir': '/w/report',
     lost: '3',
+    'lost-exact': 'true',
     'promotion-ms': '7500',
     'outage-ms': '9002',
     'summary-file': '/w/report/summary.md',
@@ -58,4 +59,15 @@ test('the runner gets them, and a later value wins', () => {
   });
   setOutputs({ verdict: 'pass' });
   expect(runner.values('GITHUB_OUTPUT')).toMatchObject({ verdict: 'pass', seed: '7' });
+});
+
+test.each([
+  ['fail', 58, '58'],
+  ['fail', 0, ''],
+  ['pass', 0, '0'],
+] as const)('counter-continuity %s with at least %i lost: lost is "%s"', (verdict, lost, text) => {
+  const checks = [findingOf({ id: 'counter-continuity', verdict })];
+  const operations = { ...reportOf().operations, lost, lostExact: false };
+  const outputs = reportOutputs(reportOf({ checks, operations }), '/r', '/r/s');
+  expect(outputs).toMatchObject({ lost: text, 'lost-exact': 'false' });
 });

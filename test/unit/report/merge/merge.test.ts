@@ -129,7 +129,8 @@ test('nothing was lost only where every run could tell', () => {
   const [good, open] = [found(1, 'pass'), found(2, 'inconclusive')];
   expect(told(good, found(3, 'pass'))).toBe('No: all 20 acknowledged writes are there');
   expect(told(good, open)).toBe('Not known: 1 of 2 runs could not judge it');
-  expect(told(good, open, found(3, 'fail', 4))).toMatch(/^4 lost: .*, in 1 of 3 runs$/);
+  expect(told(good, open, found(3, 'fail', 4))).toMatch(/^At least 4 lost: .*, in 1 of 3 runs$/);
+  expect(told(good, found(3, 'fail', 4))).toMatch(/^4 lost: .*, in 1 of 2 runs$/);
   expect(told(good, found(3, 'pass', 4))).toMatch(/as many as such faults may cost$/);
   // an app without a ledger: some are missing, and nobody can count them
   expect(told(good, open, found(3, 'fail'))).toMatch(/^Yes: .*, in 1 of 3 runs$/);
