@@ -11,8 +11,8 @@ import { type InjectedFault, recordFault } from './injected.ts';
 /** A held pod must have no successor for this long (docs/design/contract.md, fault-landed). */
 const noSuccessorMs = 2000;
 const landTimeoutMs = 60_000;
-/** How long a restarted container has to show its new run_id, which is the better proof. */
-const firstAnswerMs = 3000;
+/** How long a container that runs again has to show its new run_id, which is the better proof. */
+const firstAnswerMs = 10_000;
 const mostGraceMs = 600_000;
 /** The longest that a kubelet waits before it starts a container again (kubelet.go), and the start. */
 const mostBackOffMs = 300_000 + 10_000;
@@ -208,21 +208,23 @@ function endedByStatus(
   { uid, container }: FaultTarget,
   injectedUs: number,
 ): () => Look<Landing> | null {
-  const restartsIn = (pod: PodState | undefined) =>
-    pod?.containers.find(({ name }) => name === container)?.restarts;
+  const containerIn = (pod: PodState | undefined) =>
+    pod?.containers.find(({ name }) => name === container);
   const last = recorder.events.findLast(
     (event) => event.kind === 'pod' && event.pod.uid === uid && event.atUs <= injectedUs,
   );
-  const before = last?.kind === 'pod' ? restartsIn(last.pod) : undefined;
+  const before = last?.kind === 'pod' ? containerIn(last.pod)?.restarts : undefined;
   let restartedUs: number | null = null;
   return () => {
     const pod = recorder.world.pods.get(uid)?.pod;
     if (pod?.phase === 'Failed') {
       return { done: true, value: { landed: true, detail: 'its pod has failed for good' } };
     }
-    if (before === undefined || (restartsIn(pod) ?? before) <= before) return null;
+    const now = containerIn(pod);
+    if (before === undefined || now === undefined || now.restarts <= before) return null;
     restartedUs ??= recorder.nowUs();
-    if (recorder.nowUs() - restartedUs < firstAnswerMs * 1000) return null;
+    const isStarting = recorder.nowUs() - restartedUs < firstAnswerMs * 1000;
+    if (now.state === 'running' && isStarting) return null;
     const detail = 'its container was restarted, and the server does not answer yet';
     return { done: true, value: { landed: true, detail } };
   };

@@ -120,7 +120,7 @@ test.each<[string, ContainerState]>([
     stage: 'landed',
     detail: 'redis-0: its container was restarted, and the server does not answer yet',
   });
-  expect(polledUntilSeconds).toBeLessThan(10); // on the test's own clock
+  expect(polledUntilSeconds).toBeLessThan(state.state === 'running' ? 15 : 1); // the test's own clock
 });
 
 test('a kill has landed when its pod is never restarted', async () => {
@@ -132,4 +132,11 @@ test('the restart of a sidecar does not prove a kill', async () => {
   const sidecar = { ...container('exporter', 'running'), restarts: 1 };
   const pod = () => ({ terminating: false, containers: [container('redis', 'running'), sidecar] });
   expect(await landing(false, pod, () => 'before')).toMatchObject({ stage: 'missed' });
+});
+
+test('a restarted server that needs a few seconds is confirmed by its run_id', async () => {
+  const containers = [{ ...container('redis', 'running'), restarts: 1 }];
+  const runIdAt = (seconds: number) => (seconds < 8 ? null : 'after');
+  const landed = await landing(false, () => ({ terminating: false, containers }), runIdAt);
+  expect(landed?.detail).toBe('redis-0: run_id changed');
 });
