@@ -46,7 +46,10 @@ export function failoverTrials(
     story,
     accounts.flatMap(({ lost }) => lost),
   );
-  const counted = !has(findings, 'counter-continuity', 'inconclusive');
+  // Without a ledger a failed check shows a loss, but not which failover caused it.
+  const unattributed =
+    accounts.some(({ ledger }) => ledger === null) && has(findings, 'counter-continuity', 'fail');
+  const counted = !unattributed && !has(findings, 'counter-continuity', 'inconclusive');
   const lossyCount = landed.filter(({ id }) => lossy.has(id)).length;
   return {
     failovers: landed.length,

@@ -185,6 +185,23 @@ describe('the statistics of failovers', () => {
     expect(lossy(50, 85)).toBe(2);
     expect(statistics(landed, [85], [one, two])?.lossy.upper).toBeCloseTo(0.9747, 4);
   });
+  test('call no failover lossless when a counter without a ledger lost writes', () => {
+    const story = { ...storyOf([], [request()]), faults: [one, two] };
+    const accounts = accountsOf(story);
+    const lossy = (verdict: Finding['verdict']) => {
+      const continuity: Finding = {
+        id: 'counter-continuity',
+        verdict,
+        expected: '',
+        observed: '',
+        evidence: [],
+      };
+      const counted = { accounts, losses: lossesOf(story, accounts, []) };
+      return failoverTrials(story, counted, [...landed, continuity], []).lossy;
+    };
+    expect(lossy('pass')).toEqual({ count: 0, of: 2 });
+    expect(lossy('fail')).toEqual({ count: 0, of: 0 });
+  });
   test('have the longest outage of each, in whole ms', () => {
     expect(statistics(landed)?.outageMs).toEqual({
       p50: { value: 6000, low: null, high: null },
