@@ -228,7 +228,7 @@ function formed({ story, world, untilUs }: Start): Finding {
   const evidence = formedEvidence(story, world, untilUs);
   const byTool = ofKind(story.events, 'formed').some(({ ok, by }) => ok && by === 'tool');
   if (!byTool) return finding('pass', observed, evidence);
-  const found = finding('pass', observed, evidence);
+  const found = finding('pass', `${observed}; formed by this tool`, evidence);
   const note =
     'This tool formed the cluster (redis-cli --cluster create), so the run does not show that the set-up forms by itself; --form self tests that';
   return isShipped(story.plan.setup) ? found : { ...found, note };

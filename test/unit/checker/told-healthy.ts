@@ -6,7 +6,7 @@ export const told: readonly Told[] = [
   [
     'topology-formed',
     'formed, ready for 10.0s without a restart, every master with a replica in sync',
-    '6 nodes, 3 masters, ready for 19.0s',
+    '6 nodes, 3 masters, ready for 19.0s; formed by this tool',
     [
       'formed by tool at 3.000 s: formed in 2 s',
       'redis-0: master of 0-5460, ready since 1.000 s, 0 restarts',

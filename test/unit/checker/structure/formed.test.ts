@@ -44,7 +44,7 @@ describe('topology-formed', () => {
   test('steady for ten seconds', () => {
     expect(beforeFault()).toMatchObject({
       verdict: 'pass',
-      observed: '6 nodes, 3 masters, ready for 19.0s',
+      observed: '6 nodes, 3 masters, ready for 19.0s; formed by this tool',
     });
     expect(beforeFault(pod(10_000, 0, { ready: false }), pod(10_000, 0))?.verdict).toBe('pass');
     const late = beforeFault(pod(10_000, 0, { ready: false }), pod(10_001, 0));
@@ -93,7 +93,7 @@ describe('topology-formed', () => {
   test('without a fault it speaks of the end', () => {
     expect(judged([...set, at(12_000, { kind: 'note', text: '' })], 'none')).toMatchObject({
       verdict: 'pass',
-      observed: '6 nodes, 3 masters, ready for 11.0s',
+      observed: '6 nodes, 3 masters, ready for 11.0s; formed by this tool',
     });
     expect(judged(set)).toMatchObject({
       verdict: 'inconclusive',
