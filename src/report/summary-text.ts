@@ -7,6 +7,7 @@ import { answers, headline } from './answers.ts';
 import { besideLines } from './beside-lines.ts';
 import { causesOf } from './causes.ts';
 import type { Comparison } from './compare/compare.ts';
+import { replayOf } from './replay.ts';
 import { statisticsLines } from './statistics-lines.ts';
 import { duplicateTally, lostTally, tallyText } from './tally.ts';
 
@@ -73,6 +74,7 @@ export function pastedText(report: Report, lastTime: Comparison | null): string 
   const deciding = report.checks.filter(
     ({ verdict, expectedRed }) => verdict !== 'pass' && !expectedRed,
   );
+  const replay = replayOf({ ...report.plan, seed: report.run.seed });
   const reds = deciding.filter(({ verdict }) => verdict === 'fail');
   const seen = (reds.length > 0 ? reds : deciding).slice(0, mostPasted).flatMap(checkLines);
   return [
@@ -80,7 +82,8 @@ export function pastedText(report: Report, lastTime: Comparison | null): string 
     '',
     ...(seen.length > 0 ? [...seen, ''] : []),
     environmentLine(report),
-    `again: redis-k8s-chaos run plan.yaml --seed ${report.run.seed}`,
+    `again, ${replay.where}:`,
+    `  ${replay.command}`,
   ].join('\n');
 }
 

@@ -254,7 +254,9 @@ describe('report.html', () => {
     expect(pasted).toMatch(/^FAIL {2}Master redis-0 deleted\n {2}The replica did not stand/);
     expect(pasted).toMatch(/^ {2}FAIL {2}promotion /m);
     expect(pasted).not.toMatch(/^ {2}ok/m);
-    expect(pasted).toMatch(/again: redis-k8s-chaos run plan\.yaml --seed 7$/);
+    expect(pasted).toMatch(
+      /was started:\n {2}redis-k8s-chaos run report\/plan\.yaml --seed 7 --report-dir report-replay$/,
+    );
   });
 
   test('is below 2 MB, and no larger with twice as many requests', () => {
