@@ -43,6 +43,7 @@ export function boundsProblems(story: RunStory, accounts: readonly KeyAccount[])
   const strangers: string[] = [];
   const unexplained: string[] = [];
   const missing = story.missing;
+  const isExclusive = ofKind(story.events, 'app').some(({ exclusive }) => exclusive);
   for (const account of accounts) {
     const { key, counts, initial, final } = account;
     if (initial === null || final === null) continue;
@@ -79,7 +80,7 @@ export function boundsProblems(story: RunStory, accounts: readonly KeyAccount[])
         const resent = more > others.seen ? mayBeResent(story, account) : 'no';
         if (more <= others.seen || (more <= others.most && resent === 'no')) {
           strangers.push(`${key} grew by ${more} more than the load explains: ${others.text}`);
-        } else if (resent === 'sure' || (more > others.most && resent === 'maybe')) {
+        } else if (isExclusive || resent === 'sure' || (more > others.most && resent === 'maybe')) {
           const atLeast = Math.max(1, more - others.most);
           duplicates.push({ text, sign: { kind: 'beyond-requests', unknown }, atLeast });
         } else {

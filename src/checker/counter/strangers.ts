@@ -26,11 +26,11 @@ const unseen = 3;
  * How many increments others may have made between the first and the last read of a key: the
  * kubelet's probes of the page according to the manifests, the growth that was seen before the
  * load, and as many as may have been missed there. Null when nobody looked (reports of an earlier
- * version); zero for our own app.
+ * version); zero for our own app and for a page that was ours alone.
  */
 export function strangersOf(story: RunStory, key: string): Strangers | null {
   const app = ofKind(story.events, 'app').at(-1);
-  if (app?.own) return { most: 0, seen: 0, text: '' };
+  if (app?.own || app?.exclusive) return { most: 0, seen: 0, text: '' };
   if (app?.visitors === undefined || app.rest === undefined) return null;
   const fromUs = ofKind(story.events, 'initial').find((event) => event.key === key)?.atUs;
   const toUs = ofKind(story.events, 'counter-read').findLast((event) => event.key === key)?.atUs;

@@ -50,6 +50,8 @@ export interface AppEvent {
   readonly visitors?: readonly Visitor[];
   /** For a user's app: how much its counter grew while we did not request the page. */
   readonly rest?: { readonly grown: number; readonly overMs: number };
+  /** Set on reading a stored run whose version required that nobody else requests the page. */
+  readonly exclusive?: true;
 }
 
 /**

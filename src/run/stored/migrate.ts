@@ -82,7 +82,12 @@ function migrateStatistics(statistics: FailoverStatistics): FailoverStatistics {
 
 /** The events of a stored report in today's shape. `stored` is report.json as it was written. */
 export function migrateEvents(stored: Report, events: readonly RunEvent[]): readonly RunEvent[] {
-  return isAa341914(stored) ? withHeartbeats(events) : events;
+  return isAa341914(stored) ? withHeartbeats(events.map(withExclusiveApp)) : events;
+}
+
+/** aa341914 did not measure others' traffic: it took the load for the only client of a user's app. */
+function withExclusiveApp(event: RunEvent): RunEvent {
+  return event.kind === 'app' && !event.own ? { ...event, exclusive: true } : event;
 }
 
 /**

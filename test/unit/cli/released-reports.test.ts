@@ -15,7 +15,8 @@ import { compareFolders } from '../../../src/run/evidence/compare-folders.ts';
 
 /**
  * Reports that the releases wrote with `run --provider embedded --node-timeout 2s --rate 60 --seed 7`,
- * and one of known-bad/no-persistence.yaml with `--hold none`; without logs, manifests and page.
+ * and of known-bad/no-persistence.yaml (`--hold none`) and hit-counter-retries.yaml; without logs,
+ * manifests and page.
  */
 const fixtures = join(import.meta.dirname, '..', '..', 'fixtures', 'released-reports');
 const releases = [
@@ -39,7 +40,7 @@ afterEach(() => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-function unpack(name: (typeof releases)[number][0], as: string = name): string {
+function unpack(name: string, as = name): string {
   const packed = brotliDecompressSync(readFileSync(join(fixtures, `${name}.json.br`)));
   const files = JSON.parse(packed.toString('utf8')) as Readonly<Record<string, string>>;
   for (const [file, text] of Object.entries(files)) {
@@ -120,6 +121,12 @@ describe('check', () => {
     editReport(folder, (report) => ({ ...report, tool: { ...report.tool, checks } }));
     expect(judgeStored(folder).verdict).toBe('pass');
     expect(judgeStored(folder).notApplicable).toContain('ip-rewrite');
+  });
+
+  test('a user’s app that repeated requests still fails, although others’ traffic was not measured', () => {
+    const again = judgeStored(unpack('aa341914-retries'));
+    expect(again.verdict).toBe('fail');
+    expect(verdicts(again)).toContain('no-duplicates fail');
   });
 
   test('names only files that are there', () => {
