@@ -69,6 +69,13 @@ data:
       fi
     fi
 
+    # Newer Redis 8 does not start with a cluster bus that has no TLS, unless it is told to. Restrict that
+    # port with a NetworkPolicy, or use cluster-tls.yaml. Other servers reject the option, so ask:
+    # only one that knows it objects to the value. The invalid port keeps it from starting.
+    if "$1" --cluster-bus-port-protected-mode ask --port none 2>&1 | grep -q "must be 'yes' or 'no'"; then
+      set -- "$@" --cluster-bus-port-protected-mode no
+    fi
+
     exec "$@"
 ---
 apiVersion: v1

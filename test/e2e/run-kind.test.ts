@@ -8,6 +8,7 @@ import { connectKube } from '../../src/kube/client/connection.ts';
 import { listObjects } from '../../src/kube/client/read.ts';
 import { removableKinds } from '../../src/kube/client/resource.ts';
 import { loadManifests } from '../../src/kube/manifests.ts';
+import { shippedTextWithApp } from '../../src/kube/shipped.ts';
 import type { KubeObject } from '../../src/model/kube-object.ts';
 import type { Report } from '../../src/model/report.ts';
 import { waitFor } from '../../src/platform/wait.ts';
@@ -258,6 +259,23 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     const { verdict, evidence } = finding(report, 'auth-enforced');
     expect(verdict, output).toBe('pass');
     expect(evidence.join()).toContain('redis-0/sentinel');
+  });
+
+  test('an internal app gets its load by port-forward, and no LoadBalancer is made', async () => {
+    using workspace = openWorkspace();
+    const path = join(workspace.dir, 'internal.yaml');
+    const text = await shippedTextWithApp('cluster');
+    writeFileSync(path, text.replace('type: LoadBalancer', 'type: ClusterIP'));
+    const { report, exitCode, output } = await runIn(workspace, [
+      '--manifests',
+      path,
+      '--fault',
+      'noop',
+    ]);
+    expect(exitCode, output).toBe(0);
+    expect(report.environment.fidelity.join()).toContain('by port-forward');
+    const applied = readFileSync(join(workspace.reportDir, 'manifests.yaml'), 'utf8');
+    expect(applied).not.toContain('type: LoadBalancer');
   });
 
   test('no start script: ip-rewrite, and the counter is fine all the same', async () => {

@@ -70,11 +70,12 @@ export async function prepareSetup(
     const part = partIn(object);
     return part === null ? object : marked([object], part);
   });
+  const doors = existing && forwarded ? [] : throughPolicies(theirs, app.admitted);
   // An existing set-up stays as it is, and its objects may have the same names as ours.
   const { objects, used } = mapImages(
     existing
-      ? besideTheirs(ours, app.entry[0] ?? null, runId)
-      : [...told, ...ours, ...throughPolicies(theirs, app.admitted)],
+      ? [...besideTheirs(ours, app.entry[0] ?? null, runId), ...doors]
+      : [...told, ...ours, ...doors],
     setup.images,
   );
   refuseUnfit(plan, asMapped(redis, objects), operators);

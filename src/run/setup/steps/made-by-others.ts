@@ -14,7 +14,7 @@ import { watchStuckPods } from './stuck-pods.ts';
  */
 const kinds = [
   ...existingKinds,
-  ...['Secret', 'Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding'],
+  ...['Secret', 'Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding', 'NetworkPolicy'],
 ];
 
 /**

@@ -42,6 +42,13 @@ test('pods that no policy selects are open', () => {
   expect(chain('egress_10_244_0_5')).toBeUndefined();
 });
 
+test("connections from a LoadBalancer are judged, and the kubelet's are not", () => {
+  expect(rulesWith({ podSelector, ingress: [] })('output')?.slice(-2)).toEqual([
+    'ip saddr != 172.18.0.2 accept',
+    'ip daddr 10.244.0.5 jump ingress_10_244_0_5',
+  ]);
+});
+
 test('peers and ports of one rule must fit together; policies add up', () => {
   const from = [{ podSelector: { matchLabels: { app: 'web' } } }];
   const chain = rulesWith(

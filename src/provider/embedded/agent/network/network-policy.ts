@@ -3,7 +3,7 @@ import { isFinished } from '../kubelet/pod-facts.ts';
 import type { Pod } from '../store/pod-objects.ts';
 import { matchesSelector } from '../store/selectors.ts';
 import type { ObjectStore } from '../store/store.ts';
-import { dnsIp } from './addresses.ts';
+import { dnsIp, nodeIp } from './addresses.ts';
 import { keepLoaded } from './loaded-rules.ts';
 import { type Direction, type PolicyRule, rulesOf } from './policy-objects.ts';
 
@@ -27,8 +27,9 @@ const dnsServer: Party = {
 
 /**
  * NetworkPolicies as one nftables table, which is always replaced as a whole. As with the usual
- * plugins, they decide about new connections, the node itself reaches every pod, and a refused
- * packet is dropped. A connection must be allowed at both of its ends.
+ * plugins, they decide about new connections, the kubelet reaches every pod, and a refused packet
+ * is dropped. A connection must be allowed at both of its ends. What comes through a LoadBalancer
+ * starts here at the node's address, and is judged as coming from outside, as on kind.
  */
 export function policyRules(store: ObjectStore): string {
   const pods = store.list('Pod').flatMap((pod) => {
@@ -52,6 +53,11 @@ ${jumps('Egress').join('')}${jumps('Ingress').join('')}  }
     type filter hook input priority filter;
     ct state established,related accept
 ${jumps('Egress').join('')}  }
+  chain output {
+    type filter hook output priority filter;
+    ct state established,related accept
+    ip saddr != ${nodeIp} accept
+${jumps('Ingress').join('')}  }
 }
 `;
 }
