@@ -41,24 +41,40 @@ function kubeEvent(event: KubeObject): KubeEvent {
  * status does not tell: it is ContainerCreating, or still the error of the previous attempt.
  */
 export function imageBeingPulled(pod: PodState, events: readonly KubeEvent[]): string | null {
-  const pulling = pod.containers.find(({ name, state }) => {
-    if (state !== 'waiting') return false;
-    const own = events.filter(
-      ({ uid, fieldPath }) => uid === pod.uid && fieldPath.endsWith(`{${name}}`),
-    );
-    const count = (matches: (event: KubeEvent) => boolean) =>
-      own.filter(matches).reduce((sum, event) => sum + event.count, 0);
-    const begun = count(({ reason }) => reason === 'Pulling');
-    const failed = count(({ message }) => message.startsWith('Failed to pull image'));
-    return begun > failed && count(({ reason }) => reason === 'Pulled') === 0;
-  });
+  const pulling = pod.containers.find(
+    ({ name, state }) => state === 'waiting' && lastPull(pod, name, events) === 'under-way',
+  );
   return pulling?.image ?? null;
 }
 
-/** Whether a pull for the pod is known to be under way. */
-export async function isPulling(
+/**
+ * Whether the pull error in the pod's status is out of date, because a retry is under way or has
+ * succeeded. The kubelet updates the status only after it has started the container.
+ */
+export async function isPullErrorStale(
   stage: Pick<Stage, 'provider' | 'signal'>,
   pod: PodState,
 ): Promise<boolean> {
-  return imageBeingPulled(pod, (await listEvents(stage)) ?? []) !== null;
+  const events = (await listEvents(stage)) ?? [];
+  const pulls = pod.containers
+    .filter(({ state }) => state === 'waiting')
+    .map(({ name }) => lastPull(pod, name, events));
+  if (pulls.includes('under-way')) return true;
+  return pulls.includes('done') && !pulls.includes('failed');
+}
+
+function lastPull(
+  pod: PodState,
+  container: string,
+  events: readonly KubeEvent[],
+): 'under-way' | 'done' | 'failed' | null {
+  const own = events.filter(
+    ({ uid, fieldPath }) => uid === pod.uid && fieldPath.endsWith(`{${container}}`),
+  );
+  const count = (matches: (event: KubeEvent) => boolean) =>
+    own.filter(matches).reduce((sum, event) => sum + event.count, 0);
+  if (count(({ reason }) => reason === 'Pulled') > 0) return 'done';
+  const failed = count(({ message }) => message.startsWith('Failed to pull image'));
+  if (count(({ reason }) => reason === 'Pulling') > failed) return 'under-way';
+  return failed > 0 ? 'failed' : null;
 }

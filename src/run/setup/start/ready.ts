@@ -9,7 +9,7 @@ import { podsOf, serverOf } from '../../watch/world.ts';
 import { partOf } from '../servers/part.ts';
 import { wantedPods, workloadsOf } from '../servers/wanted-pods.ts';
 import { throwClusterTrouble } from './cluster-trouble.ts';
-import { isPulling } from './kube-events.ts';
+import { isPullErrorStale } from './kube-events.ts';
 import { lackingPackage } from './packages.ts';
 import { watchRefusedPods } from './refused-pods.ts';
 import { crashedSince, type StartTrouble, startTrouble } from './start-trouble.ts';
@@ -180,7 +180,7 @@ export function watchStarts(stage: Stage, part: Part): StartWatch {
         const since = stuckSinceMs.get(pod.uid) ?? now;
         stuckSinceMs.set(pod.uid, since);
         if (now - since < trouble.lastsMs) continue;
-        if (trouble.transientPull && (await isPulling(stage, pod))) {
+        if (trouble.transientPull && (await isPullErrorStale(stage, pod))) {
           stuckSinceMs.set(pod.uid, now - trouble.lastsMs + pullRecheckMs);
           continue;
         }

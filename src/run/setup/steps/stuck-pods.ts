@@ -3,7 +3,7 @@ import { describeError, InfrastructureError } from '../../../model/errors.ts';
 import { SetupBroken, type Stage } from '../../stage.ts';
 import { partOf } from '../servers/part.ts';
 import { clusterDelay } from '../start/cluster-trouble.ts';
-import { isPulling, listEvents } from '../start/kube-events.ts';
+import { isPullErrorStale, listEvents } from '../start/kube-events.ts';
 import { throwRefusedPods } from '../start/refused-pods.ts';
 import { startTrouble } from '../start/start-trouble.ts';
 
@@ -32,7 +32,7 @@ export function watchStuckPods({
       const sinceUs = since.get(pod.uid) ?? recorder.nowUs();
       since.set(pod.uid, sinceUs);
       if ((recorder.nowUs() - sinceUs) / 1000 < trouble.lastsMs) continue;
-      if (trouble.transientPull && (await isPulling({ provider, signal }, pod))) continue;
+      if (trouble.transientPull && (await isPullErrorStale({ provider, signal }, pod))) continue;
       const text = `pod ${pod.name} cannot start: ${trouble.text}`;
       if (trouble.kind === 'infrastructure') throw new InfrastructureError(text + trouble.next);
       const log = await provider

@@ -110,8 +110,11 @@ describe('a failed pull', () => {
     expect(await outcome(redisStarted, { pod, provider: 'embedded' })).toEqual({ second: 10, end });
   });
 
-  test('is waited for while its retry downloads', async () => {
-    const events = [event('Pulling', '', 2), event('Failed', 'Failed to pull image')];
+  test.each([
+    ['downloads', []],
+    ['has succeeded and the status does not show it yet', [event('Pulled')]],
+  ])('is waited for while its retry %s', async (_, later) => {
+    const events = [event('Pulling', '', 2), event('Failed', 'Failed to pull image'), ...later];
     const ended = await outcome(redisStarted, { pod: { 0: failing, 200: running }, events });
     expect(ended).toEqual({ second: 200, end: 'started' });
   });
