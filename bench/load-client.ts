@@ -1,14 +1,13 @@
 import { createRequire } from 'node:module';
 import type { Operation } from '../src/model/operation.ts';
 import { systemClock } from '../src/platform/clock.ts';
-import { type HistoryName, histories } from './load-history.ts';
-import { type TargetName, targets } from './load-variants.ts';
+import { openNdjson } from '../src/platform/ndjson/writer.ts';
+import { openHttpTarget, ownPath, ownPattern } from '../src/workload/http-target.ts';
 
 /** One client in closed loop: as many requests in flight as connections, all the time. */
 export interface ClientRun {
-  readonly client: TargetName | 'autocannon';
-  /** Autocannon keeps none. */
-  readonly history: HistoryName;
+  readonly client: 'product' | 'autocannon';
+  /** Autocannon records no history. */
   readonly historyPath: string;
   readonly origin: string;
   readonly connections: number;
@@ -43,9 +42,12 @@ async function runAutocannon({ origin, connections, seconds }: ClientRun) {
   return { requests: requests.total, seconds: duration, failed: non2xx + errors };
 }
 
-async function runTarget(run: ClientRun & { readonly client: TargetName }) {
-  const target = targets[run.client](run.origin, run.connections);
-  const history = histories[run.history](run.historyPath);
+async function runTarget(run: ClientRun) {
+  const { origin } = run;
+  const target = openHttpTarget({ origin, timeoutMs: 1000, pattern: ownPattern, pathOf: ownPath });
+  const history = openNdjson(run.historyPath, (error) => {
+    throw error;
+  });
   const inMemory: Operation[] = []; // as a run keeps them for its checker
   const zeroUs = systemClock.nowUs();
   const nowUs = () => systemClock.nowUs() - zeroUs;
@@ -80,9 +82,8 @@ async function runTarget(run: ClientRun & { readonly client: TargetName }) {
 }
 
 const run = JSON.parse(process.argv[2] ?? '') as ClientRun;
-const { client } = run;
 const before = process.cpuUsage();
-const done = await (client === 'autocannon' ? runAutocannon(run) : runTarget({ ...run, client }));
+const done = await (run.client === 'autocannon' ? runAutocannon(run) : runTarget(run));
 const { user, system } = process.cpuUsage(before);
 const result: ClientResult = {
   requestsPerSecond: done.requests / done.seconds,

@@ -1,13 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  createWriteStream,
-  mkdtempSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { createWriteStream, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openLedgers } from '../src/checker/counter/ledgers.ts';
@@ -164,29 +157,15 @@ async function main(): Promise<void> {
   const dir = mkdtempSync(join(tmpdir(), 'rkc-porcupine-'));
   try {
     const program = buildPorcupine(dir);
-    const text = `# The counter model: ours beside porcupine 1.3.1
+    console.log(`Node ${process.version}, ${cpus().length} CPUs. "unknown": porcupine gave up after 30 s.
 
-The same histories through both, as JSON lines; made by \`npm run bench:porcupine\` with Node
-${process.version} on ${cpus().length} CPUs that had other work to do. Ours decides from the ledger's order or from the numbers;
-porcupine searches. A verdict that porcupine did not reach in 30 s is "unknown" and is not compared.
-
-## Small random histories, half of them damaged
-
-| histories | legal | illegal | unknown to porcupine | different verdicts |
+| small histories, half of them damaged | legal | illegal | unknown | different verdicts |
 |---|---|---|---|---|
 ${(await compareSmall(program, dir, 5000)).join('\n')}
 
-## Large ones, 50 clients
-
-| history | requests | porcupine | CPU, ms | ours | CPU, ms | times faster |
+| large history, 50 clients | requests | porcupine | CPU ms | ours | CPU ms, median of 5 | porcupine / ours |
 |---|---|---|---|---|---|---|
-${(await compareLarge(program, dir)).join('\n')}
-
-Ours: the median of five, everything from the objects in memory on (columns, join by op id, decision). A
-million is not given to porcupine: each of its states holds a bit for every request, 125 GB in all.
-`;
-    process.stdout.write(text);
-    writeFileSync(join(import.meta.dirname, '..', 'docs', 'results', 'porcupine.md'), text);
+${(await compareLarge(program, dir)).join('\n')}`);
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }

@@ -1,16 +1,15 @@
 /**
- * `npm run zoo -- [--provider embedded|kind] [--only NAME]… [--jobs N] [--one-cluster] [--seed N] [--keep DIR] [--page] [-- FLAGS]`:
+ * `npm run zoo -- [--provider embedded|kind] [--only NAME]… [--jobs N] [--one-cluster] [--seed N] [--keep DIR] [-- FLAGS]`:
  * runs every known-bad set-up and its healthy sister. Exit 1 when one is not red with its named check,
- * or a sister is not green. A whole zoo writes docs/results/zoo-PROVIDER.md; with `--page` a part is added at its end.
+ * or a sister is not green.
  * `--one-cluster`: the runs on kind share one, each in a namespace of its own.
  */
-import { appendFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { openLabRuns, placeIn } from './measuring/lab-runs.ts';
+import { openLabRuns, placeIn } from './measure/lab-runs.ts';
 import { entries } from './zoo/entries.ts';
 import { startZoo, type ZooOptions } from './zoo/run.ts';
-import { rowTable, zooPage } from './zoo/table.ts';
+import { rowTable } from './zoo/table.ts';
 
 const own = process.argv.slice(2);
 const separator = own.indexOf('--');
@@ -23,7 +22,6 @@ const { values } = parseArgs({
     'one-cluster': { type: 'boolean', default: false },
     seed: { type: 'string', default: '1' },
     keep: { type: 'string' },
-    page: { type: 'boolean', default: false },
   },
 });
 const names = entries.map(({ name }) => name);
@@ -66,24 +64,6 @@ for (const { entry, wrong } of failed) console.log(`\n${entry.name}:\n  ${wrong.
 console.log(
   `\n${rows.length - failed.length} of ${rows.length} as wanted, ${Math.round(seconds)} s`,
 );
-if ((options.only.length === 0 || values.page) && !stop.signal.aborted) {
-  const folder = join(import.meta.dirname, '..', 'docs', 'results');
-  mkdirSync(folder, { recursive: true });
-  // What it depends on, and no folder of this machine.
-  const only = options.only.map((name) => `--only ${name}`);
-  const flags = options.flags.length > 0 ? ['--', ...options.flags] : [];
-  const { provider, jobs, seed } = options;
-  const command = [
-    `npm run zoo -- --provider ${provider} --jobs ${jobs} --seed ${seed}`,
-    ...(cluster ? ['--one-cluster'] : []),
-    ...only,
-    ...flags,
-  ].join(' ');
-  const page = zooPage(rows, options, command, startedAt, seconds);
-  const file = join(folder, `zoo-${options.provider}.md`);
-  if (only.length === 0 || !existsSync(file)) writeFileSync(file, page);
-  else appendFileSync(file, `\n${page.replaceAll(/^#/gm, '##')}`);
-}
 process.exitCode = stop.signal.aborted ? 130 : failed.length === 0 ? 0 : 1;
 
 function wholeNumber(name: string, text: string, least: number): number {

@@ -10,7 +10,7 @@ import { takeBerth } from '../../test/support/machine/berth.ts';
 import { starvation, withMoreRoom } from '../../test/support/machine/run-for-verdict.ts';
 import { readReport as readStored, startTool } from '../../test/support/run-tool.ts';
 import { toolProgram } from '../../test/support/tool-program.ts';
-import type { Place } from '../measuring/lab-runs.ts';
+import type { Place } from '../measure/lab-runs.ts';
 import { type BaseName, bases } from './bases.ts';
 import { type Entry, entries, type SisterName, sisters } from './entries.ts';
 import { knownBadFolder } from './manifests.ts';

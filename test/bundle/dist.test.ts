@@ -12,10 +12,10 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { ratioOf } from '../../bench/figures/figure.ts';
-import { helpFigure } from '../../bench/figures/start-up.ts';
 import { buildEntries, buildPod } from '../../scripts/build.ts';
 import { licenceNotices } from '../../scripts/licence-notices.ts';
+import { ratioOf } from '../support/performance/figure.ts';
+import { helpFigure } from '../support/performance/start-up.ts';
 
 /**
  * Goal: the committed bundles are what the source makes, small, and run with Node alone.

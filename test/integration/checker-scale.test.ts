@@ -4,9 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { measure } from '../../bench/checker.ts';
 import { sampleHistory } from '../../bench/counter-histories.ts';
-import { checkerFigure } from '../../bench/figures/checker.ts';
 import type { Measured } from '../../bench/judge-report.ts';
-import { measurePage } from '../../bench/page.ts';
 import {
   askOurs,
   askPorcupine,
@@ -15,13 +13,14 @@ import {
   smallSamples,
   smallShapes,
 } from '../../bench/porcupine.ts';
-import { writeScaledCampaign } from '../../bench/scaled-campaign.ts';
 import { writeScaledReport } from '../../bench/scaled-report.ts';
+import { measurePage } from '../support/performance/page.ts';
+import { writeScaledCampaign } from '../support/performance/scaled-campaign.ts';
 
 /**
  * Goal: the oracle stays usable on long runs, and says what an independent checker says. Method: reports
  * of two sizes judged by a process of their own, in CPU time, beside what reading them takes; porcupine on
- * the same histories. The figures: `npm run bench`.
+ * the same histories. The figures: `npm run bench:checker`.
  */
 test('a million requests are decided in less than it takes to read them, in 600 MB, at n log n', () => {
   const small: Measured = measure(10_000);
@@ -29,8 +28,7 @@ test('a million requests are decided in less than it takes to read them, in 600 
   expect(small.verdict).toBe('pass');
   expect(large.verdict).toBe('pass');
   expect(large.operations).toBe(1_000_000);
-  const { measured, reference } = checkerFigure(large);
-  expect(measured).toBeLessThan(reference);
+  expect(large.decideCpuMs).toBeLessThan(large.readCpuMs);
   expect(large.maxRssMb).toBeLessThanOrEqual(600);
   // n log n would be 150 times as much
   const growth = (large.decideCpuMs + large.readCpuMs) / (small.decideCpuMs + small.readCpuMs);

@@ -1,11 +1,10 @@
 import { availableParallelism } from 'node:os';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startBusyLoops } from '../../scripts/starvation/busy-loops.ts';
-import { acceptable, starvedSetUps } from '../../scripts/starvation/set-ups.ts';
 import { judgeStored } from '../../src/cli/check-command.ts';
 import { lostUs, standstills } from '../../src/rules/standstill.ts';
 import { type Berth, takeBerth } from '../support/machine/berth.ts';
 import { openWorkspace, readReport, startTool } from '../support/run-tool.ts';
+import { acceptable, startBusyLoops, starvedSetUps } from '../support/starvation.ts';
 
 /**
  * Goal: on a machine with far too little CPU a healthy set-up is never red and a broken one never green.

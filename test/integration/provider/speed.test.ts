@@ -1,11 +1,10 @@
 import { expect, test } from 'vitest';
-import { type Figure, ratioOf } from '../../../bench/figures/figure.ts';
-import { pongFigure, readyFigures } from '../../../bench/figures/pods.ts';
+import { type Figure, ratioOf } from '../../support/performance/figure.ts';
+import { pongFigure, readyFigures } from '../../support/performance/pods.ts';
 
 /**
  * Goal: a pod costs what a process costs. Method: its time beside that of the provider's own rehearsal,
- * which makes what a pod needs and is slow where pods are; at most a ratio with room. The figures
- * themselves: `npm run bench`.
+ * which makes what a pod needs and is slow where pods are; at most a ratio with room.
  */
 const signal = AbortSignal.timeout(170_000);
 

@@ -2,14 +2,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { drive, type LoadServer, startLoadServer } from '../../../bench/figures/load.ts';
 import type { Lateness } from '../../../bench/lateness.ts';
+import { drive, type LoadServer, startLoadServer } from '../../support/performance/load.ts';
 
 /**
  * Goal: at 5,000 requests a second the generator keeps its schedule, and all of it is on record.
  * Method: half of the last second's start on time as half do at a fifth of the rate. One that cannot keep
  * up gets later and later, seconds in the end; the slowest in a hundred tell of the machine's other
- * work instead, and belong to `npm run bench`.
+ * work instead, and belong to `npm run bench:load`.
  */
 const fullRate = 5000;
 /** Below the scheduler's slice no lateness tells of the generator. */
