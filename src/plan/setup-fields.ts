@@ -1,6 +1,6 @@
 import { topologyNames } from '../model/plan.ts';
 import { choice, duration, flag, integer, listOf, paths, text } from './codec/codec.ts';
-import { authSource, dnsLabel, imagePair, isDnsLabel } from './codec/setup.ts';
+import { authSource, chartValues, dnsLabel, imagePair, isDnsLabel } from './codec/setup.ts';
 import { setupSteps } from './codec/setup-steps.ts';
 import { certificateSource, keyPairSource } from './codec/tls.ts';
 import type { PlanFieldId, PlanFieldsOf } from './plan-values.ts';
@@ -48,7 +48,7 @@ export const setupFields = {
     path: 'setup.set',
     flag: 'set',
     placeholder: 'KEY=VALUE',
-    codec: listOf(text()),
+    codec: chartValues(),
     defaultText: null,
     description: 'one value of the chart (repeatable)',
     of: (plan) => plan.setup.set ?? [],

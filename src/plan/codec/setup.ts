@@ -1,5 +1,5 @@
 import type { SetupPlan } from '../../model/plan.ts';
-import { type Codec, text } from './codec.ts';
+import { type Codec, listOf, text } from './codec.ts';
 
 export type ImagePair = SetupPlan['images'][number];
 export type AuthSource = NonNullable<SetupPlan['auth']>;
@@ -67,3 +67,13 @@ export const dnsLabel = text({
   expected: 'a name of lower-case letters, digits and dashes',
   test: isDnsLabel,
 });
+
+/** Helm's `--set`: a comma separates values, unless it is escaped or inside a `{list}`. */
+export function chartValues(): Codec<readonly string[]> {
+  const list = listOf(text());
+  const items = (value: string) => value.match(/(?:\\.|\{[^{}\n]*\}|[^,\n])+/g) ?? [];
+  return {
+    ...list,
+    fromText: (value) => list.fromYaml(items(value).flatMap((item) => item.trim() || [])),
+  };
+}

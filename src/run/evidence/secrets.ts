@@ -111,7 +111,7 @@ const ordinary: ReadonlySet<string> = new Set(
    masterdown execabort busy oom econnrefused econnreset etimedout enotfound ehostunreach epipe
    myself fail noaddr handshake connected disconnected tool self already info config get set ping pong
    opaque all read write public private key keys value values config.yaml redis.conf nodes.conf 6379 6380
-   26379 16379 tls.crt tls.key ca.crt always never http https tcp udp ipv4 ipv6`
+   26379 16379 tls.crt tls.key ca.crt always never http https tcp udp ipv4 ipv6 protected`
     .split(/\s+/)
     .filter((word) => word !== ''),
 );

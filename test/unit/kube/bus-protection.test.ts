@@ -3,9 +3,12 @@ import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { knownBadFiles } from '../../../scripts/zoo/manifests.ts';
+import { logSigns } from '../../../src/checker/structure/start-signs.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { readShipped } from '../../../src/kube/shipped-files.ts';
 import { asMap } from '../../../src/model/json-value.ts';
+import { redactor } from '../../../src/run/evidence/redact.ts';
+import { secretsOf } from '../../../src/run/evidence/secrets.ts';
 import { folderOf } from './manifest-files.ts';
 
 const option = '--cluster-bus-port-protected-mode';
@@ -58,4 +61,11 @@ test('the known-bad clusters start the server in the same way', async () => {
   const clusters = [...knownBadFiles()].filter(([, text]) => text.includes('cluster-enabled yes'));
   expect(clusters.length).toBeGreaterThan(20);
   for (const [name, text] of clusters) expect(startScriptOf(text), name).toContain(ending);
+});
+
+test('the refusal is still recognised after secrets are hidden in the log', async () => {
+  // A comment in this file reads like a password: "no password: protected mode…".
+  const objects = parseManifests((await readShipped('cluster')) ?? '', 'cluster');
+  const line = 'cluster-bus-port-protected-mode is enabled but tls-cluster is disabled';
+  expect(logSigns([redactor(secretsOf(objects, []))(line)])).toEqual([{ kind: 'bus-protected' }]);
 });

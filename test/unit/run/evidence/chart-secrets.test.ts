@@ -33,3 +33,13 @@ test.each([
 ])('keeps --set %s, which a replay needs', (text) => {
   expect(shown(text).set).toEqual([text]);
 });
+
+test('a flag is split where Helm splits it, so no part of a password stays', async () => {
+  const flags = readPlanOptions([
+    { id: 'chart', label: '--chart', texts: ['redis'] },
+    { id: 'set', label: '--set', texts: ['password=ab\\,cd, hosts={a,b}\nreplicas=3,'] },
+  ]);
+  const given = await planFrom(null, flags, 'auto');
+  expect(given.setup.set).toEqual(['password=ab\\,cd', 'hosts={a,b}', 'replicas=3']);
+  expect(hideChartSecrets(given, redact).setup.set?.[0]).toBe('password=******');
+});
