@@ -99,8 +99,9 @@ function readme(): string {
   );
   return `# Known-bad set-ups
 
-Set-ups and apps that people really run, each with one thing wrong, and the check of
-redis-k8s-chaos that must go red on it. Complete manifests; the node timeout is 2 s so that a look is
+Set-ups and apps that are model-written after public charts and bug reports. Each has one thing wrong
+and names the check of redis-k8s-chaos that must fail on it; these expected verdicts are
+model-labelled. Complete manifests; the node timeout is 2 s so that a look is
 short. \`npm run zoo\` runs them all, with their healthy sisters, which must stay green.
 
     redis-k8s-chaos run --manifests manifests/known-bad/no-rewrite.yaml --form tool

@@ -38,7 +38,7 @@ const mostConnections = 1024;
 
 /**
  * Uses undici's lowest interface without a promise and a stream for each request, which takes less
- * than two thirds of the CPU of `pool.request` (docs/results/load.md).
+ * CPU time than `pool.request`.
  */
 export function openHttpTarget(options: HttpTargetOptions): HttpTarget {
   const pool = new Pool(options.origin, {

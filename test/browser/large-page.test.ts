@@ -53,8 +53,7 @@ test.each<ScaledOutcome>([
 }, 300_000);
 
 /**
- * Goal: the page does not grow with the number of requests. Method: the same run with four times as many;
- * docs/results/page.md has it with 5 million.
+ * Goal: the page does not grow with the number of requests. Method: the same run with four times as many.
  */
 test('800,000 requests: no larger than with 200,000', () => {
   const dir = mkdtempSync(join(tmpdir(), 'rkc-larger-'));

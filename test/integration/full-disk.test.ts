@@ -9,7 +9,7 @@ import { openWorkspace, readReport, runTool, startTool } from '../support/run-to
 /**
  * Goal: a disk that is full in the middle of a run ends it as an infrastructure error that heals.
  * Method: the report on a tmpfs of its own, filled up while a pod is held down (the other phases:
- * docs/results/full-disk.md).
+ * `npm run measure -- full-disk`).
  */
 const isRoot = process.getuid?.() === 0;
 

@@ -7,7 +7,7 @@ import { finding, openWorkspace, readReport, redChecks } from '../support/run-to
 /**
  * Goal: a set-up whose pods an operator makes is found, hit and judged by who its servers are, not by what they are
  * called. Method: an operator of the tests' own, which makes another node under another name for each pod it loses;
- * its master goes while it is away. What it does wrong when it returns is in docs/results/operators.md.
+ * its master goes while it is away.
  */
 const root = join(import.meta.dirname, '..', '..');
 const plan = readFileSync(join(root, 'test/fixtures/operators/cluster-plan.yaml'), 'utf8');

@@ -1,0 +1,49 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { measurements } from '../../../scripts/measure/measurements.ts';
+import { summarize, withRow } from '../../../scripts/measure/summary.ts';
+import { parseArguments } from '../../../src/cli/arguments.ts';
+import { planFrom } from '../../../src/run/setup/plan-from.ts';
+import { openWorkspace } from '../../support/run-tool.ts';
+
+const page = readFileSync(join(import.meta.dirname, '../../../docs/measurements.md'), 'utf8');
+
+test('docs/measurements.md has one row for each measurement and for no other', () => {
+  const rows = [...page.matchAll(/^\| `([a-z-]+)` \|/gm)].map(([, name]) => name);
+  expect(rows).toEqual([...measurements.keys()]);
+});
+
+// `versions` needs Docker to build its flags.
+const plannable = [...measurements].filter(([name]) => name !== 'versions');
+test.each(plannable)('the runs of %s can be planned', async (_, { runs, trial }) => {
+  for (let index = 0; index < Math.min(runs, 8); index++) {
+    using workspace = openWorkspace();
+    const { flags } = trial(index, index + 1, workspace.dir);
+    const invocation = parseArguments(['run', ...flags]);
+    if (invocation.command !== 'run') throw new Error(`${flags.join(' ')} is not a run`);
+    const plan = planFrom(invocation.planPath, invocation.flags, 'auto');
+    await expect(plan).resolves.toHaveProperty('seed');
+  }
+});
+
+test('counts results by group, sums lost writes and keeps the longest outage', () => {
+  const result = { group: 'healthy', label: 'pass', expected: true };
+  expect(
+    summarize([
+      { ...result, figures: { lostWrites: 2, outageMs: 7100 } },
+      { ...result, group: 'broken', label: 'fail' },
+      { ...result, label: 'inconclusive' },
+      { ...result, figures: { lostWrites: 3, outageMs: null } },
+    ]),
+  ).toBe('healthy: 2 pass, 1 inconclusive (5 writes lost, longest outage 7.1 s); broken: 1 fail');
+});
+
+test('overwrites the result and host of one row and nothing else', () => {
+  const other = '| `soak-sentinel` | b | 9 pass | old |';
+  const before = `${other}\n| \`soak\` | a | 9 pass | old |\n`;
+  expect(withRow(before, 'soak', ['1 fail', 'new'])).toBe(
+    `${other}\n| \`soak\` | a | 1 fail | new |\n`,
+  );
+  expect(() => withRow(before, 'kill', ['', ''])).toThrow('no row for kill');
+});
