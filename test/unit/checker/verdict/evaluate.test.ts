@@ -8,7 +8,7 @@ import { proven } from '../proven.ts';
 import { podState, viewEvent } from '../script-cluster.ts';
 import { idOf, ipOf, plan, ranges, victim } from '../script-plan.ts';
 import { at, initial, request } from '../small-story.ts';
-import { inSteps, mustFail, type Stage, stage } from '../story/small-plan.ts';
+import { inSteps, mustFail, type Stage, stage } from './small-plan.ts';
 
 const judged = (events: readonly RunEvent[], asked = plan, operations: Operation[] = []) =>
   evaluate({ plan: asked, topology: 'cluster', events: proven(events), operations });

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { wantsFailure, withExpectedFailure } from '../../../../src/checker/expected-failure.ts';
 import { plan } from '../script-plan.ts';
-import { inSteps, mustFail } from '../story/small-plan.ts';
 import { finding } from './small-finding.ts';
+import { inSteps, mustFail } from './small-plan.ts';
 
 const green = { verdict: 'pass' } as const;
 

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import type { EventOf, RunStory } from '../../../../../src/checker/run-story.ts';
-import { withPlainClients } from '../../../../../src/checker/structure/plain-clients.ts';
-import type { RunEvent } from '../../../../../src/model/event.ts';
-import type { Finding } from '../../../../../src/model/finding.ts';
-import { sentinelTopology } from '../../../../../src/topology/replication/replication.ts';
-import type { Topology } from '../../../../../src/topology/topology.ts';
-import { sentinelView, serverView, worldOf } from '../../../topology/replication-world.ts';
-import { faultStory } from '../../small-story.ts';
+import type { EventOf, RunStory } from '../../../../src/checker/run-story.ts';
+import { withPlainClients } from '../../../../src/checker/structure/plain-clients.ts';
+import type { RunEvent } from '../../../../src/model/event.ts';
+import type { Finding } from '../../../../src/model/finding.ts';
+import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
+import type { Topology } from '../../../../src/topology/topology.ts';
+import { sentinelView, serverView, worldOf } from '../../topology/replication-world.ts';
+import { faultStory } from '../small-story.ts';
 import { bareStory, greenFinding, stillFrom, us, viewAt } from './bare-story.ts';
 
 /** The fault begins at 10 s, redis-1 takes over from redis-0 at 15 s, and all is green from 30 s to 100 s. */

@@ -1,17 +1,17 @@
-import type { Proof } from '../../../../../src/checker/guards/proof.ts';
-import { type EventOf, inOrder, type RunStory } from '../../../../../src/checker/run-story.ts';
-import type { PhaseName } from '../../../../../src/model/event/course.ts';
-import type { RunEvent } from '../../../../../src/model/event.ts';
-import type { Finding } from '../../../../../src/model/finding.ts';
-import type { Plan } from '../../../../../src/model/plan.ts';
-import type { ContainerState } from '../../../../../src/model/pod.ts';
-import type { NodeView } from '../../../../../src/model/view.ts';
-import { sentinelTopology } from '../../../../../src/topology/replication/replication.ts';
-import type { Violation } from '../../../../../src/topology/state.ts';
-import type { Topology } from '../../../../../src/topology/topology.ts';
-import { podOf } from '../../../topology/replication-world.ts';
-import { plan } from '../../script-plan.ts';
-import { storyOf } from '../../small-story.ts';
+import type { Proof } from '../../../../src/checker/guards/proof.ts';
+import { type EventOf, inOrder, type RunStory } from '../../../../src/checker/run-story.ts';
+import type { PhaseName } from '../../../../src/model/event/course.ts';
+import type { RunEvent } from '../../../../src/model/event.ts';
+import type { Finding } from '../../../../src/model/finding.ts';
+import type { Plan } from '../../../../src/model/plan.ts';
+import type { ContainerState } from '../../../../src/model/pod.ts';
+import type { NodeView } from '../../../../src/model/view.ts';
+import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
+import type { Violation } from '../../../../src/topology/state.ts';
+import type { Topology } from '../../../../src/topology/topology.ts';
+import { podOf } from '../../topology/replication-world.ts';
+import { plan } from '../script-plan.ts';
+import { storyOf } from '../small-story.ts';
 
 /**
  * The tests of this folder ask one source file alone. Their stories state outright what is wrong, who

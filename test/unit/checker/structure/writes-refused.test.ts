@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { evaluate } from '../../../../../src/checker/evaluate.ts';
-import type { RunEvent } from '../../../../../src/model/event.ts';
-import { proven } from '../../proven.ts';
-import { plan } from '../../script-plan.ts';
-import { at, initial, request } from '../../small-story.ts';
+import { evaluate } from '../../../../src/checker/evaluate.ts';
+import type { RunEvent } from '../../../../src/model/event.ts';
+import { proven } from '../proven.ts';
+import { plan } from '../script-plan.ts';
+import { at, initial, request } from '../small-story.ts';
 
 /** A run that ends before its fault, because every request got OOM. */
 const judged = (...events: RunEvent[]) =>

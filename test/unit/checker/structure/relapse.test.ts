@@ -1,13 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import type { RunStory } from '../../../../../src/checker/run-story.ts';
-import {
-  convergenceFindings,
-  recoveryOf,
-} from '../../../../../src/checker/structure/convergence.ts';
-import type { RunEvent } from '../../../../../src/model/event.ts';
-import { worldOf } from '../../../topology/replication-world.ts';
-import { victim } from '../../script-plan.ts';
-import { faultStory } from '../../small-story.ts';
+import type { RunStory } from '../../../../src/checker/run-story.ts';
+import { convergenceFindings, recoveryOf } from '../../../../src/checker/structure/convergence.ts';
+import type { RunEvent } from '../../../../src/model/event.ts';
+import { worldOf } from '../../topology/replication-world.ts';
+import { victim } from '../script-plan.ts';
+import { faultStory } from '../small-story.ts';
 import { bareStory, gapAt, overlapPlan, unlistedFrom, us, wrongFrom } from './bare-story.ts';
 
 function judged(events: readonly RunEvent[], fault = faultStory(), change: Partial<RunStory> = {}) {

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import type { RunStory } from '../../../../../src/checker/run-story.ts';
-import { withUntouched } from '../../../../../src/checker/structure/untouched.ts';
-import type { RunEvent } from '../../../../../src/model/event.ts';
-import { advance } from '../../../../../src/topology/state.ts';
-import { serverView, worldOf } from '../../../topology/replication-world.ts';
-import { faultStory } from '../../small-story.ts';
+import type { RunStory } from '../../../../src/checker/run-story.ts';
+import { withUntouched } from '../../../../src/checker/structure/untouched.ts';
+import type { RunEvent } from '../../../../src/model/event.ts';
+import { advance } from '../../../../src/topology/state.ts';
+import { serverView, worldOf } from '../../topology/replication-world.ts';
+import { faultStory } from '../small-story.ts';
 import {
   bareStory,
   containerOf,

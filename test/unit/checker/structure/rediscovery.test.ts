@@ -1,13 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import {
-  convergenceFindings,
-  recoveryOf,
-} from '../../../../../src/checker/structure/convergence.ts';
-import type { RunEvent } from '../../../../../src/model/event.ts';
-import type { SentinelMaster } from '../../../../../src/model/view.ts';
-import { sentinelTopology } from '../../../../../src/topology/replication/replication.ts';
-import { sentinelView, worldOf } from '../../../topology/replication-world.ts';
-import { faultStory } from '../../small-story.ts';
+import { convergenceFindings, recoveryOf } from '../../../../src/checker/structure/convergence.ts';
+import type { RunEvent } from '../../../../src/model/event.ts';
+import type { SentinelMaster } from '../../../../src/model/view.ts';
+import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
+import { sentinelView, worldOf } from '../../topology/replication-world.ts';
+import { faultStory } from '../small-story.ts';
 import { bareStory, viewAt } from './bare-story.ts';
 
 /** All is well from 10 s to the end at 100 s, except for what the events say. Times are seconds. */

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { type RunStory, worldAt } from '../../../../../src/checker/run-story.ts';
-import { missingRefusals } from '../../../../../src/checker/structure/auth.ts';
-import type { RunEvent } from '../../../../../src/model/event.ts';
-import { sentinelView } from '../../../topology/replication-world.ts';
-import { plan } from '../../script-plan.ts';
-import { faultStory } from '../../small-story.ts';
+import { type RunStory, worldAt } from '../../../../src/checker/run-story.ts';
+import { missingRefusals } from '../../../../src/checker/structure/auth.ts';
+import type { RunEvent } from '../../../../src/model/event.ts';
+import { sentinelView } from '../../topology/replication-world.ts';
+import { plan } from '../script-plan.ts';
+import { faultStory } from '../small-story.ts';
 import { bareStory, existingPlan, podAt, viewAt } from './bare-story.ts';
 
 test.each([
