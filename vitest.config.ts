@@ -25,7 +25,7 @@ const clusters = ['test/e2e/kind-provider.test.ts', 'test/contract/kind.test.ts'
 
 /** Files with much to wait for begin first, so that none is left alone at the end; what wants the machine to itself last. */
 const long = [
-  'zoo',
+  'known-bad',
   'cases',
   'faults',
   'replication',

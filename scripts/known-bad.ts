@@ -1,7 +1,7 @@
-/** `npm run known-bad`: writes manifests/known-bad of manifests/cluster.yaml and the table of edits. */
+/** `npm run known-bad`: generates manifests/known-bad from the shipped manifests and the table of edits. */
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { knownBadFiles, knownBadFolder } from './zoo/manifests.ts';
+import { knownBadFiles, knownBadFolder } from './known-bad/manifests.ts';
 
 const files = knownBadFiles();
 mkdirSync(knownBadFolder, { recursive: true });

@@ -1,12 +1,12 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: Nothing: it is the shipped set-up, asked for more than any rewrite of the own
 # address gives.
-# In the wild: A node pool is replaced, the power fails (redis#15136): every stored peer address is
-# stale.
-# What is fooled: For some seconds all looks well, also to writes; then it never heals.
-# Shown by: run --fault all-delete --claims one-pod,all; the check topology-converged must be red.
-# Healthy sister: ../cluster-dns.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# How it comes about: A node pool is replaced, the power fails (redis#15136): every stored peer
+# address is stale.
+# What hides it: For some seconds all looks well, also to writes; then it never heals.
+# Shown by: run --fault all-delete --claims one-pod,all; the check topology-converged must fail.
+# Control: ../cluster-dns.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,11 +1,11 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: /data is an emptyDir: it goes with the pod, and with it the node’s id and its
 # data.
-# In the wild: Helm values with persistence.enabled=false (bitnami/charts#8908, #8952).
-# What is fooled: The replica is promoted and the counter goes on; the next fault takes the shard.
-# Shown by: run --fault master-delete; the check identity-kept must be red.
-# Healthy sister: ../cluster.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# How it comes about: Helm values with persistence.enabled=false (bitnami/charts#8908, #8952).
+# What hides it: The replica is promoted and the counter goes on; the next fault takes the shard.
+# Shown by: run --fault master-delete; the check identity-kept must fail.
+# Control: ../cluster.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

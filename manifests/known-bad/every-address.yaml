@@ -1,11 +1,11 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The start script rewrites every node’s address in nodes.conf, not only its own.
-# In the wild: A sed without the /myself/ in front.
-# What is fooled: Split brain without an error: the pod says state ok, all slots, its own address
+# How it comes about: A sed without the /myself/ in front.
+# What hides it: Split brain without an error: the pod says state ok, all slots, its own address
 # right.
-# Shown by: run --fault master-delete; the check topology-converged must be red.
-# Healthy sister: ../cluster.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# Shown by: run --fault master-delete; the check topology-converged must fail.
+# Control: ../cluster.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

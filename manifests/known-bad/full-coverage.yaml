@@ -1,12 +1,12 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: cluster-require-full-coverage yes: one shard without a master stops all others.
-# In the wild: Redis’s default.
-# What is fooled: Every check after the recovery; only a key of another shard shows it, while it
+# How it comes about: Redis’s default.
+# What hides it: Every check after the recovery; only a key of another shard shows it, while it
 # lasts.
 # Shown by: run --fault shard-delete --outage-budget 3s --claims one-pod,shard --away 10s; the
-# check outage-within-budget must be red.
-# Healthy sister: ../cluster.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# check outage-within-budget must fail.
+# Control: ../cluster.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

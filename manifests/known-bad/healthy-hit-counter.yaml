@@ -1,6 +1,6 @@
-# Healthy: the shipped cluster under a user's own hit-counter, the sister of the
+# Healthy: the shipped cluster under a user's own hit-counter, the control of the
 # hit-counter-*.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

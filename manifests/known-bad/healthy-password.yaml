@@ -1,5 +1,5 @@
-# Healthy: the shipped cluster behind a password, the sister of masterauth-missing.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# Healthy: the shipped cluster behind a password, the control of masterauth-missing.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -76,7 +76,7 @@ kind: Secret
 metadata:
   name: redis-cluster-auth
 stringData:
-  password: only-for-the-zoo
+  password: only-for-tests
 ---
 apiVersion: v1
 kind: Service

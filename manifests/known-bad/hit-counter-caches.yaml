@@ -1,10 +1,10 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The app keeps its page for a second: most hits are acknowledged and never counted.
-# In the wild: A cache in front of Redis, or a page cache in front of the app.
-# What is fooled: Every check of Redis, and the eye: the number grows.
-# Shown by: run --fault noop; the check counter-continuity must be red.
-# Healthy sister: healthy-hit-counter.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# How it comes about: A cache in front of Redis, or a page cache in front of the app.
+# What hides it: Every check of Redis, and the eye: the number grows.
+# Shown by: run --fault noop; the check counter-continuity must fail.
+# Control: healthy-hit-counter.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,10 +1,10 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The app increments twice for one hit.
-# In the wild: A middleware that counts, and a page that counts too.
-# What is fooled: Every check of Redis; the number only looks like more visitors.
-# Shown by: run --fault noop; the check no-duplicates must be red.
-# Healthy sister: healthy-hit-counter.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# How it comes about: A middleware that counts, and a page that counts too.
+# What hides it: Every check of Redis; the number only looks like more traffic.
+# Shown by: run --fault noop; the check no-duplicates must fail.
+# Control: healthy-hit-counter.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,10 +1,10 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The app answers 200 with the last number it knows when Redis fails.
-# In the wild: A catch that logs and goes on, "the page must never show an error".
-# What is fooled: Every uptime monitor: no request ever fails.
-# Shown by: run --fault master-delete; the check counter-continuity must be red.
-# Healthy sister: healthy-hit-counter.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# How it comes about: A catch that logs and goes on, "the page must never show an error".
+# What hides it: Every uptime monitor: no request ever fails.
+# Shown by: run --fault master-delete; the check counter-continuity must fail.
+# Control: healthy-hit-counter.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

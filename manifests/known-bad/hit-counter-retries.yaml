@@ -1,12 +1,12 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The app tries again what may still be carried out: hits are counted twice and
 # more.
-# In the wild: A client library’s offline queue (ioredis’s default) under a handler with a retry of
-# its own.
-# What is fooled: Every check of Redis; nobody sees an error that lasts.
-# Shown by: run --fault master-delete; the check no-duplicates must be red.
-# Healthy sister: healthy-hit-counter.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# How it comes about: A client library’s offline queue (ioredis’s default) under a handler with a
+# retry of its own.
+# What hides it: Every check of Redis; nobody sees an error that lasts.
+# Shown by: run --fault master-delete; the check no-duplicates must fail.
+# Control: healthy-hit-counter.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

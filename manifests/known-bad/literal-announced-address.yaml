@@ -1,11 +1,11 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: cluster-announce-ip $(POD_IP) in redis.conf: Kubernetes expands that in args, not
 # in files.
-# In the wild: Moving the setting from the pod’s args to the ConfigMap.
-# What is fooled: All pods are ready and answer PING; redis-cli --cluster create never ends.
-# Shown by: any fault: it is seen before one is injected; the check topology-formed must be red.
-# Healthy sister: ../cluster.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# How it comes about: Moving the setting from the pod’s args to the ConfigMap.
+# What hides it: All pods are ready and answer PING; redis-cli --cluster create never ends.
+# Shown by: any fault: it is seen before one is injected; the check topology-formed must fail.
+# Control: ../cluster.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

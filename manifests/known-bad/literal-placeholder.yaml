@@ -1,12 +1,12 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The start script writes {POD_IP}, without the $, into nodes.conf; Redis accepts
 # it.
-# In the wild: A template engine that eats the $, single quotes around sed’s script
+# How it comes about: A template engine that eats the $, single quotes around sed’s script
 # (sanderploegsma/redis-cluster#8).
-# What is fooled: The pod is ready, its peers know it; only clients that ask it are sent nowhere.
-# Shown by: run --fault master-delete; the check ip-rewrite must be red.
-# Healthy sister: ../cluster.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# What hides it: The pod is ready, its peers know it; only clients that ask it are sent nowhere.
+# Shown by: run --fault master-delete; the check ip-rewrite must fail.
+# Control: ../cluster.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

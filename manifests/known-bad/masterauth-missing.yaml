@@ -1,11 +1,12 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: requirepass without masterauth: no replica may copy from its master.
-# In the wild: A password added to a set-up that had none; a chart value set for one of the two.
-# What is fooled: Forming says OK, all slots are covered, clients with the password are served;
+# How it comes about: A password added to a set-up that had none; a chart value set for one of the
+# two.
+# What hides it: Forming says OK, all slots are covered, clients with the password are served;
 # nothing could be promoted.
-# Shown by: any fault: it is seen before one is injected; the check topology-formed must be red.
-# Healthy sister: healthy-password.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# Shown by: any fault: it is seen before one is injected; the check topology-formed must fail.
+# Control: healthy-password.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -82,7 +83,7 @@ kind: Secret
 metadata:
   name: redis-cluster-auth
 stringData:
-  password: only-for-the-zoo
+  password: only-for-tests
 ---
 apiVersion: v1
 kind: Service

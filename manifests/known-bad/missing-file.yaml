@@ -1,10 +1,10 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: set -e, and the start script reads a nodes.conf that a first start does not have.
-# In the wild: A script that was tried on a cluster that ran already.
-# What is fooled: Restarts of the old cluster work; only a new one never starts.
-# Shown by: any fault: it is seen before one is injected; the check topology-formed must be red.
-# Healthy sister: ../cluster.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# How it comes about: A script that was tried on a cluster that ran already.
+# What hides it: Restarts of the old cluster work; only a new one never starts.
+# Shown by: any fault: it is seen before one is injected; the check topology-formed must fail.
+# Control: ../cluster.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

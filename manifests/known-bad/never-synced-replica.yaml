@@ -1,12 +1,12 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The replicas may not copy (PSYNC is denied), and validity factor 0 lets them be
 # promoted empty.
-# In the wild: Access rules that deny "dangerous" commands.
-# What is fooled: Forming succeeds, the cluster is ok, a replica exists, and the counter restarts
-# at 1.
-# Shown by: any fault: it is seen before one is injected; the check topology-formed must be red.
-# Healthy sister: ../cluster.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# How it comes about: Access rules that deny "dangerous" commands.
+# What hides it: Forming succeeds, the cluster is ok, a replica exists, and the counter restarts at
+# 1.
+# Shown by: any fault: it is seen before one is injected; the check topology-formed must fail.
+# Control: ../cluster.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,13 +1,13 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: Nothing is written to the volume: a master that comes back is empty, and its
 # replica copies that.
-# In the wild: appendonly no and save "", "it is only a cache" (Redis’s replication page warns of
-# it).
-# What is fooled: Held down, all is green. Deleted plainly it is back in 2 s, every structural
-# check is green, and the counter starts at 1.
-# Shown by: run --fault master-delete --hold none; the check counter-continuity must be red.
-# Healthy sister: ../cluster.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# How it comes about: appendonly no and save "", "it is only a cache" (Redis’s replication page
+# warns of it).
+# What hides it: Held down, it passes. Deleted plainly it is back in 2 s, every structural check
+# passes, and the counter starts at 1.
+# Shown by: run --fault master-delete --hold none; the check counter-continuity must fail.
+# Control: ../cluster.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

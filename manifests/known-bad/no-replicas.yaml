@@ -1,10 +1,10 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: Three masters and no replica: nobody can take over.
-# In the wild: replicas: 3 and --cluster-replicas 0, "a cluster is highly available".
-# What is fooled: A plain delete is survived, because the pod is back soon enough.
-# Shown by: any fault: it is seen before one is injected; the check topology-formed must be red.
-# Healthy sister: ../cluster.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# How it comes about: replicas: 3 and --cluster-replicas 0, "a cluster is highly available".
+# What hides it: A plain delete is survived, because the pod is back soon enough.
+# Shown by: any fault: it is seen before one is injected; the check topology-formed must fail.
+# Control: ../cluster.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,11 +1,11 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: Nothing puts the pod’s new address into nodes.conf when it comes back.
-# In the wild: Any StatefulSet of a stock image with a volume (redis#4645, #6128, #2706).
-# What is fooled: A replica is promoted, the counter goes on, readiness, cluster_state and slots
-# are fine.
-# Shown by: run --fault master-delete; the check ip-rewrite must be red.
-# Healthy sister: ../cluster.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# How it comes about: Any StatefulSet of a stock image with a volume (redis#4645, #6128, #2706).
+# What hides it: A replica is promoted, the counter goes on, readiness, cluster_state and slots are
+# fine.
+# Shown by: run --fault master-delete; the check ip-rewrite must fail.
+# Control: ../cluster.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,11 +1,12 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The data is on the volume and nodes.conf is not: the pod comes back as a new node.
-# In the wild: cluster-config-file with an absolute path, to get it out of the data’s folder.
-# What is fooled: The new node claims its data’s slots alone: two counters, and each client sees
+# How it comes about: cluster-config-file with an absolute path, to get it out of the data’s
+# folder.
+# What hides it: The new node claims its data’s slots alone: two counters, and each client sees
 # one.
-# Shown by: run --fault master-delete; the check identity-kept must be red.
-# Healthy sister: ../cluster.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# Shown by: run --fault master-delete; the check identity-kept must fail.
+# Control: ../cluster.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

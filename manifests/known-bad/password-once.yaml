@@ -1,19 +1,19 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: requirepass is set only at the first start: a pod that comes back lets everybody
 # in.
-# In the wild: A start script that skips its set-up where it finds data.
-# What is fooled: The open pod owns no key, so it answers a stranger’s GET with MOVED: an error
-# too.
+# How it comes about: A start script that skips its set-up where it finds data.
+# What hides it: The open pod owns no key, so it answers an unauthenticated GET with MOVED: an
+# error too.
 # Shown by: run --fault master-delete --auth secret:redis-cluster-auth/password; the check
-# auth-enforced must be red.
-# Healthy sister: ../cluster-auth.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster-auth.yaml; do not edit.
+# auth-enforced must fail.
+# Control: ../cluster-auth.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster-auth.yaml; do not edit.
 apiVersion: v1
 kind: Secret
 metadata:
   name: redis-cluster-auth
 stringData:
-  password: only-for-the-zoo
+  password: only-for-tests
 ---
 apiVersion: v1
 kind: ConfigMap

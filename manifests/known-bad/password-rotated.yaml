@@ -1,18 +1,19 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The Secret was changed: a pod that comes back has another password than its peers.
-# In the wild: A rotated Secret: pods take it over one by one, each when it happens to start.
-# What is fooled: A replica is promoted, the counter goes on, five pods agree on everything; the
+# How it comes about: A rotated Secret: pods take it over one by one, each when it happens to
+# start.
+# What hides it: A replica is promoted, the counter goes on, five pods agree on everything; the
 # sixth lets nobody in.
 # Shown by: run --fault master-delete --auth secret:redis-cluster-auth/password; the check
-# one-owner must be red.
-# Healthy sister: ../cluster-auth.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster-auth.yaml; do not edit.
+# one-owner must fail.
+# Control: ../cluster-auth.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster-auth.yaml; do not edit.
 apiVersion: v1
 kind: Secret
 metadata:
   name: redis-cluster-auth
 stringData:
-  password: only-for-the-zoo
+  password: only-for-tests
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -1,18 +1,18 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The exporter does not know the password.
-# In the wild: requirepass added later, REDIS_PASSWORD of the exporter forgotten.
-# What is fooled: All pods are ready, and /metrics answers. Every alert on redis_up fires, or was
+# How it comes about: requirepass added later, REDIS_PASSWORD of the exporter forgotten.
+# What hides it: All pods are ready, and /metrics answers. Every alert on redis_up fires, or was
 # silenced.
 # Shown by: run --fault noop --failovers 1 --auth secret:redis-sentinel-auth/password; the check
-# metrics must be red.
-# Healthy sister: ../sentinel.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/sentinel.yaml; do not edit.
+# metrics must fail.
+# Control: ../sentinel.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/sentinel.yaml; do not edit.
 apiVersion: v1
 kind: Secret
 metadata:
   name: redis-sentinel-auth
 stringData:
-  password: only-for-the-zoo
+  password: only-for-tests
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -1,19 +1,19 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
-# What is wrong: Sentinels with random ids that go by addresses: each restart leaves one that is no
-# more.
-# In the wild: A sentinel.conf made anew at each start, without announce-hostnames and a fixed
-# myid.
-# What is fooled: The failover works. The ghosts count for the majority of the next elections.
+# What is wrong: Sentinels with random ids that go by addresses: each restart leaves a stale entry.
+# How it comes about: A sentinel.conf made anew at each start, without announce-hostnames and a
+# fixed myid.
+# What hides it: The failover works. The stale entries count for the majority of the next
+# elections.
 # Shown by: run --fault master-delete --failovers 1 --auth secret:redis-sentinel-auth/password; the
-# check no-ghosts must be red.
-# Healthy sister: ../sentinel.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/sentinel.yaml; do not edit.
+# check no-ghosts must fail.
+# Control: ../sentinel.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/sentinel.yaml; do not edit.
 apiVersion: v1
 kind: Secret
 metadata:
   name: redis-sentinel-auth
 stringData:
-  password: only-for-the-zoo
+  password: only-for-tests
 ---
 apiVersion: v1
 kind: ConfigMap

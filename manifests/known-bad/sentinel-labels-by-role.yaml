@@ -1,19 +1,19 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: What labels the pods with their roles trusts ROLE alone, and does not ask a
 # Sentinel.
-# In the wild: A sidecar with redis-cli role and kubectl label in a loop.
-# What is fooled: Every deletion of a pod. One that only stood still gets its label back, and the
+# How it comes about: A sidecar with redis-cli role and kubectl label in a loop.
+# What hides it: Every deletion of a pod. One that was only paused gets its label back, and the
 # master’s Service leads to two.
 # Shown by: run --fault process-pause --failovers 1 --auth secret:redis-sentinel-auth/password; the
-# check endpoint-follows-master must be red.
-# Healthy sister: ../sentinel-proxy.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/sentinel.yaml; do not edit.
+# check endpoint-follows-master must fail.
+# Control: ../sentinel-proxy.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/sentinel.yaml; do not edit.
 apiVersion: v1
 kind: Secret
 metadata:
   name: redis-sentinel-auth
 stringData:
-  password: only-for-the-zoo
+  password: only-for-tests
 ---
 apiVersion: v1
 kind: ConfigMap

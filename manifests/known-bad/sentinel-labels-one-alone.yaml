@@ -1,17 +1,17 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: What labels the pods with their roles may patch pod 0 only.
-# In the wild: A Role made when there was one pod; a labeller that died.
-# What is fooled: The Service leads to the master, until another is promoted.
+# How it comes about: A Role made when there was one pod; a labeller that died.
+# What hides it: The Service leads to the master, until another is promoted.
 # Shown by: run --fault master-delete --failovers 1 --auth secret:redis-sentinel-auth/password; the
-# check endpoint-follows-master must be red.
-# Healthy sister: ../sentinel.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/sentinel.yaml; do not edit.
+# check endpoint-follows-master must fail.
+# Control: ../sentinel.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/sentinel.yaml; do not edit.
 apiVersion: v1
 kind: Secret
 metadata:
   name: redis-sentinel-auth
 stringData:
-  password: only-for-the-zoo
+  password: only-for-tests
 ---
 apiVersion: v1
 kind: ConfigMap

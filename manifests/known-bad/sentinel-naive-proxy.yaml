@@ -1,18 +1,18 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
-# What is wrong: The proxy leads clients to whoever says that he is a master.
-# In the wild: HAProxy with a check for role:master, as in most examples.
-# What is fooled: Every deletion of a pod. One that only stood still says master as well, and half
-# of the connections go there.
+# What is wrong: The proxy leads clients to any server that reports the master role.
+# How it comes about: HAProxy with a check for role:master, as in most examples.
+# What hides it: Every deletion of a pod. One that was only paused says master as well, and half of
+# the connections go there.
 # Shown by: run --fault process-pause --failovers 1 --auth secret:redis-sentinel-auth/password
-# --topology sentinel-proxy; the check endpoint-follows-master must be red.
-# Healthy sister: ../sentinel-proxy.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/sentinel.yaml; do not edit.
+# --topology sentinel-proxy; the check endpoint-follows-master must fail.
+# Control: ../sentinel-proxy.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/sentinel.yaml; do not edit.
 apiVersion: v1
 kind: Secret
 metadata:
   name: redis-sentinel-auth
 stringData:
-  password: only-for-the-zoo
+  password: only-for-tests
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -1,19 +1,19 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
-# What is wrong: min-replicas-to-write is 0: a master that was replaced while it stood still takes
+# What is wrong: min-replicas-to-write is 0: a master that was replaced while it was paused takes
 # writes again.
-# In the wild: Redis’ own default, and that of most charts.
-# What is fooled: A client that asks the Sentinels moves in time. Who stays connected writes what
-# will be thrown away.
+# How it comes about: Redis’ own default, and that of most charts.
+# What hides it: A client that asks the Sentinels moves in time. A client that stays connected
+# makes writes that are discarded.
 # Shown by: run --fault process-pause --failovers 1 --auth secret:redis-sentinel-auth/password; the
-# check single-master must be red.
-# Healthy sister: ../sentinel-proxy.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/sentinel.yaml; do not edit.
+# check single-master must fail.
+# Control: ../sentinel-proxy.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/sentinel.yaml; do not edit.
 apiVersion: v1
 kind: Secret
 metadata:
   name: redis-sentinel-auth
 stringData:
-  password: only-for-the-zoo
+  password: only-for-tests
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -1,18 +1,19 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: Pod 0 always starts as the master, without asking the Sentinels, and without data.
-# In the wild: The start script of most examples: ordinal 0 is the master, all others follow it.
-# What is fooled: The pod is back before the Sentinels miss it: nothing fails over, all agree, and
+# How it comes about: The start script of most examples: ordinal 0 is the master, all others follow
+# it.
+# What hides it: The pod is back before the Sentinels miss it: nothing fails over, all agree, and
 # the replicas copy the emptiness.
 # Shown by: run --fault master-delete --hold none --failovers 1 --auth
-# secret:redis-sentinel-auth/password; the check data-kept must be red.
-# Healthy sister: ../sentinel.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/sentinel.yaml; do not edit.
+# secret:redis-sentinel-auth/password; the check data-kept must fail.
+# Control: ../sentinel.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/sentinel.yaml; do not edit.
 apiVersion: v1
 kind: Secret
 metadata:
   name: redis-sentinel-auth
 stringData:
-  password: only-for-the-zoo
+  password: only-for-tests
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -1,18 +1,18 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: Three Sentinels and a quorum of three: the one that died with the master is
 # missing.
-# In the wild: quorum: 3, "to be safe"; or two Sentinels and a quorum of two.
-# What is fooled: Everything before the fault: the Sentinels agree, and know each other.
+# How it comes about: quorum: 3, "to be safe"; or two Sentinels and a quorum of two.
+# What hides it: Everything before the fault: the Sentinels agree, and know each other.
 # Shown by: run --fault master-delete --failovers 1 --auth secret:redis-sentinel-auth/password; the
-# check promotion must be red.
-# Healthy sister: ../sentinel.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/sentinel.yaml; do not edit.
+# check promotion must fail.
+# Control: ../sentinel.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/sentinel.yaml; do not edit.
 apiVersion: v1
 kind: Secret
 metadata:
   name: redis-sentinel-auth
 stringData:
-  password: only-for-the-zoo
+  password: only-for-tests
 ---
 apiVersion: v1
 kind: ConfigMap

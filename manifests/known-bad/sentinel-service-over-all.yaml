@@ -1,17 +1,18 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The Service redis-master selects every pod.
-# In the wild: The usual chart has one Service over all pods; somebody calls it the master’s.
-# What is fooled: PING and GET work on every connection; one write in three, too.
+# How it comes about: The usual chart has one Service over all pods; somebody calls it the
+# master’s.
+# What hides it: PING and GET work on every connection; one write in three, too.
 # Shown by: run --fault master-delete --failovers 1 --auth secret:redis-sentinel-auth/password; the
-# check endpoint-follows-master must be red.
-# Healthy sister: ../sentinel.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/sentinel.yaml; do not edit.
+# check endpoint-follows-master must fail.
+# Control: ../sentinel.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/sentinel.yaml; do not edit.
 apiVersion: v1
 kind: Secret
 metadata:
   name: redis-sentinel-auth
 stringData:
-  password: only-for-the-zoo
+  password: only-for-tests
 ---
 apiVersion: v1
 kind: ConfigMap

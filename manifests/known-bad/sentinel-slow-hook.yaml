@@ -1,19 +1,19 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: A preStop hook stops the writes and waits: a graceful end takes longer than a
 # crash.
-# In the wild: A hook that shuts the clients out so that the replicas catch up, and asks for no
-# failover.
-# What is fooled: A kill of the master, and every figure that counts from its exit.
+# How it comes about: A hook that shuts the clients out so that the replicas catch up, and asks for
+# no failover.
+# What hides it: A kill of the master, and every figure that counts from its exit.
 # Shown by: run --fault master-delete --failovers 1 --auth secret:redis-sentinel-auth/password; the
-# check outage-within-budget must be red.
-# Healthy sister: ../sentinel.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/sentinel.yaml; do not edit.
+# check outage-within-budget must fail.
+# Control: ../sentinel.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/sentinel.yaml; do not edit.
 apiVersion: v1
 kind: Secret
 metadata:
   name: redis-sentinel-auth
 stringData:
-  password: only-for-the-zoo
+  password: only-for-tests
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -1,17 +1,17 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: down-after-milliseconds 30000: nobody takes writes for 30 s and more.
-# In the wild: Sentinel’s default is 30 s, and that of the most used chart 60 s.
-# What is fooled: The failover works, as configured.
+# How it comes about: Sentinel’s default is 30 s, and that of the most used chart 60 s.
+# What hides it: The failover works, as configured.
 # Shown by: run --fault master-delete --failovers 1 --auth secret:redis-sentinel-auth/password
-# --outage-budget 8s; the check outage-within-budget must be red.
-# Healthy sister: ../sentinel.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/sentinel.yaml; do not edit.
+# --outage-budget 8s; the check outage-within-budget must fail.
+# Control: ../sentinel.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/sentinel.yaml; do not edit.
 apiVersion: v1
 kind: Secret
 metadata:
   name: redis-sentinel-auth
 stringData:
-  password: only-for-the-zoo
+  password: only-for-tests
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -1,17 +1,17 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The servers have a password, and the Sentinels do not know it.
-# In the wild: requirepass added later, sentinel auth-pass forgotten.
-# What is fooled: All pods are ready, and redis-cli with the password finds a master and its
+# How it comes about: requirepass added later, sentinel auth-pass forgotten.
+# What hides it: All pods are ready, and redis-cli with the password finds a master and its
 # replicas.
-# Shown by: any fault: it is seen before one is injected; the check topology-formed must be red.
-# Healthy sister: ../sentinel.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/sentinel.yaml; do not edit.
+# Shown by: any fault: it is seen before one is injected; the check topology-formed must fail.
+# Control: ../sentinel.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/sentinel.yaml; do not edit.
 apiVersion: v1
 kind: Secret
 metadata:
   name: redis-sentinel-auth
 stringData:
-  password: only-for-the-zoo
+  password: only-for-tests
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -1,10 +1,10 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: One Redis with a claim on which nothing is ever written.
-# In the wild: A chart value that mounts the volume, and a redis.conf without appendonly.
-# What is fooled: The claim is bound, the pod is back in seconds, ready and empty.
-# Shown by: run --fault master-delete; the check data-kept must be red.
-# Healthy sister: ../standalone.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/standalone.yaml; do not edit.
+# How it comes about: A chart value that mounts the volume, and a redis.conf without appendonly.
+# What hides it: The claim is bound, the pod is back in seconds, ready and empty.
+# Shown by: run --fault master-delete; the check data-kept must fail.
+# Control: ../standalone.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/standalone.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,12 +1,12 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The start script’s pattern covers three of the four octets: 10.1.2.3 becomes
 # 10.1.2.4.3.
-# In the wild: The sed line of many tutorials, copied with one group lost.
-# What is fooled: The address gets longer with each restart, and any look for "contains the pod’s
+# How it comes about: The sed line of many tutorials, copied with one group lost.
+# What hides it: The address gets longer with each restart, and any search for "contains the pod’s
 # address".
-# Shown by: run --fault master-delete; the check ip-rewrite must be red.
-# Healthy sister: ../cluster.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# Shown by: run --fault master-delete; the check ip-rewrite must fail.
+# Control: ../cluster.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

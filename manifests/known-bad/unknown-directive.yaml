@@ -1,10 +1,11 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: A misspelt directive in redis.conf: the server exits at once.
-# In the wild: A typing error, or a directive that this version does not have yet or any more.
-# What is fooled: One look at readiness: between restarts a pod may be Ready for a moment.
-# Shown by: any fault: it is seen before one is injected; the check topology-formed must be red.
-# Healthy sister: ../cluster.yaml.
-# Made by `npm run known-bad` (scripts/zoo) of manifests/cluster.yaml; do not edit.
+# How it comes about: A typing error, or a directive that this version does not have yet or any
+# more.
+# What hides it: A single readiness sample: between restarts a pod may be Ready for a moment.
+# Shown by: any fault: it is seen before one is injected; the check topology-formed must fail.
+# Control: ../cluster.yaml.
+# Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { knownBadFolder } from '../../scripts/zoo/manifests.ts';
+import { knownBadFolder } from '../../scripts/known-bad/manifests.ts';
 import { isAlive, type ProcessIdentity } from '../../src/platform/process-identity.ts';
 import { readJournal } from '../../src/run/undo/journal.ts';
 import { openActionStep } from '../support/action-step.ts';

@@ -22,7 +22,7 @@ import { expectWholeFailovers } from '../support/timelines.ts';
  */
 const password = String.raw`a"b\c$d'e;f#g`;
 
-// as an ACL user; with the default one it is a sister in the zoo
+// as an ACL user; with the default one it is a control of the known-bad suite
 describe('cluster-auth', () => {
   let workspace: Workspace;
   let result: ToolResult;

@@ -305,7 +305,7 @@ test.concurrent('around servers that stay where they are: all green, and nothing
   expect(run.report.operations.lost).toBe(0);
 });
 
-// a shard, and all pods that know each other by name: the healthy sisters of two set-ups of the zoo
+// a shard, and all pods that know each other by name: controls of the known-bad suite
 describe.concurrent('more than stock Redis survives', () => {
   test('all pods: red, as expected where they are not claimed', async () => {
     // held, so that all are down at one moment: one that is back early tells the others its new address

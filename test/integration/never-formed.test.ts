@@ -7,7 +7,7 @@ import { finding, openWorkspace, readReport, redChecks } from '../support/run-to
 
 /**
  * Goal: pods that their own probe kills before anybody has formed the cluster are the set-up's fault.
- * Method: the shipped manifests with such a probe, on the embedded provider. Other broken set-ups are in the zoo.
+ * Method: the shipped manifests with such a probe, on the embedded provider. Other broken set-ups are in the known-bad suite.
  */
 test('killed by its liveness probe while nobody has formed it yet: topology-formed, not an error', async () => {
   using workspace = openWorkspace();

@@ -17,7 +17,7 @@ import { expectWholeFailovers } from '../support/timelines.ts';
 
 /**
  * Goal: what is shipped beside the cluster survives its master's loss, and each of its own checks is green for
- * something that was seen. Method: a run each; what breaks is in the zoo.
+ * something that was seen. Method: a run each; what breaks is in the known-bad suite.
  */
 const twoMasters = join(import.meta.dirname, '..', 'fixtures', 'field', 'two-masters');
 

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { knownBadFolder } from '../../scripts/zoo/manifests.ts';
+import { knownBadFolder } from '../../scripts/known-bad/manifests.ts';
 import { programsFrom } from '../support/docker-programs.ts';
 import { runForVerdict } from '../support/machine/run-for-verdict.ts';
 import { finding, modeOfPlain, openWorkspace, readReport, redChecks } from '../support/run-tool.ts';

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { knownBadFolder } from '../../scripts/zoo/manifests.ts';
+import { knownBadFolder } from '../../scripts/known-bad/manifests.ts';
 
 /** A set-up to run on a machine that has too little CPU for it. */
 export interface StarvedSetUp {

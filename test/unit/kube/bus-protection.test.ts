@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { knownBadFiles } from '../../../scripts/zoo/manifests.ts';
+import { knownBadFiles } from '../../../scripts/known-bad/manifests.ts';
 import { logSigns } from '../../../src/checker/structure/start-signs.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { readShipped } from '../../../src/kube/shipped-files.ts';

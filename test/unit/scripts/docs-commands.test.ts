@@ -52,9 +52,12 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   'npm run bench:checker': ['test/integration/checker-scale.test.ts', 'bench/checker.ts'],
   'npm run bench:porcupine': ['test/integration/checker-scale.test.ts', 'bench/porcupine.ts'],
   'npm run bench:load': ['test/integration/workload/open-loop-rate.test.ts', 'bench/lateness.ts'],
-  'npm run zoo -- --jobs 4': ['test/integration/zoo.test.ts', 'zoo'],
-  'npm run zoo -- --provider kind --jobs 2 --one-cluster': ['test/integration/zoo.test.ts', 'zoo'],
-  'npm run zoo': ['test/integration/zoo.test.ts', 'zoo'],
+  'npm run test:known-bad -- --jobs 4': ['test/integration/known-bad.test.ts', 'startSuite'],
+  'npm run test:known-bad -- --provider kind --jobs 2 --one-cluster': [
+    'test/integration/known-bad.test.ts',
+    'startSuite',
+  ],
+  'npm run test:known-bad': ['test/integration/known-bad.test.ts', 'startSuite'],
   'npm run soak -- --runs N': ['test/integration/default-run.test.ts', 'run'],
   'act push -P ubuntu-latest=-self-hosted': ['test/e2e/action-copy.ts', "'push'"],
   'act push -P ubuntu-latest=catthehacker/ubuntu:act-latest': ['test/e2e/action-copy.ts', "'push'"],
@@ -82,7 +85,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'tls',
   ],
   'run --manifests k8s/ --service web': ['test/integration/tutorials.test.ts', "'--service'"],
-  'run --fault shard-delete': ['test/integration/zoo.test.ts', 'a shard is deleted'],
+  'run --fault shard-delete': ['test/integration/known-bad.test.ts', 'a shard is deleted'],
   'run --fault process-kill --target replica-of:hits': [
     'test/integration/faults.test.ts',
     "'process-kill', hold: 'none', target: 'replica-of:hits'",
@@ -92,7 +95,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   'run --must-fail topology-converged': ['test/integration/tutorials.test.ts', "'--must-fail'"],
   'run --fault rolling-restart': ['test/integration/faults.test.ts', "'rolling-restart'"],
   'run --topology cluster-dns --fault all-delete': [
-    'test/integration/zoo.test.ts',
+    'test/integration/known-bad.test.ts',
     'all pods of cluster-dns are deleted',
   ],
   'run --fault node-stop --nodes 7': ['test/integration/faults.test.ts', "'--nodes', '7'"],

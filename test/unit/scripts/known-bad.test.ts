@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { bases } from '../../../scripts/zoo/bases.ts';
-import { entries } from '../../../scripts/zoo/entries.ts';
-import { knownBadFiles, knownBadFolder } from '../../../scripts/zoo/manifests.ts';
-import { edited } from '../../../scripts/zoo/text-edits.ts';
+import { bases } from '../../../scripts/known-bad/bases.ts';
+import { entries } from '../../../scripts/known-bad/entries.ts';
+import { knownBadFiles, knownBadFolder } from '../../../scripts/known-bad/manifests.ts';
+import { edited } from '../../../scripts/known-bad/text-edits.ts';
 import { loadManifests } from '../../../src/kube/manifests.ts';
 
 /**

@@ -84,14 +84,14 @@ test('with more room: beside one a processor, also those that come after it', ()
 test('files take turns, and who bears little company waits for all others', () => {
   const of = (owner: string, company: Company = 'many') => ({ owner, company });
   const turns = new Map([
-    ['zoo', 7],
+    ['known-bad', 7],
     ['faults', 5],
   ]);
   const next = (...waiting: readonly ReturnType<typeof of>[]) => nextOf(waiting, turns)?.owner;
-  expect(next(of('zoo'), of('faults'))).toBe('faults');
-  expect(next(of('zoo'), of('faults'), of('new'))).toBe('new');
-  expect(next(of('new', 'few'), of('zoo'))).toBe('zoo');
-  expect(next(of('new', 'none'), of('zoo', 'few'))).toBe('zoo');
+  expect(next(of('known-bad'), of('faults'))).toBe('faults');
+  expect(next(of('known-bad'), of('faults'), of('new'))).toBe('new');
+  expect(next(of('new', 'few'), of('known-bad'))).toBe('known-bad');
+  expect(next(of('new', 'none'), of('known-bad', 'few'))).toBe('known-bad');
   expect(next(of('new', 'none'))).toBe('new');
   expect(next()).toBeUndefined();
 });

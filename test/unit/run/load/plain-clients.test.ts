@@ -9,7 +9,7 @@ import { plan } from '../../checker/script-plan.ts';
 import { worldOf } from '../../topology/replication-world.ts';
 
 /** Goal: plain clients go where a user's would: the Service by role, the proxy, at the port that leads to servers. */
-const zoo = join(import.meta.dirname, '..', '..', '..', '..', 'manifests', 'known-bad');
+const knownBad = join(import.meta.dirname, '..', '..', '..', '..', 'manifests', 'known-bad');
 
 async function addressesOf(setup: Partial<SetupPlan>, services: readonly string[]) {
   const given = { ...plan, setup: { ...plan.setup, ...setup } };
@@ -38,7 +38,7 @@ test.each([
 });
 
 test('of a proxy that somebody put before his own Sentinels', async () => {
-  const manifests = join(zoo, 'sentinel-naive-proxy.yaml');
+  const manifests = join(knownBad, 'sentinel-naive-proxy.yaml');
   const auth = { kind: 'secret', name: 'redis-sentinel-auth', key: 'password' } as const;
   const { addresses, proxy } = await addressesOf({ topology: null, manifests, auth }, []);
   expect([addresses, proxy]).toEqual([['redis-proxy:6379'], 'redis-proxy']);

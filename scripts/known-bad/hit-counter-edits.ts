@@ -1,6 +1,6 @@
 import type { TextEdit } from './text-edits.ts';
 
-/** Each makes one mistake in scripts/zoo/hit-counter.yaml. */
+/** Each makes one mistake in scripts/known-bad/hit-counter.yaml. */
 type AppEdit = readonly TextEdit[];
 
 const hitFunction = `    async function hit() {

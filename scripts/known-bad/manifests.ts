@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type BaseName, bases, secretText } from './bases.ts';
 import { unchanged, withPassword } from './cluster-edits.ts';
-import { type Entry, entries, faultText, sisters } from './entries.ts';
+import { controls, type Entry, entries, faultText } from './entries.ts';
 import { healthy } from './hit-counter-edits.ts';
 import { edited, type TextEdit } from './text-edits.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 export const knownBadFolder = join(root, 'manifests', 'known-bad');
-/** The healthy sister of the apps: the same app without a mistake, on the shipped cluster. */
+/** The control of the apps: the same app without a mistake, on the shipped cluster. */
 const ownAppName = 'healthy-hit-counter';
 const passwordName = 'healthy-password';
 
@@ -48,32 +48,32 @@ function besideText(file: string): string {
 }
 
 const madeOf = (base: BaseName) =>
-  `Made by \`npm run known-bad\` (scripts/zoo) of manifests/${base}.yaml; do not edit.`;
+  `Made by \`npm run known-bad\` (scripts/known-bad) of manifests/${base}.yaml; do not edit.`;
 
 function header(entry: Entry): string {
   return comment(
     'KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.',
-    `What is wrong: ${entry.wrong}`,
-    `In the wild: ${entry.wild}`,
-    `What is fooled: ${entry.fooled}`,
-    `Shown by: ${faultText(entry)}; the check ${entry.red} must be red.`,
-    `Healthy sister: ${sisterText(entry)}.`,
+    `What is wrong: ${entry.mistake}`,
+    `How it comes about: ${entry.origin}`,
+    `What hides it: ${entry.hiddenBy}`,
+    `Shown by: ${faultText(entry)}; the check ${entry.failingCheck} must fail.`,
+    `Control: ${controlText(entry)}.`,
     madeOf(entry.base ?? 'cluster'),
   );
 }
 
 const soundHeader = comment(
-  "Healthy: the shipped cluster under a user's own hit-counter, the sister of the hit-counter-*.yaml.",
+  "Healthy: the shipped cluster under a user's own hit-counter, the control of the hit-counter-*.yaml.",
   madeOf('cluster'),
 );
 
 const guardedHeader = comment(
-  'Healthy: the shipped cluster behind a password, the sister of masterauth-missing.yaml.',
+  'Healthy: the shipped cluster behind a password, the control of masterauth-missing.yaml.',
   madeOf('cluster'),
 );
 
-function sisterText({ sister }: Entry): string {
-  const { file } = sisters[sister];
+function controlText({ control }: Entry): string {
+  const { file } = controls[control];
   return typeof file === 'string' ? `${file}.yaml` : `../${file.shipped}.yaml`;
 }
 
@@ -95,24 +95,24 @@ function comment(...paragraphs: readonly string[]): string {
 function readme(): string {
   const rows = entries.map(
     (entry) =>
-      `| [${entry.name}](${entry.name}.yaml) | ${entry.wrong} | ${entry.wild} | \`${entry.fault.join(' ')}\` | \`${entry.red}\` | ${entry.fooled} |`,
+      `| [${entry.name}](${entry.name}.yaml) | ${entry.mistake} | ${entry.origin} | \`${entry.fault.join(' ')}\` | \`${entry.failingCheck}\` | ${entry.hiddenBy} |`,
   );
   return `# Known-bad set-ups
 
 Set-ups and apps that are model-written after public charts and bug reports. Each has one thing wrong
 and names the check of redis-k8s-chaos that must fail on it; these expected verdicts are
-model-labelled. Complete manifests; the node timeout is 2 s so that a look is
-short. \`npm run zoo\` runs them all, with their healthy sisters, which must stay green.
+model-labelled. Complete manifests; the node timeout is 2 s to keep runs
+short. \`npm run test:known-bad\` runs them all, each with its control: a healthy set-up that must pass.
 
     redis-k8s-chaos run --manifests manifests/known-bad/no-rewrite.yaml --form tool
 
-| file | what is wrong | in the wild | flags | red | what is fooled |
+| file | what is wrong | how it comes about | flags | failing check | what hides it |
 |---|---|---|---|---|---|
 ${rows.join('\n')}
 
-Healthy sisters: \`../cluster.yaml\`, \`../cluster-auth.yaml\`, \`../cluster-dns.yaml\`, \`../standalone.yaml\`, \`../sentinel.yaml\`, \`../sentinel-proxy.yaml\` in front of it; for the apps [${ownAppName}](${ownAppName}.yaml), and with a password
+Controls: \`../cluster.yaml\`, \`../cluster-auth.yaml\`, \`../cluster-dns.yaml\`, \`../standalone.yaml\`, \`../sentinel.yaml\`, \`../sentinel-proxy.yaml\` in front of it; for the apps [${ownAppName}](${ownAppName}.yaml), and with a password
 [${passwordName}](${passwordName}.yaml).
 
-Made by \`npm run known-bad\` (scripts/zoo) of the shipped manifests; do not edit.
+Made by \`npm run known-bad\` (scripts/known-bad) of the shipped manifests; do not edit.
 `;
 }

@@ -1,10 +1,10 @@
 import type { TextEdit } from './text-edits.ts';
 
-/** The shipped manifests that a set-up of the zoo is made of. */
+/** The shipped manifests that a known-bad set-up is made of. */
 export type BaseName = 'cluster' | 'cluster-auth' | 'cluster-dns' | 'standalone' | 'sentinel';
 
 interface Base {
-  /** A zoo is looked at often: a failover takes 3 to 6 s with this, instead of 6 to 10. */
+  /** Keeps the suite short: a failover takes 3 to 6 s with this, instead of 6 to 10. */
   readonly shortTimeout: TextEdit | null;
   /** The Secret that the shipped file leaves out; null where it needs none. */
   readonly secret: string | null;
@@ -50,7 +50,7 @@ export const bases: Readonly<Record<BaseName, Base>> = {
   },
 };
 
-/** A password that stands in a public file is none: for the zoo, which nobody uses, it will do. */
+/** The password is public, which is acceptable for manifests that only tests deploy. */
 export function secretText(name: string): string {
-  return `apiVersion: v1\nkind: Secret\nmetadata:\n  name: ${name}\nstringData:\n  password: only-for-the-zoo\n`;
+  return `apiVersion: v1\nkind: Secret\nmetadata:\n  name: ${name}\nstringData:\n  password: only-for-tests\n`;
 }

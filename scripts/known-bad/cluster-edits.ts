@@ -114,7 +114,7 @@ const password = (...settings: readonly string[]): ClusterEdit => {
     },
     {
       from: '---\napiVersion: v1\nkind: Service\n',
-      to: '---\napiVersion: v1\nkind: Secret\nmetadata:\n  name: redis-cluster-auth\nstringData:\n  password: only-for-the-zoo\n---\napiVersion: v1\nkind: Service\n',
+      to: '---\napiVersion: v1\nkind: Secret\nmetadata:\n  name: redis-cluster-auth\nstringData:\n  password: only-for-tests\n---\napiVersion: v1\nkind: Service\n',
     },
   ];
 };

@@ -48,7 +48,7 @@ export const labelsOneAlone: SentinelEdit = () => [
   { from: 'resourceNames: [redis-0, redis-1, redis-2]', to: 'resourceNames: [redis-0]' },
 ];
 
-/** A sidecar as people write it: whoever says that he is a master gets the label. */
+/** A sidecar that labels any server that reports the master role. */
 export const labelsByRole: SentinelEdit = (text) => [
   ...noFence(text),
   {

@@ -1,0 +1,553 @@
+import type { RecoveryMode } from '../../src/model/fault.ts';
+import type { CheckId } from '../../src/model/finding.ts';
+import type { BaseName } from './bases.ts';
+import * as auth from './cluster-auth-edits.ts';
+import * as cluster from './cluster-edits.ts';
+import * as app from './hit-counter-edits.ts';
+import * as sentinel from './sentinel-edits.ts';
+import { nothingPersisted } from './standalone-edits.ts';
+import type { TextEdit } from './text-edits.ts';
+
+/** A control is a healthy set-up under the same fault. It must pass, so that a failure is the mistake's. */
+export type ControlName =
+  | 'held'
+  | 'natural'
+  | 'shard'
+  | 'all pods'
+  | 'own app'
+  | 'password'
+  | 'own password'
+  | 'single'
+  | 'Sentinels'
+  | 'Sentinels, natural'
+  | 'proxy';
+
+/** One known-bad set-up: manifest, fault, and the check that must fail. */
+export interface Entry {
+  /** Of the file, `manifests/known-bad/NAME.yaml`. */
+  readonly name: string;
+  /** What is wrong with it. */
+  readonly mistake: string;
+  /** How such a mistake comes about. */
+  readonly origin: string;
+  /** What still looks healthy, and so hides the mistake. */
+  readonly hiddenBy: string;
+  /** Flags of `run` beside the manifests. */
+  readonly fault: readonly string[];
+  readonly failingCheck: CheckId;
+  /** Part of the explanation that the report must give, so that it fails for the right reason. */
+  readonly why: string;
+  /** The failed check must name the victim's pod. */
+  readonly namesVictim?: true;
+  /** How the victim must recover, where that matters. */
+  readonly mode?: RecoveryMode;
+  /** Checks that must not fail, because the mistake is elsewhere. */
+  readonly unaffectedChecks?: readonly CheckId[];
+  readonly control: ControlName;
+  /** The shipped manifests that it is made of; left out: cluster. */
+  readonly base?: BaseName;
+  readonly edits: (text: string) => readonly TextEdit[];
+  /** The user's own app with this mistake; left out: ours counts the hits. */
+  readonly app?: readonly TextEdit[];
+  /** A file of scripts/known-bad that is added as it is. */
+  readonly beside?: string;
+}
+
+const held = ['--fault', 'master-delete'] as const;
+const natural = ['--fault', 'master-delete', '--hold', 'none'] as const;
+const paused = ['--fault', 'process-pause'] as const;
+const noFault = ['--fault', 'noop'] as const;
+const withSecret = ['--auth', 'secret:redis-cluster-auth/password'] as const;
+const withSentinelSecret = ['--auth', 'secret:redis-sentinel-auth/password'] as const;
+/** Three in a row are the default, and one is enough to show it. */
+const once = ['--failovers', '1'] as const;
+const anyFault = 'any fault: it is seen before one is injected';
+
+/** A file of manifests/known-bad or a shipped topology, and its fault. */
+interface Control {
+  readonly file: string | { readonly shipped: BaseName | 'sentinel-proxy' };
+  readonly flags: readonly string[];
+  /** What becomes of the victim. */
+  readonly mode?: RecoveryMode;
+}
+
+export const controls: Readonly<Record<ControlName, Control>> = {
+  held: { file: { shipped: 'cluster' }, flags: held, mode: 'promoted' },
+  natural: { file: { shipped: 'cluster' }, flags: natural },
+  shard: {
+    file: { shipped: 'cluster' },
+    // its replica may be left behind, which is not claimed: then only the deadline ends the wait
+    flags: ['--fault', 'shard-delete', '--outage-budget', '3s', '--green-within', '30s'],
+  },
+  'all pods': { file: { shipped: 'cluster-dns' }, flags: ['--fault', 'all-delete'] },
+  'own app': { file: 'healthy-hit-counter', flags: held },
+  password: { file: 'healthy-password', flags: [...held, ...withSecret] },
+  'own password': { file: { shipped: 'cluster-auth' }, flags: held },
+  single: { file: { shipped: 'standalone' }, flags: held },
+  Sentinels: { file: { shipped: 'sentinel' }, flags: [...held, ...once] },
+  'Sentinels, natural': { file: { shipped: 'sentinel' }, flags: [...natural, ...once] },
+  proxy: { file: { shipped: 'sentinel-proxy' }, flags: [...paused, ...once] },
+};
+
+export const entries: readonly Entry[] = [
+  {
+    name: 'no-rewrite',
+    mistake: 'Nothing puts the pod’s new address into nodes.conf when it comes back.',
+    origin: 'Any StatefulSet of a stock image with a volume (redis#4645, #6128, #2706).',
+    hiddenBy:
+      'A replica is promoted, the counter goes on, readiness, cluster_state and slots are fine.',
+    fault: held,
+    failingCheck: 'ip-rewrite',
+    why: 'No start script puts the new address into nodes.conf',
+    unaffectedChecks: ['counter-continuity'],
+    control: 'held',
+    edits: cluster.noRewrite,
+  },
+  {
+    name: 'three-octets',
+    mistake:
+      'The start script’s pattern covers three of the four octets: 10.1.2.3 becomes 10.1.2.4.3.',
+    origin: 'The sed line of many tutorials, copied with one group lost.',
+    hiddenBy:
+      'The address gets longer with each restart, and any search for "contains the pod’s address".',
+    fault: held,
+    failingCheck: 'ip-rewrite',
+    why: 'covers only three of the four octets',
+    control: 'held',
+    edits: cluster.threeOctets,
+  },
+  {
+    name: 'literal-placeholder',
+    mistake: 'The start script writes {POD_IP}, without the $, into nodes.conf; Redis accepts it.',
+    origin:
+      'A template engine that eats the $, single quotes around sed’s script (sanderploegsma/redis-cluster#8).',
+    hiddenBy: 'The pod is ready, its peers know it; only clients that ask it are sent nowhere.',
+    fault: held,
+    failingCheck: 'ip-rewrite',
+    why: 'wrote its placeholder instead of the address',
+    control: 'held',
+    edits: cluster.literalPlaceholder,
+  },
+  {
+    name: 'every-address',
+    mistake: 'The start script rewrites every node’s address in nodes.conf, not only its own.',
+    origin: 'A sed without the /myself/ in front.',
+    hiddenBy:
+      'Split brain without an error: the pod says state ok, all slots, its own address right.',
+    fault: held,
+    failingCheck: 'topology-converged',
+    why: "rewrites every node's address",
+    control: 'held',
+    edits: cluster.everyAddress,
+  },
+  {
+    name: 'empty-dir',
+    mistake: '/data is an emptyDir: it goes with the pod, and with it the node’s id and its data.',
+    origin: 'Helm values with persistence.enabled=false (bitnami/charts#8908, #8952).',
+    hiddenBy: 'The replica is promoted and the counter goes on; the next fault takes the shard.',
+    fault: held,
+    failingCheck: 'identity-kept',
+    why: 'nodes.conf is not on a volume that outlives the pod',
+    control: 'held',
+    edits: cluster.emptyDir,
+  },
+  {
+    name: 'nodes-conf-outside-volume',
+    mistake: 'The data is on the volume and nodes.conf is not: the pod comes back as a new node.',
+    origin: 'cluster-config-file with an absolute path, to get it out of the data’s folder.',
+    hiddenBy: 'The new node claims its data’s slots alone: two counters, and each client sees one.',
+    fault: held,
+    failingCheck: 'identity-kept',
+    why: 'nodes.conf is not on the volume but the data is',
+    control: 'held',
+    edits: cluster.nodesConfOutside,
+  },
+  {
+    name: 'no-persistence',
+    mistake:
+      'Nothing is written to the volume: a master that comes back is empty, and its replica copies that.',
+    origin:
+      'appendonly no and save "", "it is only a cache" (Redis’s replication page warns of it).',
+    hiddenBy:
+      'Held down, it passes. Deleted plainly it is back in 2 s, every structural check passes, and the counter starts at 1.',
+    fault: natural,
+    failingCheck: 'counter-continuity',
+    why: 'The master came back empty before a replica took over',
+    mode: 'wiped',
+    control: 'natural',
+    edits: cluster.noPersistence,
+  },
+  {
+    name: 'no-replicas',
+    mistake: 'Three masters and no replica: nobody can take over.',
+    origin: 'replicas: 3 and --cluster-replicas 0, "a cluster is highly available".',
+    hiddenBy: 'A plain delete is survived, because the pod is back soon enough.',
+    fault: held,
+    failingCheck: 'topology-formed',
+    why: 'there are no replicas',
+    control: 'held',
+    edits: cluster.noReplicas,
+  },
+  {
+    name: 'never-synced-replica',
+    mistake:
+      'The replicas may not copy (PSYNC is denied), and validity factor 0 lets them be promoted empty.',
+    origin: 'Access rules that deny "dangerous" commands.',
+    hiddenBy:
+      'Forming succeeds, the cluster is ok, a replica exists, and the counter restarts at 1.',
+    fault: held,
+    failingCheck: 'topology-formed',
+    why: 'they cannot copy from it',
+    control: 'held',
+    edits: cluster.neverSynced,
+  },
+  {
+    name: 'masterauth-missing',
+    mistake: 'requirepass without masterauth: no replica may copy from its master.',
+    origin: 'A password added to a set-up that had none; a chart value set for one of the two.',
+    hiddenBy:
+      'Forming says OK, all slots are covered, clients with the password are served; nothing could be promoted.',
+    fault: [...held, ...withSecret],
+    failingCheck: 'topology-formed',
+    why: 'they cannot copy from it',
+    control: 'password',
+    edits: cluster.masterauthMissing,
+  },
+  {
+    name: 'password-rotated',
+    mistake: 'The Secret was changed: a pod that comes back has another password than its peers.',
+    origin: 'A rotated Secret: pods take it over one by one, each when it happens to start.',
+    hiddenBy:
+      'A replica is promoted, the counter goes on, five pods agree on everything; the sixth lets nobody in.',
+    fault: [...held, ...withSecret],
+    failingCheck: 'one-owner',
+    why: 'A client that happens to start at this pod gets nowhere',
+    namesVictim: true,
+    control: 'own password',
+    base: 'cluster-auth',
+    edits: auth.passwordRotated,
+  },
+  {
+    name: 'password-once',
+    mistake: 'requirepass is set only at the first start: a pod that comes back lets everybody in.',
+    origin: 'A start script that skips its set-up where it finds data.',
+    hiddenBy:
+      'The open pod owns no key, so it answers an unauthenticated GET with MOVED: an error too.',
+    fault: [...held, ...withSecret],
+    failingCheck: 'auth-enforced',
+    why: 'requirepass is missing in that pod',
+    namesVictim: true,
+    control: 'own password',
+    base: 'cluster-auth',
+    edits: auth.passwordOnce,
+  },
+  {
+    name: 'full-coverage',
+    mistake: 'cluster-require-full-coverage yes: one shard without a master stops all others.',
+    origin: 'Redis’s default.',
+    hiddenBy:
+      'Every check after the recovery; only a key of another shard shows it, while it lasts.',
+    fault: [
+      ...['--fault', 'shard-delete', '--outage-budget', '3s', '--claims', 'one-pod,shard'],
+      // so much longer than the budget that a machine which is busy meanwhile does not explain it
+      ...['--away', '10s'],
+    ],
+    failingCheck: 'outage-within-budget',
+    why: 'cluster-require-full-coverage is yes',
+    control: 'shard',
+    edits: cluster.fullCoverage,
+  },
+  {
+    name: 'all-pods',
+    mistake:
+      'Nothing: it is the shipped set-up, asked for more than any rewrite of the own address gives.',
+    origin:
+      'A node pool is replaced, the power fails (redis#15136): every stored peer address is stale.',
+    hiddenBy: 'For some seconds all looks well, also to writes; then it never heals.',
+    // held: all are down at one moment; let go one after the other the first ones tell their new address
+    fault: ['--fault', 'all-delete', '--claims', 'one-pod,all'],
+    failingCheck: 'topology-converged',
+    why: 'All pods got new addresses at once',
+    control: 'all pods',
+    edits: cluster.unchanged,
+  },
+  {
+    name: 'unknown-directive',
+    mistake: 'A misspelt directive in redis.conf: the server exits at once.',
+    origin: 'A typing error, or a directive that this version does not have yet or any more.',
+    hiddenBy: 'A single readiness sample: between restarts a pod may be Ready for a moment.',
+    fault: held,
+    failingCheck: 'topology-formed',
+    why: 'A pod crashes again and again',
+    control: 'held',
+    edits: cluster.unknownDirective,
+  },
+  {
+    name: 'missing-file',
+    mistake: 'set -e, and the start script reads a nodes.conf that a first start does not have.',
+    origin: 'A script that was tried on a cluster that ran already.',
+    hiddenBy: 'Restarts of the old cluster work; only a new one never starts.',
+    fault: held,
+    failingCheck: 'topology-formed',
+    why: 'A pod crashes again and again',
+    control: 'held',
+    edits: cluster.missingFile,
+  },
+  {
+    name: 'not-executable',
+    mistake: 'The start script is mounted without the execute bit: permission denied.',
+    origin: 'A ConfigMap volume’s default mode is 0644.',
+    hiddenBy: 'The logs are empty; only the pod’s reason says it.',
+    fault: held,
+    failingCheck: 'topology-formed',
+    why: 'A pod crashes again and again',
+    control: 'held',
+    edits: cluster.notExecutable,
+  },
+  {
+    name: 'literal-announced-address',
+    mistake:
+      'cluster-announce-ip $(POD_IP) in redis.conf: Kubernetes expands that in args, not in files.',
+    origin: 'Moving the setting from the pod’s args to the ConfigMap.',
+    hiddenBy: 'All pods are ready and answer PING; redis-cli --cluster create never ends.',
+    fault: held,
+    failingCheck: 'topology-formed',
+    why: 'they announce an address at which the others cannot reach them',
+    control: 'held',
+    edits: cluster.literalAnnounced,
+  },
+  {
+    name: 'hit-counter-retries',
+    mistake: 'The app tries again what may still be carried out: hits are counted twice and more.',
+    origin:
+      'A client library’s offline queue (ioredis’s default) under a handler with a retry of its own.',
+    hiddenBy: 'Every check of Redis; nobody sees an error that lasts.',
+    fault: held,
+    failingCheck: 'no-duplicates',
+    why: 'repeats requests whose answer is late',
+    control: 'own app',
+    edits: cluster.unchanged,
+    app: app.retries,
+  },
+  {
+    name: 'hit-counter-hides-errors',
+    mistake: 'The app answers 200 with the last number it knows when Redis fails.',
+    origin: 'A catch that logs and goes on, "the page must never show an error".',
+    hiddenBy: 'Every uptime monitor: no request ever fails.',
+    fault: held,
+    failingCheck: 'counter-continuity',
+    why: 'Two visitors got the same number',
+    control: 'own app',
+    edits: cluster.unchanged,
+    app: app.oldNumberOnError,
+  },
+  {
+    name: 'hit-counter-caches',
+    mistake: 'The app keeps its page for a second: most hits are acknowledged and never counted.',
+    origin: 'A cache in front of Redis, or a page cache in front of the app.',
+    hiddenBy: 'Every check of Redis, and the eye: the number grows.',
+    fault: noFault,
+    failingCheck: 'counter-continuity',
+    why: 'Two visitors got the same number',
+    control: 'own app',
+    edits: cluster.unchanged,
+    app: app.cached,
+  },
+  {
+    name: 'hit-counter-reads-replica',
+    mistake:
+      'The app writes to the master and reads from a replica that is late: numbers repeat or go back.',
+    origin: 'scaleReads: slave, and repl-disable-tcp-nodelay yes (up to 40 ms, says redis.conf).',
+    hiddenBy: 'Totals: nothing is missing in the end.',
+    fault: noFault,
+    // two at a time may get the same number; that one goes back is a matter of how late the replica is
+    failingCheck: 'linearizable',
+    why: 'Two visitors got the same number',
+    control: 'own app',
+    edits: cluster.slowReplication,
+    app: app.delayedReplica,
+  },
+  {
+    name: 'hit-counter-counts-twice',
+    mistake: 'The app increments twice for one hit.',
+    origin: 'A middleware that counts, and a page that counts too.',
+    hiddenBy: 'Every check of Redis; the number only looks like more traffic.',
+    fault: noFault,
+    failingCheck: 'no-duplicates',
+    why: 'something counts a visit more than once',
+    control: 'own app',
+    edits: cluster.unchanged,
+    app: app.countsTwice,
+  },
+  {
+    name: 'standalone-no-persistence',
+    mistake: 'One Redis with a claim on which nothing is ever written.',
+    origin: 'A chart value that mounts the volume, and a redis.conf without appendonly.',
+    hiddenBy: 'The claim is bound, the pod is back in seconds, ready and empty.',
+    fault: held,
+    failingCheck: 'data-kept',
+    why: 'there is no other copy',
+    control: 'single',
+    base: 'standalone',
+    edits: nothingPersisted,
+  },
+  {
+    name: 'sentinel-plain-start',
+    mistake: 'Pod 0 always starts as the master, without asking the Sentinels, and without data.',
+    origin: 'The start script of most examples: ordinal 0 is the master, all others follow it.',
+    hiddenBy:
+      'The pod is back before the Sentinels miss it: nothing fails over, all agree, and the replicas copy the emptiness.',
+    fault: [...natural, ...once, ...withSentinelSecret],
+    failingCheck: 'data-kept',
+    why: 'The master came back empty before a replica took over',
+    control: 'Sentinels, natural',
+    base: 'sentinel',
+    edits: sentinel.plainStart,
+  },
+  {
+    name: 'sentinel-ghosts',
+    mistake: 'Sentinels with random ids that go by addresses: each restart leaves a stale entry.',
+    origin: 'A sentinel.conf made anew at each start, without announce-hostnames and a fixed myid.',
+    hiddenBy: 'The failover works. The stale entries count for the majority of the next elections.',
+    fault: [...held, ...once, ...withSentinelSecret],
+    failingCheck: 'no-ghosts',
+    why: 'count towards the majority',
+    control: 'Sentinels',
+    base: 'sentinel',
+    edits: sentinel.addressesAndRandomIds,
+  },
+  {
+    name: 'sentinel-quorum-of-all',
+    mistake: 'Three Sentinels and a quorum of three: the one that died with the master is missing.',
+    origin: 'quorum: 3, "to be safe"; or two Sentinels and a quorum of two.',
+    hiddenBy: 'Everything before the fault: the Sentinels agree, and know each other.',
+    fault: [...held, ...once, ...withSentinelSecret],
+    failingCheck: 'promotion',
+    why: 'an election needs 3 votes, which is their quorum',
+    control: 'Sentinels',
+    base: 'sentinel',
+    edits: sentinel.quorumOfAll,
+  },
+  {
+    name: 'sentinel-waits-too-long',
+    mistake: 'down-after-milliseconds 30000: nobody takes writes for 30 s and more.',
+    origin: 'Sentinel’s default is 30 s, and that of the most used chart 60 s.',
+    hiddenBy: 'The failover works, as configured.',
+    fault: [...held, ...once, ...withSentinelSecret, '--outage-budget', '8s'],
+    failingCheck: 'outage-within-budget',
+    why: 'took longer to recover',
+    control: 'Sentinels',
+    base: 'sentinel',
+    edits: sentinel.waitsTooLong,
+  },
+  {
+    name: 'sentinel-without-password',
+    mistake: 'The servers have a password, and the Sentinels do not know it.',
+    origin: 'requirepass added later, sentinel auth-pass forgotten.',
+    hiddenBy:
+      'All pods are ready, and redis-cli with the password finds a master and its replicas.',
+    fault: [...held, ...once, ...withSentinelSecret],
+    failingCheck: 'topology-formed',
+    why: 'use a wrong password',
+    control: 'Sentinels',
+    base: 'sentinel',
+    edits: sentinel.noPasswordForSentinel,
+  },
+  {
+    name: 'sentinel-service-over-all',
+    mistake: 'The Service redis-master selects every pod.',
+    origin: 'The usual chart has one Service over all pods; somebody calls it the master’s.',
+    hiddenBy: 'PING and GET work on every connection; one write in three, too.',
+    fault: [...held, ...once, ...withSentinelSecret],
+    failingCheck: 'endpoint-follows-master',
+    why: 'selects more pods than the master',
+    control: 'Sentinels',
+    base: 'sentinel',
+    edits: sentinel.serviceOverAll,
+  },
+  {
+    name: 'sentinel-labels-one-alone',
+    mistake: 'What labels the pods with their roles may patch pod 0 only.',
+    origin: 'A Role made when there was one pod; a labeller that died.',
+    hiddenBy: 'The Service leads to the master, until another is promoted.',
+    fault: [...held, ...once, ...withSentinelSecret],
+    failingCheck: 'endpoint-follows-master',
+    why: 'did not follow the failover',
+    control: 'Sentinels',
+    base: 'sentinel',
+    edits: sentinel.labelsOneAlone,
+  },
+  {
+    name: 'sentinel-labels-by-role',
+    mistake:
+      'What labels the pods with their roles trusts ROLE alone, and does not ask a Sentinel.',
+    origin: 'A sidecar with redis-cli role and kubectl label in a loop.',
+    hiddenBy:
+      'Every deletion of a pod. One that was only paused gets its label back, and the master’s Service leads to two.',
+    fault: [...paused, ...once, ...withSentinelSecret],
+    failingCheck: 'endpoint-follows-master',
+    why: 'asks only the servers',
+    control: 'proxy',
+    base: 'sentinel',
+    edits: sentinel.labelsByRole,
+  },
+  {
+    name: 'sentinel-slow-hook',
+    mistake: 'A preStop hook stops the writes and waits: a graceful end takes longer than a crash.',
+    origin:
+      'A hook that shuts the clients out so that the replicas catch up, and asks for no failover.',
+    hiddenBy: 'A kill of the master, and every figure that counts from its exit.',
+    fault: [...held, ...once, ...withSentinelSecret],
+    failingCheck: 'outage-within-budget',
+    why: 'preStop hook',
+    control: 'Sentinels',
+    base: 'sentinel',
+    edits: sentinel.slowHook,
+  },
+  {
+    name: 'sentinel-no-fence',
+    mistake:
+      'min-replicas-to-write is 0: a master that was replaced while it was paused takes writes again.',
+    origin: 'Redis’ own default, and that of most charts.',
+    hiddenBy:
+      'A client that asks the Sentinels moves in time. A client that stays connected makes writes that are discarded.',
+    fault: [...paused, ...once, ...withSentinelSecret],
+    failingCheck: 'single-master',
+    why: 'Nothing stops a replaced master',
+    control: 'proxy',
+    base: 'sentinel',
+    edits: sentinel.noFence,
+  },
+  {
+    name: 'sentinel-naive-proxy',
+    mistake: 'The proxy leads clients to any server that reports the master role.',
+    origin: 'HAProxy with a check for role:master, as in most examples.',
+    hiddenBy:
+      'Every deletion of a pod. One that was only paused says master as well, and half of the connections go there.',
+    fault: [...paused, ...once, ...withSentinelSecret, '--topology', 'sentinel-proxy'],
+    failingCheck: 'endpoint-follows-master',
+    why: 'asks only the servers',
+    control: 'proxy',
+    base: 'sentinel',
+    edits: sentinel.noFence,
+    beside: 'naive-proxy.yaml',
+  },
+  {
+    name: 'sentinel-exporter-without-password',
+    mistake: 'The exporter does not know the password.',
+    origin: 'requirepass added later, REDIS_PASSWORD of the exporter forgotten.',
+    hiddenBy:
+      'All pods are ready, and /metrics answers. Every alert on redis_up fires, or was silenced.',
+    fault: [...noFault, ...once, ...withSentinelSecret],
+    failingCheck: 'metrics',
+    why: 'cannot log in to a running server',
+    control: 'Sentinels',
+    base: 'sentinel',
+    edits: sentinel.exporterWithoutPassword,
+  },
+];
+
+/** What a header says of the fault that shows it. */
+export function faultText({ fault, failingCheck }: Entry): string {
+  return failingCheck === 'topology-formed' ? anyFault : `run ${fault.join(' ')}`;
+}
