@@ -3,7 +3,7 @@ import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /**
- * One project a level of tests; `scripts/test.ts` chooses which this machine can run. No retries.
+ * One project for each kind of test; scripts/test-tiers.ts assigns them to the two tiers. No retries.
  *
  * Files that run the product go side by side: most of a run is waiting. Leave to start one is given by
  * the machine's keeper (test/support/machine), so a test's time holds its wait for its turn: what may
@@ -20,12 +20,29 @@ const alone = [
   'test/integration/workload/open-loop-rate.test.ts',
 ];
 
+/** What `npm test` runs on real Redis and the embedded provider: the contract and eight whole runs. */
+const smoke = [
+  'test/contract/embedded.test.ts',
+  'test/integration/{pod,redis}/*.test.ts',
+  'test/integration/{default-run,cluster-tls,interruption,known-bad-smoke}.test.ts',
+];
+const onEmbedded = {
+  expect,
+  globalSetup: [builtTool, keeper],
+  // as many as runs may go side by side: most of a file is waiting for its turn
+  maxWorkers: 4 * availableParallelism(),
+  maxConcurrency: 30,
+  testTimeout: withQueueMs,
+  hookTimeout: withQueueMs,
+};
+
 /** No verdict depends on how busy their clusters are: two side by side. */
 const clusters = ['test/e2e/kind-provider.test.ts', 'test/contract/kind.test.ts'];
 
 /** Files with much to wait for begin first, so that none is left alone at the end; what wants the machine to itself last. */
 const long = [
   'known-bad',
+  'known-bad-smoke',
   'cases',
   'faults',
   'replication',
@@ -77,18 +94,13 @@ export default defineConfig({
           sequence: { groupOrder: 1 },
         },
       },
+      { test: { ...onEmbedded, name: 'smoke', include: smoke, sequence: { groupOrder: 7 } } },
       {
         test: {
+          ...onEmbedded,
           name: 'integration',
-          expect,
-          globalSetup: [builtTool, keeper],
-          // as many as runs may go side by side: most of a file is waiting for its turn
-          maxWorkers: 4 * availableParallelism(),
-          maxConcurrency: 30,
-          include: ['test/integration/**/*.test.ts', 'test/contract/embedded.test.ts'],
-          exclude: alone,
-          testTimeout: withQueueMs,
-          hookTimeout: withQueueMs,
+          include: ['test/integration/**/*.test.ts'],
+          exclude: [...smoke, ...alone],
           sequence: { groupOrder: 2 },
         },
       },

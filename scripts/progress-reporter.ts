@@ -1,5 +1,5 @@
 import type { Reporter, TestModule, TestSpecification } from 'vitest/node';
-import { clock } from './test-parts.ts';
+import { clock } from './test-summary.ts';
 
 /** One line whenever a file of tests has ended: how many of how many, since when. */
 export default class ProgressReporter implements Reporter {

@@ -1,5 +1,5 @@
 'use strict';
-// `npm test -- ARGS`: all tests this machine can run. Brings what is missing, then test.ts decides.
+// `npm test` and `npm run test:full`: installs what is missing, then starts test.ts on Node 24.
 const { join } = require('node:path');
 const {
   ensureNodeModules,

@@ -1,33 +1,31 @@
 /**
- * `npm test [-- PART…] [--timings FILE] [VITEST ARGS]`: all tests that this machine can run, part by part:
- * `checks` of the source, `unit`, `bundle`, `browser`, `integration`, `e2e`. Says what it runs, how far it is, what
- * it skips and why, and how long each part took; ends with the line `N passed, N failed`.
- * With `--no-skip`, for CI, a skipped part or test file is a failure; `--may-skip FILE` exempts a file.
+ * `npm test` runs the quick tier and `npm run test:full` the rest (test-tiers.ts). Both take
+ * `[PART…] [--no-skip] [--may-skip FILE] [VITEST ARGS]`, for example `--shard 1/3`, and end with the
+ * line `N passed, N failed`. A part that this machine cannot run is skipped with the reason. With
+ * `--no-skip`, for CI, a skipped part or test file is a failure; `--may-skip FILE` exempts a file.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { availableParallelism, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { probeEmbedded } from '../src/provider/embedded/probe.ts';
 import { chromiumProgram } from '../test/browser/chromium-program.ts';
 import { turnsVariable } from '../test/support/machine/turns.ts';
 import {
   failuresOf,
-  type PartName,
   type PartResult,
-  partNames,
   skippedFiles,
   timeTable,
   type VitestSummary,
-} from './test-parts.ts';
+} from './test-summary.ts';
+import { type PartName, parts, tiers } from './test-tiers.ts';
 
 const root = join(import.meta.dirname, '..');
-const { parts: wanted, timings, noSkip, maySkip, rest } = readArguments(process.argv.slice(2));
-const chosen = wanted.length > 0 ? wanted : partNames;
+const { chosen, noSkip, maySkip, rest } = readArguments(process.argv.slice(2));
 
 interface Outcome extends Pick<PartResult, 'passed' | 'failed'> {
   readonly failures?: readonly string[];
-  /** Where its time went, where somebody kept count. */
+  /** How many runs of the product it made, and how many at a time. */
   readonly turns?: string | null;
 }
 
@@ -144,7 +142,7 @@ function browserPackages(): ReturnType<typeof beginBrowser> {
 /** Why this machine cannot run a part; null when it can. */
 async function missingFor(part: PartName): Promise<string | null> {
   if (part === 'browser') return (await browserPackages()).missing;
-  if (part === 'integration') {
+  if (part === 'smoke' || part === 'integration') {
     const probed = await probeEmbedded(AbortSignal.timeout(30_000));
     return probed.ok ? null : `${probed.reason}; ${probed.remedy}`;
   }
@@ -155,32 +153,24 @@ async function missingFor(part: PartName): Promise<string | null> {
   return null;
 }
 
-function run(part: PartName): Outcome {
-  if (part === 'checks') return checks();
-  if (part === 'integration') return vitest(['integration', 'integration-alone']);
-  if (part === 'e2e') return vitest(['e2e-clusters', 'e2e']);
-  return vitest([part]);
-}
-
-/** Words that name a part choose it; what is left is vitest's. */
+/** Naming parts, of either tier, runs only those. Unknown arguments are vitest's. */
 function readArguments(args: readonly string[]) {
-  const parts = new Set<PartName>();
-  const left: string[] = [];
+  const named = new Set<PartName>();
+  const rest: string[] = [];
   const maySkip: string[] = [];
-  let timings: string | null = null;
+  let tier = tiers.quick;
   let noSkip = false;
   for (let at = 0; at < args.length; at++) {
     const arg = args[at] ?? '';
-    const part = partNames.find((name) => name === arg);
-    if (part) parts.add(part);
-    else if (arg === '--timings') timings = args[++at] ?? null;
+    if (Object.hasOwn(parts, arg)) named.add(arg as PartName);
+    else if (arg === '--full') tier = tiers.full;
     else if (arg === '--no-skip') noSkip = true;
     else if (arg === '--may-skip') maySkip.push(args[++at] ?? '');
-    else left.push(arg);
+    else rest.push(arg);
   }
-  // with arguments for vitest, tests are meant
-  const named = parts.size === 0 && left.length > 0 ? partNames.slice(1) : [...parts];
-  return { parts: named, timings, noSkip, maySkip, rest: left };
+  // Arguments for vitest select tests, so lint and types are left out.
+  const ofTier = tier.filter((part) => part !== 'checks' || rest.length === 0);
+  return { chosen: named.size > 0 ? [...named] : ofTier, noSkip, maySkip, rest };
 }
 
 const results: PartResult[] = [];
@@ -202,16 +192,18 @@ for (const [index, part] of chosen.entries()) {
   }
   console.log(`== ${index + 1} of ${chosen.length}: ${part}`);
   const startMs = performance.now();
-  const { passed, failed, failures: told = [], turns } = run(part);
+  const {
+    passed,
+    failed,
+    failures: messages = [],
+    turns,
+  } = part === 'checks' ? checks() : vitest(parts[part]);
   if (turns) notes.push(`${part}: ${turns}`);
   results.push({ part, passed, failed, seconds: (performance.now() - startMs) / 1000 });
-  failures.push(...told.map((failure) => `${part}: ${failure}`));
+  failures.push(...messages.map((failure) => `${part}: ${failure}`));
 }
 const passed = results.reduce((sum, result) => sum + result.passed, 0);
 const failed = results.reduce((sum, result) => sum + result.failed, 0);
-if (timings !== null) {
-  writeFileSync(timings, JSON.stringify({ cpus: availableParallelism(), parts: results }, null, 1));
-}
 // at the very end, where a log that was cut still has it
 for (const failure of failures) console.log(`\nFAILED ${failure}`);
 console.log(`\n${timeTable(results)}`);

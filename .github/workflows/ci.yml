@@ -14,6 +14,11 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04, ubuntu-26.04]
+        command:
+          - npm test --
+          - npm run test:full -- integration --shard 1/3
+          - npm run test:full -- integration --shard 2/3
+          - npm run test:full -- integration --shard 3/3
     runs-on: ${{ matrix.os }}
     # The embedded provider has not yet run on 26.04's coreutils and AppArmor profiles.
     continue-on-error: ${{ matrix.os == 'ubuntu-26.04' }}
@@ -30,12 +35,16 @@ jobs:
       - name: Install what the embedded provider needs
         run: |
           sudo apt-get update -qq
-          sudo apt-get install -y -qq --no-install-recommends redis-tools iproute2 nftables util-linux-extra
-      - name: npm test, as root for the namespaces of the embedded provider
+          sudo apt-get install -y -qq --no-install-recommends redis-tools iproute2 nftables util-linux-extra busybox-static
+      - name: The tests, as root for the namespaces of the embedded provider
         run: >-
-          sudo env "PATH=$PATH" npm test -- checks unit bundle browser integration
+          sudo env "PATH=$PATH" ${{ matrix.command }}
           --no-skip --may-skip test/integration/valkey.test.ts
   test-kind:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1/2, 2/2]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     permissions:
@@ -54,7 +63,7 @@ jobs:
           kind delete cluster --name pull
           echo "KIND_NODE_IMAGE=$image" >> "$GITHUB_ENV"
       - name: The tests on kind; the jobs below do what those under act do
-        run: npm test -- e2e --no-skip --may-skip test/e2e/act.test.ts
+        run: npm run test:full -- e2e --shard ${{ matrix.shard }} --no-skip --may-skip test/e2e/act.test.ts
   dist:
     runs-on: ubuntu-latest
     timeout-minutes: 10

@@ -1,10 +1,10 @@
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type Row, startSuite } from '../../scripts/known-bad/run.ts';
+import { describe, expect, test } from 'vitest';
 import { modeOfPlain } from '../support/run-tool.ts';
+import { testKnownBad } from './support/known-bad-runs.ts';
 
 /**
- * The set-ups that need the run itself to do something particular, on the embedded provider. All the
- * others are judged from their recordings (test/unit/scripts/known-bad-recordings.test.ts).
+ * The set-ups that need the run itself to do something particular, besides the two of
+ * known-bad-smoke.test.ts. All are judged from their recordings (test/unit/scripts/known-bad-recordings.test.ts).
  */
 const live = [
   'empty-dir', // reads nodes.conf from the pods
@@ -14,43 +14,18 @@ const live = [
   'full-coverage', // deletes a shard
   'all-pods', // deletes every pod
   'password-once', // connects without the password
-  'hit-counter-retries', // counts through the user's app
-  'sentinel-ghosts', // asks the Sentinels about each other
   'sentinel-labels-one-alone', // follows the master's Service
   'sentinel-no-fence', // pauses a master and keeps a client connected to it
   'sentinel-exporter-without-password', // scrapes the exporters
 ];
 
 describe('the known-bad suite', () => {
-  const stop = new AbortController();
-  let rows: ReadonlyMap<string, Promise<Row>>;
-  beforeAll(() => {
-    rows = startSuite({
-      provider: 'embedded',
-      jobs: Number.POSITIVE_INFINITY, // test/support/machine decides how many run at a time
-      seed: 1,
-      only: live,
-      flags: [],
-      keepDir: null,
-      signal: stop.signal,
-      moreRoom: true,
-    });
-  });
-  afterAll(async () => {
-    stop.abort();
-    await Promise.allSettled(rows.values());
-  });
-
-  test.each(live)('%s fails its check, and its control passes', async (name) => {
-    const row = await rows.get(name);
-    expect(row?.mismatches).toEqual([]);
-  });
+  const rowOf = testKnownBad(live);
 
   /** The report of a set-up's control, whose fault must have landed. */
   const controlOf = async (name: string) => {
-    const control = (await rows.get(name))?.control;
-    if (!control?.report)
-      throw new Error(`the control of ${name} has no report: ${control?.output}`);
+    const control = (await rowOf(name)).control;
+    if (!control.report) throw new Error(`the control of ${name} has no report: ${control.output}`);
     const { report, output } = control;
     const landed = report.checks.filter(({ id }) => id === 'fault-landed');
     expect(landed.map(({ verdict }) => verdict)).toEqual(['pass']);

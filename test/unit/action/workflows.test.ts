@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createLinter } from 'actionlint';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { partNames } from '../../../scripts/test-parts.ts';
+import { tiers } from '../../../scripts/test-tiers.ts';
 import { actionInputs } from '../../../src/action/input-table.ts';
 import { actionOutputs } from '../../../src/action/outputs.ts';
 
@@ -28,6 +28,7 @@ interface Step {
   readonly with?: Readonly<Record<string, unknown>>;
 }
 interface Job {
+  readonly strategy?: { readonly matrix: Readonly<Record<string, readonly string[]>> };
   readonly 'timeout-minutes'?: number;
   readonly permissions?: object;
   readonly needs?: readonly string[];
@@ -195,14 +196,25 @@ test('our own gate waits for every job', () => {
   expect(gate).toMatchObject({ if: 'always()', needs: Object.keys(others) });
 });
 
-test('our own workflow runs every part of npm test, and a skip fails it', () => {
+test('our own workflow runs npm test and every shard of the full tier, and a skip fails it', () => {
   const { jobs } = parse(read('.github/workflows/ci.yml')) as Workflow;
   const commands = Object.values(jobs)
-    .flatMap(({ steps }) => steps.flatMap(({ run }) => run ?? []))
-    .filter((run) => run.includes('npm test'))
-    .map((run) => run.split(/\s+/));
-  for (const words of commands) expect(words).toContain('--no-skip');
-  expect(commands.flat()).toEqual(expect.arrayContaining([...partNames]));
+    .flatMap(({ steps, strategy }) =>
+      steps.flatMap(({ run = '' }) => {
+        const [expression, key = ''] = /\$\{\{ matrix\.(\w+) \}\}/.exec(run) ?? [];
+        if (expression === undefined) return run;
+        return strategy?.matrix[key]?.map((value) => run.replace(expression, value)) ?? [];
+      }),
+    )
+    .filter((run) => /npm (run )?test/.test(run));
+  for (const command of commands) expect(command).toContain('--no-skip');
+  expect(commands).toContainEqual(expect.stringContaining('npm test -- --no-skip'));
+  for (const part of tiers.full) {
+    const pattern = new RegExp(`test:full -- ${part} --shard (\\S+)`);
+    const shards = commands.flatMap((command) => pattern.exec(command)?.[1] ?? []);
+    expect(shards, part).not.toEqual([]);
+    expect(shards, part).toEqual(shards.map((_, at) => `${at + 1}/${shards.length}`));
+  }
 });
 
 test('the example in docs/action.md is right too', () => {

@@ -44,7 +44,7 @@ function commandsOf(text: string): string[] {
 /** What a run of such arguments, or the npm script, is tested by: the file, and the words in it. */
 const tested: Readonly<Record<string, readonly [string, string]>> = {
   'npm start': ['test/integration/fresh-clone.test.ts', "'npm', 'start'"],
-  'npm test': ['test/unit/scripts/test-parts.test.ts', 'test'],
+  'npm test': ['test/unit/scripts/test-tiers.test.ts', 'tier'],
   'npm start -- --provider kind': ['test/e2e/run-kind.test.ts', "'kind'"],
   'npm start -- --manifests k8s/': ['test/integration/never-formed.test.ts', "'--manifests'"],
   'npx redis-k8s-chaos': ['test/bundle/pack.test.ts', "'npx', ['--offline', 'redis-k8s-chaos'"],
@@ -52,12 +52,12 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   'npm run bench:checker': ['test/integration/checker-scale.test.ts', 'bench/checker.ts'],
   'npm run bench:porcupine': ['test/integration/checker-scale.test.ts', 'bench/porcupine.ts'],
   'npm run bench:load': ['test/integration/workload/open-loop-rate.test.ts', 'bench/lateness.ts'],
-  'npm run test:known-bad -- --jobs 4': ['test/integration/known-bad.test.ts', 'startSuite'],
+  'npm run test:known-bad -- --jobs 4': ['test/integration/known-bad.test.ts', 'testKnownBad'],
   'npm run test:known-bad -- --provider kind --jobs 2 --one-cluster': [
     'test/integration/known-bad.test.ts',
     'startSuite',
   ],
-  'npm run test:known-bad': ['test/integration/known-bad.test.ts', 'startSuite'],
+  'npm run test:known-bad': ['test/integration/known-bad.test.ts', 'testKnownBad'],
   'npm run soak -- --runs N': ['test/integration/default-run.test.ts', 'run'],
   'act push -P ubuntu-latest=-self-hosted': ['test/e2e/action-copy.ts', "'push'"],
   'act push -P ubuntu-latest=catthehacker/ubuntu:act-latest': ['test/e2e/action-copy.ts', "'push'"],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { failuresOf, skippedFiles, timeTable } from '../../../scripts/test-parts.ts';
+import { failuresOf, skippedFiles, timeTable } from '../../../scripts/test-summary.ts';
 
 test('each part has its time, and so have all together', () => {
   expect(

@@ -1,8 +1,5 @@
 import { relative } from 'node:path';
-
-/** The parts of `npm test`, in the order in which they run: what is quick to fail comes first. */
-export const partNames = ['checks', 'unit', 'bundle', 'browser', 'integration', 'e2e'] as const;
-export type PartName = (typeof partNames)[number];
+import type { PartName } from './test-tiers.ts';
 
 export interface PartResult {
   readonly part: PartName;
@@ -51,9 +48,10 @@ export function failuresOf({ testResults }: VitestSummary, root: string): string
   return testResults.flatMap(({ name, status, message, assertionResults }) => {
     const file = name.startsWith(`${root}/`) ? name.slice(root.length + 1) : name;
     const failed = assertionResults.filter((test) => test.status === 'failed');
-    if (failed.length === 0 && status === 'failed') return [told(`${file} did not load`, message)];
+    if (failed.length === 0 && status === 'failed')
+      return [withMessage(`${file} did not load`, message)];
     return failed.map((test) =>
-      told(`${file} > ${test.fullName}`, (test.failureMessages ?? []).join('\n')),
+      withMessage(`${file} > ${test.fullName}`, (test.failureMessages ?? []).join('\n')),
     );
   });
 }
@@ -74,7 +72,7 @@ export function skippedFiles(
     .filter((file) => !expected.includes(file));
 }
 
-function told(what: string, why: string): string {
+function withMessage(what: string, why: string): string {
   const lines = why
     .split('\n')
     .map((line) => line.trimEnd())

@@ -1,0 +1,17 @@
+/** Each part of the tests with its projects in vitest.config.ts. `checks` is lint and types. */
+export const parts = {
+  checks: [],
+  unit: ['unit'],
+  bundle: ['bundle'],
+  browser: ['browser'],
+  smoke: ['smoke'],
+  integration: ['integration', 'integration-alone'],
+  e2e: ['e2e-clusters', 'e2e'],
+} as const;
+export type PartName = keyof typeof parts;
+
+/** The parts of `npm test` and of `npm run test:full`, in the order in which they run. */
+export const tiers: Readonly<Record<'quick' | 'full', readonly PartName[]>> = {
+  quick: ['checks', 'unit', 'bundle', 'browser', 'smoke'],
+  full: ['integration', 'e2e'],
+};
