@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { PhaseName } from '../../src/model/event/course.ts';
+import type { PhaseName } from '../../src/model/event/lifecycle.ts';
 import { waitFor } from '../../src/platform/wait.ts';
 import { runTool } from '../../test/support/run-tool.ts';
 import { outcomeOf, type Procedure, reportOf, startRun } from './trial.ts';

@@ -1,7 +1,7 @@
 /** The rows of docs/measurements.md: how many runs each has, and what each run is. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { PhaseName } from '../../src/model/event/course.ts';
+import type { PhaseName } from '../../src/model/event/lifecycle.ts';
 import { seededRandom } from '../../src/platform/random.ts';
 import { clusterManifest } from '../../test/support/broken-cluster.ts';
 import { programsFrom } from '../../test/support/docker-programs.ts';

@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { PhaseName } from '../../src/model/event/course.ts';
+import type { PhaseName } from '../../src/model/event/lifecycle.ts';
 import type { Report } from '../../src/model/report.ts';
 import { waitFor } from '../../src/platform/wait.ts';
 import { containersOf } from '../../test/e2e/lab.ts';

@@ -1,11 +1,11 @@
 import { type History, outcomeCodes } from './history.ts';
-import type { RunStory } from './run-story.ts';
+import type { RunIndex } from './run-index.ts';
 
 /**
  * The end times of each key's acknowledged requests, sorted once for each key because every fault
  * asks for them.
  */
-export function acknowledgedTimes(history: History): RunStory['acknowledgedUs'] {
+export function acknowledgedTimes(history: History): RunIndex['acknowledgedUs'] {
   const known = new Map<string, Float64Array>();
   return (name) => {
     const ready = known.get(name);

@@ -1,5 +1,5 @@
 import type { CheckId, Finding } from '../model/finding.ts';
-import type { FaultStory } from './run-story.ts';
+import type { IndexedFault } from './run-index.ts';
 import type { Recovery } from './structure/convergence.ts';
 
 /** Checks that fail in a set-up that is broken already, whatever is broken. */
@@ -17,7 +17,7 @@ const consequences: ReadonlySet<CheckId> = new Set([
 export function withEarlierDamage(
   findings: readonly Finding[],
   faults: readonly {
-    readonly fault: Pick<FaultStory, 'id'>;
+    readonly fault: Pick<IndexedFault, 'id'>;
     readonly recovery: Pick<Recovery, 'greenUs'>;
   }[],
 ): readonly Finding[] {

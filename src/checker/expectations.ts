@@ -1,4 +1,4 @@
-import { natureOf } from '../fault/catalogue.ts';
+import { traitsOf } from '../fault/catalogue.ts';
 import type { FaultClass, FaultName } from '../model/fault.ts';
 import type { CheckId, Finding } from '../model/finding.ts';
 
@@ -24,13 +24,13 @@ const unconditional: readonly CheckId[] = [
 
 /** Whether a check is asked for after this fault. */
 export function applies(check: CheckId, name: FaultName): boolean {
-  const { class: of, takeover } = natureOf(name);
+  const { class: of, takeover } = traitsOf(name);
   return !suspended[of].includes(check) && !(check === 'promotion' && takeover === 'none');
 }
 
 /** Whether the plan claims that the set-up survives this fault. */
 export function isClaimed(name: FaultName, claims: readonly FaultClass[]): boolean {
-  return claims.includes(natureOf(name).class);
+  return claims.includes(traitsOf(name).class);
 }
 
 /**
@@ -55,7 +55,7 @@ export function withClaims(
 
 /** Whether the fault itself makes this check fail, so that its result decides nothing. */
 export function isByDesign(check: CheckId, name: FaultName): boolean {
-  return natureOf(name).byDesign?.includes(check) ?? false;
+  return traitsOf(name).byDesign?.includes(check) ?? false;
 }
 
 /**

@@ -1,6 +1,6 @@
-import type { PhaseName } from '../model/event/course.ts';
+import type { PhaseName } from '../model/event/lifecycle.ts';
 import type { RunEvent } from '../model/event.ts';
-import { ofKind } from './run-story.ts';
+import { ofKind } from './run-index.ts';
 
 /** When a phase first began or last ended, µs since run start; null when it did not. */
 export function phaseUs(

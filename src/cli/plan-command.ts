@@ -7,7 +7,7 @@ import type { PlanSource } from '../plan/plan-source.ts';
 import { hideChartSecrets } from '../run/evidence/chart-secrets.ts';
 import { redactor } from '../run/evidence/redact.ts';
 import { secretsOf } from '../run/evidence/secrets.ts';
-import { soughtTexts } from '../run/find/found-text.ts';
+import { expectedServerLines } from '../run/find/found-text.ts';
 import { livePlan } from '../run/find/live-plan.ts';
 import { whereOf } from '../run/setup/open-provider.ts';
 import { planFrom } from '../run/setup/plan-from.ts';
@@ -60,7 +60,7 @@ export async function planCommand(
     ...(before === null
       ? [
           '# would look for (what answers there decides):',
-          ...soughtTexts(setup).map((line) => `#   ${line}`),
+          ...expectedServerLines(setup).map((line) => `#   ${line}`),
           '# would apply:',
           ...objects.map((name) => `#   ${name}`),
           ...(now.length > 0 ? ['# as things are now:', ...now.map((line) => `#   ${line}`)] : []),

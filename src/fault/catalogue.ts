@@ -1,6 +1,6 @@
 import type { FaultName, FaultTarget, Prediction } from '../model/fault.ts';
 import type { Timing } from '../topology/topology.ts';
-import type { Fault, Nature } from './fault.ts';
+import type { Fault, FaultTraits } from './fault.ts';
 import { busPartition } from './node/bus-partition.ts';
 import { dns } from './node/dns.ts';
 import { loss } from './node/loss.ts';
@@ -60,7 +60,7 @@ export function findFault(name: FaultName): Fault {
 }
 
 /** What the checker may know of a fault. */
-export const natureOf: (name: FaultName) => Nature = findFault;
+export const traitsOf: (name: FaultName) => FaultTraits = findFault;
 
 /**
  * When a replica is expected to take over, counted from the victim's exit. Null when none can,
@@ -71,7 +71,7 @@ export function promotionAfter(
   targets: readonly FaultTarget[],
   { promotion }: Pick<Timing, 'promotion'>,
 ): Prediction | null {
-  const { class: of, takeover } = natureOf(name);
+  const { class: of, takeover } = traitsOf(name);
   const isMaster = targets.some(({ role }) => role === 'master');
   return isMaster && of === 'one-pod' && takeover !== 'none' ? promotion : null;
 }

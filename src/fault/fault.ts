@@ -110,7 +110,7 @@ export interface Hold {
 }
 
 /** What the checker has to know about a fault. Pure. */
-export interface Nature {
+export interface FaultTraits {
   readonly name: FaultName;
   /** What happened to its victims, as the end of a sentence: `deleted`. */
   readonly victimWas: string;
@@ -149,7 +149,7 @@ export interface Nature {
 }
 
 /** One way of breaking things. Each has a file of its own and is registered in catalogue.ts. */
-export interface Fault extends Nature {
+export interface Fault extends FaultTraits {
   /** What the fault does, in one line; help and documentation use it. */
   readonly summary: string;
   /**

@@ -129,7 +129,7 @@ function masterOfSlot(choice: Choice, slot: number, fault: FaultName): FaultTarg
   const masters = masterTargets(choice);
   if (masters.length > 0 && masters.every(({ slots }) => slots === null)) {
     throw new InfrastructureError(
-      `${fault}: a ${choice.topology.called} has no slots, so nobody is ${aimText(choice)}; aim at master-of:KEY or any-master`,
+      `${fault}: a ${choice.topology.displayName} has no slots, so nobody is ${aimText(choice)}; aim at master-of:KEY or any-master`,
     );
   }
   return masters.find(({ slots }) => slots?.some((range) => coversSlot(range, slot)));

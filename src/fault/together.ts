@@ -1,12 +1,12 @@
 import type { FaultTarget } from '../model/fault.ts';
 import { podUidOf, type WorldState } from '../topology/state.ts';
 import type { Topology } from '../topology/topology.ts';
-import type { Nature } from './fault.ts';
+import type { FaultTraits } from './fault.ts';
 import { noMajorityLeft } from './majority.ts';
 
 /** A fault and those that it hits. */
 interface Hit {
-  readonly fault: Pick<Nature, 'name' | 'takeover'>;
+  readonly fault: Pick<FaultTraits, 'name' | 'takeover'>;
   readonly targets: readonly FaultTarget[];
 }
 

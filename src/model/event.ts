@@ -1,9 +1,9 @@
 import type { CounterEvent } from './event/counter.ts';
-import type { CourseEvent } from './event/course.ts';
 import type { AroundFaultEvent } from './event/fault.ts';
+import type { HarnessEvent } from './event/harness.ts';
 import type { KubeEvent } from './event/kube.ts';
+import type { LifecycleEvent } from './event/lifecycle.ts';
 import type { ServerEvent } from './event/servers.ts';
-import type { WatcherEvent } from './event/watcher.ts';
 
 /**
  * Everything but the requests, on one clock; each event is a line in events.ndjson. The checker
@@ -20,9 +20,9 @@ export type RunEvent = {
 } & EventBody;
 
 export type EventBody =
-  | CourseEvent
+  | LifecycleEvent
   | KubeEvent
   | ServerEvent
   | AroundFaultEvent
   | CounterEvent
-  | WatcherEvent;
+  | HarnessEvent;

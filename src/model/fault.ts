@@ -30,7 +30,7 @@ export const faultNames = [
 ] as const;
 
 /** The fault that a run injects by default. */
-export const usualFault: FaultName = 'master-delete';
+export const defaultFault: FaultName = 'master-delete';
 
 export type FaultName = (typeof faultNames)[number];
 

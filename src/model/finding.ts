@@ -1,4 +1,4 @@
-import type { Sign } from './sign.ts';
+import type { Symptom } from './symptom.ts';
 import type { CheckVerdict } from './verdict.ts';
 
 /** The checks of docs/design/contract.md, in the order of the report. */
@@ -53,7 +53,7 @@ export interface Finding {
    * What the check saw, as data, the worst first. The known cause (`why`) is found from these.
    * Reports do not contain them.
    */
-  readonly signs?: readonly Sign[];
+  readonly symptoms?: readonly Symptom[];
   /** For a failure: its known cause, in a sentence that a newcomer understands. */
   readonly why?: string;
   /** Something worth knowing although the check passed. It becomes one of the report's reasons. */

@@ -42,7 +42,7 @@ export interface Report {
    * Compares masters that were told to stop with masters that were not; null unless the run had
    * both. Old versions left it out.
    */
-  readonly beside?: Beside | null;
+  readonly beside?: StopModeComparison | null;
   /** Digests of the files that the verdict is based on: history, events and nodes/. */
   readonly evidence: readonly EvidenceFile[];
   /** The beginning and end of each phase, ms since run start. */
@@ -51,7 +51,7 @@ export interface Report {
   readonly time: TimeShares;
 }
 
-export interface Beside {
+export interface StopModeComparison {
   /** Masters that got SIGTERM first, as with a Kubernetes delete. */
   readonly graceful: Silence;
   /** Masters that ended without a warning: a kill, or a node without power. */

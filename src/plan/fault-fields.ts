@@ -1,4 +1,4 @@
-import { faultClasses, faultNames, usualFault } from '../model/fault.ts';
+import { defaultFault, faultClasses, faultNames } from '../model/fault.ts';
 import type { FaultStep } from '../model/fault-step.ts';
 import { targetForms } from '../model/target.ts';
 import { choice, duration, flag, integer, listOf, positive, text } from './codec/codec.ts';
@@ -25,8 +25,8 @@ export const faultFields = {
     flag: 'fault',
     placeholder: 'NAME',
     codec: choice(faultNames),
-    defaultText: usualFault,
-    description: `what is done to it (${usualFault}: the master that owns hits)`,
+    defaultText: defaultFault,
+    description: `what is done to it (${defaultFault}: the master that owns hits)`,
     of: (plan) => plan.faults.name,
   },
   hold: {

@@ -1,4 +1,4 @@
-import { type FaultClass, type FaultName, usualFault } from '../model/fault.ts';
+import { defaultFault, type FaultClass, type FaultName } from '../model/fault.ts';
 import type { FaultStep } from '../model/fault-step.ts';
 import type { Plan, ProviderName, TopologyName } from '../model/plan.ts';
 import { roleOf, type TargetSpec, targetText } from '../model/target.ts';
@@ -81,7 +81,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       ...(values.setupSteps && { steps: values.setupSteps }),
     },
     faults: {
-      name: values.fault ?? (assertOnly ? 'none' : usualFault),
+      name: values.fault ?? (assertOnly ? 'none' : defaultFault),
       hold: values.hold ?? 'auto',
       awayMs: values.awayMs ?? null,
       graceSeconds: values.graceSeconds ?? null,
@@ -123,7 +123,11 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
 }
 
 /** The steps of the plan, or the two faults that are to be compared. */
-function stepsGiven({ steps = [], fault = usualFault, beside }: PlanValues): readonly StepValues[] {
+function stepsGiven({
+  steps = [],
+  fault = defaultFault,
+  beside,
+}: PlanValues): readonly StepValues[] {
   return beside === undefined ? steps : [{ fault }, { fault: beside }];
 }
 
@@ -131,7 +135,7 @@ function stepsGiven({ steps = [], fault = usualFault, beside }: PlanValues): rea
 function stepOf(step: StepValues, values: PlanValues): FaultStep {
   const hold = step.hold ?? values.hold ?? 'auto';
   return {
-    fault: step.fault ?? values.fault ?? usualFault,
+    fault: step.fault ?? values.fault ?? defaultFault,
     target: step.target ?? values.target ?? null,
     hold,
     awayMs: step.awayMs ?? (hold === 'auto' ? values.awayMs : undefined) ?? null,

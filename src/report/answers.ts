@@ -1,4 +1,4 @@
-import { natureOf } from '../fault/catalogue.ts';
+import { traitsOf } from '../fault/catalogue.ts';
 import { formatMs } from '../model/duration.ts';
 import type { FaultRecord } from '../model/fault.ts';
 import { masteredShard, silentFromMs } from '../model/fault.ts';
@@ -112,12 +112,12 @@ function whatWasHit(report: Report): Answered {
     const done = [...Map.groupBy(faults, ({ id }) => id).values()];
     return {
       answer,
-      more: done.length === 1 ? natureOf(first.name).victimWas : deedsText(done).toLowerCase(),
+      more: done.length === 1 ? traitsOf(first.name).victimWas : deedsText(done).toLowerCase(),
     };
   }
   return {
     answer: first.target.pod,
-    more: `${victimText(first.target)}, ${natureOf(first.name).victimWas}`,
+    more: `${victimText(first.target)}, ${traitsOf(first.name).victimWas}`,
   };
 }
 

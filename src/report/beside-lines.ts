@@ -1,8 +1,13 @@
 import { formatMs } from '../model/duration.ts';
-import type { Beside, Silence } from '../model/report.ts';
+import type { Silence, StopModeComparison } from '../model/report.ts';
 
 /** Compares a graceful end with an abrupt one, for people. */
-export function besideLines({ graceful, abrupt, hooks, hookMs }: Beside): readonly string[] {
+export function besideLines({
+  graceful,
+  abrupt,
+  hooks,
+  hookMs,
+}: StopModeComparison): readonly string[] {
   const more =
     graceful.totalMs === null || abrupt.totalMs === null ? null : graceful.totalMs - abrupt.totalMs;
   const difference =

@@ -1,5 +1,5 @@
 import type { Evaluation } from '../checker/evaluate.ts';
-import { ofKind } from '../checker/run-story.ts';
+import { ofKind } from '../checker/run-index.ts';
 import type { RunEvent } from '../model/event.ts';
 import { checkIds } from '../model/finding.ts';
 import type { Plan } from '../model/plan.ts';

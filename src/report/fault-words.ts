@@ -1,4 +1,4 @@
-import { natureOf } from '../fault/catalogue.ts';
+import { traitsOf } from '../fault/catalogue.ts';
 import type { FaultRecord, FaultTarget, RecoveryMode } from '../model/fault.ts';
 import { masteredShard } from '../model/fault.ts';
 
@@ -34,7 +34,7 @@ export function deedText(victims: readonly FaultRecord[]): string {
       : pods.length <= fewPods
         ? pods.join(' and ')
         : `${pods.length} pods`;
-  return `${who} ${natureOf(first.name).victimWas}`;
+  return `${who} ${traitsOf(first.name).victimWas}`;
 }
 
 /** Several faults: `Master deleted 5 times`, `Pods frozen twice and killed`; two of two kinds each with its victims. */
@@ -48,7 +48,7 @@ export function deedsText(faults: readonly (readonly FaultRecord[])[]): string {
   const [role, ...more] = new Set(faults.flat().map(({ target }) => target.role));
   const who = role !== undefined && more.length === 0 ? roles[role] : 'Pods';
   const deeds = [...kinds].map(
-    ([name, { length }]) => `${natureOf(name).victimWas}${timesText(length)}`,
+    ([name, { length }]) => `${traitsOf(name).victimWas}${timesText(length)}`,
   );
   return `${who} ${deeds.join(' and ')}`;
 }

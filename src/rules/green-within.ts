@@ -12,18 +12,18 @@ type Asked = Pick<AssertPlan, 'greenWithinMs'>;
 
 /**
  * How long a set-up may take to form, and then to be whole, before the first fault; ms, not
- * counting standstills.
+ * counting stalls.
  */
 export function formedWithinMs({ greenWithinMs }: Asked, { podMs }: { podMs: number }): number {
   return greenWithinMs ?? formMs + podMs;
 }
 
 /**
- * How long after the release everything may take to be green again; ms, not counting standstills.
+ * How long after the release everything may take to be green again; ms, not counting stalls.
  * The plan decides, or else the topology's own deadline plus the time that so many pods may take to
  * start by their probes.
  */
-export function greenAgainWithinMs(
+export function recoveredWithinMs(
   { greenWithinMs }: Asked,
   timing: { readonly recoveryMs: number },
   allowance: StartAllowance,

@@ -13,7 +13,7 @@ const mostTellingMs = 60_000;
  * How long a victim must stay away after its replica's promotion, ms, so that an outage which only its return ends is
  * longer than the budget, however early the promotion was. Null when there is no budget.
  */
-export function tellingAwayMs(
+export function minimumDowntimeMs(
   promotion: Prediction | null,
   plannedBudgetMs: number | null,
 ): number | null {

@@ -1,17 +1,17 @@
 import type { KubeObject } from '../model/kube-object.ts';
 import type { Plan, ProviderName } from '../model/plan.ts';
 import type { Provider } from '../provider/provider.ts';
-import { isAnswer, realEnd, recordEnd } from './early-end.ts';
+import { InsufficientLoad, type RunContext } from './context.ts';
+import { isRunOutcome, recordEnd, rootCauseOfEnd } from './early-end.ts';
 import { collectLogs } from './evidence/collect-logs.ts';
 import type { Records } from './evidence/records.ts';
 import { phase } from './phase.ts';
 import type { PreparedRun } from './prepare-run.ts';
 import type { ProviderContext, RunOptions } from './run-options.ts';
+import { runScenario } from './scenario.ts';
 import { partOfPod } from './setup/servers/part.ts';
 import type { Setup } from './setup/setup.ts';
 import { afterSteps } from './setup/steps/after-steps.ts';
-import { type Stage, TooLittleLoad } from './stage.ts';
-import { tellStory } from './story.ts';
 import { type Journal, openJournal } from './undo/journal.ts';
 
 /** How far a run got, whatever ended it. */
@@ -29,7 +29,7 @@ export interface Attempt {
 }
 
 /** Opens the provider and tells the story there. Never throws: what ended it is in the result. */
-export async function attemptStory(
+export async function attemptScenario(
   options: RunOptions,
   { plan, setup, steps }: PreparedRun,
   records: Records,
@@ -45,34 +45,34 @@ export async function attemptStory(
     const chose = (name: ProviderName) => {
       attempt.chosen = name;
     };
-    const context = {
+    const providerContext = {
       ...contextOf(plan, setup),
       undo,
       signal,
       chose,
       log: (line: string) => progress.status(line),
     };
-    const provider = await phase(records, 'provision', () => options.openProvider(context));
+    const provider = await phase(records, 'provision', () => options.openProvider(providerContext));
     attempt.provider = provider;
     const means = { recorder, progress, folder, history, redact, onWriteFailure, clock, signal };
-    let stage: Stage = { plan, runId, setup, provider, ...means };
+    let context: RunContext = { plan, runId, setup, provider, ...means };
     try {
       if (steps !== null) {
         const search = { signal: options.signal };
-        stage = await phase(stage, 'steps', () => afterSteps(stage, steps, where, search));
-        Object.assign(attempt, { plan: stage.plan, setup: stage.setup });
-        records.hideSecretsOf(stage.setup);
+        context = await phase(context, 'steps', () => afterSteps(context, steps, where, search));
+        Object.assign(attempt, { plan: context.plan, setup: context.setup });
+        records.hideSecretsOf(context.setup);
       }
-      await tellStory(stage);
+      await runScenario(context);
     } catch (error) {
-      throw await realEnd(error, stage);
+      throw await rootCauseOfEnd(error, context);
     } finally {
       // The logs must be collected first, because they are gone with the pods.
-      if (!records.disk.aborted) await collectLogs(stage);
+      if (!records.disk.aborted) await collectLogs(context);
     }
   } catch (error) {
-    attempt.failure = isAnswer(error) ? null : error;
-    if (!records.disk.aborted || error instanceof TooLittleLoad) recordEnd(error, records);
+    attempt.failure = isRunOutcome(error) ? null : error;
+    if (!records.disk.aborted || error instanceof InsufficientLoad) recordEnd(error, records);
   }
   return attempt;
 }

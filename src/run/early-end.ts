@@ -1,11 +1,11 @@
 import { describeError } from '../model/errors.ts';
-import type { Wrong } from '../model/wrong.ts';
+import type { Violation } from '../model/violation.ts';
+import { InsufficientLoad, NoCounterFound, type RunContext, SetupBroken } from './context.ts';
 import { withScriptCause } from './setup/start/script-cause.ts';
-import { NothingToCount, SetupBroken, type Stage, TooLittleLoad } from './stage.ts';
 
 /** Whether the story ended early for a reason that is itself a result. */
-export function isAnswer(error: unknown): boolean {
-  return [SetupBroken, NothingToCount, TooLittleLoad].some((kind) => error instanceof kind);
+export function isRunOutcome(error: unknown): boolean {
+  return [SetupBroken, NoCounterFound, InsufficientLoad].some((kind) => error instanceof kind);
 }
 
 /**
@@ -13,11 +13,16 @@ export function isAnswer(error: unknown): boolean {
  * the last list of pods goes stale, so a wait that failed is a result only if that server still answers.
  * @returns the provider's error if it does not; else `error`
  */
-export async function realEnd(
+export async function rootCauseOfEnd(
   error: unknown,
-  { provider, signal, setup, recorder }: Pick<Stage, 'provider' | 'signal' | 'setup' | 'recorder'>,
+  {
+    provider,
+    signal,
+    setup,
+    recorder,
+  }: Pick<RunContext, 'provider' | 'signal' | 'setup' | 'recorder'>,
 ): Promise<unknown> {
-  if (!isAnswer(error)) return error;
+  if (!isRunOutcome(error)) return error;
   const pods = [...recorder.world.pods.values()].map(({ pod }) => pod);
   return provider.list('Pod', null, signal).then(
     () => (error instanceof SetupBroken ? withScriptCause(error, setup.objects, pods) : error),
@@ -26,21 +31,23 @@ export async function realEnd(
 }
 
 /** The violations behind the error, where they are known. */
-function wrongOf(error: unknown): { readonly wrong?: readonly Wrong[] } {
-  return error instanceof SetupBroken && error.wrong.length > 0 ? { wrong: error.wrong } : {};
+function wrongOf(error: unknown): { readonly wrong?: readonly Violation[] } {
+  return error instanceof SetupBroken && error.violations.length > 0
+    ? { wrong: error.violations }
+    : {};
 }
 
 function endOf(error: unknown): 'broken' | 'uncountable' | 'infrastructure' {
   if (error instanceof SetupBroken) return 'broken';
-  return error instanceof NothingToCount ? 'uncountable' : 'infrastructure';
+  return error instanceof NoCounterFound ? 'uncountable' : 'infrastructure';
 }
 
 /** Records why the story ended early. */
 export function recordEnd(
   error: unknown,
-  { recorder, progress }: Pick<Stage, 'recorder' | 'progress'>,
+  { recorder, progress }: Pick<RunContext, 'recorder' | 'progress'>,
 ): void {
-  if (error instanceof TooLittleLoad) {
+  if (error instanceof InsufficientLoad) {
     recorder.record({ kind: 'note', text: error.message });
     progress.say(error.message);
     return;

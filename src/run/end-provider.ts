@@ -1,8 +1,8 @@
 import { describeError } from '../model/errors.ts';
 import type { Verdict } from '../model/verdict.ts';
 import type { Provider } from '../provider/provider.ts';
+import type { RunContext } from './context.ts';
 import { phase } from './phase.ts';
-import type { Stage } from './stage.ts';
 
 /**
  * Ends what the run started, or keeps it where the plan says so; an interrupted run is kept only
@@ -12,7 +12,12 @@ import type { Stage } from './stage.ts';
 export async function endProvider(
   provider: Provider | null,
   verdict: Verdict,
-  { plan, signal, recorder, progress }: Pick<Stage, 'plan' | 'signal' | 'recorder' | 'progress'>,
+  {
+    plan,
+    signal,
+    recorder,
+    progress,
+  }: Pick<RunContext, 'plan' | 'signal' | 'recorder' | 'progress'>,
 ): Promise<string | null> {
   if (provider === null) return null;
   const keep =

@@ -2,8 +2,8 @@ import { type Evaluation, type JoinedEvidence, joinEvidence, judge } from '../ch
 import type { History, HistoryBuilder } from '../checker/history.ts';
 import { describeError } from '../model/errors.ts';
 import type { EventBody } from '../model/event.ts';
-import { topologyNow } from './setup/start/recognise.ts';
-import type { Stage } from './stage.ts';
+import type { RunContext } from './context.ts';
+import { topologyNow } from './setup/start/detect-topology.ts';
 
 /** The verdict on everything recorded so far. */
 export interface Judgement {
@@ -20,7 +20,7 @@ export interface Judgement {
  * the verdict too.
  */
 export function openJudgement(
-  { plan, setup, recorder }: Pick<Stage, 'plan' | 'setup' | 'recorder'>,
+  { plan, setup, recorder }: Pick<RunContext, 'plan' | 'setup' | 'recorder'>,
   history: HistoryBuilder,
   disk: AbortSignal,
 ): Judgement {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Plan } from '../model/plan.ts';
 import { systemClock } from '../platform/clock.ts';
 import { keepYoungGenerationSmall } from '../platform/memory.ts';
-import { refuseIncapable } from './fault/fault-needs.ts';
+import { refuseUnsupportedFault } from './fault/fault-needs.ts';
 import { runPlan } from './run.ts';
 import type { RunResult } from './run-options.ts';
 import { chooseProvider, openProvider, whereOf } from './setup/open-provider.ts';
@@ -57,7 +57,7 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<RunRes
       const name = await chooseProvider(plan, signal);
       context.chose(name);
       progress.say(`provider ${name}`);
-      refuseIncapable(plan, name);
+      refuseUnsupportedFault(plan, name);
       return openProvider(name, plan, { runId, stateDir }, context);
     },
   });

@@ -1,5 +1,5 @@
 import type { Plan } from '../model/plan.ts';
-import { withoutIdleHolds } from './fault/fault-needs.ts';
+import { withoutUnsupportedHolds } from './fault/fault-needs.ts';
 import type { RunOptions } from './run-options.ts';
 import { prepareSetup } from './setup/prepare.ts';
 import { serversIn } from './setup/servers/redis-service.ts';
@@ -21,5 +21,5 @@ export async function prepareRun({ plan, runId, where, signal }: RunOptions): Pr
   const { steps, setup } = plan.setup.steps
     ? await prepareSteps(plan, runId, where, { signal })
     : { steps: null, setup: await prepareSetup(plan, runId, where, { signal }) };
-  return { steps, setup, ...withoutIdleHolds(plan, serversIn(setup.objects)) };
+  return { steps, setup, ...withoutUnsupportedHolds(plan, serversIn(setup.objects)) };
 }

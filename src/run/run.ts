@@ -1,5 +1,5 @@
 import { InterruptedError } from '../model/errors.ts';
-import { attemptStory } from './attempt.ts';
+import { attemptScenario } from './attempt.ts';
 import { conclude } from './conclude.ts';
 import { openRecords } from './evidence/records.ts';
 import { checkReportFolder } from './evidence/report-folder.ts';
@@ -22,7 +22,7 @@ export async function runPlan(options: RunOptions): Promise<RunResult> {
     records.recorder.record({ kind: 'note', text: prepared.remark });
     records.progress.say(prepared.remark);
   }
-  const attempt = await attemptStory(options, prepared, records, signal);
+  const attempt = await attemptScenario(options, prepared, records, signal);
   return conclude(options, attempt, records, signal);
 }
 

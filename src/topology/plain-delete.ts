@@ -1,11 +1,11 @@
 import type { RunEvent } from '../model/event.ts';
-import { usualFault } from '../model/fault.ts';
+import { defaultFault } from '../model/fault.ts';
 import { faultId, leastFaults } from '../model/fault-step.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Topology } from './topology.ts';
 
 /** Whether a plain delete may bring the server back without all of its data; by its pod's uid. */
-export function forgetful(
+export function losesDataOnRestart(
   events: readonly RunEvent[],
   inFault: string,
   uid: string | null = null,
@@ -35,12 +35,13 @@ export function plainDelete(
 ): number | null {
   const { name, hold, failovers, steps = [], minutes = null } = faults;
   if (setup.existing) return null;
-  const isUsual = name === usualFault && hold === 'auto' && failovers === null && minutes === null;
+  const isUsual =
+    name === defaultFault && hold === 'auto' && failovers === null && minutes === null;
   if (!isUsual || steps.length > 0) return null;
   if (topology.timing(topology.defaults).promotion === null) return null;
   // Versions that did not record it held every victim.
   const isKnown = events.some((event) => event.kind === 'snapshot' && event.mayForget === true);
-  if (!isKnown || !forgetful(events, faultId(1))) return null;
+  if (!isKnown || !losesDataOnRestart(events, faultId(1))) return null;
   return topology.failovers > 1 ? 1 : 2;
 }
 

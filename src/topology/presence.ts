@@ -1,7 +1,7 @@
 import type { PodState } from '../model/pod.ts';
 import type { NodeView } from '../model/view.ts';
-import type { PresenceWrong } from '../model/wrong.ts';
-import type { Violation } from './state.ts';
+import type { PresenceViolation } from '../model/violation.ts';
+import type { CheckViolation } from './state.ts';
 import type { Expectation } from './topology.ts';
 
 /** The live pods at one instant, split by whether the observer has an answer from them. */
@@ -20,8 +20,8 @@ export interface Presence {
 export function presenceViolations(
   presence: Presence,
   { ids }: Pick<Expectation, 'ids'>,
-): Violation[] {
-  const found: Violation[] = [];
+): CheckViolation[] {
+  const found: CheckViolation[] = [];
   const there = new Set(presence.standsFor.values());
   for (const name of ids.keys()) {
     if (!there.has(name)) found.push(absence('RDY', name, { kind: 'pod-missing', pod: name }));
@@ -44,7 +44,11 @@ export function presenceViolations(
  * The violation for a server without an answer. `called` is the name of its pod, or of the server
  * within it.
  */
-export function unseenViolation(called: string, view: NodeView | null, ready: boolean): Violation {
+export function unseenViolation(
+  called: string,
+  view: NodeView | null,
+  ready: boolean,
+): CheckViolation {
   if (view === null) return absence('UNKNOWN', called, { kind: 'never-seen', server: called });
   const { status } = view;
   const error = view.error ?? null;
@@ -63,7 +67,7 @@ export function unseenViolation(called: string, view: NodeView | null, ready: bo
 function absence(
   code: 'RDY' | 'NRDY' | 'UNSEEN' | 'UNKNOWN',
   pod: string,
-  wrong: PresenceWrong,
-): Violation {
+  wrong: PresenceViolation,
+): CheckViolation {
   return { check: 'topology-converged', code, pod, wrong };
 }

@@ -4,7 +4,7 @@ import type { RunEvent } from '../model/event.ts';
 import type { CheckId } from '../model/finding.ts';
 import type { PodState } from '../model/pod.ts';
 import type { NodeView } from '../model/view.ts';
-import type { Wrong } from '../model/wrong.ts';
+import type { Violation } from '../model/violation.ts';
 
 /**
  * The state of all pods and servers at one instant, computed from the events alone. The run and the
@@ -33,10 +33,10 @@ export interface WorldState {
 }
 
 /**
- * Something that is wrong at one instant, for one check. It is data; only wrongText turns it into
+ * Something that is wrong at one instant, for one check. It is data; only violationText turns it into
  * words. An instant without violations is "all green".
  */
-export interface Violation {
+export interface CheckViolation {
   readonly check: CheckId;
   /**
    * The invariant that is violated.
@@ -71,7 +71,7 @@ export interface Violation {
     | 'ENDPOINT';
   /** The pod that showed it; null when it is about the whole set-up. */
   readonly pod: string | null;
-  readonly wrong: Wrong;
+  readonly wrong: Violation;
   /** Two owners at once. When that lasts, it is worse than an outage. */
   readonly contradiction?: true;
 }
@@ -80,7 +80,7 @@ export interface Violation {
  * Whether the violation is about the servers themselves. A Service that leads past the master does
  * not stop a fault: it can be wrong before the fault, and is judged after it.
  */
-export function isOfServers({ code }: Violation): boolean {
+export function isOfServers({ code }: CheckViolation): boolean {
   return code !== 'ENDPOINT';
 }
 

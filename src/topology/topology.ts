@@ -5,8 +5,8 @@ import type { CheckId, Finding } from '../model/finding.ts';
 import type { TopologyName } from '../model/plan.ts';
 import type { PodState } from '../model/pod.ts';
 import type { NodeView } from '../model/view.ts';
-import type { Wrong } from '../model/wrong.ts';
-import type { Violation, WorldState } from './state.ts';
+import type { Violation } from '../model/violation.ts';
+import type { CheckViolation, WorldState } from './state.ts';
 
 /** Servers that hold the same data; one of them, the master, takes the writes. */
 export interface Shard {
@@ -105,7 +105,7 @@ export interface Settings {
 }
 
 /** What the run saw of one fault; the evidence and the details of a check come from it. */
-export interface Looked {
+export interface FaultObservation {
   readonly id: string;
   readonly targets: readonly FaultTarget[];
   /** The victims were kept down, and not only deleted. */
@@ -122,9 +122,9 @@ export interface StructuralCheck {
   /** Whether the set-up has anything for this check to judge; left out: always. */
   applies?(expectation: Expectation): boolean;
   /** Facts that a person can verify when the check is green. */
-  evidence(looked: Pick<Looked, 'after' | 'expectation'>): readonly string[];
+  evidence(observation: Pick<FaultObservation, 'after' | 'expectation'>): readonly string[];
   /** Something worth a remark although the check is green; null when there is nothing. */
-  note?(looked: Pick<Looked, 'after' | 'expectation'>): string | null;
+  note?(observation: Pick<FaultObservation, 'after' | 'expectation'>): string | null;
 }
 
 /** Whether the set-up has formed, with what was seen last, for a wait. */
@@ -137,13 +137,13 @@ export interface Formed {
 export interface Topology {
   readonly names: readonly TopologyName[];
   /** Its name within a sentence: `cluster`, `Sentinel set-up`. */
-  readonly called: string;
+  readonly displayName: string;
   /** How many faults a run injects when nobody says how many. */
   readonly failovers: number;
   /** The structural checks that this topology has, in the order of the report. */
   readonly checks: readonly StructuralCheck[];
   /** Those that can also judge a set-up which is only looked at. */
-  readonly standing: readonly CheckId[];
+  readonly assertOnlyChecks: readonly CheckId[];
 
   /** Whether the servers' answers fit this topology. */
   recognise(world: WorldState): boolean;
@@ -155,11 +155,11 @@ export interface Topology {
    * What is missing before a fault although the servers agree: a master, or a replica that could
    * take over.
    */
-  lacking(world: WorldState): readonly Wrong[];
+  unmetPreconditions(world: WorldState): readonly Violation[];
   /** Records what the set-up is now, to compare it with later. */
   expect(world: WorldState): Expectation;
   /** Everything that is wrong at one instant. */
-  violations(world: WorldState, expectation: Expectation): Violation[];
+  violations(world: WorldState, expectation: Expectation): CheckViolation[];
   shards(world: WorldState): readonly Shard[];
 
   /** A key that starts with the prefix and belongs to the shard. */
@@ -194,7 +194,7 @@ export interface Topology {
   /** Why the server is not what the run took it for, judged by its own answer; null when it is. */
   contradiction(view: NodeView, target: FaultTarget): string | null;
   /** What this server thinks of a target that is gone: nothing yet, suspected, or failed. */
-  moment(
+  failureState(
     view: NodeView,
     target: FaultTarget,
     /** The state right before the fault; it tells whose address an unknown one was. */
@@ -204,14 +204,14 @@ export interface Topology {
    * The uid of the pod that this watcher names as master of a shard; null when it names none, or
    * only servers have a say.
    */
-  named(view: NodeView, shard: string, before: WorldState): string | null;
+  namedMaster(view: NodeView, shard: string, before: WorldState): string | null;
   /** The epoch that each election raises; null when the view shows none. */
   electionEpoch(view: NodeView): number | null;
   /** How long after a promotion every server has learned the epoch of the election, ms. */
   readonly epochLagMs: number;
   /** Whether the target's storage came back with it and was of a kind that keeps data. */
   storage(
-    looked: Looked,
+    observation: FaultObservation,
     target: FaultTarget,
     before: SnapshotEvent | null,
   ): 'yes' | 'no' | 'unknown';
@@ -242,13 +242,25 @@ export interface Topology {
    */
   seeds(world: WorldState, key?: string): readonly Seed[];
   /** The set-up's settings as its servers or files told them; null when nobody did. */
-  told(events: readonly RunEvent[], world: WorldState, uids?: readonly string[]): Settings | null;
+  readSettings(
+    events: readonly RunEvent[],
+    world: WorldState,
+    uids?: readonly string[],
+  ): Settings | null;
   timing(settings: Settings): Timing;
   /** The settings that are assumed when nobody told them. */
   readonly defaults: Settings;
 
   /** Adds to a finding what only this topology knows, such as files on disk and notes. */
-  refine(finding: Finding, looked: Looked, snapshots: readonly SnapshotEvent[]): Finding;
+  refine(
+    finding: Finding,
+    observation: FaultObservation,
+    snapshots: readonly SnapshotEvent[],
+  ): Finding;
   /** What a green result of this check would need and nobody looked at. */
-  unread(id: CheckId, looked: Looked, snapshots: readonly SnapshotEvent[]): readonly string[];
+  missingEvidence(
+    id: CheckId,
+    observation: FaultObservation,
+    snapshots: readonly SnapshotEvent[],
+  ): readonly string[];
 }

@@ -1,4 +1,4 @@
-import { comeBackLater, type Operation, type Outcome } from '../model/operation.ts';
+import { type Operation, type Outcome, serviceUnavailable } from '../model/operation.ts';
 
 /** How one request ended: the part of an Operation that the answer determines. */
 export type HttpAnswer = Pick<Operation, 'outcome' | 'value' | 'error' | 'node'>;
@@ -31,7 +31,7 @@ export function classifyAnswer(
       : { outcome, value, error: null, node };
   }
   const isLater = status === 503 && headers['retry-after'] !== undefined;
-  const error = one(headers['x-error']) ?? (isLater ? comeBackLater : `http-${status}`);
+  const error = one(headers['x-error']) ?? (isLater ? serviceUnavailable : `http-${status}`);
   return { outcome, value: null, error, node };
 }
 

@@ -1,4 +1,4 @@
-import type { GeneratorEvent } from '../model/event/watcher.ts';
+import type { GeneratorEvent } from '../model/event/harness.ts';
 import { notSent, type Operation } from '../model/operation.ts';
 import type { HttpAnswer } from './http-answer.ts';
 import type { HttpTarget } from './http-target.ts';

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { judgeStored } from '../../src/cli/check-command.ts';
-import { lostUs, standstills } from '../../src/rules/standstill.ts';
+import { hostStalls, stalledUs } from '../../src/rules/host-stall.ts';
 import { type Berth, takeBerth } from '../support/machine/berth.ts';
 import { openWorkspace, readReport, startTool } from '../support/run-tool.ts';
 import { acceptable, startBusyLoops, starvedSetUps } from '../support/starvation.ts';
@@ -9,7 +9,7 @@ import { acceptable, startBusyLoops, starvedSetUps } from '../support/starvation
 /**
  * Goal: on a machine with far too little CPU a healthy set-up is never red and a broken one never green.
  * Method: six runs on embedded at the same time, beside eight busy loops; nobody else has the machine
- * meanwhile. What each run says of its own standstills is its evidence, so `check` must agree.
+ * meanwhile. What each run says of its own stalls is its evidence, so `check` must agree.
  */
 let berth: Berth;
 let loops: Disposable;
@@ -40,7 +40,7 @@ async function runOnce(flags: readonly string[], seed: string) {
   try {
     const { report, events } = readReport(workspace.reportDir);
     const { verdict } = report;
-    const stillUs = lostUs(standstills(events), 0, Number.POSITIVE_INFINITY);
+    const stillUs = stalledUs(hostStalls(events), 0, Number.POSITIVE_INFINITY);
     const again = judgeStored(workspace.reportDir).verdict;
     return {
       verdict: again === verdict ? verdict : `${verdict}, ${again} by check`,

@@ -109,7 +109,7 @@ test('what is true of one topology only stays in its folder: the catalogue and t
   const wrong = own.filter(({ from, to }) => {
     const folder = dirname(to);
     return (
-      /^topology\/(?!wrong-text$)./.test(folder) && // words for all of them
+      /^topology\/(?!violation-text$)./.test(folder) && // words for all of them
       dirname(from) !== folder &&
       !['topology/catalogue.ts', 'topology/form.ts'].includes(from)
     );
@@ -193,10 +193,10 @@ test('nobody reads what people are told: causes go by signs', () => {
     .filter((file) => literal.test(readFileSync(join(root, file), 'utf8')));
   expect(readers.sort()).toEqual([
     'checker/counter/one-owner.ts',
-    'checker/counter/starved-read.ts',
+    'checker/counter/stalled-read.ts',
     'checker/explain/addresses.ts',
     'checker/explain/full-servers.ts',
-    'checker/structure/start-signs.ts',
+    'checker/structure/start-symptoms.ts',
   ]);
 });
 

@@ -1,6 +1,6 @@
 import { formatMs } from '../../model/duration.ts';
-import type { FaultStory, RunStory } from '../run-story.ts';
-import type { AwayMoments } from './outage/away.ts';
+import type { IndexedFault, RunIndex } from '../run-index.ts';
+import type { VictimDowntime } from './outage/victim-downtime.ts';
 
 /**
  * The number of failed elections between a fault and a promotion. A replica that stands for
@@ -11,8 +11,13 @@ import type { AwayMoments } from './outage/away.ts';
  * promoted server says that it is a master.
  */
 function failedElections(
-  { events, topology }: Pick<RunStory, 'events' | 'topology'>,
-  { before, beginUs, endUs, targets }: Pick<FaultStory, 'before' | 'beginUs' | 'endUs' | 'targets'>,
+  { events, topology }: Pick<RunIndex, 'events' | 'topology'>,
+  {
+    before,
+    beginUs,
+    endUs,
+    targets,
+  }: Pick<IndexedFault, 'before' | 'beginUs' | 'endUs' | 'targets'>,
   promotedUs: number,
 ): number {
   const known = [...before.views.values(), ...before.sentinels.values()].flatMap(
@@ -38,14 +43,14 @@ function failedElections(
  * explains.
  */
 export function electionsText(
-  story: RunStory,
-  fault: FaultStory,
-  { promotedUs }: AwayMoments,
+  run: RunIndex,
+  fault: IndexedFault,
+  { promotedUs }: VictimDowntime,
   explains: (givenMs: number) => boolean,
 ): string | null {
-  if (story.plan.assert.outageBudgetMs !== null || promotedUs === null) return null;
-  const failed = failedElections(story, fault, promotedUs);
-  const givenMs = failed * story.timing.failedElectionMs;
+  if (run.plan.assert.outageBudgetMs !== null || promotedUs === null) return null;
+  const failed = failedElections(run, fault, promotedUs);
+  const givenMs = failed * run.timing.failedElectionMs;
   if (failed === 0 || !explains(givenMs)) return null;
   const elections = failed === 1 ? 'one election' : `${failed} elections`;
   return `${elections} failed before a replica was promoted, which takes up to ${formatMs(givenMs)} longer; --outage-budget sets how long it may take`;

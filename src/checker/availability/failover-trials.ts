@@ -5,7 +5,7 @@ import type { FailoverTrials } from '../../model/report.ts';
 import type { KeyAccount } from '../counter/accounting.ts';
 import type { Losses } from '../counter/loss/losses.ts';
 import type { OpIndex } from '../history.ts';
-import type { FaultStory, RunStory } from '../run-story.ts';
+import type { IndexedFault, RunIndex } from '../run-index.ts';
 import { longestGaps, outageSpan } from './outage/longest-gaps.ts';
 import { stageSamples } from './stages.ts';
 
@@ -23,27 +23,27 @@ interface Counted {
  * does.
  */
 export function failoverTrials(
-  story: RunStory,
+  run: RunIndex,
   { accounts, losses }: Counted,
   findings: readonly Finding[],
   records: readonly FaultRecord[] = [],
 ): FailoverTrials {
   const of = (id: string) => findings.filter(({ faultId }) => faultId === id);
-  const landed = story.faults.filter(({ id }) => has(of(id), 'fault-landed', 'pass'));
+  const landed = run.faults.filter(({ id }) => has(of(id), 'fault-landed', 'pass'));
   const deciding = findings.filter(({ expectedRed }) => expectedRed !== true);
   const whole = deciding.filter(({ faultId }) => faultId === undefined);
-  const own = ({ id }: FaultStory) =>
+  const own = ({ id }: IndexedFault) =>
     deciding.filter(
-      ({ faultId }) => faultId !== undefined && areTogether(story.plan.faults, faultId, id),
+      ({ faultId }) => faultId !== undefined && areTogether(run.plan.faults, faultId, id),
     );
-  const blamed = blame(story, { accounts, losses }, whole);
+  const blamed = blame(run, { accounts, losses }, whole);
   const red = landed.filter((fault) => blamed.faults.has(fault.id) || own(fault).some(isRed));
   const good = whole.some(isUndecided)
     ? []
     : landed.filter((fault) => !red.includes(fault) && !own(fault).some(isUndecided));
   const reds = Math.min(landed.length, red.length + (blamed.nobody ? 1 : 0));
   const lossy = faultsOf(
-    story,
+    run,
     accounts.flatMap(({ lost }) => lost),
   );
   // Without a ledger a failed check shows a loss, but not which failover caused it.
@@ -57,7 +57,7 @@ export function failoverTrials(
     lossy: { count: lossyCount, of: counted ? landed.length : lossyCount },
     outagesMs: landed
       .filter(({ id }) => !has(of(id), 'outage-within-budget', 'inconclusive'))
-      .map((fault) => outageMs(story, fault)),
+      .map((fault) => outageMs(run, fault)),
     stages: stageSamples(records.filter((record) => landed.some(({ id }) => id === record.id))),
   };
 }
@@ -78,13 +78,11 @@ function has(
  * shows no time.
  */
 function blame(
-  story: RunStory,
+  run: RunIndex,
   counted: Counted,
   whole: readonly Finding[],
 ): { readonly faults: ReadonlySet<string>; readonly nobody: boolean } {
-  const shown = whole
-    .filter(isRed)
-    .map((finding) => faultsOf(story, shownBy(story, finding, counted)));
+  const shown = whole.filter(isRed).map((finding) => faultsOf(run, shownBy(run, finding, counted)));
   return {
     faults: new Set(shown.flatMap((ids) => [...ids])),
     nobody: shown.some((ids) => ids.size === 0),
@@ -93,7 +91,7 @@ function blame(
 
 /** The requests that show a failure of the whole run; empty when it is not about requests. */
 function shownBy(
-  story: RunStory,
+  run: RunIndex,
   { id }: Finding,
   { accounts, losses }: Counted,
 ): readonly OpIndex[] {
@@ -101,10 +99,10 @@ function shownBy(
   if (id !== 'counter-continuity' && id !== 'linearizable') return [];
   const { allowed, forbidden } = losses;
   // One for each fault, or the many deep drops of one would hide those of another.
-  const shown = new Set<FaultStory | undefined>();
+  const shown = new Set<IndexedFault | undefined>();
   const drops = accounts.flatMap(({ stale }) =>
-    stale.deepest(story.faults.length, ({ earlier, operation }) => {
-      const fault = faultOf(story, operation);
+    stale.deepest(run.faults.length, ({ earlier, operation }) => {
+      const fault = faultOf(run, operation);
       const isLeftOut = allowed.has(earlier) || allowed.has(operation) || shown.has(fault);
       if (!isLeftOut) shown.add(fault);
       return isLeftOut;
@@ -121,19 +119,19 @@ function shownBy(
  * The faults during which these requests ended. Requests shortly before the first fault belong to
  * it.
  */
-function faultsOf(story: RunStory, indices: readonly OpIndex[]): ReadonlySet<string> {
-  return new Set(indices.flatMap((index) => faultOf(story, index)?.id ?? []));
+function faultsOf(run: RunIndex, indices: readonly OpIndex[]): ReadonlySet<string> {
+  return new Set(indices.flatMap((index) => faultOf(run, index)?.id ?? []));
 }
 
-function faultOf({ faults, history }: RunStory, index: OpIndex): FaultStory | undefined {
+function faultOf({ faults, history }: RunIndex, index: OpIndex): IndexedFault | undefined {
   const endUs = history.endUs[index] ?? 0;
   // A fault may lose a write that came a moment earlier, because the replica did not have it yet.
   return faults.find((fault) => fault.endUs >= endUs) ?? faults.at(-1);
 }
 
-function outageMs(story: RunStory, fault: FaultStory): number {
-  const span = outageSpan(story, fault);
+function outageMs(run: RunIndex, fault: IndexedFault): number {
+  const span = outageSpan(run, fault);
   if (span === null) return 0;
-  const gaps = longestGaps(story, span.fromUs, span.toUs).map(({ fromUs, toUs }) => toUs - fromUs);
+  const gaps = longestGaps(run, span.fromUs, span.toUs).map(({ fromUs, toUs }) => toUs - fromUs);
   return Math.round(Math.max(0, ...gaps) / 1000);
 }

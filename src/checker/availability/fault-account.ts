@@ -2,27 +2,27 @@ import { type FaultRecord, type FaultTarget, masteredShard } from '../../model/f
 import type { Finding } from '../../model/finding.ts';
 import { successorOf } from '../../topology/successor.ts';
 import type { KeyAccount } from '../counter/accounting.ts';
-import { culprits } from '../counter/culprits.ts';
+import { faultsCausingRollback } from '../counter/rollback-faults.ts';
 import { applies } from '../expectations.ts';
+import { spanAt } from '../guards/coverage.ts';
 import { landedFinding } from '../guards/landed.ts';
 import { loadFinding } from '../guards/load.ts';
-import { spanAt } from '../guards/proof.ts';
-import { type FaultStory, inForceWith, ofKind, type RunStory } from '../run-story.ts';
+import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+import { withBystanders } from '../structure/bystanders.ts';
 import { convergenceFindings, type Recovery, recoveryOf } from '../structure/convergence.ts';
 import { withPlainClients } from '../structure/plain-clients.ts';
-import { withUntouched } from '../structure/untouched.ts';
 import { withMemoryNote } from './memory-note.ts';
 import { withOpenEnd } from './outage/open-end.ts';
 import { outageFinding } from './outage/outage.ts';
+import { withPersistentErrors } from './outage/persistent-errors.ts';
 import { neverServedAgain } from './outage/served-again.ts';
-import { withTurnedAway } from './outage/turned-away.ts';
 import { predictionOf, promotionFinding } from './promotion.ts';
 import { modeOf } from './recovery-mode.ts';
 import { type Moments, momentsOf, timelineOf } from './timeline.ts';
 
 /** Everything that the report says about one fault. */
 export interface FaultAccount {
-  readonly fault: FaultStory;
+  readonly fault: IndexedFault;
   readonly recovery: Recovery;
   readonly victims: readonly Victim[];
   readonly findings: readonly Finding[];
@@ -36,23 +36,23 @@ interface Victim {
 }
 
 export function faultAccounts(
-  story: RunStory,
+  run: RunIndex,
   accounts: readonly KeyAccount[],
   dataKept: Finding | null,
 ): readonly FaultAccount[] {
   // Canaries are read only at the end, and the counters tell which fault took the data.
   const isGone = dataKept?.verdict === 'fail';
-  const guilty = isGone ? culprits(story, accounts) : null;
-  const took = (fault: FaultStory) =>
-    guilty !== null && (guilty.size > 0 ? guilty.has(fault) : fault === story.faults.at(-1));
-  return story.faults.map((fault) => {
-    const recovery = recoveryOf(story, fault);
+  const guilty = isGone ? faultsCausingRollback(run, accounts) : null;
+  const took = (fault: IndexedFault) =>
+    guilty !== null && (guilty.size > 0 ? guilty.has(fault) : fault === run.faults.at(-1));
+  return run.faults.map((fault) => {
+    const recovery = recoveryOf(run, fault);
     const victims = fault.targets.map((target): Victim => {
-      const moments = momentsOf(story, fault, recovery.parts, target);
+      const moments = momentsOf(run, fault, recovery.parts, target);
       const of = { target, moments, recovery };
-      return { target, moments, record: recordOf(story, fault, of, accounts, took(fault)) };
+      return { target, moments, record: recordOf(run, fault, of, accounts, took(fault)) };
     });
-    return { fault, recovery, victims, findings: findingsOf(story, fault, recovery, victims) };
+    return { fault, recovery, victims, findings: findingsOf(run, fault, recovery, victims) };
   });
 }
 
@@ -65,45 +65,45 @@ function lastTakingWrites(victims: readonly Victim[]): number | null {
 }
 
 function findingsOf(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   recovery: Recovery,
   victims: readonly Victim[],
 ): readonly Finding[] {
-  const landed = landedFinding(story, fault);
+  const landed = landedFinding(run, fault);
   // If a fault was never injected, there is nothing else to check.
   if (fault.injectedUs === null) return [landed];
-  const snapshots = ofKind(story.events, 'snapshot');
-  const refined = (finding: Finding) => story.topology.refine(finding, fault, snapshots);
+  const snapshots = ofKind(run.events, 'snapshot');
+  const refined = (finding: Finding) => run.topology.refine(finding, fault, snapshots);
   const promotions = applies('promotion', fault.name)
     ? victims
-        .flatMap((victim) => promotionFinding(story, fault, victim) ?? [])
-        .map((finding) => withMemoryNote(story, fault, finding))
+        .flatMap((victim) => promotionFinding(run, fault, victim) ?? [])
+        .map((finding) => withMemoryNote(run, fault, finding))
     : [];
   const budgeted =
-    story.plan.assert.outageBudgetMs !== null || applies('outage-within-budget', fault.name);
+    run.plan.assert.outageBudgetMs !== null || applies('outage-within-budget', fault.name);
   const outage = budgeted
     ? withOpenEnd(
-        story,
+        run,
         fault,
-        withTurnedAway(
-          story,
+        withPersistentErrors(
+          run,
           fault,
           recovery,
-          outageFinding(story, fault, victims[0]?.moments ?? nobodyAway),
+          outageFinding(run, fault, victims[0]?.moments ?? nobodyAway),
         ),
       )
-    : neverServedAgain(story, fault, lastTakingWrites(victims));
+    : neverServedAgain(run, fault, lastTakingWrites(victims));
   // What holds again after faults that overlap is judged once, from the first of them on.
-  const isFirst = inForceWith(story, fault).every(({ beginUs }) => beginUs >= fault.beginUs);
-  const converged = isFirst ? convergenceFindings(story, fault, recovery) : [];
+  const isFirst = concurrentFaults(run, fault).every(({ beginUs }) => beginUs >= fault.beginUs);
+  const converged = isFirst ? convergenceFindings(run, fault, recovery) : [];
   const structural = converged.map((finding) => {
     // If nobody knows the addresses at the end, there is nothing to compare with.
-    if (finding.id === 'ip-rewrite' && spanAt(story.proof?.pods ?? [], fault.endUs) === null) {
+    if (finding.id === 'ip-rewrite' && spanAt(run.coverage?.pods ?? [], fault.endUs) === null) {
       return refined(finding);
     }
     if (finding.id === 'topology-converged') {
-      return withUntouched(story, fault, finding, recovery.greenUs);
+      return withBystanders(run, fault, finding, recovery.greenUs);
     }
     const drifted =
       finding.id === 'replication-restored' &&
@@ -112,9 +112,9 @@ function findingsOf(
   });
   return [
     landed,
-    loadFinding(story, fault, recovery),
+    loadFinding(run, fault, recovery),
     ...promotions,
-    ...(isFirst ? withPlainClients(story, fault, recovery.greenUs, structural) : []),
+    ...(isFirst ? withPlainClients(run, fault, recovery.greenUs, structural) : []),
     ...(outage ? [outage] : []),
   ];
 }
@@ -124,22 +124,22 @@ const driftNote =
   'a replica moved to another master, so the shards consist of other servers than before';
 
 function recordOf(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   of: Pick<Victim, 'target' | 'moments'> & { readonly recovery: Recovery },
   accounts: readonly KeyAccount[],
   tookCanaries: boolean,
 ): FaultRecord {
   const { target, moments } = of;
-  const successor = successorOf(story.topology, fault.after, target, fault.expectation);
+  const successor = successorOf(run.topology, fault.after, target, fault.expectation);
   return {
     id: fault.id,
     name: fault.name,
     hold: fault.hold,
     target,
-    mode: modeOf(story, fault, of, accounts, tookCanaries),
+    mode: modeOf(run, fault, of, accounts, tookCanaries),
     timeline: timelineOf(moments),
-    predictedMs: target.role === 'master' ? predictionOf(story, fault) : null,
+    predictedMs: target.role === 'master' ? predictionOf(run, fault) : null,
     oldIp: target.ip || null,
     newIp: successor?.ips[0] ?? null,
     ...(fault.draws.length > 0 ? { draws: fault.draws } : {}),

@@ -1,7 +1,7 @@
 import { masteredShards } from '../../model/fault.ts';
 import { firstFrom } from '../counter/ascending.ts';
 import { outcomeCodes } from '../history.ts';
-import type { FaultStory, RunStory } from '../run-story.ts';
+import type { IndexedFault, RunIndex } from '../run-index.ts';
 import type { Recovery } from '../structure/convergence.ts';
 
 /** How many requests there were around one fault. */
@@ -21,33 +21,33 @@ export interface LoadCounts {
   readonly after: number | null;
 }
 
-export function loadCounts(story: RunStory, fault: FaultStory, recovery: Recovery): LoadCounts {
+export function loadCounts(run: RunIndex, fault: IndexedFault, recovery: Recovery): LoadCounts {
   return {
     // Both ends of the period are included.
     before: new Map(
-      story.keys.map((key) => [key, firstFrom(story.acknowledgedUs(key), fault.beginUs, true)]),
+      run.keys.map((key) => [key, firstFrom(run.acknowledgedUs(key), fault.beginUs, true)]),
     ),
-    during: during(story, fault, recovery),
-    after: recovery.greenUs === null ? null : after(story, recovery.greenUs, fault.endUs),
+    during: during(run, fault, recovery),
+    after: recovery.greenUs === null ? null : after(run, recovery.greenUs, fault.endUs),
   };
 }
 
-function during(story: RunStory, fault: FaultStory, recovery: Recovery): LoadCounts['during'] {
-  const { load, history } = story;
+function during(run: RunIndex, fault: IndexedFault, recovery: Recovery): LoadCounts['during'] {
+  const { load, history } = run;
   if (load === null || fault.injectedUs === null) return null;
   const fromUs = fault.injectedUs;
   const toUs = Math.min(recovery.greenUs ?? fault.endUs, load.toUs);
   const first = firstFrom(history.startUs, fromUs);
   const end = Math.max(first, firstFrom(history.startUs, toUs, true));
   const shards = masteredShards(fault.targets);
-  const isVictim = history.keys.map((key) => shards.some((shard) => story.covers(shard, key)));
+  const isVictim = history.keys.map((key) => shards.some((shard) => run.covers(shard, key)));
   let victims = 0;
   for (let index = first; index < end; index++) {
     if (isVictim[history.key[index] ?? 0]) victims++;
   }
   // The load follows a schedule whatever the servers do, so its rate tells how many requests there
   // should have been.
-  const scheduled = ((toUs - fromUs) / 1e6) * story.plan.load.rate;
+  const scheduled = ((toUs - fromUs) / 1e6) * run.plan.load.rate;
   const share = isVictim.filter(Boolean).length / Math.max(1, isVictim.length);
   return {
     scheduled,
@@ -57,7 +57,7 @@ function during(story: RunStory, fault: FaultStory, recovery: Recovery): LoadCou
   };
 }
 
-function after({ history }: RunStory, fromUs: number, toUs: number): number {
+function after({ history }: RunIndex, fromUs: number, toUs: number): number {
   const { outcome, startUs, endUs } = history;
   const end = firstFrom(startUs, toUs, true);
   let count = 0;

@@ -1,28 +1,28 @@
-import { natureOf, promotionAfter } from '../../fault/catalogue.ts';
+import { promotionAfter, traitsOf } from '../../fault/catalogue.ts';
 import { formatMs, momentText, type Span } from '../../model/duration.ts';
 import type { FaultTarget, Prediction } from '../../model/fault.ts';
 import { masteredShard } from '../../model/fault.ts';
 import type { Finding } from '../../model/finding.ts';
 import type { PodState } from '../../model/pod.ts';
 import type { NodeView } from '../../model/view.ts';
-import { selfInflictedTilts } from '../../rules/standstill.ts';
+import { selfInflictedTilts } from '../../rules/host-stall.ts';
 import { livePods } from '../../topology/state.ts';
 import { successorOf } from '../../topology/successor.ts';
 import { shortened } from '../evidence.ts';
 import { hopeless } from '../explain/votes.ts';
-import { spanAt } from '../guards/proof.ts';
-import { lostMs, starvedText } from '../guards/starved.ts';
-import { during, type FaultStory, ofKind, type RunStory, worldAt } from '../run-story.ts';
-import { startedAgainUs } from './started-again.ts';
+import { spanAt } from '../guards/coverage.ts';
+import { stalledMs, stallText } from '../guards/host-stalls.ts';
+import { during, type IndexedFault, ofKind, type RunIndex, worldAt } from '../run-index.ts';
+import { restartedAtUs } from './restarted.ts';
 import type { Moments } from './timeline.ts';
 
 /**
  * The prediction for a fault, computed from the node timeout if the fault recorded none. Null when
  * the node timeout is a guess.
  */
-export function predictionOf(story: RunStory, fault: FaultStory): Prediction | null {
-  if (!story.timingKnown) return null;
-  return fault.predicted ?? promotionAfter(fault.name, fault.targets, story.timing);
+export function predictionOf(run: RunIndex, fault: IndexedFault): Prediction | null {
+  if (!run.timingKnown) return null;
+  return fault.predicted ?? promotionAfter(fault.name, fault.targets, run.timing);
 }
 
 /**
@@ -31,22 +31,22 @@ export function predictionOf(story: RunStory, fault: FaultStory): Prediction | n
  * not apply.
  */
 export function promotionFinding(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   { target, moments }: { readonly target: FaultTarget; readonly moments: Moments },
 ): Finding | null {
   const shard = masteredShard(target);
-  if (shard === null || story.timing.promotion === null) return null;
+  if (shard === null || run.timing.promotion === null) return null;
   const { held } = fault;
-  const prediction = predictionOf(story, fault);
-  const againUs = held ? startedAgainUs(story.events, fault, target) : null;
+  const prediction = predictionOf(run, fault);
+  const againUs = held ? restartedAtUs(run.events, fault, target) : null;
   if (againUs !== null && againUs < (moments.promotedUs ?? Number.POSITIVE_INFINITY)) {
     return {
       id: 'promotion',
       expected: 'a promotion only if it was silent for long enough',
-      evidence: masterLines(story, fault, target, moments),
+      evidence: masterLines(run, fault, target, moments),
       faultId: fault.id,
-      ...startedAgainResult(story, fault, target, againUs),
+      ...startedAgainResult(run, fault, target, againUs),
     };
   }
   const finding = {
@@ -54,12 +54,12 @@ export function promotionFinding(
     expected: held
       ? `a replica has taken over from ${target.pod} while it is ${endsNever(fault) ? 'silent' : 'down'}${prediction ? `, ${formatMs(prediction.lowMs)} to ${formatMs(prediction.highMs)} after ${endsNever(fault) ? 'the fault' : 'its exit'}` : ''}`
       : 'a promotion only if the pod was away for long enough',
-    evidence: masterLines(story, fault, target, moments),
+    evidence: masterLines(run, fault, target, moments),
     faultId: fault.id,
   };
   return held
-    ? { ...finding, ...heldResult(story, fault, moments, prediction) }
-    : { ...finding, ...naturalResult(story, fault, target, moments, prediction) };
+    ? { ...finding, ...heldResult(run, fault, moments, prediction) }
+    : { ...finding, ...naturalResult(run, fault, target, moments, prediction) };
 }
 
 /**
@@ -67,8 +67,8 @@ export function promotionFinding(
  * when.
  */
 function masterLines(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   target: FaultTarget,
   moments: Moments,
 ): readonly string[] {
@@ -81,27 +81,27 @@ function masterLines(
   ];
   const said = (atUs: number, view: NodeView) => {
     if (view.server === null) return;
-    const claim = story.topology.claim(view, target);
+    const claim = run.topology.claim(view, target);
     if (claim === (last.get(view.uid) ?? null)) return;
     last.set(view.uid, claim);
     lines.push({ atUs, text: `${view.pod} said that it is master of ${claim ?? 'nothing of it'}` });
   };
   for (const view of fault.before.views.values()) said(fault.beginUs, view);
-  for (const { atUs, view } of during(ofKind(story.events, 'view'), fault)) said(atUs, view);
+  for (const { atUs, view } of during(ofKind(run.events, 'view'), fault)) said(atUs, view);
   lines.sort((a, b) => a.atUs - b.atUs);
   return shortened(lines.map(({ atUs, text }) => `${momentText(atUs)} ${text}`));
 }
 
 /** Why nothing that depends on the node timeout can be decided; null when it is known. */
-export function unknownTimeout({ timing: { silenceMs } }: Pick<RunStory, 'timing'>): string {
+export function unknownTimeout({ timing: { silenceMs } }: Pick<RunIndex, 'timing'>): string {
   return `the node timeout is not known: no server tells it (CONFIG GET is refused) and the manifests do not set it; ${formatMs(silenceMs)}, Redis's default, was assumed`;
 }
 
-type Result = Pick<Finding, 'verdict' | 'observed' | 'note' | 'starved' | 'signs'>;
+type Result = Pick<Finding, 'verdict' | 'observed' | 'note' | 'starved' | 'symptoms'>;
 
 function heldResult(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   moments: Moments,
   prediction: Prediction | null,
 ): Result {
@@ -122,23 +122,23 @@ function heldResult(
   if (fromUs === null) return { verdict: 'inconclusive', observed: 'the fault was not injected' };
   const downMs = (downUntilUs - fromUs) / 1000;
   const isHopeless = hopeless(fault) !== null;
-  const neededMs = (isHopeless ? prediction?.highMs : null) ?? story.timing.leastHoldMs;
+  const neededMs = (isHopeless ? prediction?.highMs : null) ?? run.timing.leastHoldMs;
   const observed = `nothing was promoted in the ${formatMs(downMs)} that the master was down`;
-  const unseen = unheardSurvivors(story, fault, downUntilUs);
+  const unseen = unheardSurvivors(run, fault, downUntilUs);
   if (unseen.length > 0) {
     return {
       verdict: 'inconclusive',
       observed: `${observed}, but nobody heard from ${unseen.join(', ')} then`,
     };
   }
-  const stillMs = lostMs(story, fromUs, downUntilUs);
+  const stillMs = stalledMs(run, fromUs, downUntilUs);
   if (downMs - stillMs >= neededMs) {
-    return story.timingKnown
-      ? notPromoted(story, observed, { fromUs, toUs: downUntilUs })
-      : { verdict: 'inconclusive', observed: `${observed}; ${unknownTimeout(story)}` };
+    return run.timingKnown
+      ? notPromoted(run, observed, { fromUs, toUs: downUntilUs })
+      : { verdict: 'inconclusive', observed: `${observed}; ${unknownTimeout(run)}` };
   }
   return downMs >= neededMs
-    ? { verdict: 'inconclusive', observed: `${observed}; ${starvedText(stillMs)}`, starved: true }
+    ? { verdict: 'inconclusive', observed: `${observed}; ${stallText(stillMs)}`, starved: true }
     : {
         verdict: 'inconclusive',
         observed: `${observed}; one failed election alone may take until ${formatMs(neededMs)}`,
@@ -146,7 +146,7 @@ function heldResult(
 }
 
 /** A failure that names the Sentinels which were in TILT through no fault of the host. */
-function notPromoted({ events }: RunStory, observed: string, down: Span): Result {
+function notPromoted({ events }: RunIndex, observed: string, down: Span): Result {
   const tilted = selfInflictedTilts(events).filter(
     ({ fromUs, toUs }) => fromUs < down.toUs && toUs > down.fromUs,
   );
@@ -155,7 +155,7 @@ function notPromoted({ events }: RunStory, observed: string, down: Span): Result
   return {
     verdict: 'fail',
     observed: `${observed}; Sentinel was in TILT mode in ${pods.join(', ')}`,
-    signs: pods.map((sentinel) => ({ kind: 'tilt', sentinel })),
+    symptoms: pods.map((sentinel) => ({ kind: 'tilt', sentinel })),
   };
 }
 
@@ -165,20 +165,20 @@ function notPromoted({ events }: RunStory, observed: string, down: Span): Result
  * time of a failed election has passed as well, nobody can tell.
  */
 function startedAgainResult(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   target: FaultTarget,
   againUs: number,
 ): Result {
   const silentMs = (againUs - (fault.injectedUs ?? fault.beginUs)) / 1000;
   const observed = `nothing was promoted: the container of ${target.pod} was started again ${formatMs(silentMs)} after the fault`;
-  const hadMs = silentMs - lostMs(story, fault.beginUs, againUs);
-  const { promotion, leastHoldMs } = story.timing;
+  const hadMs = silentMs - stalledMs(run, fault.beginUs, againUs);
+  const { promotion, leastHoldMs } = run.timing;
   if (promotion === null || hadMs <= promotion.highMs) return { verdict: 'pass', observed };
-  if (story.timingKnown && hadMs >= leastHoldMs) return { verdict: 'fail', observed };
-  const why = story.timingKnown
+  if (run.timingKnown && hadMs >= leastHoldMs) return { verdict: 'fail', observed };
+  const why = run.timingKnown
     ? `one failed election alone may take until ${formatMs(leastHoldMs)}`
-    : unknownTimeout(story);
+    : unknownTimeout(run);
   return { verdict: 'inconclusive', observed: `${observed}; ${why}` };
 }
 
@@ -191,12 +191,12 @@ const slowAnswerUs = 3_000_000;
  * later was only slow.
  */
 function unheardSurvivors(
-  { events, proof }: RunStory,
-  { targets }: FaultStory,
+  { events, coverage }: RunIndex,
+  { targets }: IndexedFault,
   atUs: number,
 ): readonly string[] {
-  if (proof === null) return [];
-  if (spanAt(proof.pods, atUs) !== null) return ['the pods'];
+  if (coverage === null) return [];
+  if (spanAt(coverage.pods, atUs) !== null) return ['the pods'];
   const world = worldAt(events, atUs);
   const staysReplica = (uid: string) => {
     const answers = ofKind(events, 'view').filter(({ view }) => view.uid === uid && view.server);
@@ -206,7 +206,7 @@ function unheardSurvivors(
     return next?.replication.role === 'slave' && next.runId === last?.runId;
   };
   const isUnheard = ({ uid, ready }: PodState) => {
-    const unseen = proof.servers.get(uid);
+    const unseen = coverage.servers.get(uid);
     const isSilent = ready && world.views.get(uid)?.status === 'unreachable' && !staysReplica(uid);
     return unseen === undefined || spanAt(unseen, atUs) !== null || isSilent;
   };
@@ -221,12 +221,12 @@ function whenText(afterMs: number, end: string): string {
 }
 
 /** The event from which the promotion is counted. */
-function ending(fault: FaultStory): string {
+function ending(fault: IndexedFault): string {
   return endsNever(fault) ? 'the fault' : 'the exit';
 }
 
-function endsNever({ name }: FaultStory): boolean {
-  return natureOf(name).ends === 'never';
+function endsNever({ name }: IndexedFault): boolean {
+  return traitsOf(name).ends === 'never';
 }
 
 /**
@@ -234,8 +234,8 @@ function endsNever({ name }: FaultStory): boolean {
  * before they stop, and every broken set-up that promotes early fails another check.
  */
 function naturalResult(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   target: FaultTarget,
   moments: Moments,
   prediction: Prediction | null,
@@ -243,7 +243,7 @@ function naturalResult(
   const { promotedUs, stoppedUs } = moments;
   const [goneUs, backUs] = endsNever(fault)
     ? [fault.injectedUs, fault.releasedUs]
-    : [stoppedUs, answersAgain(story, fault, target, stoppedUs)];
+    : [stoppedUs, answersAgain(run, fault, target, stoppedUs)];
   const awayMs = goneUs !== null && backUs !== null ? (backUs - goneUs) / 1000 : null;
   const away = awayMs === null ? '' : `; the pod was away for ${formatMs(awayMs)}`;
   if (promotedUs === null) {
@@ -264,18 +264,18 @@ function naturalResult(
 
 /** When a server in a pod with the victim's name answered again. */
 function answersAgain(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   target: FaultTarget,
   stoppedUs: number | null,
 ): number | null {
   if (stoppedUs === null) return null;
   const names = [
     target.pod,
-    successorOf(story.topology, fault.after, target, fault.expectation)?.name,
+    successorOf(run.topology, fault.after, target, fault.expectation)?.name,
   ];
   const since = { beginUs: stoppedUs, endUs: fault.endUs };
-  const again = during(ofKind(story.events, 'view'), since).find(
+  const again = during(ofKind(run.events, 'view'), since).find(
     ({ atUs, view }) => atUs > stoppedUs && names.includes(view.pod) && view.status === 'ok',
   );
   return again?.atUs ?? null;

@@ -6,7 +6,7 @@ import type { Shard } from '../../topology/topology.ts';
 import type { KeyAccount } from '../counter/accounting.ts';
 import { firstFrom } from '../counter/ascending.ts';
 import type { OpIndex } from '../history.ts';
-import type { FaultStory, RunStory } from '../run-story.ts';
+import type { IndexedFault, RunIndex } from '../run-index.ts';
 import type { Recovery } from '../structure/convergence.ts';
 import type { Moments } from './timeline.ts';
 
@@ -16,8 +16,8 @@ import type { Moments } from './timeline.ts';
  * it lasts.
  */
 export function modeOf(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   {
     target,
     moments,
@@ -31,7 +31,7 @@ export function modeOf(
   tookCanaries: boolean,
 ): RecoveryMode {
   if (target.role === 'proxy') return proxiesAsBefore(fault, target) ? 'restarted' : 'unrecovered';
-  const { topology } = story;
+  const { topology } = run;
   const shard = masteredShard(target);
   const names = [target.pod, successorOf(topology, fault.after, target, fault.expectation)?.name];
   const after = target.role === 'sentinel' ? fault.after.sentinels : fault.after.views;
@@ -48,14 +48,12 @@ export function modeOf(
   const outageLasts = silentAtTheEnd || (moments.lastAckUs !== null && moments.firstAckUs === null);
   const served = shard === null || topology.served(fault.after, shard);
   if (outageLasts || !served) return 'unrecovered';
-  if (tookCanaries || isWiped(story, fault, target, accounts)) return 'wiped';
+  if (tookCanaries || isWiped(run, fault, target, accounts)) return 'wiped';
   // A split, or a shard without its replica, is not just another arrangement: it is broken, and
   // another check fails.
   const whole = recovery.parts.at(-1)?.violations.length === 0;
   if (whole && isDrifted(fault, topology.shards(fault.after))) return 'drifted';
-  return moments.promotedUs === null && !isReplaced(story, fault, target)
-    ? 'restarted'
-    : 'promoted';
+  return moments.promotedUs === null && !isReplaced(run, fault, target) ? 'restarted' : 'promoted';
 }
 
 /**
@@ -63,8 +61,8 @@ export function modeOf(
  * the user's own did. It keeps no predicted time, so it has no moment either.
  */
 function isReplaced(
-  { topology, timing }: RunStory,
-  { before, after, targets }: FaultStory,
+  { topology, timing }: RunIndex,
+  { before, after, targets }: IndexedFault,
   target: FaultTarget,
 ): boolean {
   if (timing.promotion !== null) return false;
@@ -77,7 +75,7 @@ function isReplaced(
 }
 
 /** Whether the controller has as many ready proxies as before. */
-function proxiesAsBefore({ before, after }: FaultStory, { uid }: FaultTarget): boolean {
+function proxiesAsBefore({ before, after }: IndexedFault, { uid }: FaultTarget): boolean {
   const owner = before.pods.get(uid)?.pod.owner ?? null;
   const ready = ({ pods }: WorldState) =>
     [...pods.values()].filter(
@@ -88,24 +86,24 @@ function proxiesAsBefore({ before, after }: FaultStory, { uid }: FaultTarget): b
 
 /** Whether the victim's counters went back. */
 function isWiped(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   target: FaultTarget,
   accounts: readonly KeyAccount[],
 ): boolean {
   const shard = masteredShard(target);
-  const victims = accounts.filter(({ key }) => shard !== null && story.covers(shard, key));
-  const { endUs } = story.history;
+  const victims = accounts.filter(({ key }) => shard !== null && run.covers(shard, key));
+  const { endUs } = run.history;
   const before = (index: OpIndex) => (endUs[index] ?? 0) <= fault.beginUs;
   return victims.some(({ key, ledger, lost }) => {
-    const acked = firstFrom(story.acknowledgedUs(key), fault.beginUs, true);
+    const acked = firstFrom(run.acknowledgedUs(key), fault.beginUs, true);
     // Everything acknowledged before the fault is gone, and not only the last writes.
     return ledger?.reset || (acked > 0 && lost.filter(before).length === acked);
   });
 }
 
 /** The same nodes form other shards, because a replica moved to another master. */
-function isDrifted(fault: FaultStory, shards: readonly Shard[]): boolean {
+function isDrifted(fault: IndexedFault, shards: readonly Shard[]): boolean {
   const before = fault.expectation.shards.map(({ members }) => members.join());
   const now = shards.map(({ members }) => members.join());
   const ids = (groups: readonly { members: readonly string[] }[]) =>

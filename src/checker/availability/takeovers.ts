@@ -1,6 +1,6 @@
 import { momentText } from '../../model/duration.ts';
 import type { NodeView, ServerView } from '../../model/view.ts';
-import { type FaultStory, ofKind, type RunStory, type Takeover } from '../run-story.ts';
+import { type IndexedFault, ofKind, type RunIndex, type Takeover } from '../run-index.ts';
 
 /**
  * Failovers that no fault explains: somebody asked for one, or the others declared a silent server
@@ -11,7 +11,7 @@ export function takeovers({
   faults,
   topology,
   load,
-}: Pick<RunStory, 'events' | 'faults' | 'topology' | 'load'>): readonly Takeover[] {
+}: Pick<RunIndex, 'events' | 'faults' | 'topology' | 'load'>): readonly Takeover[] {
   // While a cluster forms, all of its replicas are still masters.
   const sinceUs = load?.fromUs ?? Number.POSITIVE_INFINITY;
   const masters = new Map<string, string>();
@@ -21,7 +21,7 @@ export function takeovers({
   // A victim that comes back believes to be the master until it learns otherwise.
   const aimedAt = (view: NodeView, atUs: number) =>
     faults.some(
-      ({ targets, beginUs, endUs }: FaultStory) =>
+      ({ targets, beginUs, endUs }: IndexedFault) =>
         beginUs <= atUs &&
         atUs <= endUs &&
         targets.some((target) => target.pod === view.pod || topology.isTarget(view, target)),

@@ -1,12 +1,12 @@
-import { natureOf } from '../../fault/catalogue.ts';
+import { traitsOf } from '../../fault/catalogue.ts';
 import type { Span } from '../../model/duration.ts';
 import type { FaultTarget, FaultTimeline } from '../../model/fault.ts';
 import { masteredShard } from '../../model/fault.ts';
 import type { NodeView } from '../../model/view.ts';
 import { podUidOf } from '../../topology/state.ts';
 import { successorOf } from '../../topology/successor.ts';
-import { during, type FaultStory, ofKind, type RunStory } from '../run-story.ts';
-import { ofCheck, type Stretch } from '../structure/stretches.ts';
+import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+import { ofCheck, type ViolationSpan } from '../structure/violation-spans.ts';
 import { eachGap } from './outage/gaps.ts';
 
 /**
@@ -21,26 +21,26 @@ export type Moments = {
 
 /** Reads from the events the moments of one victim of a fault; without `target`, of the first. */
 export function momentsOf(
-  story: RunStory,
-  fault: FaultStory,
-  parts: readonly Stretch[],
+  run: RunIndex,
+  fault: IndexedFault,
+  parts: readonly ViolationSpan[],
   target: FaultTarget | undefined = fault.targets[0],
 ): Moments {
-  const stoppedUs = target ? stopped(story, fault, target) : null;
-  const promoted = target ? promotionOf(story, fault, target) : null;
+  const stoppedUs = target ? stopped(run, fault, target) : null;
+  const promoted = target ? promotionOf(run, fault, target) : null;
   const promotedUs = promoted?.atUs ?? null;
-  const probe = target ? probeOutage(story, fault, target, { stoppedUs, promotedUs }) : null;
+  const probe = target ? probeOutage(run, fault, target, { stoppedUs, promotedUs }) : null;
   return {
     injectedUs: fault.injectedUs,
     lastAckUs: probe?.lastOkUs ?? null,
     stoppedUs,
-    ...(target ? detection(story, fault, target, promotedUs) : undetected),
+    ...(target ? detection(run, fault, target, promotedUs) : undetected),
     promotedUs,
-    switchedUs: target && promoted ? switched(story, fault, target, promoted.uid) : null,
+    switchedUs: target && promoted ? switched(run, fault, target, promoted.uid) : null,
     firstAckUs: probe?.firstOkUs ?? null,
-    firstOkUs: target ? firstOk(story, fault, target, stoppedUs, probe) : null,
-    endpointUs: target ? endpointFollows(story, fault, target) : null,
-    podReadyUs: target ? podReady(story, fault, target) : null,
+    firstOkUs: target ? firstOk(run, fault, target, stoppedUs, probe) : null,
+    endpointUs: target ? endpointFollows(run, fault, target) : null,
+    podReadyUs: target ? podReady(run, fault, target) : null,
     redundantUs: redundant(parts),
   };
 }
@@ -96,15 +96,15 @@ export function timelineOf(moments: Moments): FaultTimeline {
  * broke while the same process answered again later was no exit: a Sentinel closes all connections of
  * a master that it demotes.
  */
-function stopped(story: RunStory, fault: FaultStory, target: FaultTarget): number | null {
-  const { ends } = natureOf(fault.name);
+function stopped(run: RunIndex, fault: IndexedFault, target: FaultTarget): number | null {
+  const { ends } = traitsOf(fault.name);
   if (ends === 'never') return null;
   // A server that loses its power cannot tell, so an observer notices only when its question times
   // out. If it is not held, the power is back by the time the injection is done.
   if (ends === 'power') return fault.held ? fault.injectedUs : fault.beginUs;
   const hadContact = fault.before.views.get(target.uid)?.status === 'ok';
-  const aliveUs = lastAnswerUs(story, fault, target);
-  for (const event of during(story.events, fault)) {
+  const aliveUs = lastAnswerUs(run, fault, target);
+  for (const event of during(run.events, fault)) {
     if (hadContact && event.kind === 'view' && event.view.uid === target.uid) {
       if (event.view.status === 'unreachable' && event.atUs >= aliveUs) return event.atUs;
     }
@@ -120,7 +120,7 @@ function stopped(story: RunStory, fault: FaultStory, target: FaultTarget): numbe
 }
 
 /** The time of the last view from the process that the fault aimed at. */
-function lastAnswerUs({ events }: RunStory, fault: FaultStory, { uid }: FaultTarget): number {
+function lastAnswerUs({ events }: RunIndex, fault: IndexedFault, { uid }: FaultTarget): number {
   const runId = fault.before.views.get(uid)?.server?.runId;
   const last = during(ofKind(events, 'view'), fault).findLast(
     ({ view }) => view.uid === uid && view.server !== null && view.server.runId === runId,
@@ -136,13 +136,13 @@ const undetected = { suspectedUs: null, failedUs: null };
  * suspects, and a failure that shows within a look of the promotion is what led to it.
  */
 function detection(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   target: FaultTarget,
   promotedUs: number | null,
 ): Pick<Moments, 'suspectedUs' | 'failedUs'> {
-  const suspectedUs = flagged(story, fault, target, 'suspected');
-  const seenUs = flagged(story, fault, target, 'failed');
+  const suspectedUs = flagged(run, fault, target, 'suspected');
+  const seenUs = flagged(run, fault, target, 'failed');
   if (seenUs === null) return { suspectedUs, failedUs: null };
   const isCause = promotedUs !== null && seenUs - promotedUs <= lookUs;
   const failedUs = isCause ? Math.min(seenUs, promotedUs) : seenUs;
@@ -151,14 +151,14 @@ function detection(
 
 /** When another server first said so about the victim. */
 function flagged(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   target: FaultTarget,
   moment: 'suspected' | 'failed',
 ): number | null {
-  const seen = during(ofKind(story.events, 'view'), fault).find(
+  const seen = during(ofKind(run.events, 'view'), fault).find(
     ({ view }) =>
-      view.uid !== target.uid && story.topology.moment(view, target, fault.before) === moment,
+      view.uid !== target.uid && run.topology.failureState(view, target, fault.before) === moment,
   );
   return seen?.atUs ?? null;
 }
@@ -168,14 +168,14 @@ function flagged(
  * none did.
  */
 export function promotionOf(
-  { events, topology, timing }: Pick<RunStory, 'events' | 'topology' | 'timing'>,
-  fault: FaultStory,
+  { events, topology, timing }: Pick<RunIndex, 'events' | 'topology' | 'timing'>,
+  fault: IndexedFault,
   target: FaultTarget,
 ): { readonly atUs: number; readonly uid: string } | null {
   // If nobody can take over, it is the same server, even if its controller gave the new pod another
   // name.
   if (masteredShard(target) === null || timing.promotion === null) return null;
-  if (natureOf(fault.name).movesSlots) return null;
+  if (traitsOf(fault.name).movesSlots) return null;
   // Without a lasting id a server is known by its pod's name, which a Deployment changes.
   const again = successorOf(topology, fault.after, target, fault.expectation)?.uid;
   const isBack = (view: NodeView) =>
@@ -194,17 +194,17 @@ export function promotionOf(
 
 /** When more than half of those who watched the victim's shard named its new master. */
 function switched(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   target: FaultTarget,
   masterUid: string,
 ): number | null {
   const shard = masteredShard(target);
   if (shard === null) return null;
-  const named = (view: NodeView) => story.topology.named(view, shard, fault.before);
+  const named = (view: NodeView) => run.topology.namedMaster(view, shard, fault.before);
   const watchers = [...fault.before.sentinels.values()].filter((view) => named(view) !== null);
   const agreeing = new Set<string>();
-  for (const { atUs, view } of during(ofKind(story.events, 'view'), fault)) {
+  for (const { atUs, view } of during(ofKind(run.events, 'view'), fault)) {
     if (named(view) === podUidOf(masterUid)) agreeing.add(view.uid);
     if (agreeing.size > watchers.length / 2) return atUs;
   }
@@ -220,15 +220,15 @@ interface Outage {
  * The outage that the observer's own writes to the victim's slots met; null when there was none.
  */
 function probeOutage(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   target: FaultTarget,
   { stoppedUs, promotedUs }: Pick<Moments, 'stoppedUs' | 'promotedUs'>,
 ): Outage | null {
   const shard = masteredShard(target);
   if (shard === null) return null;
-  const turns = during(ofKind(story.events, 'probe'), fault).filter(({ key, slot }) =>
-    story.topology.covers(shard, key, slot),
+  const turns = during(ofKind(run.events, 'probe'), fault).filter(({ key, slot }) =>
+    run.topology.covers(shard, key, slot),
   );
   let handOver: Outage | null = null;
   for (const [index, turn] of turns.entries()) {
@@ -249,8 +249,8 @@ function probeOutage(
  * have handed the slots over before.
  */
 function firstOk(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   target: FaultTarget,
   stoppedUs: number | null,
   probe: Outage | null,
@@ -260,9 +260,9 @@ function firstOk(
   if (fromUs === null) return null;
   const shard = masteredShard(target);
   const untilUs = probe === null ? fromUs : Math.max(probe.firstOkUs ?? fault.endUs, fromUs);
-  const keys = shard === null ? [] : story.keys.filter((key) => story.covers(shard, key));
-  const ends = keys.map((key) => story.acknowledgedUs(key));
-  const startUs = story.load?.fromUs ?? fromUs;
+  const keys = shard === null ? [] : run.keys.filter((key) => run.covers(shard, key));
+  const ends = keys.map((key) => run.acknowledgedUs(key));
+  const startUs = run.load?.fromUs ?? fromUs;
   let longest = { us: 0, endUs: null as number | null };
   eachGap(ends, { fromUs, toUs: fault.endUs, startUs }, (previousUs, endUs) => {
     if (previousUs > untilUs) return;
@@ -272,12 +272,12 @@ function firstOk(
 }
 
 /** When no Service that had the victim's address listed it any more. */
-function endpointFollows(story: RunStory, fault: FaultStory, target: FaultTarget): number | null {
+function endpointFollows(run: RunIndex, fault: IndexedFault, target: FaultTarget): number | null {
   const having = new Set(
     [...fault.before.endpoints].filter(([, ips]) => ips.includes(target.ip)).map(([name]) => name),
   );
   if (having.size === 0) return null;
-  for (const event of during(ofKind(story.events, 'endpoint'), fault)) {
+  for (const event of during(ofKind(run.events, 'endpoint'), fault)) {
     if (event.addresses.includes(target.ip)) having.add(event.service);
     else having.delete(event.service);
     if (having.size === 0) return event.atUs;
@@ -286,13 +286,13 @@ function endpointFollows(story: RunStory, fault: FaultStory, target: FaultTarget
 }
 
 /** When the victim's successor, or the victim itself after a restart in place, was ready again. */
-function podReady(story: RunStory, fault: FaultStory, target: FaultTarget): number | null {
+function podReady(run: RunIndex, fault: IndexedFault, target: FaultTarget): number | null {
   let wasDown = false;
   const names = [
     target.pod,
-    successorOf(story.topology, fault.after, target, fault.expectation)?.name,
+    successorOf(run.topology, fault.after, target, fault.expectation)?.name,
   ];
-  for (const { atUs, pod } of during(ofKind(story.events, 'pod'), fault)) {
+  for (const { atUs, pod } of during(ofKind(run.events, 'pod'), fault)) {
     if (!names.includes(pod.name)) continue;
     if (pod.ready && !pod.terminating && (wasDown || pod.uid !== target.uid)) return atUs;
     if (!pod.ready || pod.terminating) wasDown = true;
@@ -301,10 +301,10 @@ function podReady(story: RunStory, fault: FaultStory, target: FaultTarget): numb
 }
 
 /** When replication was first as before again, after the fault had reduced it. */
-function redundant(parts: readonly Stretch[]): number | null {
-  const isShort = (part: Stretch) => ofCheck(part, 'replication-restored').length > 0;
+function redundant(parts: readonly ViolationSpan[]): number | null {
+  const isShort = (part: ViolationSpan) => ofCheck(part, 'replication-restored').length > 0;
   // While a pod cannot be seen, nobody can count the replicas.
-  const isWhole = (part: Stretch) =>
+  const isWhole = (part: ViolationSpan) =>
     !isShort(part) && part.violations.every(({ code }) => code !== 'UNSEEN' && code !== 'UNKNOWN');
   const broken = parts.findIndex(isShort);
   if (broken < 0) return null;

@@ -1,5 +1,5 @@
 import { type History, type OpIndex, outcomeCodes } from '../history.ts';
-import { ofKind, type RunStory } from '../run-story.ts';
+import { ofKind, type RunIndex } from '../run-index.ts';
 import { type StaleReads, staleReads } from './stale.ts';
 
 /** The part of a key's ledger that this run wrote, with the counter's value right before it. */
@@ -55,7 +55,7 @@ export function aheadOfLedger({ ledger, final }: Pick<KeyAccount, 'ledger' | 'fi
 }
 
 /** Names the keys with such increments, because nobody can say what else was done to them. */
-export function othersIncremented(accounts: readonly KeyAccount[]): readonly string[] {
+export function externallyIncremented(accounts: readonly KeyAccount[]): readonly string[] {
   return accounts.flatMap((account) => {
     const count = aheadOfLedger(account);
     return count === 0
@@ -67,11 +67,11 @@ export function othersIncremented(accounts: readonly KeyAccount[]): readonly str
 }
 
 /** The accounts of all keys of the load. */
-export function accountsOf(story: RunStory): readonly KeyAccount[] {
-  const members = membersByKey(story.history);
+export function accountsOf(run: RunIndex): readonly KeyAccount[] {
+  const members = membersByKey(run.history);
   // How often each operation is in its key's ledger, counted up to two.
-  const times = new Uint8Array(story.history.size);
-  return story.keys.map((key) => accountOf(story, key, members.get(key) ?? noMembers, times));
+  const times = new Uint8Array(run.history.size);
+  return run.keys.map((key) => accountOf(run, key, members.get(key) ?? noMembers, times));
 }
 
 const noMembers = new Uint32Array(0);
@@ -96,17 +96,17 @@ function membersByKey({ size, key, keys }: History): ReadonlyMap<string, Uint32A
 
 /** `times` is how often each operation is in its key's ledger; this fills it in for one key. */
 function accountOf(
-  story: RunStory,
+  run: RunIndex,
   key: string,
   members: Uint32Array,
   times: Uint8Array,
 ): KeyAccount {
-  const { history } = story;
-  const start = ofKind(story.events, 'initial').find((event) => event.key === key);
-  const read = ofKind(story.events, 'counter-read').findLast(
+  const { history } = run;
+  const start = ofKind(run.events, 'initial').find((event) => event.key === key);
+  const read = ofKind(run.events, 'counter-read').findLast(
     (event) => event.key === key && event.stage === 'after',
   );
-  const whole = story.ledgers.entriesOf(key);
+  const whole = run.ledgers.entriesOf(key);
   const ledger = whole && cutLedger(whole, start ?? { value: 0, ledger: 0 });
   const { own, foreign } = countEntries(ledger?.entries ?? [], times);
   return {

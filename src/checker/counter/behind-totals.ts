@@ -1,5 +1,5 @@
 import type { Finding } from '../../model/finding.ts';
-import type { RunStory } from '../run-story.ts';
+import type { RunIndex } from '../run-index.ts';
 import type { KeyAccount } from './accounting.ts';
 import { usesLedger } from './bounds.ts';
 
@@ -10,14 +10,14 @@ import { usesLedger } from './bounds.ts';
  */
 export function behindTotals(
   finding: Finding,
-  story: RunStory,
+  run: RunIndex,
   accounts: readonly KeyAccount[],
   dataKept: Finding | null,
 ): Finding {
   const isEmptied =
-    dataKept?.verdict === 'fail' && dataKept.signs?.some(({ kind }) => kind === 'vanished');
+    dataKept?.verdict === 'fail' && dataKept.symptoms?.some(({ kind }) => kind === 'vanished');
   const unknown = accounts.reduce((sum, { counts }) => sum + counts.indeterminate, 0);
-  if (finding.verdict !== 'pass' || usesLedger(story) || !isEmptied || unknown === 0) {
+  if (finding.verdict !== 'pass' || usesLedger(run) || !isEmptied || unknown === 0) {
     return finding;
   }
   const observed = `a server came back empty, and ${unknown} requests without an answer may have filled up the total since: nobody can tell how many acknowledged increments are gone`;

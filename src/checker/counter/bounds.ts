@@ -1,23 +1,23 @@
-import type { Sign } from '../../model/sign.ts';
+import type { Symptom } from '../../model/symptom.ts';
 import { isAcknowledged } from '../history.ts';
-import { ofKind, type RunStory } from '../run-story.ts';
+import { ofKind, type RunIndex } from '../run-index.ts';
 import type { KeyAccount } from './accounting.ts';
+import { externalRequestBound } from './external-requests.ts';
 import { surplusOfLoad } from './model/surplus.ts';
 import { mayBeResent } from './resent.ts';
-import { strangersOf } from './strangers.ts';
 
 /**
  * Our own app keeps a ledger. A user's app has only a page with a number, so there the accounting
  * can only use bounds instead of single requests.
  */
-export function usesLedger(story: RunStory): boolean {
-  if (story.events.some(({ kind }) => kind === 'ledger')) return true;
-  return ofKind(story.events, 'app').at(-1)?.own ?? story.plan.load.pattern === null;
+export function usesLedger(run: RunIndex): boolean {
+  if (run.events.some(({ kind }) => kind === 'ledger')) return true;
+  return ofKind(run.events, 'app').at(-1)?.own ?? run.plan.load.pattern === null;
 }
 
 interface Duplicates {
   readonly text: string;
-  readonly sign: Sign;
+  readonly symptom: Symptom;
   /** The increments that neither one for each request nor others' traffic explains. */
   readonly atLeast: number;
 }
@@ -37,19 +37,19 @@ interface BoundsProblems {
  * outcome adds one or none, and a rejected one adds none. It never ends below a number that it
  * gave. Hits of others (a kubelet probe, a crawler) are no duplicates.
  */
-export function boundsProblems(story: RunStory, accounts: readonly KeyAccount[]): BoundsProblems {
+export function boundsProblems(run: RunIndex, accounts: readonly KeyAccount[]): BoundsProblems {
   const continuity: { key: string; text: string }[] = [];
   const duplicates: Duplicates[] = [];
   const strangers: string[] = [];
   const unexplained: string[] = [];
-  const missing = story.missing;
-  const isExclusive = ofKind(story.events, 'app').some(({ exclusive }) => exclusive);
+  const missing = run.historyIncomplete;
+  const isExclusive = ofKind(run.events, 'app').some(({ exclusive }) => exclusive);
   for (const account of accounts) {
     const { key, counts, initial, final } = account;
     if (initial === null || final === null) continue;
     const { ok, indeterminate: unknown } = counts;
     const grown = final - initial;
-    const highest = highestNumber(story, account);
+    const highest = highestNumber(run, account);
     if (grown < ok) {
       const text = `${key} grew by ${grown}, and ${ok} increments were acknowledged`;
       continuity.push({ key, text });
@@ -57,7 +57,7 @@ export function boundsProblems(story: RunStory, accounts: readonly KeyAccount[])
       const text = `${key} is ${final} at the end, and somebody had got ${highest}`;
       continuity.push({ key, text });
     }
-    const others = strangersOf(story, key);
+    const others = externalRequestBound(run, key);
     const more = grown - ok - unknown;
     if (more <= 0 && others !== null && others.seen > 0) {
       strangers.push(
@@ -66,23 +66,23 @@ export function boundsProblems(story: RunStory, accounts: readonly KeyAccount[])
     }
     if (more > 0) {
       const text = `${key} grew by ${grown}, more than the ${ok} acknowledged and ${unknown} unknown requests explain`;
-      const ofLoad = surplusOfLoad(story, account);
+      const ofLoad = surplusOfLoad(run, account);
       if (ofLoad > 0) {
         duplicates.push({
           text: `${text}; the surplus came all through the load, and others' traffic before and after it explains at most ${more - ofLoad}`,
-          sign: { kind: 'counted-repeatedly' },
+          symptom: { kind: 'counted-repeatedly' },
           atLeast: ofLoad,
         });
       } else if (missing !== null) unexplained.push(`${text}; ${missing}`);
       else if (others === null)
         unexplained.push(`${text}; nobody checked who else requests the page`);
       else {
-        const resent = more > others.seen ? mayBeResent(story, account) : 'no';
+        const resent = more > others.seen ? mayBeResent(run, account) : 'no';
         if (more <= others.seen || (more <= others.most && resent === 'no')) {
           strangers.push(`${key} grew by ${more} more than the load explains: ${others.text}`);
         } else if (isExclusive || resent === 'sure' || (more > others.most && resent === 'maybe')) {
           const atLeast = Math.max(1, more - others.most);
-          duplicates.push({ text, sign: { kind: 'beyond-requests', unknown }, atLeast });
+          duplicates.push({ text, symptom: { kind: 'beyond-requests', unknown }, atLeast });
         } else {
           unexplained.push(`${text}; some were applied twice, or somebody else requested the page`);
         }
@@ -92,7 +92,7 @@ export function boundsProblems(story: RunStory, accounts: readonly KeyAccount[])
   return { continuity, duplicates, strangers, unknown: unexplained };
 }
 
-function highestNumber({ history }: RunStory, { members }: KeyAccount): number {
+function highestNumber({ history }: RunIndex, { members }: KeyAccount): number {
   return members.reduce(
     (most, index) =>
       isAcknowledged(history, index) ? Math.max(most, history.value[index] ?? 0) : most,

@@ -1,4 +1,4 @@
-import type { EventOf } from '../run-story.ts';
+import type { EventOf } from '../run-index.ts';
 
 /** What a new client that started at one pod read of a key. */
 export type CanaryRead = EventOf<'canary'>;

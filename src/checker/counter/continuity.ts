@@ -2,16 +2,16 @@ import type { Finding } from '../../model/finding.ts';
 import { shortened } from '../evidence.ts';
 import { impossibleTimes } from '../guards/whole-history.ts';
 import { describe, type History, isAcknowledged, type OpIndex, outcomeCodes } from '../history.ts';
-import type { RunStory, Takeover } from '../run-story.ts';
-import { type KeyAccount, othersIncremented } from './accounting.ts';
-import { begunAnew } from './begun-anew.ts';
+import type { RunIndex, Takeover } from '../run-index.ts';
+import { externallyIncremented, type KeyAccount } from './accounting.ts';
+import { type Anomaly, findingsOf } from './anomaly.ts';
 import { boundsProblems, usesLedger } from './bounds.ts';
 import { acknowledgedBy } from './loss/loss-window.ts';
 import type { Losses } from './loss/losses.ts';
-import { ranOn } from './ran-on.ts';
-import { findingsOf, type Red } from './red.ts';
-import { isSetBack, isUncounted } from './set-back.ts';
+import { isRolledBack, isUncounted } from './rollback.ts';
+import { sinceReset } from './since-reset.ts';
 import { type Stale, staleReads } from './stale.ts';
+import { uninterruptedMaster } from './uninterrupted-master.ts';
 import { finalUnread, repeatedIds, unanswered, unreadLedgers } from './unread.ts';
 
 /**
@@ -19,7 +19,7 @@ import { finalUnread, repeatedIds, unanswered, unreadLedgers } from './unread.ts
  * cost, and no acknowledged number is followed by a smaller one.
  */
 export function continuityFinding(
-  story: RunStory,
+  run: RunIndex,
   accounts: readonly KeyAccount[],
   losses: Losses,
 ): Finding {
@@ -30,14 +30,14 @@ export function continuityFinding(
       ? 'no acknowledged increment is missing'
       : `none is missing except those acknowledged ${windows}`,
   );
-  if (story.history.size === 0) return result.undecided('there was no load');
+  if (run.history.size === 0) return result.undecided('there was no load');
   const { resets, drops, missing, mismatches, bounds, graves, unsure } = redsOf(
-    story,
+    run,
     accounts,
     losses,
   );
   const red = [
-    ...sinceBegunAnew(story, accounts, losses),
+    ...sinceBegunAnew(run, accounts, losses),
     ...resets,
     ...drops.slice(0, 1),
     ...missing,
@@ -52,16 +52,16 @@ export function continuityFinding(
     return result.red(observed, red, graves);
   }
   if (unsure.length > 0) return result.undecided(unsure[0] ?? '', unsure);
-  const unknown = unknowns(story, accounts, losses);
+  const unknown = unknowns(run, accounts, losses);
   if (unknown.length > 0) {
-    return { ...result.undecided(unknown[0] ?? '', unknown), ...unanswered(story, unknown) };
+    return { ...result.undecided(unknown[0] ?? '', unknown), ...unanswered(run, unknown) };
   }
   const total = accounts.reduce((sum, { counts }) => sum + counts.ok, 0);
   const kept = `all ${total} acknowledged increments are there`;
   const lines = shortened(accounts.map(sumLine));
   return losses.allowed.size === 0
     ? result.pass(
-        usesLedger(story)
+        usesLedger(run)
           ? kept
           : `${kept}; only the totals could be compared, because the app keeps no ledger`,
         lines,
@@ -74,27 +74,27 @@ export function continuityFinding(
 
 /** What a fault that took the storage does not explain, because it came later. */
 function sinceBegunAnew(
-  story: RunStory,
+  run: RunIndex,
   accounts: readonly KeyAccount[],
   losses: Losses,
-): readonly Red[] {
-  if (usesLedger(story) || losses.windows.length > 0) return [];
+): readonly Anomaly[] {
+  if (usesLedger(run) || losses.windows.length > 0) return [];
   // An empty counter began at 0, and what is missing then is missing whatever it began with.
   const anew = accounts.flatMap((account) => {
-    const since = begunAnew(story, account, losses.storage);
+    const since = sinceReset(run, account, losses.storage);
     return since === null ? [] : [{ ...since, initial: 0 }];
   });
-  const { drops, bounds } = redsOf(story, anew, losses);
-  return [...drops, ...bounds].map((red) => ({ ...red, grave: 'sure' }));
+  const { drops, bounds } = redsOf(run, anew, losses);
+  return [...drops, ...bounds].map((red) => ({ ...red, severity: 'sure' }));
 }
 
 const miscounted = { kind: 'miscounted' } as const;
 
 /** Everything that a counter which kept all acknowledged increments could not show, by kind. */
-function redsOf(story: RunStory, accounts: readonly KeyAccount[], losses: Losses) {
-  const { history } = story;
+function redsOf(run: RunIndex, accounts: readonly KeyAccount[], losses: Losses) {
+  const { history } = run;
   const { storage } = losses;
-  const replaced = story.takeovers;
+  const replaced = run.takeovers;
   // Without its ledger nobody can tell which of a key's writes a fault lost within its window. What
   // was acknowledged outside of every window must not be followed by a smaller number all the same.
   const mayFork = losses.windows.length > 0;
@@ -106,28 +106,28 @@ function redsOf(story: RunStory, accounts: readonly KeyAccount[], losses: Losses
       account.members.filter((index) => !losses.mayCost(index)),
     ),
   });
-  const totals = (usesLedger(story) ? [] : boundsProblems(story, accounts).continuity).map(
-    ({ key, text }): Red => ({ text, sign: miscounted, grave: storage.ofKey(key) }),
+  const totals = (usesLedger(run) ? [] : boundsProblems(run, accounts).continuity).map(
+    ({ key, text }): Anomaly => ({ text, symptom: miscounted, severity: storage.ofKey(key) }),
   );
   const forbidden = accounts.flatMap((account) =>
     account.lost
       .filter((index) => !losses.allowed.has(index))
-      .map((index) => ({ index, account, grave: storage.ofWrite(account, index) })),
+      .map((index) => ({ index, account, severity: storage.ofWrite(account, index) })),
   );
-  const graveOf = new Map(forbidden.map(({ index, grave }) => [index, grave]));
+  const graveOf = new Map(forbidden.map(({ index, severity }) => [index, severity]));
   // A counter that lost a write gives its number again, which is as serious as the loss itself. So
   // is any other drop.
   const explained = ({ earlier, operation }: Stale) =>
     [earlier, operation].some((index) => losses.allowed.has(index) || graveOf.has(index));
   const drops = dropLines(
-    story,
+    run,
     accounts.map((account) => (forked.includes(account) ? outside(account) : account)),
     losses,
   );
   // A page that reads from a late replica gives a number twice and loses nothing. Without a ledger
   // the total alone can tell: if it holds, the order of the numbers is for `linearizable`.
-  const onlyRepeated = ({ sign }: Red) =>
-    sign.kind === 'given-twice' && !mayFork && !usesLedger(story) && totals.length === 0;
+  const onlyRepeated = ({ symptom }: Anomaly) =>
+    symptom.kind === 'given-twice' && !mayFork && !usesLedger(run) && totals.length === 0;
   const wentBack = accounts.some(
     ({ ledger, stale }) => ledger !== null && stale.deepest(1, explained).length > 0,
   );
@@ -135,33 +135,33 @@ function redsOf(story: RunStory, accounts: readonly KeyAccount[], losses: Losses
     resets: accounts
       .filter(({ ledger }) => ledger?.reset)
       .map(
-        (account): Red => ({
+        (account): Anomaly => ({
           text: resetLine(account),
-          sign: miscounted,
-          grave: storage.ofKey(account.key),
+          symptom: miscounted,
+          severity: storage.ofKey(account.key),
         }),
       ),
     drops: drops.filter((drop) => !onlyRepeated(drop)),
     graves: [...new Set(graveOf.values()), wentBack ? ('sure' as const) : null],
-    missing: forbidden.slice(0, 12).map(({ index, account, grave }): Red => {
+    missing: forbidden.slice(0, 12).map(({ index, account, severity }): Anomaly => {
       const copied = losses.copiedBy(index);
       const by = replacedAfter(history, index, replaced);
       const text = `${describe(history, index)} and is missing${copied ? `, though ${copied}` : ''}${by ? `; ${by.text}` : ''}`;
-      const sign = { kind: 'lost', copied: copied !== null } as const;
-      if (by) return { text, sign: { ...sign, replaced: true }, grave };
+      const symptom = { kind: 'lost', copied: copied !== null } as const;
+      if (by) return { text, symptom: { ...symptom, replaced: true }, severity: severity };
       return {
         text,
-        sign: isFollowed(story, account, index) ? { ...sign, followed: true } : sign,
-        grave,
+        symptom: isFollowed(run, account, index) ? { ...symptom, followed: true } : symptom,
+        severity: severity,
       };
     }),
     mismatches: accounts
       .flatMap((account) => finalMismatch(history, account))
-      .map((text): Red => ({ text, sign: miscounted, grave: 'sure' })),
+      .map((text): Anomaly => ({ text, symptom: miscounted, severity: 'sure' })),
     bounds: mayFork ? [] : totals,
     unsure: [
       ...drops.filter(onlyRepeated),
-      ...dropLines(story, forked, losses),
+      ...dropLines(run, forked, losses),
       ...(mayFork ? totals : []),
     ].map(({ text }) => text),
   };
@@ -176,15 +176,15 @@ function sumLine({ key, ledger, initial, final, counts }: KeyAccount): string {
 }
 
 function unknowns(
-  story: RunStory,
+  run: RunIndex,
   accounts: readonly KeyAccount[],
   losses: Losses,
 ): readonly string[] {
   return [
-    ...othersIncremented(accounts),
-    ...unreadLedgers(story, accounts),
-    ...repeatedIds(story),
-    ...impossibleTimes(story),
+    ...externallyIncremented(accounts),
+    ...unreadLedgers(run, accounts),
+    ...repeatedIds(run),
+    ...impossibleTimes(run),
     ...accounts.filter(({ final }) => final === null).map(({ key }) => finalUnread(key)),
     ...accounts
       .filter(({ initial }) => initial === null)
@@ -199,7 +199,7 @@ function unknowns(
  * contradicts a failover or a restart, which lose only the last writes.
  */
 function isFollowed(
-  { history, faults }: RunStory,
+  { history, faults }: RunIndex,
   { ledger }: KeyAccount,
   index: OpIndex,
 ): boolean {
@@ -227,11 +227,11 @@ function replacedAfter(
 
 /** Drops whose higher number was not lost within a window, the deepest first. */
 function dropLines(
-  story: RunStory,
+  run: RunIndex,
   accounts: readonly KeyAccount[],
   { allowed, storage }: Losses,
-): readonly Red[] {
-  const { history } = story;
+): readonly Anomaly[] {
+  const { history } = run;
   const depth = ({ earlier, operation }: Stale) =>
     (history.value[earlier] ?? 0) - (history.value[operation] ?? 0);
   const excused = ({ earlier, operation }: Stale) => allowed.has(earlier) || allowed.has(operation);
@@ -243,25 +243,27 @@ function dropLines(
       const text = `${account.key} went back: ${now}, after ${describe(history, drop.earlier)}`;
       // With a ledger, a drop that a loss explains can be told apart. Without one, the counter may
       // have been started again.
-      const grave = account.ledger === null ? storage.ofKey(account.key) : null;
+      const severity = account.ledger === null ? storage.ofKey(account.key) : null;
       // The number of a lost write is free again, and nobody was answered without being counted.
       const isFree = account.lost.includes(drop.earlier);
       if (depth(drop) === 0) {
-        return { text, sign: isFree ? miscounted : { kind: 'given-twice' }, grave };
+        return { text, symptom: isFree ? miscounted : { kind: 'given-twice' }, severity };
       }
       // A page may come from a cache, so the counter itself must have gone back.
       const isOld =
         account.ledger === null && (account.final ?? 0) >= (history.value[drop.earlier] ?? 0);
-      const pod = place === 0 && !isOld ? ranOn(story, account.key, drop) : null;
-      const sign = isSetBack(story, account, drop) ? setBackSign(story, account, drop) : miscounted;
+      const pod = place === 0 && !isOld ? uninterruptedMaster(run, account.key, drop) : null;
+      const symptom = isRolledBack(run, account, drop)
+        ? setBackSign(run, account, drop)
+        : miscounted;
       return pod === null
-        ? { text, sign, grave }
-        : { text: `${text}; ${pod} had kept running`, sign: { kind: 'forgotten' }, grave };
+        ? { text, symptom, severity }
+        : { text: `${text}; ${pod} had kept running`, symptom: { kind: 'forgotten' }, severity };
     });
 }
 
-function setBackSign(story: RunStory, account: KeyAccount, drop: Stale): Red['sign'] {
-  return isUncounted(story, account, drop)
+function setBackSign(run: RunIndex, account: KeyAccount, drop: Stale): Anomaly['symptom'] {
+  return isUncounted(run, account, drop)
     ? { kind: 'set-back', uncounted: true }
     : { kind: 'set-back' };
 }
@@ -275,7 +277,7 @@ function finalMismatch(history: History, { key, ledger, final }: KeyAccount): re
   if (ledger === null || final === null) return [];
   const implied = ledger.base + ledger.entries.length;
   // The counter is read first, so a request that its client gave up on may arrive before the ledger
-  // is read. (Where the counter is ahead, the surplus is somebody else's: othersIncremented.)
+  // is read. (Where the counter is ahead, the surplus is somebody else's: externallyIncremented.)
   const late = ledger.entries.subarray(Math.max(0, final - ledger.base));
   const unknown = (entry: number) =>
     entry >= 0 && history.outcome[entry] === outcomeCodes.indeterminate;

@@ -1,8 +1,8 @@
 import type { Finding } from '../../model/finding.ts';
-import type { Sign } from '../../model/sign.ts';
+import type { Symptom } from '../../model/symptom.ts';
 import { shortened } from '../evidence.ts';
-import { ofKind, type RunStory } from '../run-story.ts';
-import { gravest, storageOf } from '../structure/storage.ts';
+import { ofKind, type RunIndex } from '../run-index.ts';
+import { mostSevere, storageOf } from '../structure/storage.ts';
 import { agreedText, nodeOf, readText } from './canary-reads.ts';
 import {
   isEvicting,
@@ -12,8 +12,8 @@ import {
 } from './loss/keyspace-changes.ts';
 
 /** `data-kept`: the canaries, which nobody has touched since, are still there and unchanged. */
-export function dataKeptFinding(story: RunStory): Finding {
-  const reads = ofKind(story.events, 'canary').filter(({ purpose }) => purpose === 'canary');
+export function dataKeptFinding(run: RunIndex): Finding {
+  const reads = ofKind(run.events, 'canary').filter(({ purpose }) => purpose === 'canary');
   const result = (
     verdict: Finding['verdict'],
     observed: string,
@@ -38,21 +38,25 @@ export function dataKeptFinding(story: RunStory): Finding {
   const changed = answered.filter(
     ({ key, value, expected }) => value !== expected || value !== was.get(key),
   );
-  const changes = keyspaceChanges(story);
-  const changesOf = (key: string) => changes.filter(({ shard }) => story.covers(shard, key));
+  const changes = keyspaceChanges(run);
+  const changesOf = (key: string) => changes.filter(({ shard }) => run.covers(shard, key));
   const evicted = changed.filter(({ key, value }) => value === null && isCache(changesOf(key)));
   const lost = changed.filter((read) => !evicted.includes(read));
   if (lost.length > 0) {
-    const storage = storageOf(story);
+    const storage = storageOf(run);
     const graves = lost.map(({ key, value }) => (value === null ? storage.ofKey(key) : 'sure'));
-    const signs = lost.flatMap(({ key, value, owner }): Sign[] => {
+    const symptoms = lost.flatMap(({ key, value, owner }): Symptom[] => {
       if (value !== null) return [];
       const node = nodeOf(owner);
       const had = nodeOf(planted.find((read) => read.key === key)?.owner ?? null);
-      const moved = areOfTwoShards(story, had, node) ? ({ moved: true } as const) : {};
+      const moved = areOfTwoShards(run, had, node) ? ({ moved: true } as const) : {};
       return [{ kind: 'vanished', owner: node || null, ...moved }];
     });
-    return { ...result('fail', readText(lost[0]), lost.map(readText)), signs, ...gravest(graves) };
+    return {
+      ...result('fail', readText(lost[0]), lost.map(readText)),
+      symptoms,
+      ...mostSevere(graves),
+    };
   }
   const unread = keys.filter((key) => !answered.some((read) => read.key === key));
   if (unread.length > 0) {
@@ -90,7 +94,7 @@ function isCache(changes: readonly KeyspaceChange[]): boolean {
 }
 
 /** Whether two servers belonged to different shards right before one of the faults. */
-function areOfTwoShards({ faults }: RunStory, one: string, other: string): boolean {
+function areOfTwoShards({ faults }: RunIndex, one: string, other: string): boolean {
   return faults.some(({ expectation: { shards } }) => {
     const [a, b] = [one, other].map((id) => shards.find(({ members }) => members.includes(id)));
     return a !== undefined && b !== undefined && a !== b;

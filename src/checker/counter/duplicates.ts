@@ -1,25 +1,25 @@
 import type { Finding } from '../../model/finding.ts';
 import { shortened } from '../evidence.ts';
 import { describe } from '../history.ts';
-import type { RunStory } from '../run-story.ts';
+import type { RunIndex } from '../run-index.ts';
 import { storageOf } from '../structure/storage.ts';
 import type { KeyAccount } from './accounting.ts';
-import { begunAnew } from './begun-anew.ts';
 import { boundsProblems, usesLedger } from './bounds.ts';
+import { sinceReset } from './since-reset.ts';
 import { unanswered, unreadLedgers } from './unread.ts';
 
 /** `no-duplicates`: no request was applied twice. */
-export function duplicatesFinding(story: RunStory, accounts: readonly KeyAccount[]): Finding {
+export function duplicatesFinding(run: RunIndex, accounts: readonly KeyAccount[]): Finding {
   const twice = accounts.flatMap(({ key, duplicate }) =>
     duplicate
       .slice(0, 12)
-      .map((index) => `${describe(story.history, index)} and is in the ledger of ${key} twice`),
+      .map((index) => `${describe(run.history, index)} and is in the ledger of ${key} twice`),
   );
-  const bounds = usesLedger(story) ? null : boundsProblems(story, lastCounters(story, accounts));
+  const bounds = usesLedger(run) ? null : boundsProblems(run, lastCounters(run, accounts));
   const red = [...twice, ...(bounds?.duplicates ?? []).map(({ text }) => text)];
-  const unread = [...unreadLedgers(story, accounts), ...(bounds?.unknown ?? [])];
+  const unread = [...unreadLedgers(run, accounts), ...(bounds?.unknown ?? [])];
   const [stranger] = bounds?.strangers ?? [];
-  const none = story.history.size === 0;
+  const none = run.history.size === 0;
   return {
     id: 'no-duplicates',
     verdict: red.length > 0 ? 'fail' : none || unread.length > 0 ? 'inconclusive' : 'pass',
@@ -30,25 +30,28 @@ export function duplicatesFinding(story: RunStory, accounts: readonly KeyAccount
       red.length > 0 ? red : unread.length > 0 ? unread : accounts.map(entriesLine),
     ),
     ...(red.length > 0
-      ? { signs: (bounds?.duplicates ?? []).map(({ sign }) => sign), contradiction: 'sure' }
-      : unanswered(story, unread)),
+      ? {
+          symptoms: (bounds?.duplicates ?? []).map(({ symptom }) => symptom),
+          contradiction: 'sure',
+        }
+      : unanswered(run, unread)),
     ...(stranger !== undefined && red.length === 0 ? { note: stranger } : {}),
   };
 }
 
 /** The duplicates that the totals of a counter without a ledger prove. */
-export function provenSurplus(story: RunStory, account: KeyAccount): number {
-  if (usesLedger(story)) return 0;
-  const { duplicates } = boundsProblems(story, lastCounters(story, [account]));
+export function provenSurplus(run: RunIndex, account: KeyAccount): number {
+  if (usesLedger(run)) return 0;
+  const { duplicates } = boundsProblems(run, lastCounters(run, [account]));
   const surplus = duplicates.reduce((sum, { atLeast }) => sum + atLeast, 0);
   // A request that was applied three times is still one request.
   return Math.min(surplus, account.counts.ok + account.counts.indeterminate);
 }
 
 /** Where a counter began anew, only what came since can show a surplus. */
-function lastCounters(story: RunStory, accounts: readonly KeyAccount[]): readonly KeyAccount[] {
-  const storage = storageOf(story);
-  return accounts.map((account) => begunAnew(story, account, storage) ?? account);
+function lastCounters(run: RunIndex, accounts: readonly KeyAccount[]): readonly KeyAccount[] {
+  const storage = storageOf(run);
+  return accounts.map((account) => sinceReset(run, account, storage) ?? account);
 }
 
 function entriesLine({ key, ledger, distinct, members, initial, final }: KeyAccount): string {

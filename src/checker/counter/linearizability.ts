@@ -2,21 +2,21 @@ import type { Contradiction, Finding } from '../../model/finding.ts';
 import { shortened } from '../evidence.ts';
 import { impossibleTimes } from '../guards/whole-history.ts';
 import { describe, isAcknowledged, type OpIndex } from '../history.ts';
-import type { RunStory } from '../run-story.ts';
-import { gravest, type Storage } from '../structure/storage.ts';
-import { aheadOfLedger, type KeyAccount, othersIncremented } from './accounting.ts';
-import { begunAnew } from './begun-anew.ts';
+import type { RunIndex } from '../run-index.ts';
+import { mostSevere, type Storage } from '../structure/storage.ts';
+import { aheadOfLedger, externallyIncremented, type KeyAccount } from './accounting.ts';
+import { type Anomaly, findingsOf } from './anomaly.ts';
 import { usesLedger } from './bounds.ts';
 import type { Losses } from './loss/losses.ts';
 import type { Legality } from './model/legality.ts';
 import { checkCounter } from './model/linearizable.ts';
 import { readsAfter } from './reads-after.ts';
-import { findingsOf, type Red } from './red.ts';
+import { sinceReset } from './since-reset.ts';
 import { repeatedIds, unanswered, unreadLedgers } from './unread.ts';
 
 /** `linearizable`: the history of each key fits the counter model in docs/design/contract.md. */
 export function linearizableFinding(
-  story: RunStory,
+  run: RunIndex,
   accounts: readonly KeyAccount[],
   losses: Losses,
 ): Finding {
@@ -24,15 +24,15 @@ export function linearizableFinding(
     'linearizable',
     'every key behaves like one counter, except within the window of a fault that may lose writes',
   );
-  if (story.history.size === 0) return result.undecided('there was no load');
-  const ledgers = usesLedger(story);
+  if (run.history.size === 0) return result.undecided('there was no load');
+  const ledgers = usesLedger(run);
   const red = accounts.flatMap((account) =>
-    ledgers ? withLedger(story, account, losses) : withoutLedger(story, account, losses.storage),
+    ledgers ? withLedger(run, account, losses) : withoutLedger(run, account, losses.storage),
   );
   if (red.length > 0) {
     // If a fault may rightly make the counter repeat numbers, the numbers alone cannot tell it from
     // a broken one.
-    const missing = ledgers ? null : story.missing;
+    const missing = ledgers ? null : run.historyIncomplete;
     const mayFork = !ledgers && losses.windows.length > 0;
     const texts = red.map(({ text }) => text);
     const [first = ''] = texts;
@@ -40,21 +40,21 @@ export function linearizableFinding(
     return mayFork ? result.undecided(first, texts) : result.red(first, red);
   }
   const unknown = [
-    ...othersIncremented(accounts),
-    ...unreadLedgers(story, accounts),
+    ...externallyIncremented(accounts),
+    ...unreadLedgers(run, accounts),
     ...accounts.flatMap(({ key, foreign }) =>
       foreign > 0
         ? [`${foreign} entries in the ledger of ${key} belong to no request in the history`]
         : [],
     ),
-    ...repeatedIds(story),
-    ...impossibleTimes(story),
-    ...(story.missing !== null && losses.allowed.size > 0 ? [story.missing] : []),
+    ...repeatedIds(run),
+    ...impossibleTimes(run),
+    ...(run.historyIncomplete !== null && losses.allowed.size > 0 ? [run.historyIncomplete] : []),
     ...losses.unlooked,
     ...(losses.clockTrouble === null ? [] : [losses.clockTrouble]),
   ];
   if (unknown.length > 0) {
-    return { ...result.undecided(unknown[0] ?? '', unknown), ...unanswered(story, unknown) };
+    return { ...result.undecided(unknown[0] ?? '', unknown), ...unanswered(run, unknown) };
   }
   const kept = `${accounts.length} keys, each a single counter`;
   const observed = ledgers ? kept : `${kept}, as far as the numbers alone tell (no ledger)`;
@@ -70,10 +70,10 @@ function orderLine({ key, members, counts, ledger, lost, applied }: KeyAccount):
   return `${key}: ${members.length} operations, ${order}${branch}`;
 }
 
-function withLedger(story: RunStory, account: KeyAccount, losses: Losses): readonly Red[] {
+function withLedger(run: RunIndex, account: KeyAccount, losses: Losses): readonly Anomaly[] {
   const { key, ledger, members, lost } = account;
   if (ledger === null) return [];
-  const { history, ledgers } = story;
+  const { history, ledgers } = run;
   const legality = checkCounter({
     key,
     base: ledger.base,
@@ -83,7 +83,7 @@ function withLedger(story: RunStory, account: KeyAccount, losses: Losses): reado
     idOf: ledgers.idOf,
     deadBranches: losses.branchesOf(account),
     strangers: aheadOfLedger(account),
-    hasHoles: story.missing !== null,
+    hasHoles: run.historyIncomplete !== null,
   });
   const outside = lost.filter((index) => !losses.allowed.has(index));
   return [
@@ -92,9 +92,9 @@ function withLedger(story: RunStory, account: KeyAccount, losses: Losses): reado
       : [
           {
             text: `${key}: ${describe(history, outside[0])}${copiedText(losses, outside[0])}, and the counter's final history does not have it (${outside.length} such)`,
-            sign: { kind: 'lost', copied: losses.copiedBy(outside[0]) !== null } as const,
-            grave:
-              gravest(outside.map((index) => losses.storage.ofWrite(account, index)))
+            symptom: { kind: 'lost', copied: losses.copiedBy(outside[0]) !== null } as const,
+            severity:
+              mostSevere(outside.map((index) => losses.storage.ofWrite(account, index)))
                 .contradiction ?? null,
           },
         ]),
@@ -110,13 +110,13 @@ function copiedText({ copiedBy }: Losses, index: OpIndex): string {
 function counterexample(
   key: string,
   legality: Legality,
-  grave: Contradiction | null,
-): readonly Red[] {
+  severity: Contradiction | null,
+): readonly Anomaly[] {
   if (legality.legal) return [];
   return legality.counterexample.map((line) => ({
     text: `${key}: ${line}`,
-    sign: legality.sign,
-    grave,
+    symptom: legality.symptom,
+    severity,
   }));
 }
 
@@ -124,22 +124,22 @@ function counterexample(
  * Without a ledger, the acknowledged numbers must fit a single counter that starts at the initial
  * value.
  */
-function withoutLedger(story: RunStory, account: KeyAccount, storage: Storage): readonly Red[] {
-  const since = begunAnew(story, account, storage);
+function withoutLedger(run: RunIndex, account: KeyAccount, storage: Storage): readonly Anomaly[] {
+  const since = sinceReset(run, account, storage);
   return [
-    ...(since ? ofNumbers(story, since, 'sure') : []),
-    ...ofNumbers(story, account, storage.ofKey(account.key)),
+    ...(since ? ofNumbers(run, since, 'sure') : []),
+    ...ofNumbers(run, account, storage.ofKey(account.key)),
   ];
 }
 
 function ofNumbers(
-  story: RunStory,
+  run: RunIndex,
   account: KeyAccount,
-  grave: Contradiction | null,
-): readonly Red[] {
+  severity: Contradiction | null,
+): readonly Anomaly[] {
   const { key, members, initial, final, counts } = account;
   if (initial === null) return [];
-  const { history, ledgers } = story;
+  const { history, ledgers } = run;
   const acked = [...members].filter((index) => isAcknowledged(history, index));
   const legality = checkCounter({
     key,
@@ -152,6 +152,6 @@ function ofNumbers(
     // Whose the surplus is, `no-duplicates` decides. No more numbers than that went to others.
     strangers: final === null ? Infinity : Math.max(0, final - initial - counts.ok),
   });
-  if (!legality.legal && readsAfter(story, account)) return [];
-  return counterexample(key, legality, grave);
+  if (!legality.legal && readsAfter(run, account)) return [];
+  return counterexample(key, legality, severity);
 }

@@ -1,14 +1,14 @@
 import type { Finding } from '../../model/finding.ts';
-import type { Sign } from '../../model/sign.ts';
+import type { Symptom } from '../../model/symptom.ts';
 import { shortened } from '../evidence.ts';
-import { ofKind, type RunStory, worldAt } from '../run-story.ts';
-import { gravest } from '../structure/storage.ts';
+import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
+import { mostSevere } from '../structure/storage.ts';
 import { agreedText, nodeOf, type CanaryRead as Read, readText } from './canary-reads.ts';
-import { starvedRead } from './starved-read.ts';
-import { strangersOf } from './strangers.ts';
+import { externalRequestBound } from './external-requests.ts';
+import { readDuringStall } from './stalled-read.ts';
 
-/** The sign of values or owners that depend on which server is asked. */
-const splitSigns: readonly Sign[] = [{ kind: 'split' }];
+/** The symptom of values or owners that depend on which server is asked. */
+const splitSigns: readonly Symptom[] = [{ kind: 'split' }];
 
 /** Errors that Redis itself returns, which prove that a server was there and refused. */
 const redisErrors = /CLUSTERDOWN|MOVED|ASK|READONLY|LOADING|MASTERDOWN|TRYAGAIN|NOAUTH|WRONGPASS/;
@@ -20,19 +20,19 @@ type ReadsByKey = ReadonlyMap<string, readonly Read[]>;
  * `one-owner`: new clients that start at any pod read the same canary, and after the drain the same
  * counter, from the same owner.
  */
-export function oneOwnerFinding(story: RunStory): Finding {
-  const reads = ofKind(story.events, 'canary').filter(({ stage }) => stage === 'after');
+export function oneOwnerFinding(run: RunIndex): Finding {
+  const reads = ofKind(run.events, 'canary').filter(({ stage }) => stage === 'after');
   const byKey: ReadsByKey = Map.groupBy(reads, ({ key }) => key);
   if (byKey.size === 0) return finding('inconclusive', 'nobody read a key through every pod');
   return (
-    contradiction(story, byKey) ??
-    refusal(reads.filter((read) => starvedRead(story, read) === null)) ??
+    contradiction(run, byKey) ??
+    refusal(reads.filter((read) => readDuringStall(run, read) === null)) ??
     deadEnd(reads, byKey) ??
-    starvedRefusal(story, reads) ??
+    starvedRefusal(run, reads) ??
     silence(reads) ??
-    restlessness(story, byKey) ??
+    restlessness(run, byKey) ??
     nameless(byKey) ??
-    unaskedPods(story, reads) ??
+    unaskedPods(run, reads) ??
     agreement(byKey)
   );
 }
@@ -52,19 +52,19 @@ function finding(
 }
 
 /** Pods lead to different values or owners, or to a value that is older than the counter. */
-function contradiction(story: RunStory, byKey: ReadsByKey): Finding | null {
+function contradiction(run: RunIndex, byKey: ReadsByKey): Finding | null {
   const still = [...byKey].filter(([, reads]) => !isMoving(reads));
   const split = still.flatMap(([key, reads]) => disagreements(key, reads));
   const otherwise = [...byKey].flatMap(([key, reads]) => [
     ...fewer(reads),
-    ...countedElsewhere(story, key, reads),
+    ...countedElsewhere(run, key, reads),
   ]);
   const texts = [...split, ...otherwise];
   if (texts.length === 0) return null;
-  const signs = split.length > 0 ? splitSigns : [];
-  const found = { ...finding('fail', texts[0] ?? '', texts), signs };
+  const symptoms = split.length > 0 ? splitSigns : [];
+  const found = { ...finding('fail', texts[0] ?? '', texts), symptoms };
   if (otherwise.length > 0) return { ...found, contradiction: 'sure' };
-  return { ...found, ...gravest(still.map(([, reads]) => (contradict(reads) ? 'sure' : null))) };
+  return { ...found, ...mostSevere(still.map(([, reads]) => (contradict(reads) ? 'sure' : null))) };
 }
 
 /** A server was there and refused to answer a new client. */
@@ -74,8 +74,8 @@ function refusal(reads: readonly Read[]): Finding | null {
 }
 
 /** Servers refused, but the machine may be why. */
-function starvedRefusal(story: RunStory, reads: readonly Read[]): Finding | null {
-  const lines = reads.flatMap((read) => starvedRead(story, read) ?? []);
+function starvedRefusal(run: RunIndex, reads: readonly Read[]): Finding | null {
+  const lines = reads.flatMap((read) => readDuringStall(run, read) ?? []);
   if (lines.length === 0) return null;
   return { ...finding('inconclusive', lines[0] ?? '', lines), unanswered: true, starved: true };
 }
@@ -106,9 +106,9 @@ function silence(reads: readonly Read[]): Finding | null {
  * A counter still grew while it was read. One that others increment (strangers.ts) never stands
  * still, so for it the check can only ask for one owner.
  */
-function restlessness(story: RunStory, byKey: ReadsByKey): Finding | null {
+function restlessness(run: RunIndex, byKey: ReadsByKey): Finding | null {
   const restless = [...byKey].filter(
-    ([key, reads]) => isMoving(reads) && (strangersOf(story, key)?.most ?? 0) === 0,
+    ([key, reads]) => isMoving(reads) && (externalRequestBound(run, key)?.most ?? 0) === 0,
   );
   if (restless.length === 0) return null;
   const text = `${restless.map(([key]) => key).join(', ')} still grew while it was read`;
@@ -131,9 +131,9 @@ function nameless(byKey: ReadsByKey): Finding | null {
 }
 
 /** A server through which new clients may come was not tried. */
-function unaskedPods(story: RunStory, reads: readonly Read[]): Finding | null {
-  const unasked = story.topology
-    .seeds(worldAt(story.events, story.endUs))
+function unaskedPods(run: RunIndex, reads: readonly Read[]): Finding | null {
+  const unasked = run.topology
+    .seeds(worldAt(run.events, run.endUs))
     .filter(({ name }) => !reads.some(({ seed }) => seed === name))
     .map(({ name }) => `${name} was not asked`);
   return unasked.length === 0 ? null : finding('inconclusive', unasked[0] ?? '', unasked);
@@ -188,14 +188,14 @@ function fewer(reads: readonly Read[]): readonly string[] {
 }
 
 /** The node from which a counter and its ledger were read, if clients are led to another one. */
-function countedElsewhere(story: RunStory, key: string, reads: readonly Read[]): readonly string[] {
+function countedElsewhere(run: RunIndex, key: string, reads: readonly Read[]): readonly string[] {
   // The id is empty when the server would not tell it.
   const led = reads.filter(({ error, owner }) => error === null && nodeOf(owner) !== '');
   const counted = [
-    ...ofKind(story.events, 'counter-read')
+    ...ofKind(run.events, 'counter-read')
       .filter((read) => read.key === key && read.stage === 'after' && read.error === null)
       .slice(-1),
-    ...ofKind(story.events, 'ledger')
+    ...ofKind(run.events, 'ledger')
       .filter((read) => read.key === key && read.last)
       .slice(-1),
   ];

@@ -1,8 +1,8 @@
-import type { RunStory } from '../run-story.ts';
+import type { RunIndex } from '../run-index.ts';
 import type { KeyAccount } from './accounting.ts';
 import { firstFrom } from './ascending.ts';
 import { boundsProblems } from './bounds.ts';
-import { strangersOf } from './strangers.ts';
+import { externalRequestBound } from './external-requests.ts';
 
 /**
  * Whether a page's numbers come from an app that increments and then reads in a second command
@@ -11,14 +11,14 @@ import { strangersOf } from './strangers.ts';
  * already seen, or one that is still to come, and the counter grew by the number of hits. An app
  * that reads from a lagging replica, or shows a cached value, breaks one of these rules.
  */
-export function readsAfter(story: RunStory, account: KeyAccount): boolean {
+export function readsAfter(run: RunIndex, account: KeyAccount): boolean {
   const { key, members, initial, stale } = account;
   if (initial === null || account.final === null || stale.count > 0) return false;
-  const { continuity, duplicates } = boundsProblems(story, [account]);
+  const { continuity, duplicates } = boundsProblems(run, [account]);
   if (continuity.length + duplicates.length > 0) return false;
-  const { startUs, endUs, value } = story.history;
+  const { startUs, endUs, value } = run.history;
   const starts = Float64Array.from(members, (index) => startUs[index] ?? 0);
-  const others = strangersOf(story, key)?.most ?? 0;
+  const others = externalRequestBound(run, key)?.most ?? 0;
   return members.every((index) => {
     const shown = value[index] ?? Number.NaN;
     if (Number.isNaN(shown)) return true;

@@ -1,5 +1,5 @@
 import { isAcknowledged } from '../history.ts';
-import type { FaultStory, RunStory } from '../run-story.ts';
+import type { IndexedFault, RunIndex } from '../run-index.ts';
 import type { KeyAccount } from './accounting.ts';
 import { firstFrom } from './ascending.ts';
 
@@ -16,14 +16,14 @@ const chance = 3;
  * `sure` when others, who came as often as they did at all other times, do not explain so many.
  */
 export function mayBeResent(
-  story: RunStory,
+  run: RunIndex,
   { members, counts, final }: Pick<KeyAccount, 'members' | 'counts' | 'final'>,
 ): 'no' | 'maybe' | 'sure' {
-  const { history, faults } = story;
+  const { history, faults } = run;
   const { startUs, endUs, value } = history;
   const troubled = faults.map((fault) => ({
     fromUs: fault.beginUs,
-    toUs: troubledUntil(story, fault),
+    toUs: troubledUntil(run, fault),
   }));
   const acked = [...members]
     .filter((index) => isAcknowledged(history, index))
@@ -49,7 +49,7 @@ export function mayBeResent(
 }
 
 /** When the last request had failed that a fault may have made fail, µs. */
-function troubledUntil({ history }: RunStory, fault: FaultStory): number {
+function troubledUntil({ history }: RunIndex, fault: IndexedFault): number {
   let lastUs = fault.releasedUs ?? fault.injectedUs ?? fault.beginUs;
   const end = firstFrom(history.startUs, fault.endUs);
   for (let index = firstFrom(history.startUs, fault.beginUs); index < end; index++) {

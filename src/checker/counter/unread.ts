@@ -1,11 +1,11 @@
 import type { Finding } from '../../model/finding.ts';
-import { ofKind, type RunStory } from '../run-story.ts';
+import { ofKind, type RunIndex } from '../run-index.ts';
 import type { KeyAccount } from './accounting.ts';
 import { usesLedger } from './bounds.ts';
 
 /** The keys whose ledger should exist and was not read completely. */
-export function unreadLedgers(story: RunStory, accounts: readonly KeyAccount[]): readonly string[] {
-  if (!usesLedger(story)) return [];
+export function unreadLedgers(run: RunIndex, accounts: readonly KeyAccount[]): readonly string[] {
+  if (!usesLedger(run)) return [];
   return accounts.filter(({ ledger }) => ledger === null).map(({ key }) => ledgerUnread(key));
 }
 
@@ -16,11 +16,8 @@ export const finalUnread = (key: string) => `the final value of ${key} could not
  * Marks a finding when everything unknown is about keys whose owner did not answer after the drain.
  * Keys that were not asked about, or that lack only their ledger, do not count.
  */
-export function unanswered(
-  story: RunStory,
-  unknown: readonly string[],
-): Pick<Finding, 'unanswered'> {
-  const silent = ofKind(story.events, 'counter-read').filter(
+export function unanswered(run: RunIndex, unknown: readonly string[]): Pick<Finding, 'unanswered'> {
+  const silent = ofKind(run.events, 'counter-read').filter(
     ({ stage, error }) => stage === 'after' && error !== null,
   );
   const texts = new Set(silent.flatMap(({ key }) => [ledgerUnread(key), finalUnread(key)]));
@@ -29,7 +26,7 @@ export function unanswered(
 }
 
 /** Operation ids that appear twice in the history, which then cannot be joined with a ledger. */
-export function repeatedIds({ history }: RunStory): readonly string[] {
+export function repeatedIds({ history }: RunIndex): readonly string[] {
   const { repeated } = history.ids;
   return repeated === 0 ? [] : [`${repeated} operation ids appear in the history more than once`];
 }

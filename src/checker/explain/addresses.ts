@@ -1,4 +1,4 @@
-import { type Cause, ofKind } from './symptoms.ts';
+import { type Cause, ofKind } from './circumstances.ts';
 
 /** A cause that is recognised by the address which a server gives for itself. */
 const ownAddress =
@@ -17,18 +17,18 @@ export const tooManyOctets = ownAddress(
 );
 
 /** Recognises servers that give clients no address, or no name, for any node. */
-export const tellsNone: Cause = (signs) =>
-  signs.some((sign) => sign.kind === 'clients-astray' && sign.address.startsWith(':'))
+export const tellsNone: Cause = (symptoms) =>
+  symptoms.some((symptom) => symptom.kind === 'clients-astray' && symptom.address.startsWith(':'))
     ? 'Clients are told no address of any node, and so ask the same server again and again: cluster-preferred-endpoint-type is unknown-endpoint, or hostname without a cluster-announce-hostname'
     : null;
 
 /** Recognises servers that still announce the address which their pod had before the fault. */
-export const oldAddress: Cause = (signs, symptoms) => {
-  const old = symptoms.fault?.targets.map(({ ip }) => `${ip}:`) ?? [];
+export const oldAddress: Cause = (symptoms, circumstances) => {
+  const old = circumstances.fault?.targets.map(({ ip }) => `${ip}:`) ?? [];
   return ownAddress(
     (address) => old.some((begin) => address.startsWith(begin)),
     'No start script puts the new address into nodes.conf: the pod kept the address it had before, Redis never corrects its own, and as a master it hands that to clients',
-  )(signs, symptoms);
+  )(symptoms, circumstances);
 };
 
 /** Peers learn a new address by themselves, unless the server goes on telling them the old one. */

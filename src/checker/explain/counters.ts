@@ -1,20 +1,20 @@
-import { natureOf } from '../../fault/catalogue.ts';
+import { traitsOf } from '../../fault/catalogue.ts';
 import type { Finding } from '../../model/finding.ts';
-import type { Sign } from '../../model/sign.ts';
+import type { Symptom } from '../../model/symptom.ts';
+import { affectedShards, type Cause, type Causes, ofKind } from './circumstances.ts';
 import { killedText } from './ends.ts';
 import { othersKilled } from './outage.ts';
-import { type Cause, type Causes, ofKind, struckShards } from './symptoms.ts';
 
 /**
  * Recognises that after the loss of one pod all views are right again, and yet keys of several
  * shards are missing.
  */
 const removed: Cause = (_, { fault, findings }) => {
-  if (fault && natureOf(fault.name).class !== 'one-pod') return null;
+  if (fault && traitsOf(fault.name).class !== 'one-pod') return null;
   const red = (id: Finding['id']) =>
     findings.find((finding) => finding.id === id && finding.verdict === 'fail');
   if (red('topology-converged') || red('one-owner')) return null;
-  const owners = ofKind(red('data-kept')?.signs ?? [], 'vanished').flatMap(
+  const owners = ofKind(red('data-kept')?.symptoms ?? [], 'vanished').flatMap(
     ({ owner }) => owner ?? [],
   );
   return new Set(owners).size > 1
@@ -22,13 +22,13 @@ const removed: Cause = (_, { fault, findings }) => {
     : null;
 };
 
-const evicted: Cause = (signs) =>
-  ofKind(signs, 'evicted').length > 0
+const evicted: Cause = (symptoms) =>
+  ofKind(symptoms, 'evicted').length > 0
     ? 'The new master has a smaller maxmemory than the old one. A replica ignores its limit, so that shows only when it is promoted or restarted. Give every server of a shard the same maxmemory, in its configuration file'
     : null;
 
-const incompleteCopy: Cause = (signs) =>
-  ofKind(signs, 'sample-missing').length > 0
+const incompleteCopy: Cause = (symptoms) =>
+  ofKind(symptoms, 'sample-missing').length > 0
     ? 'The server that is now the master lacks keys that the old one had: its copy was incomplete (a replica that takes writes, or evicts with replica-ignore-maxmemory no)'
     : null;
 
@@ -40,7 +40,7 @@ const onReplicas =
  * number may be that of a replica that takes writes, but no key vanishes by that.
  */
 const forgotten: Cause = (_, { findings, writableReplica }) => {
-  const all = findings.flatMap(({ signs = [] }) => signs);
+  const all = findings.flatMap(({ symptoms = [] }) => symptoms);
   if (ofKind(all, 'forgotten').length === 0) return null;
   return writableReplica && ofKind(all, 'vanished').length === 0
     ? onReplicas
@@ -49,7 +49,7 @@ const forgotten: Cause = (_, { findings, writableReplica }) => {
 
 /** Recognises slots that were assigned to a server of another shard without their keys. */
 const givenAway: Cause = (_, { findings }) =>
-  findings.some(({ signs = [] }) => ofKind(signs, 'vanished').some(({ moved }) => moved))
+  findings.some(({ symptoms = [] }) => ofKind(symptoms, 'vanished').some(({ moved }) => moved))
     ? 'The slots of the lost master were given to a master of another shard, which never had their keys, instead of waiting for the replica that did. Redis never does that by itself: something repairs the cluster (redis-cli --cluster fix, CLUSTER ADDSLOTS or SETSLOT in a sidecar, a job or an operator)'
     : null;
 
@@ -58,14 +58,14 @@ const unsaved =
 
 const emptied: Cause = (_, { wiped, promoted, overlapped, killed, fault, findings }) => {
   if (!wiped) return null;
-  if (findings.some(({ signs = [] }) => ofKind(signs, 'others-killed').length > 0)) {
+  if (findings.some(({ symptoms = [] }) => ofKind(symptoms, 'others-killed').length > 0)) {
     return `${othersKilled}. They held the data in memory only, so it went with them`;
   }
   if (killed) return killedText(killed);
   if (overlapped) {
     return 'The next server started while the old one was still ending, so what the old one saved at its end came too late. A Deployment does not wait for that end, a StatefulSet does (and without a volume nothing outlives the pod at all)';
   }
-  const shards = struckShards(fault);
+  const shards = affectedShards(fault);
   if (shards.length > 0 && shards.every(({ members }) => members.length === 1)) {
     return `The server came back empty and there is no other copy, because ${unsaved}`;
   }
@@ -78,15 +78,16 @@ const emptied: Cause = (_, { wiped, promoted, overlapped, killed, fault, finding
  * Recognises a failover that somebody asked for, most often a preStop hook. Redis goes on taking writes until it is
  * told that it is a replica, or ends.
  */
-const handedOver: Cause = (_, symptoms) =>
-  symptoms.handedOver
+const handedOver: Cause = (_, circumstances) =>
+  circumstances.handedOver
     ? 'A replica was promoted while the old master was still running (a preStop hook or somebody else asked for it), and clients that stayed connected went on writing to the old one. What it took after that is lost. The hook has to stop the writes first (CLIENT PAUSE … WRITE); min-replicas-to-write alone does it a moment too late'
     : null;
 
 /** Recognises that clients were seen writing to a master that had been replaced. */
 const writtenAstray: Cause = (_, { findings }) =>
   findings.some(
-    ({ verdict, signs = [] }) => verdict === 'fail' && ofKind(signs, 'written-astray').length > 0,
+    ({ verdict, symptoms = [] }) =>
+      verdict === 'fail' && ofKind(symptoms, 'written-astray').length > 0,
   )
     ? 'Two masters took writes: clients were still led to one that had been replaced, or that called itself master again when it came back. What it took is lost'
     : null;
@@ -95,10 +96,10 @@ const writtenAstray: Cause = (_, { findings }) =>
  * Recognises a page whose numbers are not those of one counter. Where they also go back far, the
  * first number that two visitors got tells the cause of both.
  */
-const givenTwice: Cause = (signs, { findings, writableReplica }) => {
-  const [first] = signs;
-  const order = findings.find(({ id }) => id === 'linearizable')?.signs ?? [];
-  const hasLost = [...signs, ...order].some(({ kind }) => kind === 'lost');
+const givenTwice: Cause = (symptoms, { findings, writableReplica }) => {
+  const [first] = symptoms;
+  const order = findings.find(({ id }) => id === 'linearizable')?.symptoms ?? [];
+  const hasLost = [...symptoms, ...order].some(({ kind }) => kind === 'lost');
   const isTwice =
     first?.kind === 'given-twice' ||
     (first?.kind === 'miscounted' && order[0]?.kind === 'given-twice' && !hasLost);
@@ -112,12 +113,12 @@ const toTheOldMaster =
   'For a while two servers said that they were the master: the old one came back as one, and the app was led there (a Service or an address that does not follow the failover). What it took until it was made a replica was thrown away';
 
 /** Recognises writes of an app without a ledger that went to the master of before. */
-const thrownAway: Cause = (signs, { twoMasters }) =>
-  twoMasters && signs.some(({ kind }) => kind === 'miscounted') ? toTheOldMaster : null;
+const thrownAway: Cause = (symptoms, { twoMasters }) =>
+  twoMasters && symptoms.some(({ kind }) => kind === 'miscounted') ? toTheOldMaster : null;
 
 /** Recognises that such an app's counter lost its end, whatever numbers were then given again. */
 const setBack: Cause = (_, { twoMasters, findings }) => {
-  const drops = findings.flatMap(({ signs = [] }) => ofKind(signs, 'set-back'));
+  const drops = findings.flatMap(({ symptoms = [] }) => ofKind(symptoms, 'set-back'));
   if (drops.length === 0) return null;
   if (twoMasters) return toTheOldMaster;
   return drops.some(({ uncounted }) => uncounted)
@@ -125,18 +126,18 @@ const setBack: Cause = (_, { twoMasters, findings }) => {
     : 'The counter lost its last visits and went on from there: the replica that took over had not copied them, or the server came back with older data';
 };
 
-const copiedAndLost: Cause = (signs) =>
-  ofKind(signs, 'lost').some(({ copied }) => copied)
+const copiedAndLost: Cause = (symptoms) =>
+  ofKind(symptoms, 'lost').some(({ copied }) => copied)
     ? "A replica had copied the write before its master died, so the master's death did not lose it. Either older data came back and was copied over it (appendonly is off, or its file is not on a volume), or a replica that lagged behind took over"
     : null;
 
 const replacedWhileRunning: Cause = (_, { findings }) =>
-  findings.some(({ signs = [] }) => ofKind(signs, 'lost').some(({ replaced }) => replaced))
+  findings.some(({ symptoms = [] }) => ofKind(symptoms, 'lost').some(({ replaced }) => replaced))
     ? "There was a second failover that the fault does not explain: somebody asked for it (SENTINEL FAILOVER, CLUSTER FAILOVER, an operator), or the other servers took a silent master for dead. The old master's last acknowledged writes were lost with it"
     : null;
 
-const lostTail: Cause = (signs, { killed }) => {
-  const lost = ofKind(signs, 'lost');
+const lostTail: Cause = (symptoms, { killed }) => {
+  const lost = ofKind(symptoms, 'lost');
   if (lost.length === 0) return null;
   if (lost.every(({ followed }) => followed)) {
     return 'Later writes of the same server survived, so the fault did not lose this one: the app confirmed it without writing it, or something deleted it afterwards';
@@ -147,8 +148,8 @@ const lostTail: Cause = (signs, { killed }) => {
 };
 
 /** When a history does not fit a counter, only its first contradiction points to the cause. */
-const lostFirst: Cause = (signs: readonly Sign[], symptoms) =>
-  lostTail(signs.slice(0, 1), symptoms);
+const lostFirst: Cause = (symptoms: readonly Symptom[], circumstances) =>
+  lostTail(symptoms.slice(0, 1), circumstances);
 
 /** Causes of wrong counters and missing keys. */
 export const counterCauses: Causes = {
@@ -181,12 +182,12 @@ export const counterCauses: Causes = {
     lostFirst,
   ],
   'no-duplicates': [
-    (signs) =>
-      ofKind(signs, 'counted-repeatedly').length > 0
+    (symptoms) =>
+      ofKind(symptoms, 'counted-repeatedly').length > 0
         ? 'With or without a fault, something counts a visit more than once: the app increments in two places, its handler runs twice, or a proxy mirrors requests'
         : null,
-    (signs) =>
-      ofKind(signs, 'beyond-requests').some(({ unknown }) => unknown === 0)
+    (symptoms) =>
+      ofKind(symptoms, 'beyond-requests').some(({ unknown }) => unknown === 0)
         ? 'Every request got an answer, so nobody repeated one: something counts a visit more than once, or others request the page too (a probe, a crawler)'
         : null,
     () =>

@@ -1,11 +1,11 @@
-import { natureOf } from '../../fault/catalogue.ts';
+import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import type { Finding } from '../../model/finding.ts';
 import { type ContainerState, type PodState, restartedContainer } from '../../model/pod.ts';
 import { successorOf } from '../../topology/successor.ts';
 import { longestOutageMs, outageSpan } from '../availability/outage/longest-gaps.ts';
-import { during, type FaultStory, ofKind, type RunStory } from '../run-story.ts';
+import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
 /** A victim that SIGTERM did not end, so that the kubelet killed it after its grace period. */
 export interface KilledAfterGrace {
@@ -32,16 +32,16 @@ const outOfServiceMs = 1000;
 const outOfServiceShare = 0.5;
 
 /** The first victim of a graceful delete that outlived its whole grace period. */
-export function killedAfterGrace(story: RunStory, fault: FaultStory): KilledAfterGrace | null {
+export function killedAfterGrace(run: RunIndex, fault: IndexedFault): KilledAfterGrace | null {
   for (const target of fault.targets) {
-    const ending = during(ofKind(story.events, 'pod'), fault).filter(
+    const ending = during(ofKind(run.events, 'pod'), fault).filter(
       ({ pod }) => pod.uid === target.uid && pod.terminating,
     );
     const [first] = ending;
     const graceMs = (first?.pod.graceSeconds ?? 0) * 1000;
     if (!first || graceMs === 0) continue; // a forced one is our own kill
     const killed = ending.find(({ pod }) => pod.containers.some(wasKilled));
-    const gone = ofKind(story.events, 'pod-gone').find(({ uid }) => uid === target.uid);
+    const gone = ofKind(run.events, 'pod-gone').find(({ uid }) => uid === target.uid);
     const ended = ending.some(({ pod }) =>
       pod.containers.some(({ exitCode }) => exitCode !== null),
     );
@@ -63,17 +63,17 @@ const overlapUs = 2_000_000;
  * whose pods have a preStop hook.
  */
 export function hasOverlapped(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   victims: readonly {
     readonly target: FaultTarget;
     readonly moments: { readonly stoppedUs: number | null };
   }[],
 ): boolean {
   return victims.some(({ target, moments: { stoppedUs } }) => {
-    const next = successorOf(story.topology, fault.after, target, fault.expectation)?.uid;
+    const next = successorOf(run.topology, fault.after, target, fault.expectation)?.uid;
     if (stoppedUs === null || next === undefined || next === target.uid) return false;
-    const first = during(ofKind(story.events, 'view'), fault).find(
+    const first = during(ofKind(run.events, 'view'), fault).find(
       ({ view }) => view.uid === next && view.status === 'ok',
     );
     return first !== undefined && stoppedUs - first.atUs > overlapUs;
@@ -88,23 +88,23 @@ function wasKilled({ state, exitCode, reason }: ContainerState): boolean {
  * Restarts of the app's pods during a fault, or else a time in which none of them was in the
  * Service, where that is most of the outage.
  */
-export function appTrouble(story: RunStory, fault: FaultStory): AppTrouble | null {
-  const app = ofKind(story.events, 'app').at(-1);
+export function appTrouble(run: RunIndex, fault: IndexedFault): AppTrouble | null {
+  const app = ofKind(run.events, 'app').at(-1);
   if (!app) return null;
   const behind = new Set(
-    ofKind(story.events, 'endpoint')
+    ofKind(run.events, 'endpoint')
       .filter(({ service }) => service === app.service)
       .flatMap(({ addresses }) => addresses),
   );
   // Pods on a node without power ended because of that, and not by themselves.
   const dark = new Set(
-    natureOf(fault.name).ends === 'power'
+    traitsOf(fault.name).ends === 'power'
       ? fault.targets.map(({ uid }) => fault.before.pods.get(uid)?.pod.nodeName)
       : [],
   );
   const within = (atUs: number) => atUs >= fault.beginUs && atUs <= fault.endUs;
   const before = new Map<string, PodState>();
-  for (const { atUs, part, pod } of ofKind(story.events, 'pod')) {
+  for (const { atUs, part, pod } of ofKind(run.events, 'pod')) {
     if (part === 'redis' || part === 'observer') continue;
     if (!pod.ips.some((ip) => behind.has(ip)) || dark.has(pod.nodeName)) continue;
     const restarted = restartedContainer(before.get(pod.uid), pod);
@@ -113,21 +113,21 @@ export function appTrouble(story: RunStory, fault: FaultStory): AppTrouble | nul
     }
     before.set(pod.uid, pod);
   }
-  const forMs = longestEmptyMs(story, fault, app.service);
+  const forMs = longestEmptyMs(run, fault, app.service);
   if (forMs < outOfServiceMs) return null;
-  const outageMs = longestOutageMs(story, outageSpan(story, fault)) ?? 0;
+  const outageMs = longestOutageMs(run, outageSpan(run, fault)) ?? 0;
   const explains = forMs >= outageMs * outOfServiceShare;
   return explains ? { kind: 'out-of-service', forMs } : null;
 }
 
-function longestEmptyMs(story: RunStory, fault: FaultStory, service: string): number {
+function longestEmptyMs(run: RunIndex, fault: IndexedFault, service: string): number {
   let longestUs = 0;
   let emptySinceUs: number | null = null;
   const end = (atUs: number) => {
     if (emptySinceUs !== null) longestUs = Math.max(longestUs, atUs - emptySinceUs);
     emptySinceUs = null;
   };
-  for (const event of ofKind(story.events, 'endpoint')) {
+  for (const event of ofKind(run.events, 'endpoint')) {
     if (event.service !== service || event.atUs > fault.endUs) continue;
     if (event.addresses.length > 0) end(event.atUs);
     else if (event.atUs >= fault.beginUs) emptySinceUs ??= event.atUs;

@@ -1,11 +1,11 @@
-import { ofKind, type RunStory } from '../run-story.ts';
-import type { Cause } from './symptoms.ts';
+import { ofKind, type RunIndex } from '../run-index.ts';
+import type { Cause } from './circumstances.ts';
 
 /** How a server refuses a connection beyond `maxclients` (networking.c, acceptCommonHandler). */
 const refusal = /max number of clients/;
 
 /** Whether a server had no room for another client when its keys were read at the end. */
-export function hadNoRoom({ events }: Pick<RunStory, 'events'>): boolean {
+export function hadNoRoom({ events }: Pick<RunIndex, 'events'>): boolean {
   return [...ofKind(events, 'canary'), ...ofKind(events, 'counter-read')].some(({ error }) =>
     refusal.test(error ?? ''),
   );

@@ -1,10 +1,10 @@
-import { natureOf } from '../../fault/catalogue.ts';
-import type { Cause } from './symptoms.ts';
+import { traitsOf } from '../../fault/catalogue.ts';
+import type { Cause } from './circumstances.ts';
 
 /** Recognises a pod that came back as a new node. */
 export const newNode: Cause = (_, { wrong, fault }) => {
   if (!wrong.some(({ kind }) => kind === 'other-node')) return null;
-  if (fault && natureOf(fault.name).takesClaim) {
+  if (fault && traitsOf(fault.name).takesClaim) {
     return 'The fault deleted the volume too, so an empty new node came back. Somebody has to introduce it to the others (CLUSTER MEET), make it a replica, and remove the old node';
   }
   if (wrong.some((one) => one.kind === 'node-count' && one.knows > one.expected)) {

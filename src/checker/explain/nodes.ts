@@ -6,11 +6,11 @@ import {
   rewritesEveryone,
   tooManyOctets,
 } from './addresses.ts';
+import { any, type Cause, type Causes, first, ofKind } from './circumstances.ts';
 import { full } from './full-servers.ts';
 import { newNode } from './new-node.ts';
 import { othersKilled } from './outage.ts';
 import { crashesSince } from './start.ts';
-import { any, type Cause, type Causes, first, ofKind } from './symptoms.ts';
 
 /** Recognises nodes that others no longer know, although they kept their ids. */
 const removedNode: Cause = (_, { wrong }) =>
@@ -62,8 +62,8 @@ export const nodeCauses: Causes = {
       'A shard has no master: no replica took over, and the pod did not come back as the node it was',
   ],
   'replication-restored': [
-    (signs, { wrong }) =>
-      signs.some(({ kind }) => kind === 'follows-itself') &&
+    (symptoms, { wrong }) =>
+      symptoms.some(({ kind }) => kind === 'follows-itself') &&
       wrong.some(({ kind }) => kind === 'listed-twice')
         ? 'The Sentinels know this server by its host name and by its address, and take it for two: they promoted the one, and made the other a replica of it'
         : null,
@@ -71,19 +71,19 @@ export const nodeCauses: Causes = {
       ['follows-itself'],
       'Its start script asked who the master is, was told this pod’s own name or address, and made it a replica of itself: until somebody else is promoted nobody takes writes, and it copies from nobody',
     ),
-    (signs, { fault }) =>
-      fault && signs.some(({ kind }) => kind === 'dials-elsewhere')
+    (symptoms, { fault }) =>
+      fault && symptoms.some(({ kind }) => kind === 'dials-elsewhere')
         ? 'The replica dials the address that its master had before: when both were down together stock Redis never tells it the new one'
         : null,
     newNode,
     removedNode,
-    (signs) =>
-      ofKind(signs, 'link-down').some(({ astray }) => astray)
+    (symptoms) =>
+      ofKind(symptoms, 'link-down').some(({ astray }) => astray)
         ? 'The replica dials an address where none of these pods is any more: nobody told it of a new master, or its start script was told the old one'
         : null,
     full,
-    (signs, { wrong }) =>
-      ofKind(signs, 'link-down').some(({ master }) =>
+    (symptoms, { wrong }) =>
+      ofKind(symptoms, 'link-down').some(({ master }) =>
         ofKind(wrong, 'unreachable').some(({ server }) => server === master),
       )
         ? 'The replica still follows a master that does not answer, and nobody gave it another one'

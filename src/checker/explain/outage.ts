@@ -1,10 +1,10 @@
-import { natureOf } from '../../fault/catalogue.ts';
-import type { Sign } from '../../model/sign.ts';
-import type { FaultStory } from '../run-story.ts';
+import { traitsOf } from '../../fault/catalogue.ts';
+import type { Symptom } from '../../model/symptom.ts';
+import type { IndexedFault } from '../run-index.ts';
+import { affectedShards, any, type Causes, type Circumstances, ofKind } from './circumstances.ts';
 import { appText } from './ends.ts';
 import { full } from './full-servers.ts';
 import { blockedSentinels } from './sentinels.ts';
-import { any, type Causes, ofKind, type Symptoms, struckShards } from './symptoms.ts';
 import { hopeless, tooFewMasters, tooFewVotes } from './votes.ts';
 
 export const othersKilled =
@@ -14,7 +14,7 @@ export const othersKilled =
 export const outageCauses: Causes = {
   promotion: [
     (_, { fault }) =>
-      struckShards(fault).some(({ replicas }) => replicas === 0)
+      affectedShards(fault).some(({ replicas }) => replicas === 0)
         ? 'There was no replica in sync to take over'
         : null,
     (_, { fault }) =>
@@ -22,7 +22,7 @@ export const outageCauses: Causes = {
         ? 'Its replica is told never to take over: cluster-replica-no-failover is yes'
         : null,
     (_, { findings }) =>
-      findings.some(({ signs = [] }) => signs.some(({ kind }) => kind === 'others-killed'))
+      findings.some(({ symptoms = [] }) => symptoms.some(({ kind }) => kind === 'others-killed'))
         ? othersKilled
         : null,
     (_, { fault }) =>
@@ -34,8 +34,8 @@ export const outageCauses: Causes = {
         : 'The replica did not stand for election or got no majority: its data was too old, its link to the master was down, or the other masters could not be reached',
   ],
   'outage-within-budget': [
-    (_, symptoms) =>
-      neverServed(symptoms)
+    (_, circumstances) =>
+      neverServed(circumstances)
         ? 'Not one request was acknowledged, even before the fault: the app does not get through to Redis (a client that does not follow MOVED, a wrong host or password), or its page shows no number'
         : null,
     full,
@@ -48,7 +48,7 @@ export const outageCauses: Causes = {
       'The master was there, and takes no write while a replica of its shard is missing (min-replicas-to-write answers NOREPLICAS): the shard is down for as long as the replica is',
     ),
     (_, { fault }) =>
-      fault && natureOf(fault.name).class === 'shard'
+      fault && traitsOf(fault.name).class === 'shard'
         ? 'The shards that still had their masters stopped too: cluster-require-full-coverage is yes, which is the default'
         : null,
     (_, { findings }) =>
@@ -75,16 +75,16 @@ export const outageCauses: Causes = {
 };
 
 /** Why a part of the visitors is not served although the servers are whole. */
-function turnedAway(signs: readonly Sign[]): string | null {
-  const [sign] = ofKind(signs, 'turned-away');
-  if (!sign) return null;
+function turnedAway(symptoms: readonly Symptom[]): string | null {
+  const [symptom] = ofKind(symptoms, 'turned-away');
+  if (!symptom) return null;
   const all = 'The servers are whole, and a part of the visitors is turned away all the same: ';
-  if (sign.by === 'silence') {
+  if (symptom.by === 'silence') {
     return `${all}one of the app’s pods, or some of its connections, wait without an end for a server that is gone (a client without a time-out, or one that keeps its commands until it is connected again)`;
   }
   const replica =
     'some of the app’s connections lead to a replica, which takes no writes (READONLY), by a Service over all pods or because they were made before the failover and are kept';
-  return sign.by === 'replica'
+  return symptom.by === 'replica'
     ? `${all}${replica}`
     : `${all}one of the app’s pods did not come through the fault, or ${replica}`;
 }
@@ -92,7 +92,7 @@ function turnedAway(signs: readonly Sign[]): string | null {
 /**
  * Whether no replica of any victim will stand for election, as they say themselves (`nofailover`).
  */
-function neverStands({ targets, before }: FaultStory): boolean {
+function neverStands({ targets, before }: IndexedFault): boolean {
   const own = [...before.views.values()].flatMap(
     ({ server }) => server?.nodes.find(({ flags }) => flags.includes('myself')) ?? [],
   );
@@ -103,9 +103,9 @@ function neverStands({ targets, before }: FaultStory): boolean {
 }
 
 /** Whether no request was acknowledged before the fault. */
-function neverServed({ findings }: Symptoms): boolean {
-  return findings.some(({ id, signs: [sign] = [] }) => {
-    const few = id === 'load-sufficient' && sign?.kind === 'too-few-before';
-    return few && sign.acknowledged === 0;
+function neverServed({ findings }: Circumstances): boolean {
+  return findings.some(({ id, symptoms: [symptom] = [] }) => {
+    const few = id === 'load-sufficient' && symptom?.kind === 'too-few-before';
+    return few && symptom.acknowledged === 0;
   });
 }

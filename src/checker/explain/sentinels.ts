@@ -1,4 +1,4 @@
-import { any, type Causes, ofKind } from './symptoms.ts';
+import { any, type Causes, ofKind } from './circumstances.ts';
 
 export const sameId =
   'Several Sentinels have the same id (a sentinel myid that was copied with the rest of the configuration), so each takes the others for itself. None can get a majority, and no replica is ever promoted';
@@ -26,8 +26,8 @@ export const sentinelCauses: Causes = {
       ['named-astray'],
       'The Sentinels send clients to an address where none of these pods is any more: they know servers by address, and a pod that comes back has a new one',
     ),
-    (signs, { promoted }) =>
-      !promoted && ofKind(signs, 'master-flags').some(({ flags }) => flags.includes('s_down'))
+    (symptoms, { promoted }) =>
+      !promoted && ofKind(symptoms, 'master-flags').some(({ flags }) => flags.includes('s_down'))
         ? 'The Sentinels see that the master is down, and have not replaced it'
         : null,
     () => 'Which master a client finds depends on the Sentinel that it asks',
@@ -41,8 +41,8 @@ export const sentinelCauses: Causes = {
       ['replica-count'],
       'A Sentinel does not know every replica, and it never promotes one that it does not know',
     ),
-    (signs) =>
-      ofKind(signs, 'sentinel-count').some(
+    (symptoms) =>
+      ofKind(symptoms, 'sentinel-count').some(
         ({ knows, there, astray = [] }) => knows < there && astray.length === 0,
       )
         ? 'A Sentinel does not know all the others, and an unknown one has no vote: it announces an address that nobody can reach, or watches another master'
@@ -59,8 +59,8 @@ export const sentinelCauses: Causes = {
       ['led-astray'],
       'Clients are led to a server that is not the master, although all servers and Sentinels agree on the master',
     ),
-    (signs) =>
-      ofKind(signs, 'service-astray').some(({ addresses }) => addresses.length > 1)
+    (symptoms) =>
+      ofKind(symptoms, 'service-astray').some(({ addresses }) => addresses.length > 1)
         ? 'The Service selects more pods than the master, so some connections reach a replica, which takes no writes (READONLY)'
         : null,
     () =>

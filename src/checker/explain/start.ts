@@ -1,12 +1,12 @@
-import type { Sign, StartSign } from '../../model/sign.ts';
+import type { StartSymptom, Symptom } from '../../model/symptom.ts';
 import { livePods } from '../../topology/state.ts';
 import { crashed } from '../structure/pod-trouble.ts';
-import { crashSign } from '../structure/start-signs.ts';
+import { crashSymptom } from '../structure/start-symptoms.ts';
 import { placeholder, tellsNone } from './addresses.ts';
+import { any, type Cause, type Causes, ofKind } from './circumstances.ts';
 import { sameId } from './sentinels.ts';
-import { any, type Cause, type Causes, ofKind } from './symptoms.ts';
 
-type Crash = Extract<StartSign, { kind: 'crash-loop' }>['how'];
+type Crash = Extract<StartSymptom, { kind: 'crash-loop' }>['how'];
 
 /** What each way to end again and again points to, the most telling first. */
 const crashes: readonly (readonly [how: Crash, why: string])[] = [
@@ -28,8 +28,8 @@ const crashes: readonly (readonly [how: Crash, why: string])[] = [
   ],
 ];
 
-function crashText(signs: readonly Sign[]): string | null {
-  const hows = ofKind(signs, 'crash-loop').map(({ how }) => how);
+function crashText(symptoms: readonly Symptom[]): string | null {
+  const hows = ofKind(symptoms, 'crash-loop').map(({ how }) => how);
   return crashes.find(([how]) => hows.includes(how))?.[1] ?? null;
 }
 
@@ -37,23 +37,25 @@ function crashText(signs: readonly Sign[]): string | null {
 export const crashesSince: Cause = (_, { wrong, fault }) => {
   const unready = ofKind(wrong, 'pod-not-ready').map(({ pod }) => pod);
   const pods = fault ? livePods(fault.after).filter(({ name }) => unready.includes(name)) : [];
-  return crashText(pods.flatMap((pod) => crashed(pod) ?? []).map(crashSign));
+  return crashText(pods.flatMap((pod) => crashed(pod) ?? []).map(crashSymptom));
 };
 
 /** Recognises a container that runs, and in which nobody listens. */
-const notStarted: Cause = (signs) =>
-  signs.some((sign) => sign.kind === 'unreachable' && sign.error === 'ECONNREFUSED')
+const notStarted: Cause = (symptoms) =>
+  symptoms.some((symptom) => symptom.kind === 'unreachable' && symptom.error === 'ECONNREFUSED')
     ? 'The container runs, and no Redis server listens in it: its start script waits for something that never comes, and its last log lines may say for what. Often that is its own name: a headless Service gives names only to ready pods, unless publishNotReadyAddresses is true. A NetworkPolicy that forbids DNS does the same to every name'
     : null;
 
-const protectedMode: Cause = (signs) =>
-  signs.some((sign) => sign.kind === 'no-answer' && sign.error?.startsWith('DENIED'))
+const protectedMode: Cause = (symptoms) =>
+  symptoms.some((symptom) => symptom.kind === 'no-answer' && symptom.error?.startsWith('DENIED'))
     ? 'A server turns away everybody outside its own pod: protected-mode is yes and there is no password. Give it one (requirepass), or set protected-mode to no'
     : null;
 
 /** Recognises a server that answers, although Kubernetes never calls its pod ready. */
-const neverReady: Cause = (signs) =>
-  signs.some((sign) => sign.kind === 'pod-not-ready' && sign.phase === 'Running' && !sign.reason)
+const neverReady: Cause = (symptoms) =>
+  symptoms.some(
+    (symptom) => symptom.kind === 'pod-not-ready' && symptom.phase === 'Running' && !symptom.reason,
+  )
     ? 'The server answers, and its pod is never ready: the readiness probe fails for good (it has no password, or waits for a state that does not come), or a container beside the server is not ready'
     : null;
 
@@ -65,22 +67,22 @@ const refusalCauses = {
     'The master has fewer replicas in sync than min-replicas-to-write asks for, so it refuses every write: lower that setting, or add replicas',
 } as const;
 
-const writesRefused: Cause = (signs) => {
-  const [refused] = ofKind(signs, 'writes-refused');
+const writesRefused: Cause = (symptoms) => {
+  const [refused] = ofKind(symptoms, 'writes-refused');
   return refused ? refusalCauses[refused.error] : null;
 };
 
-const operatorDidNotForm: Cause = (signs) => {
-  const [sign] = ofKind(signs, 'operator-did-not-form');
-  return sign
-    ? `The operator of ${sign.owner} owns the pods and did not join them into a cluster: see its log and the resource's status. If forming is not its job, --form tool does it`
+const operatorDidNotForm: Cause = (symptoms) => {
+  const [symptom] = ofKind(symptoms, 'operator-did-not-form');
+  return symptom
+    ? `The operator of ${symptom.owner} owns the pods and did not join them into a cluster: see its log and the resource's status. If forming is not its job, --form tool does it`
     : null;
 };
 
-const crlfScript: Cause = (signs) => {
-  const [sign] = ofKind(signs, 'crlf-script');
-  return sign
-    ? `${sign.script} has CRLF line ends, and the kernel and the shell take the CR for a part of each line's last word. Save it with LF (dos2unix, or eol=lf in .gitattributes)`
+const crlfScript: Cause = (symptoms) => {
+  const [symptom] = ofKind(symptoms, 'crlf-script');
+  return symptom
+    ? `${symptom.script} has CRLF line ends, and the kernel and the shell take the CR for a part of each line's last word. Save it with LF (dos2unix, or eol=lf in .gitattributes)`
     : null;
 };
 

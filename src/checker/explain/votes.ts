@@ -1,10 +1,10 @@
-import { natureOf } from '../../fault/catalogue.ts';
+import { traitsOf } from '../../fault/catalogue.ts';
 import { masteredShard, masteredShards } from '../../model/fault.ts';
 import type { SentinelMaster } from '../../model/view.ts';
 import { podUidOf } from '../../topology/state.ts';
-import type { FaultStory } from '../run-story.ts';
+import type { IndexedFault } from '../run-index.ts';
 
-type Struck = Pick<FaultStory, 'name' | 'targets' | 'before'>;
+type Struck = Pick<IndexedFault, 'name' | 'targets' | 'before'>;
 
 /**
  * Why nobody can take over while the victims are away, by what every Sentinel said before the fault.
@@ -36,7 +36,7 @@ function allBarred({ targets, before }: Struck): string | null {
  * enough. Null when there were enough of them.
  */
 export function tooFewVotes({ name, targets, before }: Struck): string | null {
-  const { ends, losses } = natureOf(name);
+  const { ends, losses } = traitsOf(name);
   const isPodGone = ends !== 'never' && losses !== 'sudden-death'; // a killed process leaves the others in its pod
   const gone = new Set(isPodGone ? targets.map(({ uid }) => podUidOf(uid)) : []);
   const all = [...before.sentinels.values()].filter(({ sentinel }) => sentinel?.masters.length);
@@ -69,7 +69,7 @@ function easiestElection(told: readonly SentinelMaster[]) {
  * Why a replica of Redis Cluster could not be elected: it needs the votes of most masters that have
  * slots, the lost ones included (cluster-spec). Null when enough were left, and outside of cluster mode.
  */
-export function tooFewMasters({ expectation, targets }: FaultStory): string | null {
+export function tooFewMasters({ expectation, targets }: IndexedFault): string | null {
   const lost = targets.filter(({ role, nodeId }) => role === 'master' && nodeId !== null).length;
   const all = expectation.shards.length;
   const majority = Math.floor(all / 2) + 1;

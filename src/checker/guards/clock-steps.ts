@@ -1,5 +1,5 @@
 import type { Span } from '../../model/duration.ts';
-import { ofKind, type RunStory } from '../run-story.ts';
+import { ofKind, type RunIndex } from '../run-index.ts';
 
 /** Between two echoes, one of the two clocks was set or stood still; `errorUs` says by how much. */
 interface ClockStep extends Span {
@@ -10,7 +10,7 @@ interface ClockStep extends Span {
  * The periods in which no single offset between the observer's clock and ours fits two successive
  * echoes of the same process.
  */
-export function clockSteps({ events }: Pick<RunStory, 'events'>): readonly ClockStep[] {
+export function clockSteps({ events }: Pick<RunIndex, 'events'>): readonly ClockStep[] {
   const echoes = ofKind(events, 'clock');
   return echoes.flatMap((echo, index) => {
     const before = echoes[index - 1];

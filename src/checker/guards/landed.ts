@@ -1,7 +1,7 @@
-import { natureOf } from '../../fault/catalogue.ts';
+import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs, momentText } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
-import { type FaultStory, ofKind, type RunStory } from '../run-story.ts';
+import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
 /** How long a held pod must have no successor after its deletion, ms (docs/design/contract.md). */
 const heldForMs = 2000;
@@ -10,7 +10,7 @@ const heldForMs = 2000;
  * `fault-landed`: the fault hit its targets, in the role that they were meant to have. A fault that
  * missed proves nothing about the set-up, so this check never fails.
  */
-export function landedFinding(story: RunStory, fault: FaultStory): Finding {
+export function landedFinding(run: RunIndex, fault: IndexedFault): Finding {
   const result = (verdict: Finding['verdict'], observed: string, evidence: string[] = []) => ({
     id: 'fault-landed' as const,
     verdict,
@@ -21,7 +21,7 @@ export function landedFinding(story: RunStory, fault: FaultStory): Finding {
   });
   if (fault.injectedUs === null)
     return result('inconclusive', 'the fault was started but not completed');
-  const wrongRoles = rolesBefore(story, fault);
+  const wrongRoles = rolesBefore(run, fault);
   if (wrongRoles.length > 0) {
     return result(
       'inconclusive',
@@ -30,11 +30,11 @@ export function landedFinding(story: RunStory, fault: FaultStory): Finding {
     );
   }
   const disorder = outOfOrder(fault);
-  if (disorder !== null) return result('inconclusive', disorder, stageLines(story, fault));
+  if (disorder !== null) return result('inconclusive', disorder, stageLines(run, fault));
   if (fault.landing?.landed === false) {
     return result('inconclusive', `the fault missed: ${fault.landing.detail}`);
   }
-  const early = earlySuccessors(story, fault);
+  const early = earlySuccessors(run, fault);
   if (early.length > 0) return result('inconclusive', `the hold did not hold: ${early[0]}`, early);
   if (fault.landing === null && fault.targets.length > 0) {
     return result('inconclusive', 'the target never confirmed the fault');
@@ -42,7 +42,7 @@ export function landedFinding(story: RunStory, fault: FaultStory): Finding {
   return result(
     'pass',
     fault.landing?.detail ?? 'there was nothing to hit',
-    stageLines(story, fault),
+    stageLines(run, fault),
   );
 }
 
@@ -50,7 +50,7 @@ export function landedFinding(story: RunStory, fault: FaultStory): Finding {
  * Says which stages of the fault were recorded in an impossible order; null when the order is
  * right.
  */
-function outOfOrder({ beginUs, injectedUs, releaseUs, releasedUs }: FaultStory): string | null {
+function outOfOrder({ beginUs, injectedUs, releaseUs, releasedUs }: IndexedFault): string | null {
   const stages = [
     ['begun', beginUs],
     ['done', injectedUs],
@@ -66,15 +66,18 @@ function outOfOrder({ beginUs, injectedUs, releaseUs, releasedUs }: FaultStory):
 }
 
 /** The stages of the fault as they were recorded. */
-function stageLines(story: RunStory, fault: FaultStory): string[] {
-  return ofKind(story.events, 'fault')
+function stageLines(run: RunIndex, fault: IndexedFault): string[] {
+  return ofKind(run.events, 'fault')
     .filter(({ faultId }) => faultId === fault.id)
     .map(({ atUs, stage, detail }) => `${momentText(atUs)} ${stage}: ${detail}`)
     .slice(0, 12);
 }
 
 /** Targets that said right before the fault that they had another role than the fault aimed at. */
-export function rolesBefore({ topology }: Pick<RunStory, 'topology'>, fault: FaultStory): string[] {
+export function rolesBefore(
+  { topology }: Pick<RunIndex, 'topology'>,
+  fault: IndexedFault,
+): string[] {
   return fault.targets.flatMap((target) => {
     if (target.role === 'sentinel') return []; // the view is that of the server beside it
     const view = fault.before.views.get(target.uid);
@@ -85,13 +88,13 @@ export function rolesBefore({ topology }: Pick<RunStory, 'topology'>, fault: Fau
 /**
  * New pods with a held pod's name that appeared before its release and too soon after its deletion.
  */
-function earlySuccessors(story: RunStory, fault: FaultStory): string[] {
+function earlySuccessors(run: RunIndex, fault: IndexedFault): string[] {
   const { injectedUs, releaseUs } = fault;
   if (injectedUs === null || releaseUs === null) return [];
   // The hold of such a fault keeps no pod down, so its victims may come back at once.
-  if (natureOf(fault.name).takeover !== undefined) return [];
+  if (traitsOf(fault.name).takeover !== undefined) return [];
   const untilUs = Math.min(releaseUs, injectedUs + heldForMs * 1000);
-  return ofKind(story.events, 'pod')
+  return ofKind(run.events, 'pod')
     .filter(({ atUs }) => atUs >= fault.beginUs && atUs < untilUs)
     .filter(({ pod }) =>
       fault.targets.some((target) => target.pod === pod.name && target.uid !== pod.uid),

@@ -2,12 +2,12 @@ import { formatMs, momentText } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
 import type { Plan } from '../../model/plan.ts';
 import { type LoadCounts, loadCounts } from '../availability/load-counts.ts';
-import { answersInstead } from '../availability/outage/answers.ts';
+import { errorsInGap } from '../availability/outage/gap-errors.ts';
 import { firstFrom } from '../counter/ascending.ts';
-import { type FaultStory, ofKind, type RunStory } from '../run-story.ts';
+import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { type Recovery, recoveryMs } from '../structure/convergence.ts';
+import { stalledDuring, stalledMs, stallText } from './host-stalls.ts';
 import { maxBlindMs, observerGuards, silences } from './silence.ts';
-import { lostMs, starvedIn, starvedText } from './starved.ts';
 
 /**
  * The acknowledged requests that are enough evidence at the contract's 200/s over four keys
@@ -43,18 +43,18 @@ export function loadNeeds(plan: Plan, keys: number): LoadNeeds {
  * `load-sufficient`: there was enough load, it was on time, and the observer was watching. This
  * check never fails.
  */
-export function loadFinding(story: RunStory, fault: FaultStory, recovery: Recovery): Finding {
-  const needs = loadNeeds(story.plan, story.keys.length);
-  const counts = loadCounts(story, fault, recovery);
+export function loadFinding(run: RunIndex, fault: IndexedFault, recovery: Recovery): Finding {
+  const needs = loadNeeds(run.plan, run.keys.length);
+  const counts = loadCounts(run, fault, recovery);
   const unmet = [
     ...beforeGuards(counts.before, needs),
     ...duringGuards(counts, needs),
-    ...afterGuards(story, fault, recovery, counts, needs),
-    ...generatorGuards(story),
-    ...observerGuards(story, fault),
+    ...afterGuards(run, fault, recovery, counts, needs),
+    ...generatorGuards(run),
+    ...observerGuards(run, fault),
   ];
-  const acknowledged = story.keys.reduce((sum, key) => sum + story.acknowledgedUs(key).length, 0);
-  const untried = untriedText(story);
+  const acknowledged = run.keys.reduce((sum, key) => sum + run.acknowledgedUs(key).length, 0);
+  const untried = untriedText(run);
   return {
     id: 'load-sufficient',
     verdict: unmet.length === 0 ? 'pass' : 'inconclusive',
@@ -62,8 +62,8 @@ export function loadFinding(story: RunStory, fault: FaultStory, recovery: Recove
     observed: unmet[0] ?? `${acknowledged} acknowledged in all`,
     evidence:
       unmet.length > 0
-        ? [...unmet, ...answersBefore(story, fault)]
-        : loadEvidence(story, recovery, counts),
+        ? [...unmet, ...answersBefore(run, fault)]
+        : loadEvidence(run, recovery, counts),
     ...beforeSigns(counts.before, needs),
     ...(untried === null || unmet.length > 0 ? {} : { note: untried }),
     faultId: fault.id,
@@ -71,7 +71,7 @@ export function loadFinding(story: RunStory, fault: FaultStory, recovery: Recove
 }
 
 /** Which apps of the manifests nobody has tried, because ours took the load; null for none. */
-function untriedText({ events }: RunStory): string | null {
+function untriedText({ events }: RunIndex): string | null {
   const untried = ofKind(events, 'app').at(-1)?.untried ?? [];
   if (untried.length === 0) return null;
   return `the load went through an app of ours, so nobody saw whether the app behind Service ${untried.join(' or ')} finds the new master: --service ${untried[0]} tries it, if it counts in Redis`;
@@ -81,23 +81,23 @@ function untriedText({ events }: RunStory): string | null {
  * The same check for a run that broke nothing because there was too little load; null when there
  * was a fault, or never any load. It never fails.
  */
-export function loadWithoutFault(story: RunStory): Finding | null {
-  if (story.load === null || story.faults.length > 0) return null;
-  const needs = loadNeeds(story.plan, story.keys.length);
-  const { toUs } = story.load;
+export function loadWithoutFault(run: RunIndex): Finding | null {
+  if (run.load === null || run.faults.length > 0) return null;
+  const needs = loadNeeds(run.plan, run.keys.length);
+  const { toUs } = run.load;
   const before = new Map(
-    story.keys.map((key) => [key, firstFrom(story.acknowledgedUs(key), toUs, true)]),
+    run.keys.map((key) => [key, firstFrom(run.acknowledgedUs(key), toUs, true)]),
   );
   const unmet = beforeGuards(before, needs);
   if (unmet.length === 0) return null;
-  const stillMs = lostMs(story, story.load.fromUs, toUs);
-  const answers = answersBefore(story, { beginUs: toUs });
+  const stillMs = stalledMs(run, run.load.fromUs, toUs);
+  const answers = answersBefore(run, { beginUs: toUs });
   // An error says more than that the machine was busy, unless it is that nobody answered in time.
   const starved =
     answers.length === 0
       ? stillMs >= 1000
-      : mostlyLate(story, toUs) && starvedIn(story, story.load.fromUs, toUs);
-  const reason = [...(starved ? [starvedText(stillMs)] : []), ...answers];
+      : mostlyLate(run, toUs) && stalledDuring(run, run.load.fromUs, toUs);
+  const reason = [...(starved ? [stallText(stillMs)] : []), ...answers];
   return {
     id: 'load-sufficient',
     verdict: 'inconclusive',
@@ -110,32 +110,32 @@ export function loadWithoutFault(story: RunStory): Finding | null {
 }
 
 function answersBefore(
-  story: Pick<RunStory, 'history'>,
-  { beginUs }: Pick<FaultStory, 'beginUs'>,
+  run: Pick<RunIndex, 'history'>,
+  { beginUs }: Pick<IndexedFault, 'beginUs'>,
 ): readonly string[] {
-  const answers = answersUntil(story, beginUs);
+  const answers = answersUntil(run, beginUs);
   return answers === '' ? [] : [`answers before the fault: ${answers}`];
 }
 
-function answersUntil(story: Pick<RunStory, 'history'>, toUs: number): string {
-  return answersInstead(story, { key: null, fromUs: Number.NEGATIVE_INFINITY, toUs });
+function answersUntil(run: Pick<RunIndex, 'history'>, toUs: number): string {
+  return errorsInGap(run, { key: null, fromUs: Number.NEGATIVE_INFINITY, toUs });
 }
 
 /** Whether the most frequent error is a time-out: `timeout`, `connect-timeout` and the like. */
-function mostlyLate(story: Pick<RunStory, 'history'>, toUs: number): boolean {
-  return /^\S*timeout /i.test(answersUntil(story, toUs));
+function mostlyLate(run: Pick<RunIndex, 'history'>, toUs: number): boolean {
+  return /^\S*timeout /i.test(answersUntil(run, toUs));
 }
 
 /**
  * The same numbers for the evidence, with the longest delay and the longest time without the
  * observer.
  */
-function loadEvidence(story: RunStory, recovery: Recovery, counts: LoadCounts): readonly string[] {
+function loadEvidence(run: RunIndex, recovery: Recovery, counts: LoadCounts): readonly string[] {
   const { before, during, after } = counts;
-  const samples = ofKind(story.events, 'generator');
+  const samples = ofKind(run.events, 'generator');
   const lagUs = samples.reduce((worst, { maxLagUs }) => Math.max(worst, maxLagUs), 0);
   const inFlight = samples.reduce((most, sample) => Math.max(most, sample.inFlight), 0);
-  const blindUs = silences(story).reduce(
+  const blindUs = silences(run).reduce(
     (worst, { fromUs, toUs }) => Math.max(worst, toUs - fromUs),
     0,
   );
@@ -150,10 +150,10 @@ function loadEvidence(story: RunStory, recovery: Recovery, counts: LoadCounts): 
   ];
 }
 
-function beforeSigns(before: LoadCounts['before'], needs: LoadNeeds): Pick<Finding, 'signs'> {
+function beforeSigns(before: LoadCounts['before'], needs: LoadNeeds): Pick<Finding, 'symptoms'> {
   const few = [...before.values()].filter((count) => count < needs.beforePerKey);
   if (few.length === 0) return {};
-  return { signs: few.map((acknowledged) => ({ kind: 'too-few-before', acknowledged })) };
+  return { symptoms: few.map((acknowledged) => ({ kind: 'too-few-before', acknowledged })) };
 }
 
 function beforeGuards(before: LoadCounts['before'], needs: LoadNeeds): string[] {
@@ -186,8 +186,8 @@ function duringGuards({ during }: LoadCounts, needs: LoadNeeds): string[] {
 }
 
 function afterGuards(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   recovery: Recovery,
   { after }: LoadCounts,
   needs: LoadNeeds,
@@ -195,20 +195,20 @@ function afterGuards(
   if (after === null) {
     // If it was never green, another check fails, and there is no time after it that could have
     // load.
-    const deadlineUs = recoveryMs(story, fault) * 1000;
+    const deadlineUs = recoveryMs(run, fault) * 1000;
     const watched = recovery.baseUs !== null && fault.endUs - recovery.baseUs >= deadlineUs;
     return watched ? [] : ['the run ended before everything was green again'];
   }
   if (after >= needs.after) return [];
   const few = `after everything was green only ${after} requests were acknowledged, ${needs.after} are needed`;
-  const span = { fromUs: recovery.greenUs ?? fault.endUs, toUs: story.load?.toUs ?? fault.endUs };
-  const answers = answersInstead(story, { key: null, ...span });
-  const isStarved = starvedIn(story, span.fromUs, span.toUs);
+  const span = { fromUs: recovery.greenUs ?? fault.endUs, toUs: run.load?.toUs ?? fault.endUs };
+  const answers = errorsInGap(run, { key: null, ...span });
+  const isStarved = stalledDuring(run, span.fromUs, span.toUs);
   return [
     [
       few,
       ...(answers === '' ? [] : [`the others got ${answers}`]),
-      ...(isStarved ? [starvedText(lostMs(story, span.fromUs, span.toUs))] : []),
+      ...(isStarved ? [stallText(stalledMs(run, span.fromUs, span.toUs))] : []),
     ].join('; '),
   ];
 }
@@ -219,17 +219,17 @@ function afterGuards(
  * a separate guard against too few requests. But a generator that waits for free connections no
  * longer keeps to its schedule.
  */
-function generatorGuards(story: RunStory): string[] {
-  const { load } = story;
+function generatorGuards(run: RunIndex): string[] {
+  const { load } = run;
   if (load === null) return [];
-  const samples = ofKind(story.events, 'generator');
-  const { maxInFlight } = story.plan.load;
+  const samples = ofKind(run.events, 'generator');
+  const { maxInFlight } = run.plan.load;
   const full = samples.find(
     ({ inFlight, atUs }) => inFlight >= maxInFlight && atUs <= load.toUs + sampleUs,
   );
   return [
     ...(samples.length === 0 ? ['the generator did not report how late it was'] : []),
-    ...(story.missing === null ? [] : [story.missing]),
+    ...(run.historyIncomplete === null ? [] : [run.historyIncomplete]),
     ...(full
       ? [
           `the generator had ${maxInFlight} requests open at ${momentText(full.atUs)} and had to wait, so it is not known whether the others would have been acknowledged`,

@@ -1,8 +1,8 @@
 import { formatMs, momentText, type Span } from '../../model/duration.ts';
 import { phaseUs } from '../phases.ts';
-import { type FaultStory, ofKind, type RunStory } from '../run-story.ts';
+import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { clockSteps } from './clock-steps.ts';
-import { spansWithin } from './proof.ts';
+import { spansWithin } from './coverage.ts';
 
 export const maxBlindMs = 2000;
 
@@ -10,15 +10,15 @@ export const maxBlindMs = 2000;
  * Only for the time in which somebody had to look: from this fault to the next, and not during the
  * drain.
  */
-export function observerGuards(story: RunStory, fault: FaultStory): string[] {
-  const beginUs = phaseUs(story.events, 'load-before', 'begin') ?? story.load?.fromUs ?? 0;
-  const fromUs = story.faults.indexOf(fault) <= 0 ? beginUs : fault.beginUs;
-  const toUs = Math.min(fault.endUs, phaseUs(story.events, 'drain', 'begin') ?? story.endUs);
-  const blind = blindTimes(story, fromUs, toUs).map(
+export function observerGuards(run: RunIndex, fault: IndexedFault): string[] {
+  const beginUs = phaseUs(run.events, 'load-before', 'begin') ?? run.load?.fromUs ?? 0;
+  const fromUs = run.faults.indexOf(fault) <= 0 ? beginUs : fault.beginUs;
+  const toUs = Math.min(fault.endUs, phaseUs(run.events, 'drain', 'begin') ?? run.endUs);
+  const blind = blindTimes(run, fromUs, toUs).map(
     (gap) =>
       `the observer was silent for ${formatMs((gap.toUs - gap.fromUs) / 1000)} from ${(gap.fromUs / 1e6).toFixed(1)} s on, so what the servers said then is not known`,
   );
-  const steps = clockSteps(story)
+  const steps = clockSteps(run)
     .filter((step) => step.errorUs > maxBlindMs * 1000 && step.toUs > fromUs && step.fromUs < toUs)
     .map(
       (step) =>
@@ -31,10 +31,10 @@ export function observerGuards(story: RunStory, fault: FaultStory): string[] {
  * The times in which the observer was silent, and those for which nothing proves that it looked,
  * because an observer that never comes back reports nothing.
  */
-function blindTimes(story: RunStory, fromUs: number, toUs: number): readonly Span[] {
+function blindTimes(run: RunIndex, fromUs: number, toUs: number): readonly Span[] {
   const isLong = (span: Span) => span.toUs - span.fromUs > maxBlindMs * 1000;
-  const silent = spansWithin(silences(story), fromUs, toUs).filter(isLong);
-  const unproven = spansWithin(story.proof?.observer ?? [], fromUs, toUs).filter(
+  const silent = spansWithin(silences(run), fromUs, toUs).filter(isLong);
+  const unproven = spansWithin(run.coverage?.observer ?? [], fromUs, toUs).filter(
     (span) => isLong(span) && spansWithin(silent, span.fromUs, span.toUs).length === 0,
   );
   return [...silent, ...unproven].sort((a, b) => a.fromUs - b.fromUs);
@@ -44,7 +44,7 @@ function blindTimes(story: RunStory, fromUs: number, toUs: number): readonly Spa
  * The times from which nothing came. When only our connection to the observer stood still, it kept
  * what it saw and told it later: a look within a silence ends it.
  */
-export function silences({ events }: Pick<RunStory, 'events'>): readonly Span[] {
+export function silences({ events }: Pick<RunIndex, 'events'>): readonly Span[] {
   const silent = ofKind(events, 'blind');
   if (silent.length === 0) return [];
   const looks = ofKind(events, 'looks')

@@ -1,10 +1,10 @@
 import { momentText } from '../../model/duration.ts';
 import { firstFrom } from '../counter/ascending.ts';
 import type { History } from '../history.ts';
-import { ofKind, type RunStory } from '../run-story.ts';
+import { ofKind, type RunIndex } from '../run-index.ts';
 import { isNumbered } from './whole-events.ts';
 
-type Counted = Pick<RunStory, 'events' | 'history' | 'plan'>;
+type Counted = Pick<RunIndex, 'events' | 'history' | 'plan'>;
 
 /**
  * The generator's samples and the history use the same clock, so they cannot differ by more than
@@ -18,8 +18,8 @@ const apartS = 0.05;
  * number that nobody received may belong to a missing line, and so may a time without an
  * acknowledgement. Null when everything agrees.
  */
-export function missingRequests(story: Counted): string | null {
-  const { events, history, plan } = story;
+export function missingRequests(run: Counted): string | null {
+  const { events, history, plan } = run;
   const samples = ofKind(events, 'generator');
   const started = samples.reduce((sum, sample) => sum + sample.started, 0);
   // Only for numbered events, because older versions lack the samples and had requests outside the
@@ -55,7 +55,7 @@ function scheduledOf({ size, endUs, latencyUs }: History, rate: number): number 
 }
 
 /** Requests that ended before they started, which nobody can have measured. */
-export function impossibleTimes({ history }: Pick<RunStory, 'history'>): readonly string[] {
+export function impossibleTimes({ history }: Pick<RunIndex, 'history'>): readonly string[] {
   const { size, startUs, endUs } = history;
   let count = 0;
   for (let index = 0; index < size; index++) {

@@ -8,19 +8,19 @@ import {
   type WorldState,
 } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
-import { spanAt } from '../guards/proof.ts';
+import { spanAt } from '../guards/coverage.ts';
 import {
+  concurrentFaults,
   type EventOf,
-  type FaultStory,
-  inForceWith,
+  type IndexedFault,
   isExisting,
   ofKind,
-  type RunStory,
+  type RunIndex,
   worldAt,
-} from '../run-story.ts';
+} from '../run-index.ts';
 
 /** The shipped topologies that have a password. */
-const shippedWithPassword: readonly RunStory['topologyName'][] = [
+const shippedWithPassword: readonly RunIndex['topologyName'][] = [
   'cluster-auth',
   'sentinel',
   'sentinel-claims',
@@ -33,11 +33,11 @@ type Refusal = EventOf<'refusal'>;
  * password, and plain connections where it uses TLS. It is undecided when a server was not asked
  * (population.ts).
  */
-export function authFinding(story: RunStory): Finding | null {
-  const tries = ofKind(story.events, 'refusal');
+export function authFinding(run: RunIndex): Finding | null {
+  const tries = ofKind(run.events, 'refusal');
   const strangers = [
-    ...(hasPassword(story) || guardsSentinels(story) ? ['a client without a password'] : []),
-    ...(speaksTls(story) ? ['a client without TLS at its TLS port'] : []),
+    ...(hasPassword(run) || guardsSentinels(run) ? ['a client without a password'] : []),
+    ...(speaksTls(run) ? ['a client without TLS at its TLS port'] : []),
   ].join(', and ');
   if (strangers === '') return null;
   const open = tries.filter(({ refused }) => !refused);
@@ -66,55 +66,55 @@ export function authFinding(story: RunStory): Finding | null {
  * Whether the data servers are known to have a password, or somebody tried to get in without one.
  * The Sentinels may have one alone.
  */
-function hasPassword(story: RunStory): boolean {
-  const { setup } = story.plan;
-  const shipped = isShipped(setup) && shippedWithPassword.includes(story.topologyName);
+function hasPassword(run: RunIndex): boolean {
+  const { setup } = run.plan;
+  const shipped = isShipped(setup) && shippedWithPassword.includes(run.topologyName);
   return (
     shipped ||
-    story.topologyName === 'cluster-auth' ||
+    run.topologyName === 'cluster-auth' ||
     setup.auth !== null ||
-    ofKind(story.events, 'refusal').some(
+    ofKind(run.events, 'refusal').some(
       ({ client, uid = '' }) => client === undefined && podUidOf(uid) === uid,
     )
   );
 }
 
 /** Whether the servers use TLS. */
-function speaksTls({ plan, topologyName }: RunStory): boolean {
+function speaksTls({ plan, topologyName }: RunIndex): boolean {
   return (plan.setup.tls ?? null) !== null || topologyName === 'cluster-tls';
 }
 
 /** The servers and stages of each fault for which there is no answer. */
-export function missingRefusals(story: RunStory): readonly string[] {
-  if (isExisting(story)) {
-    if (!hasPassword(story) && !speaksTls(story)) return [];
-    const asked = new Set(ofKind(story.events, 'refusal').map(({ uid }) => uid));
-    return livePods(worldAt(story.events, story.endUs))
+export function missingRefusals(run: RunIndex): readonly string[] {
+  if (isExisting(run)) {
+    if (!hasPassword(run) && !speaksTls(run)) return [];
+    const asked = new Set(ofKind(run.events, 'refusal').map(({ uid }) => uid));
+    return livePods(worldAt(run.events, run.endUs))
       .filter(({ uid }) => !asked.has(uid))
       .map(({ name }) => `whether ${name} refuses a stranger`);
   }
-  return story.faults
+  return run.faults
     .filter(({ injectedUs }) => injectedUs !== null)
     .flatMap((fault) => [
-      ...unasked(story, fault, undefined),
-      ...(speaksTls(story) ? unasked(story, fault, 'plain') : []),
+      ...unasked(run, fault, undefined),
+      ...(speaksTls(run) ? unasked(run, fault, 'plain') : []),
     ]);
 }
 
 /** Who was not asked, by clients without a password or (`plain`) without TLS. */
-function unasked(story: RunStory, fault: FaultStory, client: Refusal['client']): readonly string[] {
-  const tries = ofKind(story.events, 'refusal').filter(
+function unasked(run: RunIndex, fault: IndexedFault, client: Refusal['client']): readonly string[] {
+  const tries = ofKind(run.events, 'refusal').filter(
     // Old versions recorded no fault.
     (one) => one.client === client && (one.faultId ?? fault.id) === fault.id,
   );
-  const isAsked = client === 'plain' || hasPassword(story);
+  const isAsked = client === 'plain' || hasPassword(run);
   const serversOf = (world: WorldState) => [
     ...(isAsked ? livePods(world) : []),
-    ...(client === 'plain' ? [] : guarded(story, world)),
+    ...(client === 'plain' ? [] : guarded(run, world)),
   ];
   const wanted: Readonly<Record<Refusal['stage'], readonly Server[]>> = {
     before: serversOf(fault.before),
-    during: isAsked ? bystanders(story, fault) : [],
+    during: isAsked ? bystanders(run, fault) : [],
     after: serversOf(fault.after),
   };
   const without = client === 'plain' ? 'TLS' : 'a password';
@@ -135,7 +135,7 @@ interface Server {
 }
 
 /** Whether the Sentinels are known to have a password. Old versions did not try them. */
-function guardsSentinels({ plan: { setup }, topologyName }: RunStory): boolean {
+function guardsSentinels({ plan: { setup }, topologyName }: RunIndex): boolean {
   const { sentinelAuth } = setup;
   const shipped =
     isShipped(setup) &&
@@ -144,8 +144,8 @@ function guardsSentinels({ plan: { setup }, topologyName }: RunStory): boolean {
   return shipped || (sentinelAuth ?? null) !== null;
 }
 
-function guarded(story: RunStory, world: WorldState): readonly Server[] {
-  if (!guardsSentinels(story)) return [];
+function guarded(run: RunIndex, world: WorldState): readonly Server[] {
+  if (!guardsSentinels(run)) return [];
   return liveServerPods(world).flatMap(({ uid, name }) =>
     [...world.sentinels.keys()]
       .filter((id) => podUidOf(id) === uid)
@@ -157,10 +157,10 @@ function guarded(story: RunStory, world: WorldState): readonly Server[] {
  * The servers that the fault did not aim at and that stayed, so that they could be asked while it
  * lasted.
  */
-function bystanders(story: RunStory, fault: FaultStory) {
-  const { proof } = story;
+function bystanders(run: RunIndex, fault: IndexedFault) {
+  const { coverage: proof } = run;
   const stayed = new Set(livePods(fault.after).map(({ uid }) => uid));
-  const struck = inForceWith(story, fault).flatMap(({ targets }) => targets);
+  const struck = concurrentFaults(run, fault).flatMap(({ targets }) => targets);
   const targets = new Set(struck.map(({ uid }) => uid));
   return livePods(fault.before).filter(
     ({ uid }) =>

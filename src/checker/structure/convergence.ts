@@ -1,20 +1,20 @@
 import { formatMs } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
-import { greenAgainWithinMs } from '../../rules/green-within.ts';
-import { afterUs } from '../../rules/standstill.ts';
+import { recoveredWithinMs } from '../../rules/green-within.ts';
+import { afterUs } from '../../rules/host-stall.ts';
 import { livePods } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
-import { spanAt } from '../guards/proof.ts';
+import { spanAt } from '../guards/coverage.ts';
 import { phaseUs, phaseWithin } from '../phases.ts';
-import { type FaultStory, inForceWith, ofKind, type RunStory } from '../run-story.ts';
+import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import type { Judgement } from './judgement.ts';
-import { runsOf, type Stretch, stretches } from './stretches.ts';
-import { judgeStructure, withProof } from './structure.ts';
+import { judgeStructure, withCoverage } from './structure.ts';
+import { runsOf, type ViolationSpan, violationSpans } from './violation-spans.ts';
 
 /** How the recovery from one fault went, judged by the invariants at every instant. */
 export interface Recovery {
   /** From the injection to the end of the fault's span. */
-  readonly parts: readonly Stretch[];
+  readonly parts: readonly ViolationSpan[];
   /**
    * When the deadline began: at the release, or at the injection when nothing was held; the latest
    * of faults that overlap. Null when the run ended before.
@@ -25,22 +25,22 @@ export interface Recovery {
 }
 
 /** Replays the span of one fault. */
-export function recoveryOf(story: RunStory, fault: FaultStory): Recovery {
+export function recoveryOf(run: RunIndex, fault: IndexedFault): Recovery {
   const span = { fromUs: fault.beginUs, toUs: fault.endUs };
-  const parts = stretches(story, span, fault.before, fault.expectation);
-  const baseUs = overUs(inForceWith(story, fault));
+  const parts = violationSpans(run, span, fault.before, fault.expectation);
+  const baseUs = overUs(concurrentFaults(run, fault));
   if (baseUs === null) return { parts, baseUs, greenUs: null };
-  const neededUs = story.timing.stableMs * 1000;
+  const neededUs = run.timing.stableMs * 1000;
   const green = runsOf(
-    afterLastTarget(story, fault, parts, baseUs),
+    afterLastTarget(run, fault, parts, baseUs),
     (part) => part.violations.length === 0,
   );
-  const lasting = green.find((run) => run.value && run.toUs - run.fromUs >= neededUs);
+  const lasting = green.find((one) => one.value && one.toUs - one.fromUs >= neededUs);
   return { parts, baseUs, greenUs: lasting?.fromUs ?? null };
 }
 
 /** When the last of these faults was over; null when the run ended before. */
-function overUs(faults: readonly FaultStory[]): number | null {
+function overUs(faults: readonly IndexedFault[]): number | null {
   const ends = faults.map(({ held, releasedUs, injectedUs }) =>
     held ? releasedUs : (releasedUs ?? injectedUs),
   );
@@ -48,15 +48,15 @@ function overUs(faults: readonly FaultStory[]): number | null {
 }
 
 /**
- * How long after the release everything may take to be green again, ms, not counting standstills.
+ * How long after the release everything may take to be green again, ms, not counting stalls.
  */
 export function recoveryMs(
-  story: Pick<RunStory, 'plan' | 'timing' | 'allowance' | 'faults'>,
-  fault: FaultStory,
+  run: Pick<RunIndex, 'plan' | 'timing' | 'allowance' | 'faults'>,
+  fault: IndexedFault,
 ): number {
-  const { plan, timing, allowance } = story;
-  const struck = inForceWith(story, fault).flatMap(({ targets }) => targets);
-  return greenAgainWithinMs(plan.assert, timing, allowance, struck.length);
+  const { plan, timing, allowance } = run;
+  const struck = concurrentFaults(run, fault).flatMap(({ targets }) => targets);
+  return recoveredWithinMs(plan.assert, timing, allowance, struck.length);
 }
 
 /**
@@ -64,17 +64,17 @@ export function recoveryMs(
  * when all pass, they were also green at the same time.
  */
 export function convergenceFindings(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   recovery: Recovery,
 ): readonly Finding[] {
-  const neededMs = story.timing.stableMs;
-  const deadlineMs = recoveryMs(story, fault);
+  const neededMs = run.timing.stableMs;
+  const deadlineMs = recoveryMs(run, fault);
   const { expectation } = fault;
-  const checks = story.topology.checks.filter(({ applies }) => applies?.(expectation) ?? true);
+  const checks = run.topology.checks.filter(({ applies }) => applies?.(expectation) ?? true);
   const isWatchedOut =
-    phaseWithin(story.events, 'window', fault.beginUs, fault.endUs) &&
-    phaseUs(story.events, 'audit', 'begin') !== null;
+    phaseWithin(run.events, 'window', fault.beginUs, fault.endUs) &&
+    phaseUs(run.events, 'audit', 'begin') !== null;
   return checks.map((check): Finding => {
     const { id } = check;
     const { baseUs } = recovery;
@@ -85,16 +85,16 @@ export function convergenceFindings(
             observed: 'the run ended before the fault was injected and released',
             evidence: [],
           }
-        : judgeStructure(id, afterLastTarget(story, fault, recovery.parts, baseUs), {
+        : judgeStructure(id, afterLastTarget(run, fault, recovery.parts, baseUs), {
             baseUs,
-            deadlineUs: afterUs(story.standstills, goneUs(story, fault, baseUs), deadlineMs * 1000),
-            contentUs: goneUs(story, fault, baseUs) + deadlineMs * 1000,
+            deadlineUs: afterUs(run.stalls, goneUs(run, fault, baseUs), deadlineMs * 1000),
+            contentUs: goneUs(run, fault, baseUs) + deadlineMs * 1000,
             isWatchedOut,
             neededUs: neededMs * 1000,
-            relapseUs: story.timing.silenceMs * 1000,
-            standstills: story.standstills,
+            relapseUs: run.timing.silenceMs * 1000,
+            stalls: run.stalls,
           });
-    const judgement = asBefore(story, fault, withProof(story, judged));
+    const judgement = asBefore(run, fault, withCoverage(run, judged));
     const within = `true for ${formatMs(neededMs)}, begun within ${formatMs(deadlineMs)}`;
     const isGreen = judgement.verdict === 'pass';
     const note = isGreen ? (check.note?.(fault) ?? null) : null;
@@ -113,7 +113,7 @@ export function convergenceFindings(
  * A pod that takes long to stop (a preStop hook, a long grace period) cannot be back before it has
  * gone. So when nothing is held, the deadline counts from when the last victim was gone.
  */
-function goneUs({ events }: RunStory, fault: FaultStory, baseUs: number): number {
+function goneUs({ events }: RunIndex, fault: IndexedFault, baseUs: number): number {
   if (fault.held) return baseUs;
   const landed = ofKind(events, 'fault').findLast(
     ({ faultId, stage }) => faultId === fault.id && stage === 'landed',
@@ -126,18 +126,18 @@ function goneUs({ events }: RunStory, fault: FaultStory, baseUs: number): number
  * a calm time between two of them is no recovery, and the next one's restart is no relapse.
  */
 function afterLastTarget(
-  story: RunStory,
-  fault: FaultStory,
-  parts: readonly Stretch[],
+  run: RunIndex,
+  fault: IndexedFault,
+  parts: readonly ViolationSpan[],
   baseUs: number,
-): readonly Stretch[] {
-  return since(parts, fault.targets.length > 1 ? goneUs(story, fault, baseUs) : baseUs);
+): readonly ViolationSpan[] {
+  return since(parts, fault.targets.length > 1 ? goneUs(run, fault, baseUs) : baseUs);
 }
 
 /** A failure that says "not as before" needs proof of what was before. */
 function asBefore(
-  { proof }: RunStory,
-  { before, beginUs }: FaultStory,
+  { coverage: proof }: RunIndex,
+  { before, beginUs }: IndexedFault,
   judgement: Judgement,
 ): Judgement {
   if (proof === null || judgement.verdict !== 'fail') return judgement;
@@ -152,7 +152,7 @@ function asBefore(
 }
 
 /** The periods after a moment; the first one is cut to begin there. */
-function since(parts: readonly Stretch[], fromUs: number): readonly Stretch[] {
+function since(parts: readonly ViolationSpan[], fromUs: number): readonly ViolationSpan[] {
   return parts
     .filter((part) => part.toUs > fromUs || part === parts.at(-1))
     .map((part) => ({ ...part, fromUs: Math.max(part.fromUs, fromUs) }));

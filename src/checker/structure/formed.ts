@@ -2,21 +2,27 @@ import { formatMs, momentText, type Span } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
 import { isShipped } from '../../model/plan.ts';
 import type { PodState } from '../../model/pod.ts';
-import type { Sign } from '../../model/sign.ts';
-import type { Wrong } from '../../model/wrong.ts';
-import { steadyMs } from '../../rules/look.ts';
+import type { Symptom } from '../../model/symptom.ts';
+import type { Violation } from '../../model/violation.ts';
+import { steadyMs } from '../../rules/observation-windows.ts';
 import { readySinceUs } from '../../rules/ready-since.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
-import { wrongText } from '../../topology/wrong-text/wrong-text.ts';
+import { violationText } from '../../topology/violation-text/violation-text.ts';
 import { shortened } from '../evidence.ts';
+import { noCoverage, spansWithin } from '../guards/coverage.ts';
+import { isUnderCpuPressure, stalledDuring, stalledMs, stallText } from '../guards/host-stalls.ts';
 import { loadWithoutFault } from '../guards/load.ts';
-import { noProof, spansWithin } from '../guards/proof.ts';
-import { isPressed, lostMs, starvedIn, starvedText } from '../guards/starved.ts';
 import { phaseUs } from '../phases.ts';
-import { ofKind, type RunStory, worldAt } from '../run-story.ts';
+import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
 import { crashed, crashText, onlyStopped } from './pod-trouble.ts';
-import { crashSign, isLate, logSigns, toldSigns, unreadySigns } from './start-signs.ts';
-import { wrongBefore } from './wrong-before.ts';
+import {
+  crashSymptom,
+  isLate,
+  logSigns,
+  symptomsInMessage,
+  unreadySymptoms,
+} from './start-symptoms.ts';
+import { violationsBefore } from './violations-before.ts';
 
 /**
  * The share of the time before the fault that must have been lost for the machine to explain a
@@ -26,7 +32,7 @@ const mostlyStill = 0.5;
 
 /** The time before the first fault, in which the set-up had to form. */
 interface Start {
-  readonly story: RunStory;
+  readonly run: RunIndex;
   readonly fromUs: number;
   readonly untilUs: number;
   /** The state at its end. */
@@ -40,23 +46,25 @@ interface Start {
  * a replica in sync. Null when an infrastructure error or too little load ended the run before that
  * could be judged.
  */
-export function formedFinding(story: RunStory): Finding | null {
-  const [fault] = story.faults;
-  const untilUs = fault?.beginUs ?? story.endUs;
+export function formedFinding(run: RunIndex): Finding | null {
+  const [fault] = run.faults;
+  const untilUs = fault?.beginUs ?? run.endUs;
   const start: Start = {
-    story,
-    fromUs: phaseUs(story.events, 'deploy', 'begin') ?? 0,
+    run,
+    fromUs: phaseUs(run.events, 'deploy', 'begin') ?? 0,
     untilUs,
-    world: fault?.before ?? worldAt(story.events, untilUs),
-    unlisted: story.proof ? spansWithin(story.proof.pods, untilUs - steadyMs * 1000, untilUs) : [],
+    world: fault?.before ?? worldAt(run.events, untilUs),
+    unlisted: run.coverage
+      ? spansWithin(run.coverage.pods, untilUs - steadyMs * 1000, untilUs)
+      : [],
   };
   const given = refusingWrites(start) ?? givenUp(start);
   if (given) return given;
-  if (!fault && story.events.some(({ kind }) => kind === 'infrastructure')) return null;
+  if (!fault && run.events.some(({ kind }) => kind === 'infrastructure')) return null;
   const crashed = crashing(start);
   if (crashed) return crashed;
   // `load-sufficient` tells why such a run ended.
-  if (loadWithoutFault(story) !== null) return null;
+  if (loadWithoutFault(run) !== null) return null;
   return (
     unknownStart(start) ?? violated(start) ?? incomplete(start) ?? unsteady(start) ?? formed(start)
   );
@@ -66,7 +74,7 @@ function finding(
   verdict: Finding['verdict'],
   observed: string,
   evidence: readonly string[] = [],
-  signs: readonly Sign[] = [],
+  symptoms: readonly Symptom[] = [],
 ): Finding {
   return {
     id: 'topology-formed',
@@ -74,37 +82,37 @@ function finding(
     expected: `formed, ready for ${formatMs(steadyMs)} without a restart, every master with a replica in sync`,
     observed,
     evidence: verdict === 'pass' ? shortened(evidence) : evidence.slice(0, 30),
-    ...(verdict === 'fail' ? { signs } : {}),
+    ...(verdict === 'fail' ? { symptoms } : {}),
   };
 }
 
 /**
  * A failure, unless the machine may explain it and stood still most of the time: of the whole start, or of
- * the `wait` that was given up. Shorter standstills do not count, because they already extend the waits
+ * the `wait` that was given up. Shorter stalls do not count, because they already extend the waits
  * during a start, and a broken set-up may itself keep the machine busy with endless retries.
  */
 function failure(
-  { story, fromUs, untilUs }: Start,
+  { run, fromUs, untilUs }: Start,
   mayBeSlow: boolean,
   evidence: readonly string[],
-  signs: readonly Sign[],
+  symptoms: readonly Symptom[],
   wait: Span | null = null,
 ): Finding {
   const text = evidence[0] ?? '';
-  // The text may tell of a single wait, which was shorter than the standstills of the whole start.
+  // The text may tell of a single wait, which was shorter than the stalls of the whole start.
   const start = { fromUs, toUs: untilUs, since: 'since the set-up was deployed' };
   const still = [start, ...(wait ? [{ ...wait, since: 'before it was given up' }] : [])].find(
-    (period) => starvedIn(story, period.fromUs, period.toUs, mostlyStill),
+    (period) => stalledDuring(run, period.fromUs, period.toUs, mostlyStill),
   );
-  if (!mayBeSlow || !still) return finding('fail', text, evidence, signs);
+  if (!mayBeSlow || !still) return finding('fail', text, evidence, symptoms);
   const period = `the ${formatMs((still.toUs - still.fromUs) / 1000)} ${still.since}`;
-  const lost = starvedText(lostMs(story, still.fromUs, still.toUs), period);
+  const lost = stallText(stalledMs(run, still.fromUs, still.toUs), period);
   return { ...finding('inconclusive', `${text}; ${lost}`, evidence), starved: true };
 }
 
 /** Redis itself refuses all writes. */
 function refusingWrites(start: Start): Finding | null {
-  const refused = ofKind(start.story.events, 'writes-refused');
+  const refused = ofKind(start.run.events, 'writes-refused');
   if (refused.length === 0) return null;
   return failure(
     start,
@@ -117,21 +125,22 @@ function refusingWrites(start: Start): Finding | null {
 
 /** The run gave up waiting for the set-up. */
 function givenUp(start: Start): Finding | null {
-  const { story, untilUs, world } = start;
-  const broken = brokenTexts(story, untilUs);
+  const { run, untilUs, world } = start;
+  const broken = brokenTexts(run, untilUs);
   if (broken.length === 0) return null;
   const crashed = crashes(world);
   const stopped = onlyStopped(livePods(world));
   const late = broken.every(isLate) ? crashed.length === 0 || stopped : stopped;
-  const evidence = [...broken, ...crashed, ...crashesBeside(world), ...logLines(story)];
-  const signs = brokenSigns(story, untilUs, broken[0] ?? '');
+  const evidence = [...broken, ...crashed, ...crashesBeside(world), ...logLines(run)];
+  const symptoms = brokenSigns(run, untilUs, broken[0] ?? '');
   // Nobody can join servers that end meanwhile.
-  const isVague = signs.every(({ kind }) => kind === 'unformed');
-  const told = isVague ? [...signs, ...crashSigns(world)] : signs;
-  const wait = lastWait(story);
-  const found = failure(start, late, evidence, [...told, ...logSigns(logLines(story))], wait);
+  const isVague = symptoms.every(({ kind }) => kind === 'unformed');
+  const told = isVague ? [...symptoms, ...crashSigns(world)] : symptoms;
+  const wait = lastWait(run);
+  const found = failure(start, late, evidence, [...told, ...logSigns(logLines(run))], wait);
   const isUnstarted = late && awaitsKubernetes(livePods(world));
-  if (found.verdict !== 'fail' || !isUnstarted || !wait || !isPressed(story, wait)) return found;
+  if (found.verdict !== 'fail' || !isUnstarted || !wait || !isUnderCpuPressure(run, wait))
+    return found;
   // A node of kind may starve while this process does not, and before the observer nobody samples there.
   const text = `${found.observed}; programs on this machine waited for a CPU all the time, and so may the node have done; give the machine more CPU`;
   return { ...finding('inconclusive', text, evidence), starved: true };
@@ -152,7 +161,7 @@ function awaitsKubernetes(pods: readonly PodState[]): boolean {
 }
 
 /** The last phase before the run gave up on the set-up. */
-function lastWait({ events }: RunStory): Span | null {
+function lastWait({ events }: RunIndex): Span | null {
   const toUs = ofKind(events, 'broken')[0]?.atUs ?? 0;
   const begun = ofKind(events, 'phase').findLast(
     ({ edge, atUs }) => edge === 'begin' && atUs < toUs,
@@ -162,32 +171,32 @@ function lastWait({ events }: RunStory): Span | null {
 
 /** Pods crash right before the fault. */
 function crashing(start: Start): Finding | null {
-  const { story, world, unlisted } = start;
+  const { run, world, unlisted } = start;
   const texts = unlisted.length > 0 ? [] : crashes(world);
   if (texts.length === 0) return null;
   const stopped = onlyStopped(livePods(world));
-  const lines = logLines(story);
+  const lines = logLines(run);
   return failure(start, stopped, [...texts, ...lines], [...crashSigns(world), ...logSigns(lines)]);
 }
 
 /** Nobody can say what was before the fault, or there was none. */
-function unknownStart({ story }: Start): Finding | null {
-  const [fault] = story.faults;
+function unknownStart({ run }: Start): Finding | null {
+  const [fault] = run.faults;
   if (fault && !fault.begun) {
     const text = 'nobody recorded when the fault began, so the state before it is not known';
     return finding('inconclusive', text);
   }
-  return !fault && story.plan.faults.name !== 'none'
+  return !fault && run.plan.faults.name !== 'none'
     ? finding('inconclusive', 'the run ended before the set-up was known to be formed')
     : null;
 }
 
 /** Something was wrong right before the fault. */
 function violated(start: Start): Finding | null {
-  const { story, world, untilUs } = start;
-  const wrong = wrongBefore(story, world, untilUs);
+  const { run, world, untilUs } = start;
+  const wrong = violationsBefore(run, world, untilUs);
   if (wrong === null) return null;
-  const texts = wrong.found.map(wrongText);
+  const texts = wrong.found.map(violationText);
   const text = texts[0] ?? '';
   if (!wrong.lasting) return finding('inconclusive', text, texts);
   // A standstill of 2 s is enough for it, and it lasts for 30 s (sentinel.c, TILT mode).
@@ -195,8 +204,8 @@ function violated(start: Start): Finding | null {
     return { ...finding('inconclusive', text, texts), starved: true };
   }
   const { wholeUntilUs } = wrong;
-  if (wholeUntilUs !== null && starvedIn(story, wholeUntilUs, untilUs, mostlyStill)) {
-    const lost = starvedText(lostMs(story, wholeUntilUs, untilUs));
+  if (wholeUntilUs !== null && stalledDuring(run, wholeUntilUs, untilUs, mostlyStill)) {
+    const lost = stallText(stalledMs(run, wholeUntilUs, untilUs));
     return { ...finding('inconclusive', `${text}; ${lost}`, texts), starved: true };
   }
   return failure(start, true, texts, signsOf(wrong.found.slice(0, 1)));
@@ -204,13 +213,13 @@ function violated(start: Start): Finding | null {
 
 /** The servers agree, but a master or a replica that could take over is missing. */
 function incomplete(start: Start): Finding | null {
-  const missing = start.story.topology.lacking(start.world);
-  return missing.length === 0 ? null : failure(start, true, missing.map(wrongText), missing);
+  const missing = start.run.topology.unmetPreconditions(start.world);
+  return missing.length === 0 ? null : failure(start, true, missing.map(violationText), missing);
 }
 
 /** The pods were not ready for long enough, or nothing proves that they were. */
-function unsteady({ story, untilUs, unlisted: [gap] }: Start): Finding | null {
-  const forMs = steadyForMs(story, untilUs);
+function unsteady({ run, untilUs, unlisted: [gap] }: Start): Finding | null {
+  const forMs = steadyForMs(run, untilUs);
   if (forMs < steadyMs) {
     return finding('inconclusive', `all pods had been ready for only ${formatMs(forMs)}`);
   }
@@ -218,23 +227,23 @@ function unsteady({ story, untilUs, unlisted: [gap] }: Start): Finding | null {
     const text = `nobody listed the pods from ${momentText(gap.fromUs)} on for ${formatMs((gap.toUs - gap.fromUs) / 1000)}, or an event of one is missing`;
     return finding('inconclusive', text);
   }
-  return story.proof === null ? finding('inconclusive', noProof) : null;
+  return run.coverage === null ? finding('inconclusive', noCoverage) : null;
 }
 
-function formed({ story, world, untilUs }: Start): Finding {
-  const { nodeCount, shards } = story.topology.expect(world);
-  const readyFor = formatMs(steadyForMs(story, untilUs));
+function formed({ run, world, untilUs }: Start): Finding {
+  const { nodeCount, shards } = run.topology.expect(world);
+  const readyFor = formatMs(steadyForMs(run, untilUs));
   const observed = `${nodeCount} nodes, ${shards.length} masters, ready for ${readyFor}`;
-  const evidence = formedEvidence(story, world, untilUs);
-  const byTool = ofKind(story.events, 'formed').some(({ ok, by }) => ok && by === 'tool');
+  const evidence = formedEvidence(run, world, untilUs);
+  const byTool = ofKind(run.events, 'formed').some(({ ok, by }) => ok && by === 'tool');
   if (!byTool) return finding('pass', observed, evidence);
   const found = finding('pass', `${observed}; formed by this tool`, evidence);
   const note =
     'This tool formed the cluster (redis-cli --cluster create), so the run does not show that the set-up forms by itself; --form self tests that';
-  return isShipped(story.plan.setup) ? found : { ...found, note };
+  return isShipped(run.plan.setup) ? found : { ...found, note };
 }
 
-function steadyForMs({ events }: RunStory, untilUs: number): number {
+function steadyForMs({ events }: RunIndex, untilUs: number): number {
   return (untilUs - readySinceUs(events, untilUs)) / 1000;
 }
 
@@ -242,14 +251,14 @@ function steadyForMs({ events }: RunStory, untilUs: number): number {
  * Who formed the set-up, and each pod's role with the time since when it has been ready without a
  * restart.
  */
-function formedEvidence(story: RunStory, world: WorldState, untilUs: number): readonly string[] {
-  const formed = ofKind(story.events, 'formed').findLast(({ ok, atUs }) => ok && atUs <= untilUs);
+function formedEvidence(run: RunIndex, world: WorldState, untilUs: number): readonly string[] {
+  const formed = ofKind(run.events, 'formed').findLast(({ ok, atUs }) => ok && atUs <= untilUs);
   const pods = livePods(world).flatMap((pod) => {
     const view = world.views.get(pod.uid);
     if (view?.status !== 'ok') return [];
     const restarts = pod.containers.reduce((sum, container) => sum + container.restarts, 0);
-    const since = readySinceUs(story.events, untilUs, pod.uid);
-    return `${pod.name}: ${story.topology.roleText(view)}, ready since ${momentText(since)}, ${restarts} restarts`;
+    const since = readySinceUs(run.events, untilUs, pod.uid);
+    return `${pod.name}: ${run.topology.roleText(view)}, ready since ${momentText(since)}, ${restarts} restarts`;
   });
   return [
     ...(formed ? [`formed by ${formed.by} at ${momentText(formed.atUs)}: ${formed.detail}`] : []),
@@ -261,31 +270,31 @@ function formedEvidence(story: RunStory, world: WorldState, untilUs: number): re
  * What went wrong first during the start: as data where it was recorded, otherwise from the
  * message.
  */
-function brokenSigns(story: RunStory, untilUs: number, text: string): readonly Sign[] {
-  const [ended] = ofKind(story.events, 'broken').filter(
-    ({ atUs }) => story.faults.length === 0 || atUs <= untilUs,
+function brokenSigns(run: RunIndex, untilUs: number, text: string): readonly Symptom[] {
+  const [ended] = ofKind(run.events, 'broken').filter(
+    ({ atUs }) => run.faults.length === 0 || atUs <= untilUs,
   );
-  const owner = ofKind(story.events, 'formed').at(-1)?.owner;
+  const owner = ofKind(run.events, 'formed').at(-1)?.owner;
   // Nodes that never met have no address or replica yet, which is no cause of its own.
   if (owner !== undefined) return [{ kind: 'operator-did-not-form', owner }];
-  return [...signsOf(ended?.wrong?.slice(0, 1) ?? []), ...toldSigns(text)];
+  return [...signsOf(ended?.wrong?.slice(0, 1) ?? []), ...symptomsInMessage(text)];
 }
 
-function brokenTexts(story: RunStory, untilUs: number): readonly string[] {
+function brokenTexts(run: RunIndex, untilUs: number): readonly string[] {
   // After a fault the other checks say what is broken; this one only judges the time before.
-  const broken = ofKind(story.events, 'broken')
-    .filter(({ atUs }) => story.faults.length === 0 || atUs <= untilUs)
+  const broken = ofKind(run.events, 'broken')
+    .filter(({ atUs }) => run.faults.length === 0 || atUs <= untilUs)
     .map(({ message }) => message);
-  const unformed = ofKind(story.events, 'formed')
+  const unformed = ofKind(run.events, 'formed')
     .filter(({ ok, atUs }) => !ok && atUs <= untilUs)
     .map(({ by, detail }) => `forming (by ${by}) did not succeed: ${detail}`);
   return [...unformed, ...broken];
 }
 
 /** For a pod that is not ready, its reason tells the cause. */
-function signsOf(found: readonly Wrong[]): readonly Sign[] {
+function signsOf(found: readonly Violation[]): readonly Symptom[] {
   return found.flatMap((wrong) =>
-    wrong.kind === 'pod-not-ready' ? [wrong, ...unreadySigns(wrong.reason)] : [wrong],
+    wrong.kind === 'pod-not-ready' ? [wrong, ...unreadySymptoms(wrong.reason)] : [wrong],
   );
 }
 
@@ -293,10 +302,10 @@ function crashes(world: WorldState): readonly string[] {
   return livePods(world).flatMap((pod) => crashText(pod) ?? []);
 }
 
-function crashSigns(world: WorldState): readonly Sign[] {
+function crashSigns(world: WorldState): readonly Symptom[] {
   return livePods(world)
     .flatMap((pod) => crashed(pod) ?? [])
-    .map(crashSign);
+    .map(crashSymptom);
 }
 
 /**
@@ -310,8 +319,8 @@ function crashesBeside({ pods }: WorldState): readonly string[] {
   });
 }
 
-function logLines(story: RunStory): readonly string[] {
-  return ofKind(story.events, 'pod-log').flatMap(({ pod, container, lines }) =>
+function logLines(run: RunIndex): readonly string[] {
+  return ofKind(run.events, 'pod-log').flatMap(({ pod, container, lines }) =>
     lines
       .filter((line) => line.trim() !== '')
       .slice(-10)

@@ -2,8 +2,8 @@ import type { Finding } from '../../model/finding.ts';
 import { livePods } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
 import { isClaimed } from '../expectations.ts';
-import { starvedIn } from '../guards/starved.ts';
-import { type EventOf, type FaultStory, ofKind, type RunStory } from '../run-story.ts';
+import { stalledDuring } from '../guards/host-stalls.ts';
+import { type EventOf, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
 type Said = EventOf<'metrics'>;
 
@@ -17,12 +17,12 @@ const often = 5;
  * server itself reports, because alerts depend on that. Null when no exporter ever reported a Redis
  * server.
  */
-export function metricsFinding(story: RunStory): Finding | null {
-  const exporters = exportersOf(story);
-  const after = story.faults.flatMap((fault) => saidAfter(story, fault, exporters));
+export function metricsFinding(run: RunIndex): Finding | null {
+  const exporters = exportersOf(run);
+  const after = run.faults.flatMap((fault) => saidAfter(run, fault, exporters));
   if (exporters.size === 0) return null;
   const wrong = after.filter((one) => one.wrong !== null);
-  const sure = wrong.filter(({ said }) => !mayBeSlow(story, said));
+  const sure = wrong.filter(({ said }) => !mayBeSlow(run, said));
   // A wrong answer after a fault that the plan claims to survive is not excused by another one.
   const worst = sure.find(({ claimed }) => claimed) ?? sure[0];
   const first = worst ?? wrong[0] ?? null;
@@ -39,7 +39,7 @@ export function metricsFinding(story: RunStory): Finding | null {
     evidence: shortened((first ? wrong : after).map(({ said, role }) => line(said, role))),
     ...(worst
       ? {
-          signs: [{ kind: 'exporter-wrong', up: worst.said.up }] as const,
+          symptoms: [{ kind: 'exporter-wrong', up: worst.said.up }] as const,
           faultId: worst.said.faultId,
         }
       : {}),
@@ -47,9 +47,9 @@ export function metricsFinding(story: RunStory): Finding | null {
 }
 
 /** Pods that had a working exporter at some time, by name, with its container. */
-function exportersOf(story: RunStory): ReadonlySet<string> {
+function exportersOf(run: RunIndex): ReadonlySet<string> {
   return new Set(
-    ofKind(story.events, 'metrics').flatMap((said) => (said.up === null ? [] : [nameOf(said)])),
+    ofKind(run.events, 'metrics').flatMap((said) => (said.up === null ? [] : [nameOf(said)])),
   );
 }
 
@@ -66,8 +66,8 @@ interface Judged {
 
 /** What the exporters of the servers that answered said after a fault. */
 function saidAfter(
-  { events, plan }: RunStory,
-  fault: FaultStory,
+  { events, plan }: RunIndex,
+  fault: IndexedFault,
   exporters: ReadonlySet<string>,
 ): readonly Judged[] {
   return ofKind(events, 'metrics')
@@ -94,9 +94,9 @@ function wrongOf(said: Said, role: string): string | null {
  * On a busy machine, silence or a server reported as down may be temporary, unless it is repeated.
  * A wrong role never is.
  */
-function mayBeSlow(story: RunStory, { up, atUs, error, asked }: Said): boolean {
+function mayBeSlow(run: RunIndex, { up, atUs, error, asked }: Said): boolean {
   if (up === true || error === 'ECONNREFUSED') return false;
-  return up === null || (asked < often && starvedIn(story, atUs - askedForUs, atUs));
+  return up === null || (asked < often && stalledDuring(run, atUs - askedForUs, atUs));
 }
 
 function line({ pod, up, role, error }: Said, own: string): string {
@@ -105,13 +105,13 @@ function line({ pod, up, role, error }: Said, own: string): string {
 }
 
 /** Servers whose exporter was not asked after a fault. */
-export function missingMetrics(story: RunStory): readonly string[] {
-  const exporters = exportersOf(story);
+export function missingMetrics(run: RunIndex): readonly string[] {
+  const exporters = exportersOf(run);
   const containers = new Map([...exporters].map((name) => [name.split('/')[0], name]));
-  return story.faults
+  return run.faults
     .filter(({ injectedUs }) => injectedUs !== null)
     .flatMap((fault) => {
-      const asked = new Set(saidAfter(story, fault, exporters).map(({ said }) => said.uid));
+      const asked = new Set(saidAfter(run, fault, exporters).map(({ said }) => said.uid));
       return livePods(fault.after)
         .filter(({ name, uid }) => containers.has(name) && !asked.has(uid))
         .map(({ name }) => `what the exporter of ${name} says after the fault`);

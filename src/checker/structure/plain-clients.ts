@@ -1,11 +1,11 @@
 import { formatMs, momentText } from '../../model/duration.ts';
 import type { CheckId, Finding } from '../../model/finding.ts';
-import type { Sign } from '../../model/sign.ts';
+import type { Symptom } from '../../model/symptom.ts';
 import { fencedAfterMs } from '../counter/loss/fence.ts';
 import { shortened } from '../evidence.ts';
-import { lostMs } from '../guards/starved.ts';
-import { type EventOf, type FaultStory, ofKind, type RunStory } from '../run-story.ts';
-import { type Reign, reignOf } from './reign.ts';
+import { stalledMs } from '../guards/host-stalls.ts';
+import { type EventOf, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+import { type MasterTerm, masterTermOf } from './master-term.ts';
 
 type Answers = EventOf<'client'>;
 
@@ -41,16 +41,16 @@ const usualLagMs = 10_000;
  * did not lead only to the master before the fault is not judged.
  */
 export function withPlainClients(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   greenUs: number | null,
   findings: readonly Finding[],
 ): readonly Finding[] {
-  const told = ofKind(story.events, 'client');
+  const told = ofKind(run.events, 'client');
   if (told.length === 0) return findings;
   const ways = Map.groupBy(told, ({ address }) => address);
   const seen = [...ways].flatMap(([address, all]) => {
-    const reign = reignOf(story, fault, all[0]?.key ?? '');
+    const reign = masterTermOf(run, fault, all[0]?.key ?? '');
     const before = all.filter(
       ({ atUs, stays, server }) =>
         !stays && server !== null && atUs > fault.beginUs - beforeUs && atUs <= fault.beginUs,
@@ -60,7 +60,7 @@ export function withPlainClients(
     const during = all.filter(({ atUs }) => atUs > fault.beginUs && atUs <= fault.endUs);
     return [{ address, reign, during, tookWrites: before.some(({ error }) => error === null) }];
   });
-  const looks = seen.map((way) => lookAt(story, fault, greenUs, way));
+  const looks = seen.map((way) => lookAt(run, fault, greenUs, way));
   const silent = [...ways].flatMap(([address, all]) => {
     const before = all.filter(({ atUs }) => atUs <= fault.beginUs);
     const [first] = before;
@@ -86,7 +86,7 @@ function withSilent(
 
 interface Way {
   readonly address: string;
-  readonly reign: Reign;
+  readonly reign: MasterTerm;
   readonly during: readonly Answers[];
   /** Before the fault. Then a refusal is no proof of the recovery. */
   readonly tookWrites: boolean;
@@ -97,21 +97,21 @@ interface Look {
   readonly id: CheckId;
   readonly verdict: 'pass' | 'fail' | 'inconclusive';
   readonly observed: string;
-  readonly signs: readonly Sign[];
+  readonly symptoms: readonly Symptom[];
   readonly note?: string;
   readonly faultId: string;
 }
 
-function lookAt(story: RunStory, fault: FaultStory, greenUs: number | null, way: Way): Look {
+function lookAt(run: RunIndex, fault: IndexedFault, greenUs: number | null, way: Way): Look {
   const { address, reign, during } = way;
   const look = (
     id: Look['id'],
     verdict: Look['verdict'],
     observed: string,
-    signs: Look['signs'] = [],
-  ): Look => ({ id, verdict, observed, signs, faultId: fault.id });
+    symptoms: Look['symptoms'] = [],
+  ): Look => ({ id, verdict, observed, symptoms, faultId: fault.id });
   for (const stays of [false, true]) {
-    const lost = writtenAstray(story, fault, way, stays);
+    const lost = writtenAstray(run, fault, way, stays);
     if (lost === null) continue;
     const who = stays ? 'a client that stayed connected' : 'new connections';
     const text = `${who} at ${address}: ${lost.text} after ${reign.pod} had taken over; such writes are lost`;
@@ -140,7 +140,7 @@ function lookAt(story: RunStory, fault: FaultStory, greenUs: number | null, way:
     return look(id, 'inconclusive', text);
   }
   const text = `${reached} new connections to ${address} after the recovery, all to ${reign.pod}`;
-  const note = refusedAstray(way) ?? ledLate(story, way) ?? leftHanging(story, way, served);
+  const note = refusedAstray(way) ?? ledLate(run, way) ?? leftHanging(run, way, served);
   return { ...look(id, 'pass', text), ...(note === null ? {} : { note }) };
 }
 
@@ -182,8 +182,8 @@ interface Astray {
  * a machine, but not after Sentinel itself has demoted the server.
  */
 function writtenAstray(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   way: Way,
   stays: boolean,
 ): Astray | null {
@@ -193,22 +193,22 @@ function writtenAstray(
   const last = written.at(-1);
   if (!last || countOf(written) < fewWrites) return null;
   const ms = (last.atUs - fromUs) / 1000;
-  const limitMs = fencedMs(story, fault) + briefMs;
+  const limitMs = fencedMs(run, fault) + briefMs;
   if (ms <= limitMs) return null;
   const pod = pods.get(last.server ?? '') ?? last.server;
   const toTheEnd = last.atUs > (demoted.get(last.server ?? '') ?? fault.endUs) - momentUs;
   return {
     text: `${pod} acknowledged writes for ${formatMs(ms)} from ${momentText(fromUs)} on`,
-    sure: stays || toTheEnd || ms - lostMs(story, fromUs, last.atUs) > limitMs,
+    sure: stays || toTheEnd || ms - stalledMs(run, fromUs, last.atUs) > limitMs,
   };
 }
 
 /**
  * How long the victim goes on taking writes without a replica, ms; 0 where it takes them for ever.
  */
-function fencedMs(story: RunStory, fault: FaultStory): number {
+function fencedMs(run: RunIndex, fault: IndexedFault): number {
   const victims = fault.targets.map(({ uid }) => uid);
-  const saidMs = fencedAfterMs(story, fault, victims);
+  const saidMs = fencedAfterMs(run, fault, victims);
   return saidMs === null ? 0 : (saidMs ?? usualLagMs);
 }
 
@@ -230,7 +230,7 @@ function refusedAstray(way: Way): string | null {
  * sooner, so this is a remark and no verdict on the set-up.
  */
 function leftHanging(
-  { events }: RunStory,
+  { events }: RunIndex,
   { address }: Way,
   served: readonly Answers[],
 ): string | null {
@@ -243,7 +243,7 @@ function leftHanging(
 const lateMs = 5000;
 
 /** For how long clients that know only this address were without a master although there was one. */
-function ledLate(story: RunStory, { address, reign, during }: Way): string | null {
+function ledLate(run: RunIndex, { address, reign, during }: Way): string | null {
   if (reign.before === reign.now) return null;
   const first = during.find(
     ({ stays, server, error }) => !stays && server === reign.now && error === null,
@@ -251,18 +251,18 @@ function ledLate(story: RunStory, { address, reign, during }: Way): string | nul
   if (!first) return null;
   const ledUs = first.atUs - first.forUs;
   const ms = (ledUs - reign.sinceUs) / 1000;
-  if (ms - lostMs(story, reign.sinceUs, ledUs) <= lateMs) return null;
+  if (ms - stalledMs(run, reign.sinceUs, ledUs) <= lateMs) return null;
   return `${address} led to ${reign.pod} only ${formatMs(ms)} after that had taken over: clients that know nothing else could not write for so long`;
 }
 
 /** Adds the results at one address to the finding of a check, or creates that finding. */
 function merged(findings: readonly Finding[], look: Look): readonly Finding[] {
-  const { id, verdict, observed, signs, note, faultId } = look;
+  const { id, verdict, observed, symptoms, note, faultId } = look;
   const at = findings.findIndex((finding) => finding.id === id);
   const old = findings[at];
   if (!old) {
     const expected = "clients that connect to the master's address reach the present master";
-    const more = { ...(signs.length > 0 ? { signs } : {}), ...(note ? { note } : {}) };
+    const more = { ...(symptoms.length > 0 ? { symptoms } : {}), ...(note ? { note } : {}) };
     return [
       ...findings,
       { id, verdict, expected, observed, evidence: [observed], faultId, ...more },
@@ -274,7 +274,7 @@ function merged(findings: readonly Finding[], look: Look): readonly Finding[] {
     (verdict === 'inconclusive' && old.verdict === 'pass');
   const { note: said, ...rest } = old;
   const next: Finding = isWorse
-    ? { ...rest, verdict, observed, evidence, ...(signs.length > 0 ? { signs } : {}) }
+    ? { ...rest, verdict, observed, evidence, ...(symptoms.length > 0 ? { symptoms } : {}) }
     : { ...old, evidence, ...((said ?? note) ? { note: said ?? note ?? '' } : {}) };
   return findings.with(at, next);
 }

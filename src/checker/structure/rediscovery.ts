@@ -1,9 +1,9 @@
 import { formatMs, momentText, type Span } from '../../model/duration.ts';
 import type { CheckId } from '../../model/finding.ts';
-import type { Violation } from '../../topology/state.ts';
-import { lostMs, type Starving } from '../guards/starved.ts';
-import { type Judgement, undecided } from './judgement.ts';
-import { runsOf, type Stretch } from './stretches.ts';
+import type { CheckViolation } from '../../topology/state.ts';
+import { type StallEvidence, stalledMs } from '../guards/host-stalls.ts';
+import { inconclusive, type Judgement } from './judgement.ts';
+import { runsOf, type ViolationSpan } from './violation-spans.ts';
 
 /**
  * After `SENTINEL RESET` a Sentinel finds the replicas with its next INFO (every 10 s) and its peers
@@ -23,12 +23,12 @@ interface Rediscovery extends Span {
  */
 export function allowingRediscovery(
   id: CheckId,
-  parts: readonly Stretch[],
-  stalls: Starving,
-  judge: (parts: readonly Stretch[]) => Judgement,
+  parts: readonly ViolationSpan[],
+  stalls: StallEvidence,
+  judge: (parts: readonly ViolationSpan[]) => Judgement,
 ): Judgement {
   const allowed = rediscoveries(parts).filter(
-    ({ fromUs, toUs }) => (toUs - fromUs) / 1000 - lostMs(stalls, fromUs, toUs) <= rediscoveryMs,
+    ({ fromUs, toUs }) => (toUs - fromUs) / 1000 - stalledMs(stalls, fromUs, toUs) <= rediscoveryMs,
   );
   const affecting = new Set<Rediscovery>();
   const judgement = judge(
@@ -50,15 +50,18 @@ export function allowingRediscovery(
   const firstUs = Math.min(...periods.map(({ fromUs }) => fromUs));
   const forgot = `${who} forgot replicas or other Sentinels at ${momentText(firstUs)}, as after SENTINEL RESET`;
   if (periods.some(({ toUs }) => toUs === parts.at(-1)?.toUs)) {
-    return undecided(`${judgement.observed}; ${forgot}, and the run ended before all were found`);
+    return inconclusive(
+      `${judgement.observed}; ${forgot}, and the run ended before all were found`,
+    );
   }
   const longestMs = Math.max(...periods.map(({ fromUs, toUs }) => toUs - fromUs)) / 1000;
   const note = `${forgot}, and found them again within ${formatMs(longestMs)}; a failover in that time may find no replica or no quorum`;
   return { ...judgement, note: judgement.note ? `${judgement.note}; ${note}` : note };
 }
 
-function rediscoveries(parts: readonly Stretch[]): readonly Rediscovery[] {
-  const inPart = (part: Stretch) => part.violations.flatMap((one) => forgetful(one, part) ?? []);
+function rediscoveries(parts: readonly ViolationSpan[]): readonly Rediscovery[] {
+  const inPart = (part: ViolationSpan) =>
+    part.violations.flatMap((one) => forgetful(one, part) ?? []);
   return [...new Set(parts.flatMap(inPart))].flatMap((sentinel) =>
     runsOf(parts, (part) => inPart(part).includes(sentinel))
       .filter(({ value }) => value)
@@ -67,7 +70,7 @@ function rediscoveries(parts: readonly Stretch[]): readonly Rediscovery[] {
 }
 
 /** The Sentinel whose incomplete lists explain the violation; null when they do not. */
-function forgetful({ wrong }: Violation, part: Stretch): string | null {
+function forgetful({ wrong }: CheckViolation, part: ViolationSpan): string | null {
   if (wrong.kind === 'sentinel-count' || wrong.kind === 'replica-count') {
     return wrong.knows < wrong.there && wrong.astray?.length === 0 ? wrong.sentinel : null;
   }

@@ -1,18 +1,18 @@
 import { formatMs, momentText } from '../../model/duration.ts';
 import type { CheckId } from '../../model/finding.ts';
-import { lostMs, starvedIn } from '../guards/starved.ts';
+import { stalledDuring, stalledMs } from '../guards/host-stalls.ts';
 import {
   content,
-  decideRed,
+  type Deadlines,
   definite,
   failed,
+  inconclusiveFor,
   isHiding,
   type Judgement,
-  type Patience,
-  undecidedFor,
+  judgeViolations,
 } from './judgement.ts';
 import { allowingRediscovery } from './rediscovery.ts';
-import type { Stretch } from './stretches.ts';
+import type { ViolationSpan } from './violation-spans.ts';
 
 /**
  * After a lasting green period, violations of this length in total may only come from views of
@@ -34,9 +34,9 @@ const outOfSightUs = 2_000_000;
  */
 export function judgeRest(
   id: CheckId,
-  parts: readonly Stretch[],
+  parts: readonly ViolationSpan[],
   fromUs: number,
-  patience: Patience,
+  patience: Deadlines,
   greenAfter: string,
 ): Judgement {
   const rest = parts.filter((part) => part.toUs > fromUs);
@@ -47,9 +47,9 @@ export function judgeRest(
 
 function judgeRelapse(
   id: CheckId,
-  rest: readonly Stretch[],
+  rest: readonly ViolationSpan[],
   fromUs: number,
-  patience: Patience,
+  patience: Deadlines,
   greenAfter: string,
 ): Judgement {
   const { neededUs, relapseUs } = patience;
@@ -58,11 +58,11 @@ function judgeRelapse(
   const away = rest.filter((part) => !staysGreen(part, id));
   if (away.length === 0)
     return { verdict: 'pass', observed: `green after ${greenAfter}`, evidence: [] };
-  const lengthUs = (some: readonly Stretch[]) =>
+  const lengthUs = (some: readonly ViolationSpan[]) =>
     some.reduce((sum, part) => sum + part.toUs - part.fromUs, 0);
   const red = away.filter((part) => definite(part, id).some(({ code }) => code !== 'NRDY'));
-  const starved = starvedIn(patience, away[0]?.fromUs ?? 0, away.at(-1)?.toUs ?? 0);
-  const unexplainedUs = (some: readonly Stretch[]) =>
+  const starved = stalledDuring(patience, away[0]?.fromUs ?? 0, away.at(-1)?.toUs ?? 0);
+  const unexplainedUs = (some: readonly ViolationSpan[]) =>
     some.reduce(
       (sum, part) => sum + (starved && mayBeSlow(part, id) ? 0 : unexplained(part, id, patience)),
       0,
@@ -74,15 +74,15 @@ function judgeRelapse(
       ? `green again for the last ${formatMs((endUs - backUs) / 1000)}`
       : 'not green at the end';
   const text = `green after ${greenAfter}, then not for ${formatMs(lengthUs(away) / 1000)} from ${momentText(away[0]?.fromUs ?? 0)} on, ${again}`;
-  if (unexplainedUs(red) >= relapseUs) return decideRed(id, red, text);
+  if (unexplainedUs(red) >= relapseUs) return judgeViolations(id, red, text);
   const tail = rest.slice(rest.findLastIndex((part) => staysGreen(part, id)) + 1);
-  if (unexplainedUs(tail) >= relapseUs) return decideRed(id, tail, text);
+  if (unexplainedUs(tail) >= relapseUs) return judgeViolations(id, tail, text);
   const brief = lengthUs(red) <= transientUs && lengthUs(away) <= outOfSightUs;
   if (!brief || endUs - backUs < neededUs) {
-    return undecidedFor(
+    return inconclusiveFor(
       text,
       away.flatMap(({ violations }) => violations),
-      lostMs(patience, away[0]?.fromUs ?? 0, backUs),
+      stalledMs(patience, away[0]?.fromUs ?? 0, backUs),
     );
   }
   return { verdict: 'pass', observed: text, evidence: [], note: text };
@@ -94,25 +94,26 @@ function judgeRelapse(
  */
 function unreadyToTheEnd(
   id: CheckId,
-  rest: readonly Stretch[],
-  patience: Patience,
+  rest: readonly ViolationSpan[],
+  patience: Deadlines,
   greenAfter: string,
 ): Judgement | null {
   if (id !== 'topology-converged') return null;
-  const unready = ({ violations }: Stretch) => violations.filter(({ code }) => code === 'NRDY');
+  const unready = ({ violations }: ViolationSpan) =>
+    violations.filter(({ code }) => code === 'NRDY');
   const tail = rest.slice(rest.findLastIndex((part) => unready(part).length === 0) + 1);
   const lengthUs = tail.reduce((sum, { fromUs, toUs }) => sum + toUs - fromUs, 0);
   if (lengthUs < patience.relapseUs) return null;
   const text = `green after ${greenAfter}, then not ready for the last ${formatMs(lengthUs / 1000)}`;
   const stillUs = tail.reduce(
-    (sum, { fromUs, toUs }) => sum + lostMs(patience, fromUs, toUs) * 1000,
+    (sum, { fromUs, toUs }) => sum + stalledMs(patience, fromUs, toUs) * 1000,
     0,
   );
   const violations = tail.flatMap(unready);
-  const starved = starvedIn(patience, tail[0]?.fromUs ?? 0, tail.at(-1)?.toUs ?? 0);
+  const starved = stalledDuring(patience, tail[0]?.fromUs ?? 0, tail.at(-1)?.toUs ?? 0);
   return !starved && lengthUs - stillUs >= patience.relapseUs
     ? failed(text, violations)
-    : undecidedFor(text, violations, stillUs / 1000);
+    : inconclusiveFor(text, violations, stillUs / 1000);
 }
 
 /**
@@ -120,7 +121,7 @@ function unreadyToTheEnd(
  * were taken for dead, a Sentinel that does not trust its clock, and the time to mend it. It never
  * explains two owners.
  */
-function mayBeSlow(part: Stretch, id: CheckId): boolean {
+function mayBeSlow(part: ViolationSpan, id: CheckId): boolean {
   return definite(part, id).every(
     ({ code, contradiction }) => !contradiction && !content.has(code),
   );
@@ -130,17 +131,17 @@ function mayBeSlow(part: Stretch, id: CheckId): boolean {
  * How much of a period no standstill of the machine explains, µs. Standstills never explain wrong
  * content.
  */
-function unexplained(part: Stretch, id: CheckId, patience: Patience): number {
+function unexplained(part: ViolationSpan, id: CheckId, patience: Deadlines): number {
   const { fromUs, toUs } = part;
   if (definite(part, id).some(({ code }) => content.has(code))) return toUs - fromUs;
-  return toUs - fromUs - lostMs(patience, fromUs, toUs) * 1000;
+  return toUs - fromUs - stalledMs(patience, fromUs, toUs) * 1000;
 }
 
 /**
  * After a lasting green period, a pod that answers and agrees with all others has not relapsed only
  * because a kubelet probe timed out, which happens first on a busy host.
  */
-function staysGreen(part: Stretch, id: CheckId): boolean {
+function staysGreen(part: ViolationSpan, id: CheckId): boolean {
   return part.violations.every(
     (violation) => violation.code === 'NRDY' || (violation.check !== id && !isHiding(violation)),
   );

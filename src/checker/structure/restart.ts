@@ -1,6 +1,6 @@
 import type { Span } from '../../model/duration.ts';
 import { type PodState, restartedContainer } from '../../model/pod.ts';
-import { type EventOf, ofKind, type RunStory } from '../run-story.ts';
+import { type EventOf, ofKind, type RunIndex } from '../run-index.ts';
 import { wasStopped } from './pod-trouble.ts';
 
 /** Something that happened to a server that the fault did not aim at, or that had come back. */
@@ -21,7 +21,7 @@ export interface Trouble {
  * `span` is the time in which the server had to go on, and `who` describes the pod in the text.
  */
 export function restartOf(
-  story: RunStory,
+  run: RunIndex,
   span: Span,
   before: PodState,
   { pod, atUs }: EventOf<'pod'>,
@@ -32,7 +32,7 @@ export function restartOf(
   const { name, lastExit: exit } = container;
   const why = exit ? `${exit.reason}, exit code ${exit.exitCode}` : 'no reason given';
   const text = `${pod.name}, ${who}, restarted: ${name} ${why}`;
-  const hasGoneOn = pod.containers.length > 1 && wentOn(story, span, pod.uid, atUs);
+  const hasGoneOn = pod.containers.length > 1 && wentOn(run, span, pod.uid, atUs);
   if (hasGoneOn === null) {
     return { atUs, kind: 'unseen', text: `${text}; nobody saw whether its server went on` };
   }
@@ -44,7 +44,7 @@ export function restartOf(
  * Whether the server from the beginning of the span was still running after `atUs`; null when nobody
  * saw. Its run_id is new at each start (server.c), so one later look is proof, whatever was missed.
  */
-function wentOn({ events }: RunStory, span: Span, uid: string, atUs: number): boolean | null {
+function wentOn({ events }: RunIndex, span: Span, uid: string, atUs: number): boolean | null {
   const views = ofKind(events, 'view').filter(({ view }) => view.uid === uid);
   const was = views.findLast((one) => one.atUs <= span.fromUs)?.view.server?.runId;
   if (was === undefined) return null;
@@ -60,7 +60,7 @@ function wentOn({ events }: RunStory, span: Span, uid: string, atUs: number): bo
 }
 
 /** Whether the kubelet says, then or right afterwards, that a container was ended from outside. */
-export function wasKilledAt({ events }: RunStory, uid: string, atUs: number): boolean {
+export function wasKilledAt({ events }: RunIndex, uid: string, atUs: number): boolean {
   const said = ofKind(events, 'pod').filter(({ pod }) => pod.uid === uid);
   const [next] = said.flatMap((event, index) =>
     event.atUs >= atUs - 5_000_000

@@ -2,7 +2,7 @@ import type { FaultTarget } from '../../model/fault.ts';
 import type { Contradiction, Finding } from '../../model/finding.ts';
 import type { KeyAccount } from '../counter/accounting.ts';
 import { isAcknowledged, type OpIndex } from '../history.ts';
-import { type FaultStory, ofKind, type RunStory } from '../run-story.ts';
+import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
 /**
  * Whether lost data may have gone with its storage. If the data had a place that outlived the fault
@@ -17,33 +17,35 @@ export interface Storage {
 }
 
 type Outlived = 'yes' | 'no' | 'unknown';
-type Shard = FaultStory['expectation']['shards'][number];
+type Shard = IndexedFault['expectation']['shards'][number];
 
 /** The most serious of several contradictions, as a field of a finding. */
-export function gravest(found: readonly (Contradiction | null)[]): Pick<Finding, 'contradiction'> {
+export function mostSevere(
+  found: readonly (Contradiction | null)[],
+): Pick<Finding, 'contradiction'> {
   if (found.includes('sure')) return { contradiction: 'sure' };
   return found.includes('possible') ? { contradiction: 'possible' } : {};
 }
 
-export function storageOf(story: RunStory): Storage {
-  const { history } = story;
-  const faults = story.faults.filter(({ injectedUs }) => injectedUs !== null);
+export function storageOf(run: RunIndex): Storage {
+  const { history } = run;
+  const faults = run.faults.filter(({ injectedUs }) => injectedUs !== null);
   // There may be very many losses, so each shard's answer is computed only once.
   const fates = new Map<Shard, Outlived>();
   // Only a loss asks for it.
   let kept: ReadonlyMap<string, number> | null = null;
   const oldestUs = (key: string) => {
-    kept ??= oldestOf(story);
+    kept ??= oldestOf(run);
     return kept.get(key) ?? Number.POSITIVE_INFINITY;
   };
-  const canaries = keptCanaries(story);
-  const fateOf = (fault: FaultStory, shard: Shard | undefined): Outlived => {
+  const canaries = keptCanaries(run);
+  const fateOf = (fault: IndexedFault, shard: Shard | undefined): Outlived => {
     if (!shard) return 'unknown';
     // What is older than the fault and still there is proof.
     const isThere =
-      story.keys.some((key) => story.covers(shard.name, key) && oldestUs(key) < fault.beginUs) ||
-      canaries.some((key) => story.covers(shard.name, key));
-    const fate = fates.get(shard) ?? (isThere ? 'yes' : outlived(story, fault, shard));
+      run.keys.some((key) => run.covers(shard.name, key) && oldestUs(key) < fault.beginUs) ||
+      canaries.some((key) => run.covers(shard.name, key));
+    const fate = fates.get(shard) ?? (isThere ? 'yes' : outlived(run, fault, shard));
     fates.set(shard, fate);
     return fate;
   };
@@ -57,7 +59,7 @@ export function storageOf(story: RunStory): Storage {
   const ownerOf =
     (key: string) =>
     ({ name }: Shard) =>
-      story.covers(name, key);
+      run.covers(name, key);
   return {
     ofWrite(account, lost) {
       if (oldestUs(account.key) < (history.startUs[lost] ?? 0)) return 'sure';
@@ -68,7 +70,7 @@ export function storageOf(story: RunStory): Storage {
 }
 
 /** The canaries that were written before the first fault and were still there after the last one. */
-function keptCanaries({ events }: RunStory): readonly string[] {
+function keptCanaries({ events }: RunIndex): readonly string[] {
   const reads = ofKind(events, 'canary').filter(
     ({ purpose, value }) => purpose === 'canary' && value !== null,
   );
@@ -79,7 +81,7 @@ function keptCanaries({ events }: RunStory): readonly string[] {
 }
 
 /** When each key's first surviving write was acknowledged; without the keys of which none survived. */
-function oldestOf({ history, keys, ledgers }: RunStory): ReadonlyMap<string, number> {
+function oldestOf({ history, keys, ledgers }: RunIndex): ReadonlyMap<string, number> {
   const oldest = new Map<string, number>();
   for (const key of keys) {
     let firstUs = Number.POSITIVE_INFINITY;
@@ -95,7 +97,7 @@ function oldestOf({ history, keys, ledgers }: RunStory): ReadonlyMap<string, num
  * The data of a shard outlives a fault in a member that the fault did not touch, or on the volume
  * of one that came back.
  */
-function outlived({ topology, events }: RunStory, fault: FaultStory, shard: Shard): Outlived {
+function outlived({ topology, events }: RunIndex, fault: IndexedFault, shard: Shard): Outlived {
   const idOf = (target: FaultTarget) => {
     const view = fault.before.views.get(target.uid);
     return target.nodeId ?? (view ? topology.identityOf(view) : null);

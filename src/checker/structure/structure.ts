@@ -1,24 +1,24 @@
 import { formatMs } from '../../model/duration.ts';
 import type { CheckId } from '../../model/finding.ts';
-import type { Violation } from '../../topology/state.ts';
-import { noProof } from '../guards/proof.ts';
-import { lostMs, starvedIn } from '../guards/starved.ts';
-import type { RunStory } from '../run-story.ts';
+import type { CheckViolation } from '../../topology/state.ts';
+import { noCoverage } from '../guards/coverage.ts';
+import { stalledDuring, stalledMs } from '../guards/host-stalls.ts';
+import type { RunIndex } from '../run-index.ts';
 import {
   content,
-  decideRed,
+  type Deadlines,
   definite,
+  inconclusive,
+  inconclusiveFor,
   isHiding,
   type Judgement,
-  type Patience,
-  undecided,
-  undecidedFor,
+  judgeViolations,
 } from './judgement.ts';
 import { judgeRest } from './relapse.ts';
-import { ofCheck, runsOf, type Stretch } from './stretches.ts';
+import { ofCheck, runsOf, type ViolationSpan } from './violation-spans.ts';
 
 /** A second master, a ghost and a stale Service: no part of a recovery that is over. */
-const leftOver: ReadonlySet<Violation['wrong']['kind']> = new Set([
+const leftOver: ReadonlySet<CheckViolation['wrong']['kind']> = new Set([
   'too-many-masters',
   'sentinel-count',
   'service-astray',
@@ -31,8 +31,8 @@ const leftOver: ReadonlySet<Violation['wrong']['kind']> = new Set([
  */
 export function judgeStructure(
   id: CheckId,
-  parts: readonly Stretch[],
-  patience: Patience,
+  parts: readonly ViolationSpan[],
+  patience: Deadlines,
 ): Judgement {
   const judgement = judge(id, parts, patience);
   return judgement.verdict === 'fail' && contradictsAtTheEnd(id, parts, patience)
@@ -46,18 +46,18 @@ export function judgeStructure(
  */
 function contradictsAtTheEnd(
   id: CheckId,
-  parts: readonly Stretch[],
-  { relapseUs }: Patience,
+  parts: readonly ViolationSpan[],
+  { relapseUs }: Deadlines,
 ): boolean {
   const last = parts.findLastIndex((part) => !ofCheck(part, id).some((v) => v.contradiction));
   const tail = parts.slice(last + 1);
   return (tail.at(-1)?.toUs ?? 0) - (tail[0]?.fromUs ?? 0) >= relapseUs;
 }
 
-function judge(id: CheckId, parts: readonly Stretch[], patience: Patience): Judgement {
+function judge(id: CheckId, parts: readonly ViolationSpan[], patience: Deadlines): Judgement {
   const { baseUs, deadlineUs, neededUs } = patience;
   const last = parts.at(-1);
-  if (!last) return undecided('nothing was observed after the fault');
+  if (!last) return inconclusive('nothing was observed after the fault');
   const endUs = last.toUs;
   const after = (us: number) => formatMs((us - baseUs) / 1000);
   const runs = runsOf(parts, (part) => isGreen(part, id));
@@ -69,27 +69,31 @@ function judge(id: CheckId, parts: readonly Stretch[], patience: Patience): Judg
   const latest = greens.at(-1);
   if (latest && latest.toUs >= endUs && latest.fromUs <= deadlineUs) {
     const watched = formatMs((latest.toUs - latest.fromUs) / 1000);
-    return undecided(`green, but watched for only ${watched} of it before the run ended`);
+    return inconclusive(`green, but watched for only ${watched} of it before the run ended`);
   }
   if (endUs < deadlineUs) {
     const standing = parts.filter(({ toUs }) => toUs > patience.contentUs - neededUs);
     // Nor does a Sentinel ever forget that it takes one server for two.
-    const wrong = (part: Stretch) =>
+    const wrong = (part: ViolationSpan) =>
       definite(part, id).some(
         ({ code, wrong: { kind } }) => content.has(code) || kind === 'listed-twice',
       );
     if (endUs >= patience.contentUs && standing.every(wrong)) {
-      return decideRed(id, standing, `not green after ${after(endUs)}`);
+      return judgeViolations(id, standing, `not green after ${after(endUs)}`);
     }
     const lastUs = endUs - patience.relapseUs;
     const tail = parts.filter(({ toUs }) => toUs > lastUs);
-    const isLeft = (part: Stretch) =>
+    const isLeft = (part: ViolationSpan) =>
       definite(part, id).some((one) => leftOver.has(one.wrong.kind));
-    if (patience.isWatchedOut && tail.every(isLeft) && !starvedIn(patience, baseUs, endUs)) {
-      return decideRed(id, tail, `not green after ${after(endUs)}, when the recovery was over`);
+    if (patience.isWatchedOut && tail.every(isLeft) && !stalledDuring(patience, baseUs, endUs)) {
+      return judgeViolations(
+        id,
+        tail,
+        `not green after ${after(endUs)}, when the recovery was over`,
+      );
     }
     const text = `the run looked for only ${after(endUs)}, and it was not green then`;
-    return undecidedFor(text, last.violations, lostMs(patience, baseUs, endUs));
+    return inconclusiveFor(text, last.violations, stalledMs(patience, baseUs, endUs));
   }
   const late = greens.find(lasts);
   const text = late ? `green only after ${after(late.fromUs)}` : `not green after ${after(endUs)}`;
@@ -98,14 +102,17 @@ function judge(id: CheckId, parts: readonly Stretch[], patience: Patience): Judg
   const around = parts.filter(
     (part) => part.toUs > deadlineUs - neededUs && part.fromUs <= deadlineUs,
   );
-  return decideRed(id, around, text);
+  return judgeViolations(id, around, text);
 }
 
 /** A check is green only if there is proof that somebody looked all the time. */
-export function withProof({ proof }: Pick<RunStory, 'proof'>, judgement: Judgement): Judgement {
-  return proof === null && judgement.verdict === 'pass' ? undecided(noProof) : judgement;
+export function withCoverage(
+  { coverage: proof }: Pick<RunIndex, 'coverage'>,
+  judgement: Judgement,
+): Judgement {
+  return proof === null && judgement.verdict === 'pass' ? inconclusive(noCoverage) : judgement;
 }
 
-function isGreen(part: Stretch, id: CheckId): boolean {
+function isGreen(part: ViolationSpan, id: CheckId): boolean {
   return part.violations.every((violation) => violation.check !== id && !isHiding(violation));
 }

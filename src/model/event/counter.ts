@@ -47,7 +47,7 @@ export interface AppEvent {
     readonly master?: string;
   };
   /** For a user's app: others who request the page, according to the manifests. */
-  readonly visitors?: readonly Visitor[];
+  readonly visitors?: readonly PageProbe[];
   /** For a user's app: how much its counter grew while we did not request the page. */
   readonly rest?: { readonly grown: number; readonly overMs: number };
   /** Set on reading a stored run whose version required that nobody else requests the page. */
@@ -57,7 +57,7 @@ export interface AppEvent {
 /**
  * A probe of the kubelet that requests the page in addition to the load, on each of `count` pods.
  */
-export interface Visitor {
+export interface PageProbe {
   readonly name: string;
   readonly count: number;
   readonly periodMs: number;

@@ -3,7 +3,7 @@ import type { NodeView } from '../view.ts';
 /** What the observer saw of the servers. */
 export type ServerEvent =
   | ViewEvent
-  | LooksEvent
+  | PollCoverageEvent
   | OffsetEvent
   | TargetGoneEvent
   | ProbeEvent
@@ -26,7 +26,7 @@ interface ViewEvent {
  * at which it completed a look since the last such event. If a server is missing for longer than a
  * look may take, nobody looked at it, whatever its last view says.
  */
-export interface LooksEvent {
+export interface PollCoverageEvent {
   readonly kind: 'looks';
   readonly looks: readonly {
     readonly uid: string;

@@ -54,16 +54,16 @@ function chartOf(fault: FaultRecord, evidence: JoinedEvidence, dots: number): Ma
       (last * 1000 + afterUs) / 1e6,
     );
     const span = { fromUs: axis.fromS * 1e6, toUs: axis.toS * 1e6 };
-    const points = requestPoints(evidence.story.history, span, dots);
+    const points = requestPoints(evidence.run.history, span, dots);
     const contradictions = contradictionsIn(evidence, span);
     const svg = faultChartSvg({
       ...axis,
       timeline,
-      silence: longestSilence(evidence.story, fault.id),
+      silence: longestSilence(evidence.run, fault.id),
       points,
       contradictions: contradictions.drawn,
-      rates: rateSlices(evidence.story.history, span, slices),
-      lanes: lanesOf(evidence.story.events, span),
+      rates: rateSlices(evidence.run.history, span, slices),
+      lanes: lanesOf(evidence.run.events, span),
     });
     const thinned =
       points.drawn < points.total
@@ -77,7 +77,7 @@ function chartOf(fault: FaultRecord, evidence: JoinedEvidence, dots: number): Ma
 }
 
 /** All of them are counted; a wiped server may have lost millions. */
-function contradictionsIn({ accounts, story: { history } }: JoinedEvidence, span: Span) {
+function contradictionsIn({ accounts, run: { history } }: JoinedEvidence, span: Span) {
   const drawn: Point[] = [];
   let total = 0;
   for (const { lost, duplicate, phantom } of accounts) {

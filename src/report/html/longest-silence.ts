@@ -3,7 +3,7 @@ import {
   longestGaps,
   outageSpan,
 } from '../../checker/availability/outage/longest-gaps.ts';
-import type { RunStory } from '../../checker/run-story.ts';
+import type { RunIndex } from '../../checker/run-index.ts';
 
 /** A silence that is shorter than this is not worth a mark in a chart, µs. */
 const leastUs = 500_000;
@@ -12,12 +12,12 @@ const leastUs = 500_000;
  * The longest time without an acknowledged write that belongs to a fault: the one that the first
  * screen tells. Null when clients noticed next to nothing.
  */
-export function longestSilence(story: RunStory, faultId: string): Gap | null {
-  const fault = story.faults.find(({ id }) => id === faultId);
-  const span = fault === undefined ? null : outageSpan(story, fault);
+export function longestSilence(run: RunIndex, faultId: string): Gap | null {
+  const fault = run.faults.find(({ id }) => id === faultId);
+  const span = fault === undefined ? null : outageSpan(run, fault);
   if (span === null) return null;
   const lengthUs = ({ fromUs, toUs }: Gap) => toUs - fromUs;
-  const [longest] = longestGaps(story, span.fromUs, span.toUs).toSorted(
+  const [longest] = longestGaps(run, span.fromUs, span.toUs).toSorted(
     (a, b) => lengthUs(b) - lengthUs(a),
   );
   return longest && lengthUs(longest) >= leastUs ? longest : null;

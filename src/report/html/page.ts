@@ -40,15 +40,15 @@ const mostPhases = 100;
 
 /** report.html. Its size does not grow with the run. */
 export function htmlPage({ report, evidence, files, lastTime }: PageInput): string {
-  const { story, accounts } = evidence;
+  const { run, accounts } = evidence;
   const charts = chartsOf(report.faults, evidence);
   const undrawn = report.faults.length - charts.size;
   const main = html`${firstScreen(report, lastTime, charts)}
-${requestStories(accounts, story.history, story.events, report.checks)}
+${requestStories(accounts, run.history, run.events, report.checks)}
 ${report.faults.flatMap((fault) => charts.get(fault) ?? [])}
 ${undrawn > 0 ? html`<p>${undrawn} more faults have no chart here; their moments are in report.json.</p>` : nothing}
 ${checkList(report.checks)}
-${load(report, story.history)}
+${load(report, run.history)}
 ${lastTime === null ? nothing : besideLastTime(lastTime)}
 ${nodeFiles(files, report.faults.length === 1 ? (report.faults[0]?.target.pod ?? null) : null)}
 ${settings(report)}`;

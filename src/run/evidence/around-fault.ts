@@ -1,5 +1,5 @@
-import { tryAsStranger } from '../fault/refusals.ts';
-import type { ObservedStage } from '../stage.ts';
+import type { TopologyContext } from '../context.ts';
+import { probeUnauthenticated } from '../fault/auth-probe.ts';
 import { askExporters } from './exporters.ts';
 import { takeSnapshots } from './snapshot.ts';
 
@@ -8,13 +8,13 @@ import { takeSnapshots } from './snapshot.ts';
  * without a password, and what its exporter reports.
  */
 export async function recordServers(
-  stage: ObservedStage,
+  context: TopologyContext,
   when: 'before' | 'after',
   faultId: string,
 ): Promise<void> {
   await Promise.all([
-    takeSnapshots(stage, when, faultId),
-    tryAsStranger(stage, when, faultId),
-    askExporters(stage, when, faultId),
+    takeSnapshots(context, when, faultId),
+    probeUnauthenticated(context, when, faultId),
+    askExporters(context, when, faultId),
   ]);
 }

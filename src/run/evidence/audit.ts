@@ -1,4 +1,4 @@
-import { ofKind } from '../../checker/run-story.ts';
+import { ofKind } from '../../checker/run-index.ts';
 import { DeadlineError, describeError, InfrastructureError } from '../../model/errors.ts';
 import type { CounterReadEvent } from '../../model/event/counter.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
@@ -6,9 +6,9 @@ import { keyOfCounter, readCommand } from '../../redis/counter.ts';
 import { ledgerKey } from '../../redis/ledger-key.ts';
 import { keySlot } from '../../redis/slot.ts';
 import type { Owner } from '../../topology/topology.ts';
+import type { TopologyContext } from '../context.ts';
 import type { RunKeys } from '../load/keys.ts';
-import type { ObservedStage } from '../stage.ts';
-import { waitPatiently } from '../watch/patience.ts';
+import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
 import { untilAnswered } from '../watch/until-answered.ts';
 
 /** How many entries of a ledger are read at a time; few enough not to block a server. */
@@ -24,39 +24,44 @@ const auditMs = 30_000;
  * lost.
  * @throws InfrastructureError when an ACL keeps us from our keys: no fault could be judged then
  */
-export async function plantCanaries(stage: ObservedStage, keys: RunKeys): Promise<void> {
-  const untilUs = stage.clock.nowUs() + auditMs * 1000;
+export async function writeCanaries(context: TopologyContext, keys: RunKeys): Promise<void> {
+  const untilUs = context.clock.nowUs() + auditMs * 1000;
   for (const key of keys.canaries) {
     // The value is always the same, so writing it twice does no harm.
-    const { answer } = await askOwner(stage, key, ['SET', key, canaryValue(stage, key)], untilUs);
+    const { answer } = await askOwner(
+      context,
+      key,
+      ['SET', key, canaryValue(context, key)],
+      untilUs,
+    );
     if (answer?.ok === false && answer.error.class === 'NOPERM') {
-      throw keysDenied(stage, answer.error.message);
+      throw keysDenied(context, answer.error.message);
     }
   }
-  await readCanaries(stage, keys, 'before', untilUs);
+  await readCanaries(context, keys, 'before', untilUs);
 }
 
-function keysDenied({ setup }: ObservedStage, refusal: string): InfrastructureError {
+function keysDenied({ setup }: TopologyContext, refusal: string): InfrastructureError {
   const who = setup.user === null ? 'the default user' : `user ${setup.user}`;
   return new InfrastructureError(
     `${who} may not write the run's own keys rkc:* (${refusal}); allow them in the ACL (~rkc:* ~{rkc:*), or name a user that may: --auth-user NAME, and its password with --auth env:VARIABLE or --auth secret:NAME/KEY`,
   );
 }
 
-function canaryValue(stage: ObservedStage, key: string): string {
-  return `${stage.runId}/${key}`;
+function canaryValue(context: TopologyContext, key: string): string {
+  return `${context.runId}/${key}`;
 }
 
 /** Reads what the counters hold before the first request, instead of assuming 0. */
-export async function readInitials(stage: ObservedStage, keys: RunKeys): Promise<void> {
-  const untilUs = stage.clock.nowUs() + auditMs * 1000;
+export async function readInitialCounters(context: TopologyContext, keys: RunKeys): Promise<void> {
+  const untilUs = context.clock.nowUs() + auditMs * 1000;
   for (const key of keys.load) {
-    const value = await readCounter(stage, key, 'before', untilUs);
-    const ledger = await ledgerLength(stage, key, untilUs);
+    const value = await readCounter(context, key, 'before', untilUs);
+    const ledger = await ledgerLength(context, key, untilUs);
     // A counter that could not be read is not 0. Without its value the checker decides nothing
     // about this key.
     if (value === null || ledger === null) continue;
-    stage.recorder.record({
+    context.recorder.record({
       kind: 'initial',
       key,
       slot: keySlot(keyOfCounter(key)),
@@ -68,12 +73,12 @@ export async function readInitials(stage: ObservedStage, keys: RunKeys): Promise
 
 /** A user's app keeps no ledger. */
 async function ledgerLength(
-  stage: ObservedStage,
+  context: TopologyContext,
   key: string,
   untilUs: number,
 ): Promise<number | null> {
-  if (!stage.setup.app.own) return 0;
-  const { answer } = await askOwner(stage, key, ['LLEN', ledgerKey(key)], untilUs);
+  if (!context.setup.app.own) return 0;
+  const { answer } = await askOwner(context, key, ['LLEN', ledgerKey(key)], untilUs);
   return answer?.ok ? Number(answer.reply) : null;
 }
 
@@ -94,21 +99,21 @@ const restTimeoutMs = 10_000;
  * handling.
  */
 export async function audit(
-  stage: ObservedStage,
+  context: TopologyContext,
   keys: RunKeys,
   acknowledged: ReadonlyMap<string, number>,
 ): Promise<void> {
-  await atRest(stage, keys);
-  const untilUs = stage.clock.nowUs() + auditMs * 1000;
+  await atRest(context, keys);
+  const untilUs = context.clock.nowUs() + auditMs * 1000;
   for (const key of keys.load) {
-    const value = await readCounter(stage, key, 'after', untilUs);
-    if (stage.setup.app.own) await readLedger(stage, key, untilUs);
+    const value = await readCounter(context, key, 'after', untilUs);
+    if (context.setup.app.own) await readLedger(context, key, untilUs);
     const expected = value === null ? null : String(value);
-    await readFromEveryPod(stage, { key, purpose: 'counter', when: 'after', expected }, untilUs);
+    await readFromEveryPod(context, { key, purpose: 'counter', when: 'after', expected }, untilUs);
   }
-  await readCanaries(stage, keys, 'after', untilUs);
-  if (stage.setup.app.own) return;
-  for (const key of keys.load) await measureIdleGrowth(stage, key, acknowledged.get(key) ?? 0);
+  await readCanaries(context, keys, 'after', untilUs);
+  if (context.setup.app.own) return;
+  for (const key of keys.load) await measureIdleGrowth(context, key, acknowledged.get(key) ?? 0);
 }
 
 /** How long others' traffic is measured after the load, ms. */
@@ -119,17 +124,17 @@ const idleMs = 5000;
  * load. That tells others' traffic from requests that the app counts twice.
  */
 async function measureIdleGrowth(
-  stage: ObservedStage,
+  context: TopologyContext,
   key: string,
   acknowledged: number,
 ): Promise<void> {
-  const { clock, recorder, signal } = stage;
+  const { clock, recorder, signal } = context;
   const initial = ofKind(recorder.events, 'initial').find((event) => event.key === key);
   const startUs = clock.nowUs();
-  const from = Number(await counterText(stage, key));
+  const from = Number(await counterText(context, key));
   if (!initial || !(from - initial.value > acknowledged)) return;
   await clock.sleep(idleMs, signal);
-  const grown = Number(await counterText(stage, key)) - from;
+  const grown = Number(await counterText(context, key)) - from;
   const overMs = Math.round((clock.nowUs() - startUs) / 1000);
   if (grown >= 0) recorder.record({ kind: 'idle-growth', key, grown, overMs });
 }
@@ -138,7 +143,7 @@ async function measureIdleGrowth(
  * Waits until no counter of the load grows any more. One that still grows after the time limit is
  * read as it is.
  */
-async function atRest(stage: ObservedStage, keys: RunKeys): Promise<void> {
+async function atRest(context: TopologyContext, keys: RunKeys): Promise<void> {
   let last = '';
   let same = 0;
   const wait = {
@@ -146,8 +151,8 @@ async function atRest(stage: ObservedStage, keys: RunKeys): Promise<void> {
     timeoutMs: restTimeoutMs,
     everyMs: restEveryMs,
   };
-  await waitPatiently(stage, wait, async () => {
-    const values = await Promise.all(keys.load.map((key) => counterText(stage, key)));
+  await waitExcludingStalls(context, wait, async () => {
+    const values = await Promise.all(keys.load.map((key) => counterText(context, key)));
     same = values.join() === last ? same + 1 : 1;
     last = values.join();
     return same >= restLooks ? { done: true, value: undefined } : { done: false, seen: last };
@@ -156,21 +161,21 @@ async function atRest(stage: ObservedStage, keys: RunKeys): Promise<void> {
   });
 }
 
-async function counterText(stage: ObservedStage, key: string): Promise<string> {
-  const { answer } = await askOwner(stage, key, readCommand(key), stage.clock.nowUs());
+async function counterText(context: TopologyContext, key: string): Promise<string> {
+  const { answer } = await askOwner(context, key, readCommand(key), context.clock.nowUs());
   return answer?.ok ? String(answer.reply) : 'unknown';
 }
 
 async function readCounter(
-  stage: ObservedStage,
+  context: TopologyContext,
   key: string,
   when: CounterReadEvent['stage'],
   untilUs: number,
 ): Promise<number | null> {
-  const { owner, answer } = await askOwner(stage, key, readCommand(key), untilUs);
+  const { owner, answer } = await askOwner(context, key, readCommand(key), untilUs);
   const text = answer?.ok ? answer.reply : null;
   const value = answer?.ok ? (text === null ? 0 : Number(text)) : null;
-  stage.recorder.record({
+  context.recorder.record({
     kind: 'counter-read',
     key,
     stage: when,
@@ -181,33 +186,33 @@ async function readCounter(
   return value;
 }
 
-async function readLedger(stage: ObservedStage, key: string, untilUs: number): Promise<void> {
+async function readLedger(context: TopologyContext, key: string, untilUs: number): Promise<void> {
   for (let offset = 0; ; offset += sliceLength) {
     const slice = [String(offset), String(offset + sliceLength - 1)];
     const argv = ['LRANGE', ledgerKey(key), ...slice];
-    const { owner, answer } = await askOwner(stage, key, argv, untilUs);
+    const { owner, answer } = await askOwner(context, key, argv, untilUs);
     if (!owner || !answer?.ok) {
       const why = answer?.ok === false ? answer.error.message : 'nobody owns the key';
-      stage.recorder.record({ kind: 'note', text: `ledger of ${key} at ${offset}: ${why}` });
+      context.recorder.record({ kind: 'note', text: `ledger of ${key} at ${offset}: ${why}` });
       return;
     }
     const entries = (answer.reply as readonly unknown[]).map(String);
     const last = entries.length < sliceLength;
-    stage.recorder.record({ kind: 'ledger', key, owner: owner.node, offset, entries, last });
+    context.recorder.record({ kind: 'ledger', key, owner: owner.node, offset, entries, last });
     if (last) return;
   }
 }
 
 async function readCanaries(
-  stage: ObservedStage,
+  context: TopologyContext,
   keys: RunKeys,
   when: 'before' | 'after',
   untilUs: number,
 ): Promise<void> {
   await Promise.all(
     keys.canaries.map((key) => {
-      const expected = canaryValue(stage, key);
-      return readFromEveryPod(stage, { key, purpose: 'canary', when, expected }, untilUs);
+      const expected = canaryValue(context, key);
+      return readFromEveryPod(context, { key, purpose: 'canary', when, expected }, untilUs);
     }),
   );
 }
@@ -220,13 +225,13 @@ interface FrozenRead {
 }
 
 async function readFromEveryPod(
-  stage: ObservedStage,
+  context: TopologyContext,
   { key, purpose, when, expected }: FrozenRead,
   untilUs: number,
 ): Promise<void> {
-  const { clock, signal, observer, recorder } = stage;
+  const { clock, signal, observer, recorder } = context;
   await Promise.all(
-    stage.topology.seeds(recorder.world, key).map(async ({ name, address, sentinel }) => {
+    context.topology.seeds(recorder.world, key).map(async ({ name, address, sentinel }) => {
       if (address === null) return; // the checker misses it
       const answer = await untilAnswered({ clock, signal, untilUs }, () =>
         observer.read(address, key, sentinel).catch((error: unknown) => unread(signal, error)),
@@ -249,7 +254,7 @@ async function readFromEveryPod(
 
 /** Sends one command to the key's owner; each attempt looks up the owner again. */
 async function askOwner(
-  stage: ObservedStage,
+  context: TopologyContext,
   key: string,
   argv: readonly string[],
   untilUs: number,
@@ -257,10 +262,10 @@ async function askOwner(
   readonly owner: Owner | null;
   readonly answer: AskReply | null;
 }> {
-  const { clock, signal, observer, recorder } = stage;
+  const { clock, signal, observer, recorder } = context;
   let owner: Owner | null = null;
   const { answer } = await untilAnswered({ clock, signal, untilUs }, async () => {
-    owner = stage.topology.ownerOf(recorder.world, key);
+    owner = context.topology.ownerOf(recorder.world, key);
     if (owner === null) return { answer: null, error: nobody };
     const reply = await observer.ask(owner.address, argv).catch((error: unknown): AskReply => {
       const { error: why } = unread(signal, error);

@@ -1,6 +1,6 @@
 import type { Plan } from '../../model/plan.ts';
 import type { Redact } from './redact.ts';
-import { stars } from './secret-places.ts';
+import { redactionMark } from './secret-patterns.ts';
 
 /** One `KEY=VALUE` of Helm's `--set`. A comma ends it, unless it is escaped or in a `{list}`. */
 const assignment = /((?:\\.|[^\\,=])+)=((?:\\.|\{[^{}]*\}|[^,])*)|(?:\\.|[^,])+/gs;
@@ -26,6 +26,6 @@ function hideValues(text: string, redact: Redact): string {
     const unescaped = value.replaceAll(/\\(.)/gs, '$1');
     const isSecret =
       (secretKey.test(key) && !referenceKey.test(key)) || redact(unescaped) !== unescaped;
-    return isSecret ? `${key}=${stars}` : whole;
+    return isSecret ? `${key}=${redactionMark}` : whole;
   });
 }

@@ -1,17 +1,17 @@
 import { describeError } from '../../model/errors.ts';
 import { type PodState, restartedContainer } from '../../model/pod.ts';
-import type { Stage } from '../stage.ts';
+import type { RunContext } from '../context.ts';
 
 /** A cancelled job is killed 10 s after its SIGINT, and must still clean up and write its report. */
 export const afterInterruptionMs = 2000;
 /** The load is running and the fault is due, so a slow API server is not waited for. */
 export const beforeFaultMs = 5000;
 
-export interface LogStage extends Pick<Stage, 'redact' | 'signal'> {
-  readonly provider: Pick<Stage['provider'], 'logs'>;
-  readonly recorder: Pick<Stage['recorder'], 'world' | 'record'>;
-  readonly folder: Pick<Stage['folder'], 'write'>;
-  readonly clock: Pick<Stage['clock'], 'sleep'>;
+export interface LogStage extends Pick<RunContext, 'redact' | 'signal'> {
+  readonly provider: Pick<RunContext['provider'], 'logs'>;
+  readonly recorder: Pick<RunContext['recorder'], 'world' | 'record'>;
+  readonly folder: Pick<RunContext['folder'], 'write'>;
+  readonly clock: Pick<RunContext['clock'], 'sleep'>;
 }
 
 /** The log of one instance of a container, not yet redacted, or why it could not be read. */
@@ -26,12 +26,12 @@ type ContainerLog = {
  * A log that cannot be read is only a note.
  * @throws WriteError
  */
-export async function collectLogs(stage: LogStage): Promise<void> {
-  using deadline = openDeadline(stage);
+export async function collectLogs(context: LogStage): Promise<void> {
+  using deadline = openDeadline(context);
   const start = () => deadline.start(afterInterruptionMs);
-  if (stage.signal.aborted) start();
-  else stage.signal.addEventListener('abort', start, { once: true, signal: deadline.signal });
-  for (const log of await readLogs(stage, deadline.signal)) save(stage, log, null);
+  if (context.signal.aborted) start();
+  else context.signal.addEventListener('abort', start, { once: true, signal: deadline.signal });
+  for (const log of await readLogs(context, deadline.signal)) save(context, log, null);
 }
 
 /**
@@ -40,15 +40,15 @@ export async function collectLogs(stage: LogStage): Promise<void> {
  * or restarted meanwhile. An interrupted run saves all, because it may not have seen a deletion yet.
  * @throws the signal's reason when aborted; WriteError on disposal
  */
-export async function keepLogsBeforeFault(stage: LogStage, faultId: string): Promise<Disposable> {
-  using deadline = openDeadline(stage);
+export async function keepLogsBeforeFault(context: LogStage, faultId: string): Promise<Disposable> {
+  using deadline = openDeadline(context);
   deadline.start(beforeFaultMs);
-  const logs = await readLogs(stage, AbortSignal.any([stage.signal, deadline.signal]));
-  stage.signal.throwIfAborted();
+  const logs = await readLogs(context, AbortSignal.any([context.signal, deadline.signal]));
+  context.signal.throwIfAborted();
   return {
     [Symbol.dispose]() {
       for (const log of logs) {
-        if (stage.signal.aborted || isReplaced(stage, log.pod)) save(stage, log, faultId);
+        if (context.signal.aborted || isReplaced(context, log.pod)) save(context, log, faultId);
       }
     },
   };
@@ -75,17 +75,17 @@ function readLogs({ provider, recorder }: LogStage, signal: AbortSignal): Promis
   );
 }
 
-function save(stage: LogStage, log: ContainerLog, faultId: string | null): void {
+function save(context: LogStage, log: ContainerLog, faultId: string | null): void {
   const { pod, container, previous } = log;
   if ('text' in log) {
     const folder = faultId === null ? 'logs' : `logs/${faultId}-before`;
     const name = `${pod.name}.${container}${previous ? '.previous' : ''}.log`;
-    stage.folder.write(`${folder}/${name}`, stage.redact(log.text));
+    context.folder.write(`${folder}/${name}`, context.redact(log.text));
     return;
   }
   const when = faultId === null ? '' : ` before ${faultId}`;
   const what = `${previous ? 'previous ' : ''}log of ${pod.name}/${container}${when}`;
-  stage.recorder.record({ kind: 'note', text: `no ${what}: ${describeError(log.error)}` });
+  context.recorder.record({ kind: 'note', text: `no ${what}: ${describeError(log.error)}` });
 }
 
 /** A signal that aborts some time after `start`, and at the latest on disposal. */

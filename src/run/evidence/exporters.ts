@@ -4,7 +4,7 @@ import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { workloadOf } from '../../model/pod.ts';
 import { livePods } from '../../topology/state.ts';
-import type { ObservedStage } from '../stage.ts';
+import type { TopologyContext } from '../context.ts';
 import { type RedisServer, serverOf } from '../watch/world.ts';
 
 /** The default port of redis_exporter (Prometheus, "Default port allocations"). */
@@ -22,13 +22,13 @@ const againMs = 500;
  * itself or time is up. A port that tells no `redis_up` is not an exporter.
  */
 export async function askExporters(
-  stage: ObservedStage,
+  context: TopologyContext,
   when: MetricsEvent['stage'],
   faultId: string,
 ): Promise<void> {
-  const ports = exporterPorts(stage.setup.objects);
+  const ports = exporterPorts(context.setup.objects);
   if (ports.size === 0) return;
-  const { clock, signal, observer, recorder } = stage;
+  const { clock, signal, observer, recorder } = context;
   const untilUs = clock.nowUs() + patienceUs;
   const ask = async ({ pod, uid, container, address }: RedisServer) => {
     let before: boolean | null | undefined;

@@ -2,9 +2,9 @@ import { describeError, WriteError } from '../../model/errors.ts';
 import type { KeyspaceEvent } from '../../model/event/keyspace.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { parseInfo } from '../../redis/info.ts';
-import type { ObservedStage } from '../stage.ts';
+import type { TopologyContext } from '../context.ts';
 
-type Observer = Pick<ObservedStage['observer'], 'ask' | 'askAll'>;
+type Observer = Pick<TopologyContext['observer'], 'ask' | 'askAll'>;
 type Counts = Omit<KeyspaceEvent, 'kind' | 'stage' | 'faultId' | 'shard' | 'pod' | 'master'>;
 /** Key names by database number. */
 type Sample = ReadonlyMap<string, readonly string[]>;
@@ -20,18 +20,18 @@ const ownKey = /^\{?rkc:/;
 const ownWrites: ReadonlySet<string> = new Set(['incr', 'rpush']);
 
 /** Each run's samples by fault and shard. Key names are sensitive, so they stay in memory. */
-const samples = new WeakMap<ObservedStage['recorder'], Map<string, Sample>>();
+const samples = new WeakMap<TopologyContext['recorder'], Map<string, Sample>>();
 
 /**
  * Records every data server's key count, memory and evictions. Before a fault it samples keys
  * without a TTL on each master; after the fault it counts how many of them are missing.
  */
 export async function recordKeyspaces(
-  stage: ObservedStage,
+  context: TopologyContext,
   when: KeyspaceEvent['stage'],
   faultId: string,
 ): Promise<void> {
-  const { topology, recorder, observer, signal } = stage;
+  const { topology, recorder, observer, signal } = context;
   const shards = topology.shards(recorder.world);
   const kept = samples.get(recorder) ?? new Map<string, Sample>();
   samples.set(recorder, kept);

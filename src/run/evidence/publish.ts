@@ -16,7 +16,7 @@ import { summaryMarkdown } from '../../report/summary-markdown.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import type { Judgement } from '../judgement.ts';
 import type { Setup } from '../setup/setup.ts';
-import { topologyNow } from '../setup/start/recognise.ts';
+import { topologyNow } from '../setup/start/detect-topology.ts';
 import type { Recorder } from '../watch/recorder.ts';
 import { digestEvidence } from './evidence-files.ts';
 import { reportPage } from './html-page.ts';
@@ -91,7 +91,7 @@ async function writeAll(input: PublishInput, report: Report): Promise<readonly s
   const { plan, folder } = input;
   const evidence = input.judgement.evidence();
   const lastTime = besideEarlier(input.earlier, report);
-  const rates = loadRates(evidence.story.history, summarySlices);
+  const rates = loadRates(evidence.run.history, summarySlices);
   const summary = () => summaryMarkdown(report, { rates, lastTime });
   const files: readonly (readonly [string, () => string | Promise<string>])[] = [
     ['report.json', () => `${JSON.stringify(report, null, 2)}\n`],
@@ -139,7 +139,7 @@ function environmentOf({ environment, chosen, recorder, setup, plan }: PublishIn
 
 /** What a run cannot show when it has fewer faults than the topology needs. */
 function tooFew(topology: ReturnType<typeof topologyNow>, planned: number | null): string[] {
-  const { failovers, called } = topologyOf(topology);
+  const { failovers, displayName: called } = topologyOf(topology);
   return planned !== null && planned > 0 && planned < failovers
     ? [
         `${planned} of the ${failovers} faults in a row that a ${called} is judged by: what the first one leaves behind (a name or an address of somebody who is no more, a start script that does not find the new master) shows in the next`,

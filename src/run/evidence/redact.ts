@@ -1,8 +1,8 @@
 import type { EventBody } from '../../model/event.ts';
-import type { Wrong } from '../../model/wrong.ts';
+import type { Violation } from '../../model/violation.ts';
 import type { Progress } from '../watch/progress.ts';
-import { formsOf } from './secret-forms.ts';
-import { hideByPlace, stars } from './secret-places.ts';
+import { encodingsOf } from './secret-encodings.ts';
+import { redactByPattern, redactionMark } from './secret-patterns.ts';
 import type { Secrets } from './secrets.ts';
 
 export type Redact = (text: string) => string;
@@ -14,16 +14,16 @@ export type Redact = (text: string) => string;
  */
 export function redactor({ anywhere, asWords }: Secrets): Redact {
   const pattern = alternatives([
-    ...anywhere.flatMap((value) => formsOf(value).map(escaped)),
+    ...anywhere.flatMap((value) => encodingsOf(value).map(escaped)),
     ...asWords.flatMap((value) => [
       // Not as part of an address or a name, but also before a full stop or after an underscore.
       `(?<![^\\W_]|\\w[.:/-])${escaped(value)}(?![^\\W_]|[.:/-]\\w)`,
-      ...formsOf(value).flatMap((form) => (form === value ? [] : escaped(form))),
+      ...encodingsOf(value).flatMap((form) => (form === value ? [] : escaped(form))),
     ]),
   ]);
   return (text) => {
-    const placed = hideByPlace(text);
-    return pattern === null ? placed : placed.replace(pattern, stars);
+    const placed = redactByPattern(text);
+    return pattern === null ? placed : placed.replace(pattern, redactionMark);
   };
 }
 
@@ -62,7 +62,7 @@ const sentences: ReadonlySet<string> = new Set([
   'reason',
 ]);
 
-function redactFields<E extends EventBody | Wrong>(event: E, redact: Redact): E {
+function redactFields<E extends EventBody | Violation>(event: E, redact: Redact): E {
   const entries = Object.entries(event).map(([name, value]: [string, unknown]) => {
     if (!sentences.has(name)) return [name, value] as const;
     if (typeof value === 'string') return [name, redact(value)] as const;

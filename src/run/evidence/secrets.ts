@@ -1,6 +1,6 @@
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
-import { valuesByPlace } from './secret-places.ts';
+import { valuesByPattern } from './secret-patterns.ts';
 
 /** The values that a run must not reveal. */
 export interface Secrets {
@@ -36,7 +36,7 @@ export function secretsOf(
     ...objects.flatMap((object) => (object.kind === 'Secret' ? heldBy(object) : placedIn(object))),
     ...passwords.filter((password) => password !== null),
   ]
-    .flatMap((value) => [value, ...valuesByPlace(value), ...longLines(value)])
+    .flatMap((value) => [value, ...valuesByPattern(value), ...longLines(value)])
     .map((value) => value.trim())
     .filter((value) => value.length >= leastWord && !names.has(value) && !isOrdinary(value));
   const unique = [...new Set(values)];
@@ -64,19 +64,21 @@ function heldBy(secret: KubeObject): readonly string[] {
  * Passwords found by their place in any text of the object, and in `name: X_PASSWORD, value: …`.
  */
 function placedIn(value: unknown): readonly string[] {
-  if (typeof value === 'string') return valuesByPlace(value);
+  if (typeof value === 'string') return valuesByPattern(value);
   if (Array.isArray(value)) return [...value.flatMap(placedIn), ...optionValues(value)];
   const map = asMap(value);
   const { name, value: given } = map as { name?: unknown; value?: unknown };
   const variable =
-    typeof name === 'string' && typeof given === 'string' ? valuesByPlace(`${name}=${given}`) : [];
+    typeof name === 'string' && typeof given === 'string'
+      ? valuesByPattern(`${name}=${given}`)
+      : [];
   return [...variable, ...Object.values(map).flatMap(placedIn)];
 }
 
 /** `[redis-server, --requirepass, X]`. */
 function optionValues(list: readonly unknown[]): readonly string[] {
   const words = list.filter((word) => typeof word === 'string');
-  return words.length === list.length ? valuesByPlace(words.join(' ')) : [];
+  return words.length === list.length ? valuesByPattern(words.join(' ')) : [];
 }
 
 function longLines(value: string): readonly string[] {

@@ -2,32 +2,32 @@ import { dirname } from 'node:path';
 import { describeError, WriteError } from '../../model/errors.ts';
 import type { SnapshotEvent } from '../../model/event/fault.ts';
 import { workloadOf } from '../../model/pod.ts';
+import type { TopologyContext } from '../context.ts';
 import { nodeTimeoutElsewhere } from '../setup/servers/node-timeout.ts';
 import { workloadsOf } from '../setup/servers/wanted-pods.ts';
-import type { ObservedStage } from '../stage.ts';
 import { type RedisServer, redisServers } from '../watch/world.ts';
 import { diskFacts, nothingOnDisk } from './disk-facts.ts';
 import { recordKeyspaces } from './keyspace.ts';
-import { mayForget } from './may-forget.ts';
-import { hideByPlace } from './secret-places.ts';
+import { mayLoseDataOnRestart } from './restart-data-loss.ts';
+import { redactByPattern } from './secret-patterns.ts';
 
 /**
  * Takes a snapshot of every pod's nodes.conf, INFO and settings: files for people, and events for
  * the checker.
  */
 export async function takeSnapshots(
-  stage: ObservedStage,
+  context: TopologyContext,
   when: 'before' | 'after',
   faultId: string,
 ): Promise<void> {
   await Promise.all([
-    ...redisServers(stage).map((server) => takeSnapshot(stage, server, when, faultId)),
-    recordKeyspaces(stage, when, faultId),
+    ...redisServers(context).map((server) => takeSnapshot(context, server, when, faultId)),
+    recordKeyspaces(context, when, faultId),
   ]);
 }
 
 async function takeSnapshot(
-  stage: ObservedStage,
+  context: TopologyContext,
   server: RedisServer,
   when: 'before' | 'after',
   faultId: string,
@@ -36,13 +36,13 @@ async function takeSnapshot(
   const event = { kind: 'snapshot', stage: when, faultId, pod, uid } as const;
   // Hidden only by place, because the rest is evidence that the checker judges.
   const keep = (name: string, text: string) =>
-    stage.folder.write(`nodes/${faultId}-${when}/${pod}.${name}`, hideByPlace(text));
+    context.folder.write(`nodes/${faultId}-${when}/${pod}.${name}`, redactByPattern(text));
   try {
-    stage.recorder.record({ ...event, ...(await readServer(stage, server, keep)) });
+    context.recorder.record({ ...event, ...(await readServer(context, server, keep)) });
   } catch (error) {
-    stage.signal.throwIfAborted();
+    context.signal.throwIfAborted();
     if (error instanceof WriteError) throw error;
-    stage.recorder.record({
+    context.recorder.record({
       ...event,
       ...nothingOnDisk,
       announceIp: null,
@@ -55,19 +55,19 @@ async function takeSnapshot(
 
 /** Asks the server and reads its state file; `keep` saves the texts for people. */
 async function readServer(
-  stage: ObservedStage,
+  context: TopologyContext,
   server: RedisServer,
   keep: (name: string, text: string) => void,
 ): Promise<Omit<SnapshotEvent, 'kind' | 'stage' | 'faultId' | 'pod' | 'uid'>> {
   const ask = async (...argv: string[]) => {
-    const answer = await stage.observer.ask(server.address, argv);
+    const answer = await context.observer.ask(server.address, argv);
     return answer.ok ? answer.reply : null;
   };
   const config = async (name: string) => {
     const reply = await ask('CONFIG', 'GET', name);
     return Array.isArray(reply) && typeof reply[1] === 'string' ? reply[1] : null;
   };
-  const { asks, disk } = stage.topology.snapshot;
+  const { asks, disk } = context.topology.snapshot;
   const [info, said, dir, file, announceIp, nodeTimeout, aof, save, ...fence] = await Promise.all([
     ask('INFO'),
     Promise.all(asks.map(({ argv }) => ask(...argv))),
@@ -88,24 +88,24 @@ async function readServer(
   const { text, error } =
     disk === null
       ? { text: null, error: null }
-      : await readDisk(stage, server, pathOf(dir, file ?? disk.name));
+      : await readDisk(context, server, pathOf(dir, file ?? disk.name));
   if (text !== null && disk !== null) keep(disk.name, text);
   return {
     ...(text === null ? nothingOnDisk : diskFacts(text)),
     announceIp,
     nodeTimeoutMs:
       nodeTimeout === null
-        ? nodeTimeoutElsewhere(stage.setup, await configFile(stage, server, info))
+        ? nodeTimeoutElsewhere(context.setup, await configFile(context, server, info))
         : Number(nodeTimeout),
     persists: persists(aof, save, typeof info === 'string' ? info : ''),
-    mayForget: mayForget(
+    mayForget: mayLoseDataOnRestart(
       {
         aof: hasAof(aof, info),
         dataFolder: dir,
         stateFolder: disk && dirname(pathOf(dir, file ?? disk.name)),
       },
-      stage.setup.objects,
-      workloadOfServer(stage, server),
+      context.setup.objects,
+      workloadOfServer(context, server),
       server.container,
     ),
     ...fenced(...fence),
@@ -115,7 +115,7 @@ async function readServer(
 }
 
 /** The object that describes a server's pod; undefined when it is not known (an operator's). */
-function workloadOfServer({ setup, recorder }: ObservedStage, { uid }: RedisServer) {
+function workloadOfServer({ setup, recorder }: TopologyContext, { uid }: RedisServer) {
   const pod = recorder.world.pods.get(uid)?.pod;
   const name = pod && workloadOf(pod);
   return workloadsOf(setup).find(({ metadata }) => metadata.name === name);
@@ -168,20 +168,20 @@ function hasAof(aof: string | null, info: unknown): boolean | null {
  * cannot be read.
  */
 async function configFile(
-  stage: ObservedStage,
+  context: TopologyContext,
   server: RedisServer,
   info: unknown,
 ): Promise<string | null> {
   const path = typeof info === 'string' ? /^config_file:(\/\S+)/m.exec(info)?.[1] : undefined;
-  return path === undefined ? null : (await readDisk(stage, server, path)).text;
+  return path === undefined ? null : (await readDisk(context, server, path)).text;
 }
 
 async function readDisk(
-  stage: ObservedStage,
+  context: TopologyContext,
   server: RedisServer,
   path: string,
 ): Promise<{ text: string | null; error: string | null }> {
-  const result = await catFile(stage, server, path);
+  const result = await catFile(context, server, path);
   return result.exitCode === 0
     ? { text: result.stdout.toString('utf8'), error: null }
     : {
@@ -196,8 +196,8 @@ async function readDisk(
  */
 const catAttempts = 3;
 
-async function catFile(stage: ObservedStage, { pod, container }: RedisServer, path: string) {
-  const { provider, signal } = stage;
+async function catFile(context: TopologyContext, { pod, container }: RedisServer, path: string) {
+  const { provider, signal } = context;
   for (let attempt = 1; ; attempt++) {
     try {
       return await provider.exec(pod, container, ['cat', path], { timeoutMs: 5000 }, signal);

@@ -1,16 +1,16 @@
-import { natureOf } from '../../fault/catalogue.ts';
+import { traitsOf } from '../../fault/catalogue.ts';
 import { randomOfFault } from '../../fault/draw.ts';
 import { formatMs } from '../../model/duration.ts';
 import { overlapping, stepOfNumber, stepsOf } from '../../model/fault-step.ts';
-import { lostUs, standstills } from '../../rules/standstill.ts';
+import { hostStalls, stalledUs } from '../../rules/host-stall.ts';
 import { wantedFaults } from '../../topology/plain-delete.ts';
-import { NothingToBreak, type ObservedStage } from '../stage.ts';
+import { NoFaultTarget, type TopologyContext } from '../context.ts';
 
 /** What a campaign needs from the stage. */
-export interface CampaignStage
-  extends Pick<ObservedStage, 'plan' | 'clock' | 'recorder' | 'progress' | 'signal'> {
-  readonly topology: Pick<ObservedStage['topology'], 'failovers' | 'defaults' | 'timing'>;
-  readonly setup: { readonly app: Pick<ObservedStage['setup']['app'], 'own'> };
+export interface CampaignContext
+  extends Pick<TopologyContext, 'plan' | 'clock' | 'recorder' | 'progress' | 'signal'> {
+  readonly topology: Pick<TopologyContext['topology'], 'failovers' | 'defaults' | 'timing'>;
+  readonly setup: { readonly app: Pick<TopologyContext['setup']['app'], 'own'> };
 }
 
 /** What a campaign is made of. */
@@ -27,30 +27,30 @@ interface Campaign {
  * is left. What was seen until then is judged.
  */
 export async function campaign(
-  stage: CampaignStage,
+  context: CampaignContext,
   { failover, contradiction }: Campaign,
 ): Promise<void> {
-  const { plan, clock, topology, recorder } = stage;
+  const { plan, clock, topology, recorder } = context;
   const { faults } = plan;
   const startUs = clock.nowUs();
   const least = () => wantedFaults(plan, topology, recorder.events);
   const untilUs = faults.minutes == null ? startUs : startUs + faults.minutes * 60e6;
   const after = (number: number) => number + 1 + overlapping(faults, number).length;
   for (let number = 1; number <= least() || clock.nowUs() < untilUs; number = after(number)) {
-    const why = number > 1 && !faults.keepGoing && !mayFork(stage) ? contradiction() : null;
-    if (why !== null && !stoodStill(stage))
-      return end(stage, `no more faults after ${number - 1}: ${why}`);
-    await pause(stage, number);
+    const why = number > 1 && !faults.keepGoing && !mayFork(context) ? contradiction() : null;
+    if (why !== null && !stoodStill(context))
+      return end(context, `no more faults after ${number - 1}: ${why}`);
+    await pause(context, number);
     try {
       await failover(number);
     } catch (error) {
-      if (!(error instanceof NothingToBreak)) throw error;
-      return end(stage, `no more faults after ${number - 1 + error.done}: ${error.message}`);
+      if (!(error instanceof NoFaultTarget)) throw error;
+      return end(context, `no more faults after ${number - 1 + error.done}: ${error.message}`);
     }
   }
 }
 
-function end({ recorder, progress }: CampaignStage, text: string): void {
+function end({ recorder, progress }: CampaignContext, text: string): void {
   recorder.record({ kind: 'note', text });
   progress.say(text);
 }
@@ -59,20 +59,20 @@ function end({ recorder, progress }: CampaignStage, text: string): void {
  * Whether a fault of the plan may lose acknowledged writes; then a counter may rightly give the
  * same number twice.
  */
-function mayFork({ plan, setup }: CampaignStage): boolean {
+function mayFork({ plan, setup }: CampaignContext): boolean {
   return (
-    !setup.app.own || stepsOf(plan.faults).some(({ fault }) => natureOf(fault).losses !== 'none')
+    !setup.app.own || stepsOf(plan.faults).some(({ fault }) => traitsOf(fault).losses !== 'none')
   );
 }
 
 /**
  * Whether the machine stood still in total for as long as a server may be silent. Then healthy
- * masters may have been replaced, which also makes counters repeat (starvedWindows in the checker).
+ * masters may have been replaced, which also makes counters repeat (stallWindows in the checker).
  */
-function stoodStill({ plan, recorder, topology }: CampaignStage): boolean {
+function stoodStill({ plan, recorder, topology }: CampaignContext): boolean {
   const silenceMs = plan.setup.nodeTimeoutMs ?? topology.defaults.silenceMs;
-  const stills = standstills(recorder.events);
-  return lostUs(stills, 0, Number.POSITIVE_INFINITY) >= silenceMs * 1000;
+  const stills = hostStalls(recorder.events);
+  return stalledUs(stills, 0, Number.POSITIVE_INFINITY) >= silenceMs * 1000;
 }
 
 /**
@@ -80,7 +80,12 @@ function stoodStill({ plan, recorder, topology }: CampaignStage): boolean {
  * decides, so that faults do not always meet the same phase of Redis's timers.
  */
 export async function pause(
-  { plan, clock, signal, progress }: Pick<CampaignStage, 'plan' | 'clock' | 'signal' | 'progress'>,
+  {
+    plan,
+    clock,
+    signal,
+    progress,
+  }: Pick<CampaignContext, 'plan' | 'clock' | 'signal' | 'progress'>,
   number: number,
 ): Promise<void> {
   const pauseMs = stepOfNumber(plan.faults, number).pauseMs + jitterMs(plan, number);
@@ -90,7 +95,7 @@ export async function pause(
 }
 
 /** The pause that the seed adds before the nth fault, in whole ms. */
-export function jitterMs({ seed, faults }: CampaignStage['plan'], number: number): number {
+export function jitterMs({ seed, faults }: CampaignContext['plan'], number: number): number {
   return number === 1
     ? 0
     : Math.round(randomOfFault(seed, -number).next() * (faults.jitterMs ?? 0));

@@ -5,8 +5,8 @@ import { InfrastructureError } from '../../model/errors.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import { type FaultStep, stepsOf } from '../../model/fault-step.ts';
 import type { TargetSpec } from '../../model/target.ts';
+import { NoFaultTarget, type TopologyContext } from '../context.ts';
 import { proxyOf } from '../setup/servers/proxy.ts';
-import { NothingToBreak, type ObservedStage } from '../stage.ts';
 import { serverIn } from '../watch/world.ts';
 import type { AimedFault } from './injected.ts';
 
@@ -17,7 +17,7 @@ import type { AimedFault } from './injected.ts';
  * (Sentinels).
  */
 export function aimOf(
-  { setup, topology }: ObservedStage,
+  { setup, topology }: TopologyContext,
   fault: Fault,
   step: FaultStep,
   number: number,
@@ -31,24 +31,24 @@ export function aimOf(
  * The number that `each-master` counts with. Faults of one round without a target get the same
  * number and so hit the same shard, so that their effects can be compared.
  */
-export function turnOf({ plan }: ObservedStage, { target }: FaultStep, number: number): number {
+export function turnOf({ plan }: TopologyContext, { target }: FaultStep, number: number): number {
   return target === null ? Math.ceil(number / stepsOf(plan.faults).length) : number;
 }
 
 /**
  * Chooses the victims from what the servers say at this moment. `inForce` are the faults that this
  * one overlaps.
- * @throws NothingToBreak when no target is left after the first fault: that is the set-up's doing
+ * @throws NoFaultTarget when no target is left after the first fault: that is the set-up's doing
  * and not an error of the tool
  */
 export function chooseTargets(
-  stage: ObservedStage,
+  context: TopologyContext,
   shards: readonly string[],
   fault: Fault,
   choice: Omit<Choice, 'topology' | 'world' | 'proxy' | 'struck'>,
   inForce: readonly AimedFault[],
 ): readonly FaultTarget[] {
-  const { topology, recorder, setup } = stage;
+  const { topology, recorder, setup } = context;
   const { world } = recorder;
   let targets: readonly FaultTarget[];
   try {
@@ -57,7 +57,7 @@ export function chooseTargets(
     targets = fault.choose({ topology, world, proxy, struck, ...choice });
   } catch (error) {
     if (choice.number === 1 || !(error instanceof InfrastructureError)) throw error;
-    throw new NothingToBreak(error.message, { cause: error });
+    throw new NoFaultTarget(error.message, { cause: error });
   }
   const refused =
     inForce.length > 0
@@ -65,13 +65,13 @@ export function chooseTargets(
       : fault.class === 'one-pod'
         ? noMajorityLeft(topology, world, shards, targets)
         : null;
-  if (refused !== null) throw new NothingToBreak(`${fault.name}: ${refused}`);
-  return targets.map((target) => withServer(stage, target));
+  if (refused !== null) throw new NoFaultTarget(`${fault.name}: ${refused}`);
+  return targets.map((target) => withServer(context, target));
 }
 
 /** Adds the container that runs the server of data, which the topology does not know. */
-function withServer(stage: ObservedStage, target: FaultTarget): FaultTarget {
-  const server = target.role === 'sentinel' ? null : serverIn(stage, target);
+function withServer(context: TopologyContext, target: FaultTarget): FaultTarget {
+  const server = target.role === 'sentinel' ? null : serverIn(context, target);
   return server
     ? { ...target, container: server.container, server: `${target.uid}/${server.container}` }
     : target;

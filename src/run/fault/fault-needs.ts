@@ -20,7 +20,7 @@ interface FittedPlan {
  * pods).
  * @throws UsageError when the plan asks for a time away, which is impossible then
  */
-export function withoutIdleHolds(plan: Plan, servers: readonly KubeObject[]): FittedPlan {
+export function withoutUnsupportedHolds(plan: Plan, servers: readonly KubeObject[]): FittedPlan {
   const isIdle = ({ fault, hold }: Pick<FaultStep, 'fault' | 'hold'>) =>
     findFault(fault).needs(hold).includes('hold');
   const held = stepsOf(plan.faults).filter(isIdle);
@@ -71,13 +71,13 @@ export function withoutIdleHolds(plan: Plan, servers: readonly KubeObject[]): Fi
  * Refuses a fault that does not suit the workloads or the plan, before anything is created.
  * @throws UsageError naming the fault and what is missing
  */
-export function refuseUnfit(
+export function refuseUnsuitableFault(
   plan: Plan,
   servers: readonly KubeObject[],
   operators: readonly KubeObject[],
 ): void {
   // On somebody's cluster the workloads may not have been read, so their absence proves nothing.
-  if (plan.provider.name === 'kubeconfig') refuseIncapable(plan, 'kubeconfig');
+  if (plan.provider.name === 'kubeconfig') refuseUnsupportedFault(plan, 'kubeconfig');
   for (const { fault } of stepsOf(plan.faults)) {
     if (plan.setup.existing && findFault(fault).changesWorkloads) {
       throw new UsageError(
@@ -94,7 +94,7 @@ export function refuseUnfit(
  * Refuses a fault that the provider cannot inject, before anything is created.
  * @throws UsageError naming what is missing and which provider has it
  */
-export function refuseIncapable(plan: Plan, provider: ProviderName): void {
+export function refuseUnsupportedFault(plan: Plan, provider: ProviderName): void {
   for (const step of stepsOf(plan.faults)) refuseStep(plan, step, provider);
 }
 

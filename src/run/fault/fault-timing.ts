@@ -1,13 +1,13 @@
 import type { FaultTarget } from '../../model/fault.ts';
 import { type FaultStep, overlapping, stepOfNumber } from '../../model/fault-step.ts';
 import type { AssertPlan, Plan } from '../../model/plan.ts';
-import { awayMs } from '../../rules/away.ts';
-import { greenAgainWithinMs } from '../../rules/green-within.ts';
-import { tellingAwayMs } from '../../rules/outage-budget.ts';
+import { recoveredWithinMs } from '../../rules/green-within.ts';
+import { holdAfterPromotionMs } from '../../rules/hold-after-promotion.ts';
+import { minimumDowntimeMs } from '../../rules/outage-budget.ts';
 import { startAllowance } from '../../rules/start-allowance.ts';
 import type { Timing } from '../../topology/topology.ts';
+import type { TopologyContext } from '../context.ts';
 import { workloadsOf } from '../setup/servers/wanted-pods.ts';
-import type { ObservedStage } from '../stage.ts';
 import type { InjectedFault } from './injected.ts';
 
 /**
@@ -32,8 +32,8 @@ export function longestHoldMs(
   timing: Timing,
   { outageBudgetMs }: Pick<AssertPlan, 'outageBudgetMs'>,
 ): number {
-  const away = awayMs(step, timing.silenceMs);
-  const telling = tellingAwayMs(timing.promotion, outageBudgetMs) ?? 0;
+  const away = holdAfterPromotionMs(step, timing.silenceMs);
+  const telling = minimumDowntimeMs(timing.promotion, outageBudgetMs) ?? 0;
   return 2 * promotionTimeoutMs(timing) + Math.max(away, telling) + 60_000;
 }
 
@@ -41,7 +41,7 @@ export function longestHoldMs(
  * When the nth fault must be over, ms after it began: those that overlap it come and go within its
  * hold.
  */
-export function overWithinMs(
+export function faultDeadlineMs(
   plan: Pick<Plan, 'faults' | 'assert'>,
   number: number,
   timing: Timing,
@@ -50,7 +50,7 @@ export function overWithinMs(
   const [next] = overlapping(faults, number);
   const ownMs = longestHoldMs(stepOfNumber(faults, number), timing, assert);
   if (next === undefined) return ownMs;
-  return ownMs + stepOfNumber(faults, next).pauseMs + overWithinMs(plan, next, timing);
+  return ownMs + stepOfNumber(faults, next).pauseMs + faultDeadlineMs(plan, next, timing);
 }
 
 /**
@@ -58,22 +58,22 @@ export function overWithinMs(
  * reported them, or else from those in the manifests.
  */
 export function timingOf(
-  { topology, recorder, plan }: ObservedStage,
+  { topology, recorder, plan }: TopologyContext,
   targets?: readonly FaultTarget[],
 ): Timing {
   const uids = targets?.map(({ uid }) => uid);
-  const told = topology.told(recorder.events, recorder.world, uids);
+  const told = topology.readSettings(recorder.events, recorder.world, uids);
   const planned = plan.setup.nodeTimeoutMs;
   return topology.timing(
     told ?? (planned === null ? topology.defaults : { silenceMs: planned, known: true }),
   );
 }
 
-/** How long after the release everything may take to be green again, ms, not counting standstills. */
+/** How long after the release everything may take to be green again, ms, not counting stalls. */
 export function recoveryTimeoutMs(
-  { plan, setup }: Pick<ObservedStage, 'plan' | 'setup'>,
+  { plan, setup }: Pick<TopologyContext, 'plan' | 'setup'>,
   { timing, targets }: Pick<InjectedFault, 'timing' | 'targets'>,
 ): number {
   const redis = startAllowance(workloadsOf(setup));
-  return greenAgainWithinMs(plan.assert, timing, redis, targets.length);
+  return recoveredWithinMs(plan.assert, timing, redis, targets.length);
 }

@@ -1,13 +1,13 @@
-import type { PhaseName } from '../../model/event/course.ts';
+import type { PhaseName } from '../../model/event/lifecycle.ts';
 import { faultId as faultIdOf, overlapping } from '../../model/fault-step.ts';
 import type { Expectation } from '../../topology/topology.ts';
+import { NoFaultTarget, type TopologyContext } from '../context.ts';
 import type { RunKeys } from '../load/keys.ts';
 import type { Load } from '../load/recorded-load.ts';
 import { phase } from '../phase.ts';
-import { NothingToBreak, type ObservedStage } from '../stage.ts';
-import { freshlySeen } from '../watch/fresh-look.ts';
+import { awaitFreshPolls } from '../watch/fresh-polls.ts';
 import { pause } from './campaign.ts';
-import { landedAndPromoted } from './hold-down.ts';
+import { awaitLandingAndPromotion } from './hold-down.ts';
 import { injectFault } from './inject.ts';
 import type { InjectedFault } from './injected.ts';
 import { releaseHolds } from './release.ts';
@@ -23,48 +23,48 @@ interface UnderLoad {
 interface Followed {
   readonly faults: readonly [InjectedFault, ...InjectedFault[]];
   /** Why the next one could not join them; null when all did. */
-  readonly refused: NothingToBreak | null;
+  readonly refused: NoFaultTarget | null;
 }
 
 /**
  * Injects the nth fault and follows it until its release. Those that overlap it begin once it has
  * hit and are released before it, also when the run is aborted. `inForce` are the faults that this
  * one overlaps.
- * @throws NothingToBreak when it has no target
+ * @throws NoFaultTarget when it has no target
  */
 export async function followFault(
-  stage: ObservedStage,
+  context: TopologyContext,
   during: UnderLoad,
   number: number,
   inForce: readonly InjectedFault[] = [],
 ): Promise<Followed> {
   const { keys, load, expectation } = during;
   const step = <T>(name: PhaseName, deed: () => Promise<T>) =>
-    phase(stage, name, deed, faultIdOf(number));
+    phase(context, name, deed, faultIdOf(number));
   const fault = await step('inject', async () => {
-    await freshlySeen(stage, inForce);
-    return injectFault(stage, keys, number, expectation, inForce);
+    await awaitFreshPolls(context, inForce);
+    return injectFault(context, keys, number, expectation, inForce);
   });
   const later: InjectedFault[] = [];
   let refused: Followed['refused'] = null;
-  const [next] = overlapping(stage.plan.faults, number);
+  const [next] = overlapping(context.plan.faults, number);
   const meanwhile = async () => {
     if (next === undefined) return;
-    await pause(stage, next);
+    await pause(context, next);
     const before = [...inForce, fault];
     try {
-      const joined = await followFault(stage, during, next, before);
+      const joined = await followFault(context, during, next, before);
       later.push(...joined.faults);
       refused = joined.refused;
     } catch (error) {
-      if (!(error instanceof NothingToBreak)) throw error;
-      refused = new NothingToBreak(error.message, { cause: error, done: before.length });
+      if (!(error instanceof NoFaultTarget)) throw error;
+      refused = new NoFaultTarget(error.message, { cause: error, done: before.length });
     }
   };
   try {
-    await step('observe', () => landedAndPromoted(stage, fault, load, meanwhile));
+    await step('observe', () => awaitLandingAndPromotion(context, fault, load, meanwhile));
   } finally {
-    await step('heal', () => releaseHolds(stage, fault));
+    await step('heal', () => releaseHolds(context, fault));
   }
   return { faults: [fault, ...later], refused };
 }

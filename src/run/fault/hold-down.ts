@@ -1,45 +1,45 @@
 import { formatMs } from '../../model/duration.ts';
 import { DeadlineError } from '../../model/errors.ts';
 import { masteredShard } from '../../model/fault.ts';
-import { awayMs } from '../../rules/away.ts';
+import { holdAfterPromotionMs } from '../../rules/hold-after-promotion.ts';
+import type { TopologyContext } from '../context.ts';
 import type { Load } from '../load/recorded-load.ts';
-import type { ObservedStage } from '../stage.ts';
-import { waitPatiently } from '../watch/patience.ts';
+import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
+import { probeUnauthenticated } from './auth-probe.ts';
 import { promotionTimeoutMs } from './fault-timing.ts';
+import { holdAfterPromotion } from './hold-after-promotion.ts';
 import type { InjectedFault } from './injected.ts';
 import { confirmLanded } from './landing.ts';
-import { tryAsStranger } from './refusals.ts';
 import { releaseHolds } from './release.ts';
-import { isStartedAgain } from './started-again.ts';
-import { stayAway } from './stay-away.ts';
+import { isRestarted } from './restarted.ts';
 
 /**
  * Watches one fault: first that it hit its targets; then, when it is held, that a replica was
  * promoted or is late. Where nobody can be promoted, it waits until the victims were down for long
  * enough to tell. `meanwhile` is done once it has hit: the faults that overlap this one.
  */
-export async function landedAndPromoted(
-  stage: ObservedStage,
+export async function awaitLandingAndPromotion(
+  context: TopologyContext,
   injected: InjectedFault,
   load: Pick<Load, 'acknowledged'>,
   meanwhile: () => Promise<void>,
 ): Promise<void> {
-  await confirmLanded(stage, injected);
+  await confirmLanded(context, injected);
   if (injected.step.hold === 'none' && injected.fault.lastsMs) {
     const endUs = injected.injectedUs + injected.fault.lastsMs(injected.timing) * 1000;
-    const leftMs = (endUs - stage.recorder.nowUs()) / 1000;
-    if (leftMs > 0) await stage.clock.sleep(leftMs, stage.signal);
-    await releaseHolds(stage, injected);
-    await tryAsStranger(stage, 'during', injected.id);
+    const leftMs = (endUs - context.recorder.nowUs()) / 1000;
+    if (leftMs > 0) await context.clock.sleep(leftMs, context.signal);
+    await releaseHolds(context, injected);
+    await probeUnauthenticated(context, 'during', injected.id);
     return;
   }
-  await tryAsStranger(stage, 'during', injected.id);
+  await probeUnauthenticated(context, 'during', injected.id);
   await meanwhile();
   if (injected.holds.length === 0) return;
-  if (injected.predicted === null || !injected.held) await stayDown(stage, injected);
-  else if (await promotedOrLate(stage, injected)) {
+  if (injected.predicted === null || !injected.held) await stayDown(context, injected);
+  else if (await promotedOrLate(context, injected)) {
     injected.progress.promoted = true;
-    await stayAway(stage, injected, load);
+    await holdAfterPromotion(context, injected, load);
   }
 }
 
@@ -47,23 +47,23 @@ export async function landedAndPromoted(
  * Waits until other servers own the shards of the held victims.
  * @returns whether every one of these shards has a new master
  */
-async function promotedOrLate(stage: ObservedStage, injected: InjectedFault): Promise<boolean> {
-  const { recorder, progress, topology } = stage;
+async function promotedOrLate(context: TopologyContext, injected: InjectedFault): Promise<boolean> {
+  const { recorder, progress, topology } = context;
   const timeoutMs = promotionTimeoutMs(injected.timing);
   let all = true;
   for (const [index, target] of injected.targets.entries()) {
     const shard = masteredShard(target);
     if (shard === null) continue;
     let startedAgain = false;
-    const promoted = await waitPatiently(
-      stage,
+    const promoted = await waitExcludingStalls(
+      context,
       { what: `a replica of ${target.pod} to be promoted`, timeoutMs, everyMs: 20 },
       () => {
         const successor = topology
           .owners(recorder.world)
           .find(({ view }) => !topology.isTarget(view, target) && topology.claim(view, target));
         if (successor) return { done: true, value: successor.pod.name };
-        startedAgain = isStartedAgain(stage, injected, index);
+        startedAgain = isRestarted(context, injected, index);
         return startedAgain
           ? { done: true, value: null }
           : { done: false, seen: `${shard} has no new master` };
@@ -89,11 +89,15 @@ async function promotedOrLate(stage: ObservedStage, injected: InjectedFault): Pr
  * taken, counted from the last one's exit. Only then do its absence and the behaviour of the others
  * mean anything.
  */
-async function stayDown(stage: ObservedStage, injected: InjectedFault): Promise<void> {
+async function stayDown(context: TopologyContext, injected: InjectedFault): Promise<void> {
   const { timing, step } = injected;
   const { silenceMs, promotion } = timing;
-  const downMs = Math.max(promotion?.highMs ?? 0, 2 * silenceMs, awayMs(step, silenceMs));
+  const downMs = Math.max(
+    promotion?.highMs ?? 0,
+    2 * silenceMs,
+    holdAfterPromotionMs(step, silenceMs),
+  );
   const what = injected.held ? 'down' : 'kept so';
-  stage.progress.status(`${what} for ${formatMs(downMs)}: nothing has to be promoted`);
-  await stage.clock.sleep(downMs, stage.signal);
+  context.progress.status(`${what} for ${formatMs(downMs)}: nothing has to be promoted`);
+  await context.clock.sleep(downMs, context.signal);
 }

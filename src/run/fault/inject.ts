@@ -7,10 +7,10 @@ import { faultId, stepOfNumber } from '../../model/fault-step.ts';
 import type { Draw } from '../../model/target.ts';
 import { plainDelete } from '../../topology/plain-delete.ts';
 import type { Expectation } from '../../topology/topology.ts';
+import type { TopologyContext } from '../context.ts';
 import type { RunKeys } from '../load/keys.ts';
-import type { ObservedStage } from '../stage.ts';
 import { aimOf, chooseTargets, turnOf } from './choose-targets.ts';
-import { overWithinMs, timingOf } from './fault-timing.ts';
+import { faultDeadlineMs, timingOf } from './fault-timing.ts';
 import { incarnationOf } from './incarnation.ts';
 import { type InjectedFault, recordFault } from './injected.ts';
 import { injectionOf } from './injection.ts';
@@ -18,35 +18,35 @@ import { injectionOf } from './injection.ts';
 /**
  * Injects the nth fault of the plan, counted from 1, into the targets that it chooses at this
  * moment. `inForce` are the faults that it overlaps.
- * @throws NothingToBreak when no target is left
+ * @throws NoFaultTarget when no target is left
  */
 export async function injectFault(
-  stage: ObservedStage,
+  context: TopologyContext,
   keys: RunKeys,
   number: number,
   expectation: Pick<Expectation, 'shards'>,
   inForce: readonly InjectedFault[],
 ): Promise<InjectedFault> {
-  const { plan, recorder, progress } = stage;
+  const { plan, recorder, progress } = context;
   const planned = stepOfNumber(plan.faults, number);
   const fault = findFault(planned.fault);
   const draws: Draw[] = [];
   const shards = expectation.shards.map(({ name }) => name);
   const choice = {
     key: keys.aim,
-    target: aimOf(stage, fault, planned, number),
+    target: aimOf(context, fault, planned, number),
     number,
-    turn: turnOf(stage, planned, number),
+    turn: turnOf(context, planned, number),
     random: randomOfFault(plan.seed, number),
     tell: (draw: Draw) => draws.push(draw),
   };
-  const targets = chooseTargets(stage, shards, fault, choice, inForce);
-  const isPlain = number === plainDelete(plan, stage.topology, recorder.events);
+  const targets = chooseTargets(context, shards, fault, choice, inForce);
+  const isPlain = number === plainDelete(plan, context.topology, recorder.events);
   const step = isPlain ? { ...planned, hold: 'none' as const } : planned;
   if (isPlain) {
     progress.say('a plain delete, as of `kubectl delete pod`: its data may not outlive that');
   }
-  const timing = timingToTell(stage, fault.name, targets);
+  const timing = timingToTell(context, fault.name, targets);
   const predicted = promotionAfter(fault.name, targets, timing);
   const aimed = { id: faultId(number), fault, step, targets, predicted };
 
@@ -58,32 +58,32 @@ export async function injectFault(
   }
   const whom = targets.map(({ pod }) => pod).join(', ') || 'nothing';
   const drawn = draws.length > 0 ? { draws } : {};
-  recordFault(stage, aimed, 'inject', `${fault.name} of ${whom}`, drawn);
+  recordFault(context, aimed, 'inject', `${fault.name} of ${whom}`, drawn);
   const injectedUs = recorder.nowUs();
-  const runIds = runIdsOf(stage, targets);
-  const healAfterMs = overWithinMs(plan, number, timing);
-  const holds = await fault.inject(injectionOf(stage, keys, aimed, { number, healAfterMs }));
+  const runIds = runIdsOf(context, targets);
+  const healAfterMs = faultDeadlineMs(plan, number, timing);
+  const holds = await fault.inject(injectionOf(context, keys, aimed, { number, healAfterMs }));
   // A fault that lasts only for a moment is not held.
   const held =
     holds.length > 0 && fault.takeover === undefined && !(step.hold === 'none' && fault.lastsMs);
-  recordFault(stage, aimed, 'injected', `done${held ? ', held' : ''}`, { held });
+  recordFault(context, aimed, 'injected', `done${held ? ', held' : ''}`, { held });
   const before = { promoted: false, released: false };
   return { ...aimed, holds, held, timing, injectedUs, runIds, progress: before };
 }
 
 /** Where nobody can take over, no second election is waited for. */
-function timingToTell(stage: ObservedStage, name: FaultName, targets: readonly FaultTarget[]) {
-  const timing = timingOf(stage, targets);
-  const isHopeless = hopeless({ name, targets, before: stage.recorder.world }) !== null;
+function timingToTell(context: TopologyContext, name: FaultName, targets: readonly FaultTarget[]) {
+  const timing = timingOf(context, targets);
+  const isHopeless = hopeless({ name, targets, before: context.recorder.world }) !== null;
   return isHopeless && timing.promotion
     ? { ...timing, leastHoldMs: timing.promotion.highMs }
     : timing;
 }
 
-function runIdsOf(stage: ObservedStage, targets: readonly FaultTarget[]): Map<string, string> {
+function runIdsOf(context: TopologyContext, targets: readonly FaultTarget[]): Map<string, string> {
   return new Map(
     targets.flatMap((target) => {
-      const runId = incarnationOf(stage.recorder.world, target);
+      const runId = incarnationOf(context.recorder.world, target);
       return runId === undefined ? [] : [[target.uid, runId] as const];
     }),
   );

@@ -3,7 +3,7 @@ import type { FaultEvent } from '../../model/event/fault.ts';
 import type { FaultTarget, Prediction } from '../../model/fault.ts';
 import type { FaultStep } from '../../model/fault-step.ts';
 import type { Timing } from '../../topology/topology.ts';
-import type { ObservedStage } from '../stage.ts';
+import type { TopologyContext } from '../context.ts';
 
 /** A fault with its chosen targets. */
 export interface AimedFault {
@@ -32,9 +32,9 @@ export interface InjectedFault extends AimedFault {
 
 /** Records the progress of a fault; `detail` is for people. */
 export function recordFault(
-  { recorder }: Pick<ObservedStage, 'recorder'>,
+  { recorder }: Pick<TopologyContext, 'recorder'>,
   { id, fault, step, targets, predicted }: AimedFault,
-  stage: FaultEvent['stage'],
+  context: FaultEvent['stage'],
   detail: string,
   more: Pick<FaultEvent, 'held' | 'draws'> = {},
 ): void {
@@ -43,7 +43,7 @@ export function recordFault(
     faultId: id,
     name: fault.name,
     hold: step.hold,
-    stage,
+    stage: context,
     targets,
     predicted,
     detail,

@@ -3,25 +3,25 @@ import { InfrastructureError } from '../../model/errors.ts';
 import { type FaultTarget, masteredShard } from '../../model/fault.ts';
 import { keySlot } from '../../redis/slot.ts';
 import { podUidOf } from '../../topology/state.ts';
+import type { TopologyContext } from '../context.ts';
 import { operatorsIn } from '../find/operators.ts';
 import type { RunKeys } from '../load/keys.ts';
 import { workloadsOf } from '../setup/servers/wanted-pods.ts';
-import type { ObservedStage } from '../stage.ts';
 import { type RedisServer, redisServers, sentinelServers, serverIn } from '../watch/world.ts';
 import type { AimedFault } from './injected.ts';
-import { leftBefore } from './left-before.ts';
+import { workloadsBeforeFault } from './workloads-before.ts';
 
 /**
  * Everything that a fault needs to act: the provider, the servers' own commands, and where each
  * server is.
  */
 export function injectionOf(
-  stage: ObservedStage,
+  context: TopologyContext,
   { load }: RunKeys,
   { id, step, targets }: Pick<AimedFault, 'id' | 'step' | 'targets'>,
   { number, healAfterMs }: Pick<Injection, 'healAfterMs'> & { readonly number: number },
 ): Injection {
-  const { observer, runId, topology, provider, plan, setup, signal } = stage;
+  const { observer, runId, topology, provider, plan, setup, signal } = context;
   const { password, user } = setup;
   const armed = new Map<string, readonly (readonly string[])[]>();
   const keyOf = (target: FaultTarget) =>
@@ -31,14 +31,14 @@ export function injectionOf(
     targets,
     hold: step.hold,
     graceSeconds: step.graceSeconds,
-    nodeOf: (target) => nodeNameOf(stage, target),
+    nodeOf: (target) => nodeNameOf(context, target),
     containerOf: (target) =>
       target.role === 'sentinel' && target.container !== undefined
         ? target.container
-        : serverOfTarget(stage, target).container,
-    portOf: (target) => serverOfTarget(stage, target).port,
-    peersOf: (target) => peersOf(stage, target),
-    ...leftBefore(number, plan.faults, workloadsOf(setup)),
+        : serverOfTarget(context, target).container,
+    portOf: (target) => serverOfTarget(context, target).port,
+    peersOf: (target) => peersOf(context, target),
+    ...workloadsBeforeFault(number, plan.faults, workloadsOf(setup)),
     operators: operatorsIn(setup.objects, plan.faults.operator ?? null),
     faultId: id,
     healAfterMs,
@@ -53,7 +53,7 @@ export function injectionOf(
     migrateAuth:
       password === null ? [] : user === null ? ['AUTH', password] : ['AUTH2', user, password],
     async ask(target, argv, timeoutMs) {
-      const { address } = serverOfTarget(stage, target);
+      const { address } = serverOfTarget(context, target);
       const options = timeoutMs === undefined ? {} : { timeoutMs };
       const answer = await observer.ask(address, argv, options);
       if (answer.ok) return answer.reply;
@@ -61,7 +61,7 @@ export function injectionOf(
       throw new InfrastructureError(`${target.pod} refuses ${argv.slice(0, 2).join(' ')}: ${said}`);
     },
     async arm(target, argvs) {
-      armed.set(serverOfTarget(stage, target).address, argvs);
+      armed.set(serverOfTarget(context, target).address, argvs);
       await observer.setUndos(
         [...armed].flatMap(([address, undo]) =>
           undo.length > 0 ? [{ address, argvs: undo, afterMs: healAfterMs }] : [],
@@ -71,20 +71,20 @@ export function injectionOf(
   };
 }
 
-function nodeNameOf({ recorder }: ObservedStage, target: FaultTarget): string {
+function nodeNameOf({ recorder }: TopologyContext, target: FaultTarget): string {
   const node = recorder.world.pods.get(target.uid)?.pod.nodeName;
   if (node) return node;
   throw new InfrastructureError(`pod ${target.pod} is on no node`);
 }
 
-function serverOfTarget(stage: ObservedStage, target: FaultTarget): RedisServer {
-  const server = serverIn(stage, target);
+function serverOfTarget(context: TopologyContext, target: FaultTarget): RedisServer {
+  const server = serverIn(context, target);
   if (server) return server;
   throw new InfrastructureError(`pod ${target.pod} has no container that runs a Redis server`);
 }
 
-function peersOf(stage: ObservedStage, target: FaultTarget): readonly Peer[] {
-  return [...redisServers(stage), ...sentinelServers(stage)].flatMap(({ pod, uid, ip }) => {
+function peersOf(context: TopologyContext, target: FaultTarget): readonly Peer[] {
+  return [...redisServers(context), ...sentinelServers(context)].flatMap(({ pod, uid, ip }) => {
     const podUid = podUidOf(uid);
     return podUid === target.uid ? [] : [{ pod: { name: pod, uid: podUid }, ip }];
   });

@@ -2,8 +2,8 @@ import type { Hold } from '../../fault/fault.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import type { PodState } from '../../model/pod.ts';
 import { type Look, waitFor } from '../../platform/wait.ts';
-import type { ObservedStage } from '../stage.ts';
-import { waitPatiently } from '../watch/patience.ts';
+import type { TopologyContext } from '../context.ts';
+import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
 import { serverIn } from '../watch/world.ts';
 import { incarnationOf } from './incarnation.ts';
 import { type InjectedFault, recordFault } from './injected.ts';
@@ -24,35 +24,38 @@ interface Landing {
 }
 
 /** Checks for every target whether the fault hit it, and records each answer. */
-export async function confirmLanded(stage: ObservedStage, injected: InjectedFault): Promise<void> {
+export async function confirmLanded(
+  context: TopologyContext,
+  injected: InjectedFault,
+): Promise<void> {
   await Promise.all(
     injected.targets.map(async (target, index) => {
-      const { landed, detail } = await landing(stage, injected, target, injected.holds[index]);
+      const { landed, detail } = await landing(context, injected, target, injected.holds[index]);
       const one = { ...injected, targets: [target] };
-      recordFault(stage, one, landed ? 'landed' : 'missed', `${target.pod}: ${detail}`);
+      recordFault(context, one, landed ? 'landed' : 'missed', `${target.pod}: ${detail}`);
     }),
   );
 }
 
 async function landing(
-  stage: ObservedStage,
+  context: TopologyContext,
   injected: InjectedFault,
   target: FaultTarget,
   hold: Hold | undefined,
 ): Promise<Landing> {
-  const { signal } = stage;
+  const { signal } = context;
   if (hold?.answer) return { landed: hold.answer.hit, detail: hold.answer.detail };
   const { held } = injected;
-  const look = looksOf(stage, injected, target, hold)[held ? 'held' : 'plain'];
+  const look = looksOf(context, injected, target, hold)[held ? 'held' : 'plain'];
   const what = `${injected.fault.name} to show on ${target.pod}`;
   const timeoutMs = injected.fault.landsWithinMs?.(injected.targets) ?? landTimeoutMs;
-  const wait = { what, timeoutMs, everyMs: 20, moreMs: allowanceOf(stage, target) };
-  const seen = await waitPatiently(stage, wait, look).catch((error: unknown): Landing => {
+  const wait = { what, timeoutMs, everyMs: 20, moreMs: allowanceOf(context, target) };
+  const seen = await waitExcludingStalls(context, wait, look).catch((error: unknown): Landing => {
     signal.throwIfAborted();
     return { landed: false, detail: error instanceof Error ? error.message : String(error) };
   });
   const kept = held && injected.fault.lastsMs === undefined; // else the pod itself never goes
-  const successor = kept && seen.landed ? await successorWithin(stage, target) : null;
+  const successor = kept && seen.landed ? await successorWithin(context, target) : null;
   return successor === null
     ? seen
     : { landed: false, detail: `${seen.detail}, but a new pod ${target.pod} appeared` };
@@ -62,12 +65,12 @@ async function landing(
  * How much longer the fault may take to show. A container that was killed several times, as by a
  * campaign, is started again only after minutes.
  */
-function allowanceOf(stage: ObservedStage, target: FaultTarget): () => number {
+function allowanceOf(context: TopologyContext, target: FaultTarget): () => number {
   let hasBackedOff = false;
   return () => {
-    const pod = stage.recorder.world.pods.get(target.uid)?.pod;
+    const pod = context.recorder.world.pods.get(target.uid)?.pod;
     hasBackedOff ||= pod?.containers.some(({ reason }) => reason === 'CrashLoopBackOff') ?? false;
-    return Math.max(graceMs(stage, target), hasBackedOff ? mostBackOffMs : 0);
+    return Math.max(graceMs(context, target), hasBackedOff ? mostBackOffMs : 0);
   };
 }
 
@@ -75,37 +78,37 @@ function allowanceOf(stage: ObservedStage, target: FaultTarget): () => number {
  * How long the pod may take to stop, including its preStop hook; limited to the longest time that
  * anybody waits.
  */
-function graceMs({ recorder }: ObservedStage, { uid }: FaultTarget): number {
+function graceMs({ recorder }: TopologyContext, { uid }: FaultTarget): number {
   const seconds = recorder.world.pods.get(uid)?.pod.graceSeconds ?? 0;
   return Math.min(seconds * 1000, mostGraceMs);
 }
 
 /** The proof that the target was hit, which depends on whether it is held. */
 function looksOf(
-  stage: ObservedStage,
+  context: TopologyContext,
   { fault, runIds, injectedUs }: InjectedFault,
   target: FaultTarget,
   hold: Hold | undefined,
 ): Readonly<Record<'held' | 'plain', () => Look<Landing> | Promise<Look<Landing>>>> {
-  const byKubelet = endedByStatus(stage, target, injectedUs);
+  const byKubelet = endedByStatus(context, target, injectedUs);
   const again = () => {
-    const look = restarted(stage, target, runIds.get(target.uid) ?? null);
+    const look = restarted(context, target, runIds.get(target.uid) ?? null);
     return look.done ? look : (byKubelet() ?? look);
   };
   switch (fault.shownBy) {
     case 'uid-gone':
-      return { held: () => stoppedAndKept(stage, target), plain: () => gone(stage, target) };
+      return { held: () => stoppedAndKept(context, target), plain: () => gone(context, target) };
     case 'new-run-id':
       return { held: again, plain: again };
     case 'power-loss':
-      return { held: () => outOfReach(stage, target), plain: again };
+      return { held: () => outOfReach(context, target), plain: again };
     case 'stopped':
     case 'cut-off': {
-      const onItsNode = () => disturbed(stage, target, hold, fault.shownBy === 'cut-off');
+      const onItsNode = () => disturbed(context, target, hold, fault.shownBy === 'cut-off');
       return { held: onItsNode, plain: onItsNode };
     }
     case 'its-hold': {
-      const inForce = () => disturbed(stage, target, hold, true);
+      const inForce = () => disturbed(context, target, hold, true);
       return { held: inForce, plain: inForce };
     }
     default:
@@ -118,26 +121,26 @@ function looksOf(
  * reach it.
  */
 async function disturbed(
-  stage: ObservedStage,
+  context: TopologyContext,
   target: FaultTarget,
   hold: Hold | undefined,
   reachable: boolean,
 ): Promise<Look<Landing>> {
   if (!hold?.proof) return { done: false, seen: 'nothing is in force' };
-  const until = AbortSignal.any([stage.signal, AbortSignal.timeout(20_000)]);
+  const until = AbortSignal.any([context.signal, AbortSignal.timeout(20_000)]);
   const { hit, detail } = await hold.proof(until);
   if (!hit) return { done: false, seen: detail };
   if (!reachable) return { done: true, value: { landed: true, detail } };
-  const server = serverIn(stage, target);
+  const server = serverIn(context, target);
   const answer =
-    server && (await stage.observer.ask(server.address, ['PING'], {}).catch(() => null));
+    server && (await context.observer.ask(server.address, ['PING'], {}).catch(() => null));
   return answer?.ok
     ? { done: true, value: { landed: true, detail: `${detail}, a client does` } }
     : { done: false, seen: `${detail}, nor does a client` };
 }
 
 /** For a node without power: the server cannot be reached, and nobody reported its end. */
-function outOfReach({ recorder }: ObservedStage, target: FaultTarget): Look<Landing> {
+function outOfReach({ recorder }: TopologyContext, target: FaultTarget): Look<Landing> {
   const status = recorder.world.views.get(target.uid)?.status;
   const terminating = recorder.world.pods.get(target.uid)?.pod.terminating ?? true;
   return status === 'unreachable'
@@ -152,7 +155,7 @@ function outOfReach({ recorder }: ObservedStage, target: FaultTarget): Look<Land
 }
 
 /** For a plain delete: Kubernetes has no pod with that UID any more. */
-function gone({ recorder }: ObservedStage, target: FaultTarget): Look<Landing> {
+function gone({ recorder }: TopologyContext, target: FaultTarget): Look<Landing> {
   const pod = recorder.world.pods.get(target.uid)?.pod;
   return pod === undefined
     ? { done: true, value: { landed: true, detail: 'UID gone' } }
@@ -163,7 +166,7 @@ function gone({ recorder }: ObservedStage, target: FaultTarget): Look<Landing> {
  * For a held pod: its server has ended and the pod is still there. A sidecar without an open port
  * may go on running.
  */
-function stoppedAndKept({ recorder }: ObservedStage, target: FaultTarget): Look<Landing> {
+function stoppedAndKept({ recorder }: TopologyContext, target: FaultTarget): Look<Landing> {
   const pod = recorder.world.pods.get(target.uid)?.pod;
   if (pod === undefined) {
     return { done: true, value: { landed: false, detail: 'gone although it was held' } };
@@ -185,7 +188,7 @@ function stoppedAndKept({ recorder }: ObservedStage, target: FaultTarget): Look<
 
 /** For a kill: another process runs in the same pod. */
 function restarted(
-  { recorder }: ObservedStage,
+  { recorder }: TopologyContext,
   target: FaultTarget,
   before: string | null,
 ): Look<Landing> {
@@ -204,7 +207,7 @@ function restarted(
  * recovers is then for the checks to say, within their deadline. Null while nothing proves it.
  */
 function endedByStatus(
-  { recorder }: ObservedStage,
+  { recorder }: TopologyContext,
   { uid, container }: FaultTarget,
   injectedUs: number,
 ): () => Look<Landing> | null {
@@ -230,8 +233,11 @@ function endedByStatus(
   };
 }
 
-async function successorWithin(stage: ObservedStage, target: FaultTarget): Promise<string | null> {
-  const { recorder, clock, signal } = stage;
+async function successorWithin(
+  context: TopologyContext,
+  target: FaultTarget,
+): Promise<string | null> {
+  const { recorder, clock, signal } = context;
   const startUs = clock.nowUs();
   return waitFor(
     { what: 'no successor', timeoutMs: noSuccessorMs + 1000, everyMs: 50, signal, clock },

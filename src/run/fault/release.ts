@@ -1,7 +1,7 @@
 import { describeError, InfrastructureError } from '../../model/errors.ts';
-import type { ObservedStage } from '../stage.ts';
+import type { TopologyContext } from '../context.ts';
 import { type InjectedFault, recordFault } from './injected.ts';
-import { isStartedAgain } from './started-again.ts';
+import { isRestarted } from './restarted.ts';
 
 /**
  * The time limit for one hold. A busy node may take seconds to answer, and a fault may have a hold
@@ -13,10 +13,13 @@ const releaseTimeoutMs = 20_000;
  * Releases all victims, in the order in which they were hit. If one release fails, the others still
  * happen.
  */
-export async function releaseHolds(stage: ObservedStage, injected: InjectedFault): Promise<void> {
+export async function releaseHolds(
+  context: TopologyContext,
+  injected: InjectedFault,
+): Promise<void> {
   if (injected.holds.length === 0 || injected.progress.released) return;
   injected.progress.released = true;
-  recordFault(stage, injected, 'release', 'taking the hold off');
+  recordFault(context, injected, 'release', 'taking the hold off');
   const timeoutMs = injected.fault.releasesWithinMs ?? releaseTimeoutMs;
   const failures: Error[] = [];
   for (const [index, hold] of injected.holds.entries()) {
@@ -37,12 +40,12 @@ export async function releaseHolds(stage: ObservedStage, injected: InjectedFault
     const text = `${hold.what} at the release: ${amiss}`;
     // Once a replica has taken over, or the kubelet has restarted a silent victim, the hold has done
     // its work.
-    const isOver = injected.progress.promoted || isStartedAgain(stage, injected, index);
-    if (isOver) stage.recorder.record({ kind: 'note', text });
+    const isOver = injected.progress.promoted || isRestarted(context, injected, index);
+    if (isOver) context.recorder.record({ kind: 'note', text });
     // The disturbance had ended although nobody ended it, so its effects prove nothing.
-    else recordFault(stage, injected, 'missed', text);
+    else recordFault(context, injected, 'missed', text);
   }
   if (failures[0]) throw failures[0];
   const what = injected.holds.map((hold) => hold.what).join(', ');
-  recordFault(stage, injected, 'released', what);
+  recordFault(context, injected, 'released', what);
 }

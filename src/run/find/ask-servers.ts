@@ -3,8 +3,8 @@ import { type PodState, workloadOf } from '../../model/pod.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { authorityOf } from '../../redis/address.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
+import type { ObservedContext } from '../context.ts';
 import { listeningPorts } from '../setup/start/listening.ts';
-import type { SeenStage } from '../stage.ts';
 import { type RedisServer, redisServers, sentinelOf, serverOf } from '../watch/world.ts';
 
 /**
@@ -20,8 +20,8 @@ const mostPorts = 8;
  * on which their pod listens and uses the one that answers like a Redis server. Call the returned
  * function repeatedly; it searches every 3 s.
  */
-export function askElsewhere(stage: SeenStage): () => Promise<void> {
-  const { recorder, setup, clock } = stage;
+export function probeOtherPorts(context: ObservedContext): () => Promise<void> {
+  const { recorder, setup, clock } = context;
   const refusedSince = new Map<string, number>();
   return async () => {
     for (const pod of livePods(recorder.world)) {
@@ -36,13 +36,13 @@ export function askElsewhere(stage: SeenStage): () => Promise<void> {
       refusedSince.set(pod.uid, sinceUs);
       if (clock.nowUs() - sinceUs < refusedUs) continue;
       refusedSince.set(pod.uid, clock.nowUs());
-      const port = await answeringPort(stage, pod, server);
+      const port = await answeringPort(context, pod, server);
       if (port === null) continue;
       const whose = answersOthers(recorder.world, server) ? pod.name : workloadOf(pod);
       setup.redisPorts.set(`${whose}/${server.container}`, port);
       const text = `${pod.name} answers as a Redis server on port ${port}; nothing listens on ${server.port}, where it was looked for`;
       recorder.record({ kind: 'note', text });
-      stage.progress.say(text);
+      context.progress.say(text);
     }
   };
 }
@@ -62,18 +62,21 @@ function answersOthers({ views }: WorldState, { uid, port }: RedisServer): boole
  * there is none or more than one.
  */
 async function answeringPort(
-  stage: SeenStage,
+  context: ObservedContext,
   pod: PodState,
   server: RedisServer,
 ): Promise<number | null> {
-  const listening = await listeningPorts(stage, server);
+  const listening = await listeningPorts(context, server);
   if (listening === null || listening.open.includes(server.port)) return null;
-  const sentinel = sentinelOf(pod, stage.setup)?.port;
+  const sentinel = sentinelOf(pod, context.setup)?.port;
   const ports = listening.open.filter((port) => port !== sentinel).slice(0, mostPorts);
   const answers = await Promise.all(
     ports.map(async (port) => ({
       port,
-      answer: await stage.observer.ask(authorityOf({ host: server.ip, port }), ['INFO', 'server']),
+      answer: await context.observer.ask(authorityOf({ host: server.ip, port }), [
+        'INFO',
+        'server',
+      ]),
     })),
   );
   const [only, ...others] = answers.filter(({ answer }) => isDataServer(answer));
@@ -100,22 +103,22 @@ export function isDataServer(answer: AskReply): boolean {
  * away.
  * @throws UsageError naming the pods and the flag for the selector
  */
-export async function refuseProxies(stage: SeenStage): Promise<void> {
-  const { recorder, setup, observer } = stage;
+export async function refuseProxies(context: ObservedContext): Promise<void> {
+  const { recorder, setup, observer } = context;
   if (setup.shipped) return;
   const servers = await Promise.all(
-    redisServers(stage).map(async ({ pod, uid, address }) => {
+    redisServers(context).map(async ({ pod, uid, address }) => {
       const answer = await observer.ask(address, ['CLIENT', 'INFO']).catch((error: unknown) => {
-        stage.signal.throwIfAborted();
+        context.signal.throwIfAborted();
         recorder.record({ kind: 'note', text: `CLIENT INFO of ${pod}: ${describeError(error)}` });
         return null;
       });
       const ips = recorder.world.pods.get(uid)?.pod.ips ?? [];
       const runId = recorder.world.views.get(uid)?.server?.runId ?? null;
-      return { pod, ips, runId, takenAt: answer?.ok ? takenAt(answer.reply) : null };
+      return { pod, ips, runId, takenAt: answer?.ok ? localAddressOf(answer.reply) : null };
     }),
   );
-  const found = passedOn(servers);
+  const found = forwardingPods(servers);
   if (found.length === 0) return;
   throw new UsageError(
     `these looked like Redis servers, but are not: ${found.join('; ')}. Name the servers' pods with --selector KEY=VALUE`,
@@ -132,7 +135,7 @@ interface Answering {
 }
 
 /** Reads `laddr=10.0.0.1:6379`; IPv6 addresses come with or without brackets. */
-export function takenAt(reply: unknown): string | null {
+export function localAddressOf(reply: unknown): string | null {
   const text = typeof reply === 'string' ? (/\bladdr=(\S+):\d+/.exec(reply)?.[1] ?? null) : null;
   return text === null ? null : text.replace(/^\[(.*)\]$/, '$1').replace(/^::ffff:/, '');
 }
@@ -141,7 +144,7 @@ export function takenAt(reply: unknown): string | null {
  * One line for each pod that only forwards to another. A sidecar in the same pod forwards through
  * loopback; that is fine.
  */
-export function passedOn(servers: readonly Answering[]): readonly string[] {
+export function forwardingPods(servers: readonly Answering[]): readonly string[] {
   const isOwn = ({ ips, takenAt: at }: Answering) =>
     at === null || ips.includes(at) || /^127\.|^::1$/.test(at);
   const passing = servers.filter((server) => !isOwn(server));

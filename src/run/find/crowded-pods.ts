@@ -1,7 +1,7 @@
 import { UsageError } from '../../model/errors.ts';
 import { authorityOf } from '../../redis/address.ts';
 import type { WorldState } from '../../topology/state.ts';
-import type { SeenStage } from '../stage.ts';
+import type { ObservedContext } from '../context.ts';
 import { type RedisServer, redisServers } from '../watch/world.ts';
 import { isDataServer } from './ask-servers.ts';
 
@@ -18,18 +18,18 @@ interface Neighbour {
  * each server once.
  * @throws UsageError naming both servers of each such pod
  */
-export function refuseCrowdedPods(stage: SeenStage): () => Promise<void> {
+export function refuseCrowdedPods(context: ObservedContext): () => Promise<void> {
   const asked = new Set<string>();
   return async () => {
-    const { world } = stage.recorder;
-    const fresh = neighboursIn(world, redisServers(stage)).filter(({ address }) => {
+    const { world } = context.recorder;
+    const fresh = neighboursIn(world, redisServers(context)).filter(({ address }) => {
       const isNew = !asked.has(address);
       asked.add(address);
       return isNew;
     });
     const answers = await Promise.all(
       fresh.map(async ({ found, address }) => {
-        const answer = await stage.observer.ask(address, ['INFO', 'server']);
+        const answer = await context.observer.ask(address, ['INFO', 'server']);
         const runId = world.views.get(found.uid)?.server?.runId;
         // one server may listen on two ports, one of them for TLS
         const isSame = answer.ok && runId !== undefined && String(answer.reply).includes(runId);

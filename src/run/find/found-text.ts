@@ -1,9 +1,9 @@
 import type { Topology } from '../../topology/topology.ts';
 import type { Setup } from '../setup/setup.ts';
-import { redisServers, type Seen, sentinelServers } from '../watch/world.ts';
+import { redisServers, type ServerSource, sentinelServers } from '../watch/world.ts';
 
 /** What the run looks for, from the manifests alone: one line for each workload and server. */
-export function soughtTexts({
+export function expectedServerLines({
   redisPorts,
   sentinelPorts,
 }: Pick<Setup, 'redisPorts' | 'sentinelPorts'>): readonly string[] {
@@ -18,19 +18,19 @@ export function soughtTexts({
  * Which servers answered, and as what. Everything that the run reports later rests on this. Servers
  * of the same kind share a line.
  */
-export function foundText(stage: Seen, topology: Topology): string {
-  const { views } = stage.recorder.world;
-  const servers = redisServers(stage).map(({ pod, uid, container, port }) => {
+export function discoveredServersText(context: ServerSource, topology: Topology): string {
+  const { views } = context.recorder.world;
+  const servers = redisServers(context).map(({ pod, uid, container, port }) => {
     const view = views.get(uid);
     const role = view ? topology.roleText(view) : 'no answer';
     const version = view?.server?.version ?? '';
     return { pod, as: `${container}:${port} ${version} ${role}`.replace('  ', ' ') };
   });
-  const sentinels = sentinelServers(stage).map(({ pod, container, port }) => ({
+  const sentinels = sentinelServers(context).map(({ pod, container, port }) => ({
     pod,
     as: `${container}:${port} Sentinel`,
   }));
   const alike = Map.groupBy([...servers, ...sentinels], ({ as }) => as);
   const groups = [...alike].map(([as, all]) => `${all.map(({ pod }) => pod).join(', ')} (${as})`);
-  return `found a ${topology.called}: ${groups.join('; ')}`;
+  return `found a ${topology.displayName}: ${groups.join('; ')}`;
 }

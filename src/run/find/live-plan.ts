@@ -21,7 +21,7 @@ import type { Topology } from '../../topology/topology.ts';
 import { proxyOf } from '../setup/servers/proxy.ts';
 import type { Setup } from '../setup/setup.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../watch/world.ts';
-import { foundText } from './found-text.ts';
+import { discoveredServersText } from './found-text.ts';
 
 /** How long one server may take to answer, ms. */
 const patienceMs = 5000;
@@ -106,7 +106,7 @@ export function linesOf(
   const [seen] = recognise(world);
   const topology = plan.setup.topology === null ? seen : topologyOf(plan.setup.topology);
   if (!topology) return ['what answers there now is no set-up that this version knows'];
-  const found = foundText({ recorder: { world }, setup }, topology);
+  const found = discoveredServersText({ recorder: { world }, setup }, topology);
   if (plan.faults.assertOnly) return [found, 'would only look, and write no key'];
   const page = setup.app.own ? '' : `, and request the page of Service ${setup.app.service}`;
   return [

@@ -1,6 +1,6 @@
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { addCommand, onKey, readCommand } from '../../redis/counter.ts';
-import type { ObservedStage } from '../stage.ts';
+import type { TopologyContext } from '../context.ts';
 import { type Counters, numberOf } from './read-counters.ts';
 
 /**
@@ -8,18 +8,18 @@ import { type Counters, numberOf } from './read-counters.ts';
  * page every few seconds; if there is somebody, it is watched once more to count them.
  */
 const restMs = 5000;
-type Asking = Pick<ObservedStage, 'topology' | 'recorder' | 'observer'>;
+type Asking = Pick<TopologyContext, 'topology' | 'recorder' | 'observer'>;
 
 /**
  * The number under one key, read from its owner or from the master of the given name; null when the
  * key holds no number.
  */
 export async function readNumber(
-  stage: Asking,
+  context: Asking,
   key: string,
   master: string | null = null,
 ): Promise<number | null> {
-  const answer = await askOwner(stage, { key, master }, readCommand(key));
+  const answer = await askOwner(context, { key, master }, readCommand(key));
   return answer?.ok ? numberOf(answer.reply) : null;
 }
 
@@ -28,12 +28,12 @@ export async function readNumber(
  * life.
  */
 export async function expiresInMs(
-  stage: Asking,
+  context: Asking,
   counter: { readonly key: string; readonly master: string | null },
   hit: () => Promise<unknown>,
 ): Promise<number | null> {
   const look = async () => {
-    const answer = await askOwner(stage, counter, onKey(counter.key, 'PTTL'));
+    const answer = await askOwner(context, counter, onKey(counter.key, 'PTTL'));
     return answer?.ok ? numberOf(answer.reply) : null;
   };
   const before = await look();
@@ -55,9 +55,9 @@ async function askOwner(
 }
 
 /** Adds to a counter of the user's; false when that cannot be, as to the length of a list. */
-export async function addTo(stage: Asking, key: string, amount: number): Promise<boolean> {
+export async function addTo(context: Asking, key: string, amount: number): Promise<boolean> {
   const command = addCommand(key, amount);
-  return command !== null && (await askOwner(stage, { key, master: null }, command))?.ok === true;
+  return command !== null && (await askOwner(context, { key, master: null }, command))?.ok === true;
 }
 
 /**
@@ -65,7 +65,7 @@ export async function addTo(stage: Asking, key: string, amount: number): Promise
  * `null`, which stands for the key's owner.
  */
 export function homesFor(
-  { topology, recorder }: Pick<ObservedStage, 'topology' | 'recorder'>,
+  { topology, recorder }: Pick<TopologyContext, 'topology' | 'recorder'>,
   key: string,
 ): readonly (string | null)[] {
   const names = topology.shards(recorder.world).map(({ name }) => name);
@@ -78,16 +78,16 @@ export function homesFor(
  * still raise it to the number that the page has shown, because an app may write them later.
  */
 export async function growthAtRest(
-  stage: Pick<ObservedStage, 'clock' | 'signal' | 'topology' | 'recorder' | 'observer'>,
+  context: Pick<TopologyContext, 'clock' | 'signal' | 'topology' | 'recorder' | 'observer'>,
   page: { readonly key: string; readonly shown: number; readonly master?: string | null },
 ): Promise<{ readonly grown: number; readonly overMs: number }> {
   const { key, shown, master = null } = page;
-  const { clock, signal } = stage;
+  const { clock, signal } = context;
   const startUs = clock.nowUs();
-  const before = Math.max((await readNumber(stage, key, master)) ?? 0, shown);
+  const before = Math.max((await readNumber(context, key, master)) ?? 0, shown);
   for (let look = 1; ; look++) {
     await clock.sleep(restMs, signal);
-    const grown = ((await readNumber(stage, key, master)) ?? before) - before;
+    const grown = ((await readNumber(context, key, master)) ?? before) - before;
     const overMs = Math.round((clock.nowUs() - startUs) / 1000);
     if (grown === 0 || look === 2) return { grown: Math.max(0, grown), overMs };
   }

@@ -4,7 +4,7 @@ import { tokenHeader } from '../../pod/token.ts';
 import { authorityOf } from '../../redis/address.ts';
 import { ownPattern } from '../../workload/http-target.ts';
 import { mostRedirects } from '../../workload/page-request.ts';
-import { NothingToCount, type ObservedStage } from '../stage.ts';
+import { NoCounterFound, type TopologyContext } from '../context.ts';
 import { noticeMs } from './apps-after-forming.ts';
 import type { Site } from './page-answer.ts';
 import { addressesIn, forwarded } from './page-leads.ts';
@@ -32,14 +32,14 @@ const mostPages = 8;
  * @param startAnew starts the app again, once, when it goes on answering with errors
  * @throws UsageError when the page answers but its counter cannot be told, naming the flags that
  * would help
- * @throws NothingToCount when no page answered at all
+ * @throws NoCounterFound when no page answered at all
  */
 export async function findPage(
-  stage: ObservedStage,
+  context: TopologyContext,
   service: KubeObject,
   startAnew: (() => Promise<void>) | null = null,
 ): Promise<Page> {
-  const { plan, clock, signal, progress } = stage;
+  const { plan, clock, signal, progress } = context;
   const { name } = service.metadata;
   const ports = portsToTry(service, plan.load.port);
   let startUs = clock.nowUs();
@@ -47,7 +47,7 @@ export async function findPage(
   for (;;) {
     const failures: { readonly text: string; readonly lasting: boolean }[] = [];
     for (const port of ports) {
-      const tried = await tryPort(stage, name, port);
+      const tried = await tryPort(context, name, port);
       if ('origin' in tried) return tried;
       failures.push({ text: `port ${portText(port)} ${tried.why}`, lasting: tried.lasting });
     }
@@ -68,7 +68,7 @@ export async function findPage(
           `${what}; name it with --service-port, --path, --pattern and --key (in a plan: workload)`,
         );
       }
-      throw new NothingToCount(what);
+      throw new NoCounterFound(what);
     }
     await clock.sleep(againMs, signal);
   }
@@ -76,18 +76,18 @@ export async function findPage(
 
 /** Tries the page as it is, and then under the addresses by which the app wants to be asked. */
 async function tryPort(
-  stage: ObservedStage,
+  context: TopologyContext,
   service: string,
   port: ServicePort,
 ): Promise<Page | Failure> {
-  const endpoint = await stage.provider.endpoint(service, stage.signal, port.port);
+  const endpoint = await context.provider.endpoint(service, context.signal, port.port);
   const origin = `http://${authorityOf(endpoint)}`;
-  const first = await tryPages(stage, { origin, headers: {} });
+  const first = await tryPages(context, { origin, headers: {} });
   if ('origin' in first) return { ...first, port };
   if (!first.refused) return first;
-  const addresses = [first.elsewhere ?? [], addressesIn(stage.setup.objects)].flat();
+  const addresses = [first.elsewhere ?? [], addressesIn(context.setup.objects)].flat();
   for (const [tries, address] of addresses.entries()) {
-    const tried = await tryPages(stage, { origin, headers: forwarded(address) });
+    const tried = await tryPages(context, { origin, headers: forwarded(address) });
     if ('origin' in tried) return { ...tried, port };
     if (tried.elsewhere && tries < mostRedirects) addresses.push(tried.elsewhere);
   }
@@ -95,12 +95,12 @@ async function tryPort(
 }
 
 /** Tries the wanted page and then what it leads to; fails with the reason of the first. */
-async function tryPages(stage: ObservedStage, site: Site): Promise<CountingPage | Failure> {
-  const { load, setup } = stage.plan;
+async function tryPages(context: TopologyContext, site: Site): Promise<CountingPage | Failure> {
+  const { load, setup } = context.plan;
   const pages = [load.path ?? '/'];
   let first: Failure | null = null;
   for (const page of pages) {
-    const tried = await tryPage(stage, site, page);
+    const tried = await tryPage(context, site, page);
     if ('origin' in tried) return tried;
     first ??= tried;
     // In a set-up that was there before, a form may do anything.
@@ -111,7 +111,7 @@ async function tryPages(stage: ObservedStage, site: Site): Promise<CountingPage 
 }
 
 /** The page of our own app, where nothing has to be searched for. */
-export async function ownPage({ setup, provider, signal }: ObservedStage): Promise<Page> {
+export async function ownPage({ setup, provider, signal }: TopologyContext): Promise<Page> {
   const origin = `http://${authorityOf(await provider.endpoint(setup.app.service, signal))}`;
   const found = { key: 'hits', shown: 0, master: null };
   const headers = tokenHeader(setup.token);

@@ -1,9 +1,9 @@
 import { loadNeeds } from '../../checker/guards/load.ts';
 import { DeadlineError } from '../../model/errors.ts';
 import { isTooSlow, throwIfTooSlow } from '../../workload/page-pattern.ts';
-import { type Stage, TooLittleLoad } from '../stage.ts';
-import { waitPatiently } from '../watch/patience.ts';
+import { InsufficientLoad, type RunContext } from '../context.ts';
 import { startPulse } from '../watch/pulse.ts';
+import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
 import type { Page } from './find-page.ts';
 import type { RunKeys } from './keys.ts';
 import { type Load, startRecordedLoad } from './recorded-load.ts';
@@ -18,22 +18,22 @@ export interface RunLoad extends Load {
 /**
  * Starts the plan's load through the LoadBalancer and writes its history into the report folder.
  */
-export async function startLoad(stage: Stage, keys: RunKeys, page: Page): Promise<RunLoad> {
-  const { plan, recorder } = stage;
+export async function startLoad(context: RunContext, keys: RunKeys, page: Page): Promise<RunLoad> {
+  const { plan, recorder } = context;
   const { path, pattern, headers } = page;
   const repeated = watchRepeatedValues();
-  const pulse = startPulse(stage.progress, () => recorder.world);
+  const pulse = startPulse(context.progress, () => recorder.world);
   const load = await startRecordedLoad({
     origin: page.origin,
     load: plan.load,
-    app: { own: stage.setup.app.own, pattern, path, headers },
+    app: { own: context.setup.app.own, pattern, path, headers },
     keys: keys.load,
-    idPrefix: `${stage.runId.slice(-5)}:`,
-    historyPath: `${stage.folder.path}/history.ndjson`,
-    onWriteFailure: stage.onWriteFailure,
+    idPrefix: `${context.runId.slice(-5)}:`,
+    historyPath: `${context.folder.path}/history.ndjson`,
+    onWriteFailure: context.onWriteFailure,
     nowUs: recorder.nowUs,
     onOperation: (operation) => {
-      stage.history.add(operation);
+      context.history.add(operation);
       repeated.add(operation);
       pulse.add(operation);
     },
@@ -55,11 +55,11 @@ export async function startLoad(stage: Stage, keys: RunKeys, page: Page): Promis
 /**
  * Waits until every key has enough acknowledged requests, because a fault without load before it
  * would prove nothing.
- * @throws TooLittleLoad when that does not happen; the checker says which key lacked what
+ * @throws InsufficientLoad when that does not happen; the checker says which key lacked what
  */
-export async function enoughBefore(stage: Stage, load: Load): Promise<void> {
-  if (await acknowledgeEnough(stage, load)) return;
-  throw new TooLittleLoad(
+export async function awaitBaselineLoad(context: RunContext, load: Load): Promise<void> {
+  if (await awaitAcknowledgedLoad(context, load)) return;
+  throw new InsufficientLoad(
     'too few requests were acknowledged before the fault, so nothing was broken',
   );
 }
@@ -68,17 +68,17 @@ export async function enoughBefore(stage: Stage, load: Load): Promise<void> {
  * Waits until every key has as many new acknowledged requests as the checker needs, and returns
  * whether that happened in time.
  */
-export async function acknowledgeEnough(stage: Stage, load: Load): Promise<boolean> {
+export async function awaitAcknowledgedLoad(context: RunContext, load: Load): Promise<boolean> {
   const before = new Map(load.acknowledged);
-  const { plan } = stage;
+  const { plan } = context;
   const { beforePerKey } = loadNeeds(plan, load.acknowledged.size);
   // Three times as long as the planned rate needs, plus time for the app's first connections.
   const timeoutMs = 15_000 + (3 * beforePerKey * load.acknowledged.size * 1000) / plan.load.rate;
   const what = `${beforePerKey} acknowledged requests a key`;
-  return waitPatiently(stage, { what, timeoutMs, everyMs: 50 }, () => {
+  return waitExcludingStalls(context, { what, timeoutMs, everyMs: 50 }, () => {
     const counts = [...load.acknowledged].map(([key, count]) => count - (before.get(key) ?? 0));
     const least = Math.min(...counts);
-    stage.progress.status(`${least} of ${beforePerKey} acknowledged requests a key`);
+    context.progress.status(`${least} of ${beforePerKey} acknowledged requests a key`);
     return least >= beforePerKey
       ? { done: true, value: true }
       : { done: false, seen: `${least} acknowledged` };

@@ -1,6 +1,6 @@
 import { describeError } from '../../model/errors.ts';
 import { ledgerKey } from '../../redis/ledger-key.ts';
-import type { ObservedStage } from '../stage.ts';
+import type { TopologyContext } from '../context.ts';
 import type { RunKeys } from './keys.ts';
 
 /**
@@ -20,8 +20,8 @@ export function keysOfRun(keys: RunKeys, runId: string): readonly string[] {
  * Where the servers outlive the run, our keys go with the observer's pod: so also after an
  * interruption, and by `clean`. That pod has no successor that could take them for lost.
  */
-export async function entrustOwnKeys(
-  { observer, setup, runId }: ObservedStage,
+export async function armKeyCleanup(
+  { observer, setup, runId }: TopologyContext,
   keys: RunKeys,
 ): Promise<void> {
   if (setup.observerPod !== null) await observer.setKeys(keysOfRun(keys, runId));
@@ -31,16 +31,16 @@ export async function entrustOwnKeys(
  * Deletes our keys from a user's set-up after they were read; a shipped set-up is removed as a
  * whole. A key that cannot be deleted is only a note, because the evidence is complete without it.
  */
-export async function removeOwnKeys(stage: ObservedStage, keys: RunKeys): Promise<void> {
-  const { observer, recorder, setup, runId } = stage;
-  if (setup.shipped || stage.signal.aborted) return;
+export async function removeOwnKeys(context: TopologyContext, keys: RunKeys): Promise<void> {
+  const { observer, recorder, setup, runId } = context;
+  if (setup.shipped || context.signal.aborted) return;
   const left: string[] = [];
   const all = keysOfRun(keys, runId);
   try {
     await observer.setProbes([]);
     await observer.setClients([]);
     for (const key of all) {
-      const owner = stage.topology.ownerOf(recorder.world, key);
+      const owner = context.topology.ownerOf(recorder.world, key);
       // UNLINK frees a long ledger in the background and does not block other commands (Redis 4.0).
       const answer = owner ? await observer.ask(owner.address, ['UNLINK', key]) : null;
       if (!answer?.ok) left.push(`${key} (${answer?.error.message ?? 'nobody owns it'})`);

@@ -1,5 +1,5 @@
 import { numberOn } from '../../workload/http-answer.ts';
-import type { ObservedStage } from '../stage.ts';
+import type { TopologyContext } from '../context.ts';
 import { addTo, homesFor, isNear, keysOfPage, readNumber } from './counter-keys.ts';
 import { getPage, type Site } from './page-answer.ts';
 import { readCounters } from './read-counters.ts';
@@ -35,15 +35,15 @@ export interface Standing {
  * the set-up.
  */
 export async function keyOfPage(
-  stage: ObservedStage,
+  context: TopologyContext,
   page: PageNumber,
 ): Promise<PageCounter | Standing> {
-  const named = stage.plan.load.key;
+  const named = context.plan.load.key;
   const first = named ?? 'hits';
-  const homes = homesFor(stage, first);
-  const numbers = () => Promise.all(homes.map((home) => readNumber(stage, first, home)));
+  const homes = homesFor(context, first);
+  const numbers = () => Promise.all(homes.map((home) => readNumber(context, first, home)));
   const before = await numbers();
-  const seen = await hitUntilGrown(stage, page);
+  const seen = await hitUntilGrown(context, page);
   if (!seen.grown) {
     const shown = `shows the number ${seen.value}`;
     if (seen.refused !== null) return { why: `${shown}, and then ${seen.refused}` };
@@ -64,28 +64,28 @@ export async function keyOfPage(
       why: `shows ${seen.value}, and key ${named} went from ${before[0] ?? 'no number'} to ${after[0] ?? 'no number'}`,
     };
   }
-  const all = await readCounters(stage);
+  const all = await readCounters(context);
   if (all === null)
     return { why: 'counts under a key that is not hits, of too many to look through' };
-  const again = await hitUntilGrown(stage, page);
-  const keys = keysOfPage(all, (await readCounters(stage)) ?? new Map(), again);
+  const again = await hitUntilGrown(context, page);
+  const keys = keysOfPage(all, (await readCounters(context)) ?? new Map(), again);
   if (keys.length === 0) {
     return { why: `shows ${again.value}, and no key of the servers holds that number` };
   }
-  const { topology, recorder, plan } = stage;
+  const { topology, recorder, plan } = context;
   const owners = new Set(keys.map((each) => topology.ownerOf(recorder.world, each)?.address));
   // In a set-up that was there before, any of them will do if one fault hits them all.
   const isOne = keys.length === 1 || (plan.setup.existing && owners.size === 1);
-  const raised = isOne ? { keys, seen: again } : await raiseApart(stage, page, keys);
+  const raised = isOne ? { keys, seen: again } : await raiseApart(context, page, keys);
   const [key, ...others] = raised.keys;
   if (key === undefined || (!isOne && others.length > 0)) {
     return {
       why: `shows ${again.value}, and several keys hold that number: --key ${keys.map((each) => `'${each}'`).join(' or ')}`,
     };
   }
-  const able = homesFor(stage, key);
+  const able = homesFor(context, key);
   for (const master of able) {
-    const there = await readNumber(stage, key, master);
+    const there = await readNumber(context, key, master);
     const isThere = there !== null && there >= (all.get(key) ?? 0);
     // Another master may have a key of the same name.
     if (isThere && (master === null || isNear(there, raised.seen))) {
@@ -106,16 +106,16 @@ const apart = 1000;
  * raised
  */
 export async function raiseApart(
-  stage: ObservedStage,
+  context: TopologyContext,
   page: PageNumber,
   keys: readonly string[],
 ): Promise<{ readonly keys: readonly string[]; readonly seen: Hits }> {
-  const amount = (at: number) => (stage.plan.setup.existing ? 0 : (at + 1) * apart);
+  const amount = (at: number) => (context.plan.setup.existing ? 0 : (at + 1) * apart);
   const raised = await Promise.all(
-    keys.map((key, at) => amount(at) > 0 && addTo(stage, key, amount(at))),
+    keys.map((key, at) => amount(at) > 0 && addTo(context, key, amount(at))),
   );
-  const seen = await hitUntilGrown(stage, page);
-  const numbers = await Promise.all(keys.map((key) => readNumber(stage, key)));
+  const seen = await hitUntilGrown(context, page);
+  const numbers = await Promise.all(keys.map((key) => readNumber(context, key)));
   const isShown = (at: number) => isNear(numbers[at] ?? Number.NaN, seen);
   return { keys: raised.includes(true) ? keys.filter((_, at) => isShown(at)) : [], seen };
 }
@@ -145,7 +145,7 @@ const appliedAgain = 3;
  */
 const enoughValues = 6;
 
-async function hitUntilGrown({ clock, signal }: ObservedStage, page: PageNumber): Promise<Hits> {
+async function hitUntilGrown({ clock, signal }: TopologyContext, page: PageNumber): Promise<Hits> {
   const startUs = clock.nowUs();
   const values: number[] = [];
   for (let hits = 1; ; hits++) {

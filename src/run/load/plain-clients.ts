@@ -1,7 +1,7 @@
 import type { ClientRequest } from '../../pod/observer/observer-protocol.ts';
 import type { Expectation } from '../../topology/topology.ts';
+import type { TopologyContext } from '../context.ts';
 import { dataPort, type ServicePort, serversIn } from '../setup/servers/redis-service.ts';
-import type { ObservedStage } from '../stage.ts';
 
 /**
  * Clients that know only one address: a Service that leads to the master, or a proxy. Each address
@@ -10,7 +10,7 @@ import type { ObservedStage } from '../stage.ts';
  * master.
  */
 export function plainClients(
-  { setup, topology, runId }: Pick<ObservedStage, 'setup' | 'topology' | 'runId'>,
+  { setup, topology, runId }: Pick<TopologyContext, 'setup' | 'topology' | 'runId'>,
   { masterServices = new Map(), shards, sentinels = [] }: Expectation,
   proxy: ServicePort | null,
 ): readonly ClientRequest[] {

@@ -1,6 +1,6 @@
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { readCommand } from '../../redis/counter.ts';
-import type { ObservedStage } from '../stage.ts';
+import type { TopologyContext } from '../context.ts';
 
 /** A server with more keys than this is not searched; the user has to name the key that counts. */
 const mostKeys = 5000;
@@ -29,7 +29,7 @@ export async function readCounters({
   topology,
   recorder,
   observer,
-}: Pick<ObservedStage, 'topology' | 'recorder' | 'observer'>): Promise<Counters | null> {
+}: Pick<TopologyContext, 'topology' | 'recorder' | 'observer'>): Promise<Counters | null> {
   const counters = new Map<string, number>();
   for (const { view } of topology.owners(recorder.world)) {
     const keyspace = await observer.ask(view.address, ['INFO', 'keyspace']);

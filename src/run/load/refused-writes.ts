@@ -1,5 +1,5 @@
 import type { WritesRefusedEvent } from '../../model/event/counter.ts';
-import { type ObservedStage, SetupBroken } from '../stage.ts';
+import { SetupBroken, type TopologyContext } from '../context.ts';
 
 /** The errors with which a master refuses every write, whoever sends it. */
 const refusals: readonly WritesRefusedEvent['error'][] = ['OOM', 'MISCONF', 'NOREPLICAS'];
@@ -12,13 +12,13 @@ const pauseMs = 300;
  * changes nothing (SETRANGE with an empty value).
  * @throws SetupBroken when a master refuses it every time
  */
-export async function throwIfWritesRefused(stage: ObservedStage): Promise<void> {
-  const { topology, recorder, runId, signal } = stage;
+export async function throwIfWritesRefused(context: TopologyContext): Promise<void> {
+  const { topology, recorder, runId, signal } = context;
   if (signal.aborted) return;
   const keys = topology
     .shards(recorder.world)
     .map(({ name }) => topology.keyFor(`rkc:${runId}:canary:`, name));
-  const refused = (await Promise.all(keys.map((key) => refusalOf(stage, key)))).filter(
+  const refused = (await Promise.all(keys.map((key) => refusalOf(context, key)))).filter(
     (event) => event !== null,
   );
   for (const event of refused) recorder.record(event);
@@ -27,7 +27,7 @@ export async function throwIfWritesRefused(stage: ObservedStage): Promise<void> 
 }
 
 async function refusalOf(
-  { topology, recorder, observer, clock, signal }: ObservedStage,
+  { topology, recorder, observer, clock, signal }: TopologyContext,
   key: string,
 ): Promise<WritesRefusedEvent | null> {
   for (let attempt = 1; ; attempt++) {

@@ -1,5 +1,5 @@
 import { numberOn } from '../../workload/http-answer.ts';
-import type { ObservedStage } from '../stage.ts';
+import type { TopologyContext } from '../context.ts';
 import { readNumber } from './counter-keys.ts';
 import { getPage } from './page-answer.ts';
 import type { PageCounter, PageNumber, Standing } from './page-key.ts';
@@ -16,19 +16,19 @@ const strangers = 3;
  * visit, and also when no other key has the rest, because then the checks must find where it went.
  */
 export async function spreadCounter(
-  stage: ObservedStage,
+  context: TopologyContext,
   page: PageNumber,
   { key, master }: PageCounter,
 ): Promise<Standing | null> {
-  const read = async () => (await readNumber(stage, key, master)) ?? 0;
+  const read = async () => (await readNumber(context, key, master)) ?? 0;
   const first = await read();
-  const served = await visit(stage, page);
+  const served = await visit(context, page);
   if ((await read()) - first >= served) return null;
 
-  const before = await readCounters(stage);
+  const before = await readCounters(context);
   if (before === null) return null;
-  const visits = await visit(stage, page);
-  const shares = [...((await readCounters(stage)) ?? [])]
+  const visits = await visit(context, page);
+  const shares = [...((await readCounters(context)) ?? [])]
     .map(([name, value]) => ({ name, grown: value - (before.get(name) ?? 0) }))
     .filter(({ grown }) => grown > 0 && grown < visits);
   const sum = shares.reduce((all, { grown }) => all + grown, 0);
@@ -40,7 +40,7 @@ export async function spreadCounter(
 }
 
 /** How many visitors saw a number. Each has a connection of their own, or one pod would serve all. */
-async function visit({ signal }: ObservedStage, page: PageNumber): Promise<number> {
+async function visit({ signal }: TopologyContext, page: PageNumber): Promise<number> {
   const site = { origin: page.origin, headers: { ...page.headers, connection: 'close' } };
   let served = 0;
   for (let visitor = 0; visitor < visitors; visitor++) {

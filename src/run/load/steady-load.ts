@@ -1,10 +1,10 @@
-import { plantCanaries, readInitials } from '../evidence/audit.ts';
-import { steady } from '../setup/start/settle.ts';
-import { type ObservedStage, TooLittleLoad } from '../stage.ts';
+import { InsufficientLoad, type TopologyContext } from '../context.ts';
+import { readInitialCounters, writeCanaries } from '../evidence/audit.ts';
+import { awaitSteadyPods } from '../setup/start/settle.ts';
 import type { Page } from './find-page.ts';
 import type { RunKeys } from './keys.ts';
-import { enoughBefore, type RunLoad, startLoad } from './load.ts';
-import { entrustOwnKeys } from './own-keys.ts';
+import { awaitBaselineLoad, type RunLoad, startLoad } from './load.ts';
+import { armKeyCleanup } from './own-keys.ts';
 import { throwIfWritesRefused } from './refused-writes.ts';
 
 /**
@@ -12,22 +12,22 @@ import { throwIfWritesRefused } from './refused-writes.ts';
  * every key has enough requests and every pod is steady.
  */
 export async function steadyLoad(
-  stage: ObservedStage,
+  context: TopologyContext,
   keys: RunKeys,
   page: Page,
 ): Promise<RunLoad> {
-  await entrustOwnKeys(stage, keys);
-  await stage.observer.setProbes(keys.probes);
-  await stage.observer.setClients(keys.clients);
-  await plantCanaries(stage, keys);
-  await readInitials(stage, keys);
-  const load = await startLoad(stage, keys, page);
+  await armKeyCleanup(context, keys);
+  await context.observer.setProbes(keys.probes);
+  await context.observer.setClients(keys.clients);
+  await writeCanaries(context, keys);
+  await readInitialCounters(context, keys);
+  const load = await startLoad(context, keys, page);
   try {
-    await enoughBefore(stage, load);
-    await steady(stage);
+    await awaitBaselineLoad(context, load);
+    await awaitSteadyPods(context);
   } catch (error) {
     await load.drain();
-    if (error instanceof TooLittleLoad) await throwIfWritesRefused(stage);
+    if (error instanceof InsufficientLoad) await throwIfWritesRefused(context);
     throw error;
   }
   return load;

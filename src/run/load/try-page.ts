@@ -3,7 +3,7 @@ import { numberOn } from '../../workload/http-answer.ts';
 import { countingNumbers } from '../../workload/page-number.ts';
 import { throwIfTooSlow, UserPattern } from '../../workload/page-pattern.ts';
 import { pageRequest } from '../../workload/page-request.ts';
-import type { ObservedStage } from '../stage.ts';
+import type { TopologyContext } from '../context.ts';
 import { expiresInMs } from './counter-keys.ts';
 import { getPage, type Site, shortText } from './page-answer.ts';
 import { keyOfPage, type PageCounter, raiseApart, type Standing } from './page-key.ts';
@@ -33,12 +33,12 @@ const looks = 5;
 
 /** Requests one page and finds its number and key, each as the plan names it or by trying. */
 export async function tryPage(
-  stage: ObservedStage,
+  context: TopologyContext,
   site: Site,
   wanted: string,
 ): Promise<CountingPage | Failure> {
   const isAsked = pageRequest(wanted).method === 'GET';
-  const first = await getPage(site, wanted, stage.signal);
+  const first = await getPage(site, wanted, context.signal);
   if (first.kind !== 'page') {
     const { what, kind } = first;
     const isLasting = kind === 'no-page';
@@ -58,25 +58,25 @@ export async function tryPage(
       ? { leads: leadsOf(body, { origin: site.origin, path, host: site.headers.host }) }
       : {}),
   });
-  const patterns = await patternsOf(stage, { ...site, path }, body);
+  const patterns = await patternsOf(context, { ...site, path }, body);
   if ('why' in patterns) return failed(patterns);
   const whys: Standing[] = [];
   for (const pattern of patterns) {
     const page = { ...site, path, pattern };
-    const key = await keyOfPage(stage, page);
+    const key = await keyOfPage(context, page);
     throwIfTooSlow(pattern);
     if ('why' in key) {
       whys.push(key);
       continue;
     }
-    const mayRaise = !stage.plan.setup.existing || patterns.length > 1;
-    const raised = mayRaise ? await raiseApart(stage, page, [key.key]) : null;
+    const mayRaise = !context.plan.setup.existing || patterns.length > 1;
+    const raised = mayRaise ? await raiseApart(context, page, [key.key]) : null;
     if (patterns.length > 1 && raised?.keys.length === 0) continue;
-    const spread = await spreadCounter(stage, page, key);
+    const spread = await spreadCounter(context, page, key);
     throwIfTooSlow(pattern);
     if (spread !== null) return failed(spread);
     if (raised === null || (raised.seen.grown && raised.seen.value >= key.shown)) {
-      return lasting(stage, page, key);
+      return lasting(context, page, key);
     }
     const why = `shows the number ${key.shown}, but a higher one not in full (as in 99+ or 1.2K)`;
     return failed({ why });
@@ -91,13 +91,13 @@ export async function tryPage(
 
 /** A page whose counter does not begin anew during the run. */
 async function lasting(
-  stage: ObservedStage,
+  context: TopologyContext,
   found: Site & Pick<CountingPage, 'path' | 'pattern'>,
   counter: PageCounter,
 ): Promise<CountingPage | Failure> {
   const page = { ...found, ...counter };
   const { path, key } = page;
-  const endsMs = await expiresInMs(stage, page, () => getPage(page, path, stage.signal));
+  const endsMs = await expiresInMs(context, page, () => getPage(page, path, context.signal));
   if (endsMs === null || endsMs >= mustLastMs) return page;
   const why = `counts under ${key}, which expires in ${formatMs(endsMs)}: a counter that starts again looks like lost writes`;
   return { why: `at ${path} ${why}`, lasting: true };
@@ -111,12 +111,12 @@ const mustLastMs = 600_000;
  * one for each number that grew. Otherwise the reason why there is none.
  */
 async function patternsOf(
-  stage: ObservedStage,
+  context: TopologyContext,
   page: Site & { readonly path: string },
   body: string,
 ): Promise<readonly RegExp[] | Standing> {
-  const given = stage.plan.load.pattern;
-  const pattern = given === null ? stage.setup.app.pattern : new UserPattern(given);
+  const given = context.plan.load.pattern;
+  const pattern = given === null ? context.setup.app.pattern : new UserPattern(given);
   if (numberOn(body, pattern) !== null) return [pattern];
   throwIfTooSlow(pattern);
   const shown = `shows ${shortText(body)}`;
@@ -126,7 +126,7 @@ async function patternsOf(
   }
   const bodies = [body];
   for (let look = 1; look < looks; look++) {
-    const answer = await getPage(page, page.path, stage.signal);
+    const answer = await getPage(page, page.path, context.signal);
     if (answer.kind === 'page') bodies.push(answer.body);
     if (answer.kind === 'no-page') return { why: `${shown}, and then ${answer.what}` };
   }
@@ -135,9 +135,9 @@ async function patternsOf(
     return { why: `${shown}, where no number grows with the hits`, stands: true };
   }
   const patterns = numbers.map((number) => number.pattern);
-  stage.progress.say(`the number on the page: ${patterns.join(' or ')}`);
+  context.progress.say(`the number on the page: ${patterns.join(' or ')}`);
   // Where no key may be raised, nobody can tell equal numbers apart.
   const areEqual = new Set(numbers.map(({ values }) => values.join())).size === 1;
-  const tried = stage.plan.setup.existing && areEqual ? patterns.slice(0, 1) : patterns;
+  const tried = context.plan.setup.existing && areEqual ? patterns.slice(0, 1) : patterns;
   return tried.map((text) => new RegExp(text));
 }

@@ -8,16 +8,16 @@ import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { isShipped, type Plan } from '../../model/plan.ts';
 import { ownPattern } from '../../workload/http-target.ts';
-import { refuseUnfit, withoutIdleHolds } from '../fault/fault-needs.ts';
+import { refuseUnsuitableFault, withoutUnsupportedHolds } from '../fault/fault-needs.ts';
 import { operatorsIn } from '../find/operators.ts';
 import { newAccess } from './harness/access.ts';
-import { besideTheirs } from './harness/beside.ts';
 import { credentialsOf } from './harness/credentials.ts';
+import { renamedForExisting } from './harness/existing-names.ts';
 import { mayExpose, shippedExposure, withLoadBalancerSettings } from './harness/exposure.ts';
-import { loadEntry, theirAppService } from './harness/load-entry.ts';
+import { loadEntry, userAppService } from './harness/load-entry.ts';
+import { harnessNetworkPolicies } from './harness/network-policies.ts';
 import { harnessObjects } from './harness/objects.ts';
 import { ownAppObjects } from './harness/own-app.ts';
-import { throughPolicies } from './harness/through-policies.ts';
 import { withMountedCa } from './servers/mounted-tls.ts';
 import { marked } from './servers/part.ts';
 import { requireAccess } from './servers/server-access.ts';
@@ -52,7 +52,7 @@ export async function prepareSetup(
   const servers = serverWorkloads(theirs, setup.selector, operators, setup);
   const { redis, sentinels, partIn } = servers;
   if (redis.length === 0) throw noServers(setup, existing ? namespace : null);
-  withoutIdleHolds(plan, redis); // what cannot be is said before anything is made
+  withoutUnsupportedHolds(plan, redis); // what cannot be is said before anything is made
   if (!shipped) requireAccess(theirs, redis, setup);
   const credentials = await credentialsOf(withMountedCa(setup, theirs, redis), theirs);
   const besideServers =
@@ -70,15 +70,15 @@ export async function prepareSetup(
     const part = partIn(object);
     return part === null ? object : marked([object], part);
   });
-  const doors = existing && forwarded ? [] : throughPolicies(theirs, app.admitted);
+  const doors = existing && forwarded ? [] : harnessNetworkPolicies(theirs, app.admitted);
   // An existing set-up stays as it is, and its objects may have the same names as ours.
   const { objects, used } = mapImages(
     existing
-      ? [...besideTheirs(ours, app.entry[0] ?? null, runId), ...doors]
+      ? [...renamedForExisting(ours, app.entry[0] ?? null, runId), ...doors]
       : [...told, ...ours, ...doors],
     setup.images,
   );
-  refuseUnfit(plan, asMapped(redis, objects), operators);
+  refuseUnsuitableFault(plan, asMapped(redis, objects), operators);
   const applied = addRunLabels(shipped ? objects.map(withServerProgram) : objects, {
     runId,
     namespace,
@@ -143,7 +143,7 @@ function appUnderLoad(
   theirs: readonly KubeObject[],
 ): AppUnderLoad {
   const service = load.service ?? defaultAppService;
-  const theirApp = theirAppService(theirs, service, load);
+  const theirApp = userAppService(theirs, service, load);
   if (theirApp !== null && (load.through ?? load.waitReplicas ?? load.pods) !== undefined) {
     throw new UsageError(
       `--through, --wait-replicas and --load-pods are about our own app, and the load goes to yours (Service ${service}); set it there`,

@@ -141,7 +141,7 @@ export function readJournal(path: string): FoundJournal {
 }
 
 /** Marks undos in another run's journal as done; removes the file with the last one. */
-export function strikeOut(journal: FoundJournal, ids: ReadonlySet<string>): void {
+export function markUndone(journal: FoundJournal, ids: ReadonlySet<string>): void {
   if (journal.pending.every((entry) => ids.has(entry.id))) {
     rmSync(journal.path, { force: true });
     return;

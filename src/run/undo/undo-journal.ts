@@ -1,7 +1,7 @@
 import { describeError } from '../../model/errors.ts';
 import type { Undo } from '../../provider/provider.ts';
-import { type FoundJournal, strikeOut } from './journal.ts';
-import { carryOut } from './undo.ts';
+import { type FoundJournal, markUndone } from './journal.ts';
+import { executeUndo } from './undo.ts';
 
 interface UndoOutcome {
   /** Undos that were carried out, or whose object was already gone. */
@@ -34,7 +34,7 @@ export async function undoJournal(
         continue;
       }
       try {
-        await carryOut(undo, signal);
+        await executeUndo(undo, signal);
         undone.push(undo);
         settled.add(id);
       } catch (error) {
@@ -43,7 +43,7 @@ export async function undoJournal(
       }
     }
   } finally {
-    strikeOut(journal, settled);
+    markUndone(journal, settled);
   }
   return { undone, kept, failed };
 }

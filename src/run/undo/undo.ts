@@ -20,7 +20,7 @@ const handlers: Readonly<Record<string, () => Promise<UndoHandler>>> = {
 };
 
 /** Carries out one undo from the journal. If its object is already gone, it is done. */
-export async function carryOut(undo: Undo, signal: AbortSignal): Promise<void> {
+export async function executeUndo(undo: Undo, signal: AbortSignal): Promise<void> {
   const load = handlers[undo.kind];
   if (!load) {
     throw new InfrastructureError(

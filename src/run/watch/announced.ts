@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import type { ObservedStage } from '../stage.ts';
+import type { TopologyContext } from '../context.ts';
 
 /** How often an address that is still not the pod's own is tried again, ms. */
 const againMs = 2000;
@@ -10,8 +10,8 @@ const againMs = 2000;
  * stale address is answered by nobody or by another server, an announced host name or load balancer
  * by the pod itself. Goes on until it is disposed of.
  */
-export function dialAnnounced(stage: ObservedStage): Disposable {
-  const { recorder, observer, clock, signal, topology } = stage;
+export function dialAnnounced(context: TopologyContext): Disposable {
+  const { recorder, observer, clock, signal, topology } = context;
   const closing = new AbortController();
   const until = AbortSignal.any([signal, closing.signal]);
   const dialling = new Set<string>();

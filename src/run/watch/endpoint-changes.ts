@@ -1,7 +1,7 @@
 import type { KubeObject } from '../../model/kube-object.ts';
 import { livePods } from '../../topology/state.ts';
+import type { RunContext } from '../context.ts';
 import { roleServices, servicesByRuntimeLabel } from '../setup/servers/role-services.ts';
-import type { Stage } from '../stage.ts';
 
 /**
  * Returns a function that takes each list of EndpointSlices and records for which Services the
@@ -10,7 +10,7 @@ import type { Stage } from '../stage.ts';
 export function endpointChanges({
   recorder,
   setup,
-}: Pick<Stage, 'recorder' | 'setup'>): (slices: readonly KubeObject[]) => void {
+}: Pick<RunContext, 'recorder' | 'setup'>): (slices: readonly KubeObject[]) => void {
   const byRole = new Set(roleServices(setup.objects, setup.selector));
   const known = new Map<string, string>();
   return (slices) => {

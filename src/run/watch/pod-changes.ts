@@ -1,8 +1,8 @@
 import { podState } from '../../kube/pod-state.ts';
 import type { PodEvent } from '../../model/event/kube.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
+import type { RunContext } from '../context.ts';
 import { partOfPod } from '../setup/servers/part.ts';
-import type { Stage } from '../stage.ts';
 
 /** Records what changed about the pods from one list to the next. */
 export interface PodChanges {
@@ -11,7 +11,10 @@ export interface PodChanges {
   turns(): readonly { readonly uid: string; readonly turn: number }[];
 }
 
-export function podChanges({ recorder, setup }: Pick<Stage, 'recorder' | 'setup'>): PodChanges {
+export function podChanges({
+  recorder,
+  setup,
+}: Pick<RunContext, 'recorder' | 'setup'>): PodChanges {
   /** The last state of each present pod, as text to compare with. */
   const known = new Map<string, { readonly name: string; readonly text: string }>();
   const turns = new Map<string, number>();

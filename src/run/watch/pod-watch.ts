@@ -1,6 +1,6 @@
 import { describeError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
-import type { Stage } from '../stage.ts';
+import type { RunContext } from '../context.ts';
 import { endpointChanges } from './endpoint-changes.ts';
 import { podChanges } from './pod-changes.ts';
 
@@ -19,12 +19,12 @@ const proofEveryUs = 1_000_000;
  * Polls pods and endpoints and records what changed. It lists them again and again instead of
  * watching, because a watch that ended silently would look like an outage.
  */
-export function startPodWatch(stage: Stage): PodWatch {
-  const { provider, recorder, clock, signal } = stage;
+export function startPodWatch(context: RunContext): PodWatch {
+  const { provider, recorder, clock, signal } = context;
   const closing = new AbortController();
   const until = AbortSignal.any([signal, closing.signal]);
-  const changes = podChanges(stage);
-  const recordEndpoints = endpointChanges(stage);
+  const changes = podChanges(context);
+  const recordEndpoints = endpointChanges(context);
   let provenUs = Number.NEGATIVE_INFINITY;
   /** The latest lists. A provider that returns the same arrays again says that nothing changed. */
   let pods: readonly KubeObject[] = [];

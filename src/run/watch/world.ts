@@ -2,7 +2,7 @@ import type { FaultTarget } from '../../model/fault.ts';
 import { type PodState, workloadOf } from '../../model/pod.ts';
 import { authorityOf } from '../../redis/address.ts';
 import { livePods, liveServerPods, type WorldState } from '../../topology/state.ts';
-import type { Stage } from '../stage.ts';
+import type { RunContext } from '../context.ts';
 
 /** The pods of one part, including terminating ones. */
 export function podsOf(world: WorldState, part: 'redis' | 'others'): readonly PodState[] {
@@ -23,22 +23,22 @@ export interface RedisServer {
 }
 
 /** Where servers are found: what is known of the pods, and their ports. */
-export interface Seen {
+export interface ServerSource {
   readonly recorder: { readonly world: WorldState };
-  readonly setup: Pick<Stage['setup'], 'redisPorts' | 'sentinelPorts'>;
+  readonly setup: Pick<RunContext['setup'], 'redisPorts' | 'sentinelPorts'>;
 }
 
 /** The live Redis pods that have an address, by name. */
-export function redisServers(stage: Seen): readonly RedisServer[] {
-  return livePods(stage.recorder.world).flatMap((pod) => {
-    const server = serverOf(pod, stage.setup.redisPorts);
+export function redisServers(context: ServerSource): readonly RedisServer[] {
+  return livePods(context.recorder.world).flatMap((pod) => {
+    const server = serverOf(pod, context.setup.redisPorts);
     return server === null ? [] : [server];
   });
 }
 
 /** The data server in a fault's target; null when the pod is gone or has no address yet. */
 export function serverIn(
-  { recorder, setup }: Pick<Stage, 'recorder' | 'setup'>,
+  { recorder, setup }: Pick<RunContext, 'recorder' | 'setup'>,
   { uid }: Pick<FaultTarget, 'uid'>,
 ): RedisServer | null {
   const pod = recorder.world.pods.get(uid)?.pod;
@@ -54,8 +54,10 @@ export function serverOf(pod: PodState, ports: ReadonlyMap<string, number>): Red
 }
 
 /** The live Sentinels that have an address, each with its id among the servers; by pod. */
-export function sentinelServers(stage: Seen): readonly RedisServer[] {
-  return liveServerPods(stage.recorder.world).flatMap((pod) => sentinelOf(pod, stage.setup) ?? []);
+export function sentinelServers(context: ServerSource): readonly RedisServer[] {
+  return liveServerPods(context.recorder.world).flatMap(
+    (pod) => sentinelOf(pod, context.setup) ?? [],
+  );
 }
 
 /**
@@ -64,7 +66,7 @@ export function sentinelServers(stage: Seen): readonly RedisServer[] {
  */
 export function sentinelOf(
   pod: PodState,
-  { sentinelPorts }: Pick<Stage['setup'], 'sentinelPorts'>,
+  { sentinelPorts }: Pick<RunContext['setup'], 'sentinelPorts'>,
 ): RedisServer | null {
   const found = serverOf(pod, sentinelPorts);
   return found === null ? null : { ...found, uid: `${pod.uid}/${found.container}` };

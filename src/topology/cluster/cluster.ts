@@ -1,7 +1,7 @@
 import type { SnapshotEvent } from '../../model/event/fault.ts';
 import { type FaultTarget, masteredShard } from '../../model/fault.ts';
 import type { NodeView } from '../../model/view.ts';
-import type { Wrong } from '../../model/wrong.ts';
+import type { Violation } from '../../model/violation.ts';
 import { keyOfCounter } from '../../redis/counter.ts';
 import { keyForRange, keySlot, slotCount } from '../../redis/slot.ts';
 import {
@@ -14,7 +14,7 @@ import {
   stableMs,
 } from '../../rules/prediction.ts';
 import { livePods, type WorldState } from '../state.ts';
-import type { Formed, Looked, Settings, Timing, Topology } from '../topology.ts';
+import type { FaultObservation, Formed, Settings, Timing, Topology } from '../topology.ts';
 import { foreignAddresses } from './announced.ts';
 import { clusterChecks } from './checks.ts';
 import { disksUnread, withAddressNote, withDisk, withHostNameNote } from './disk.ts';
@@ -29,16 +29,16 @@ import {
   slotMasters,
   slotOwner,
 } from './owner.ts';
-import { listed } from './sight.ts';
 import { contains, formatRanges, overlap, parseRanges, rangesOf, sizeOf } from './slot-ranges.ts';
+import { listed } from './snapshot.ts';
 
 /** Redis Cluster: shards are ranges of hash slots, and the servers elect new masters themselves. */
 export const clusterTopology: Topology = {
   names: ['cluster', 'cluster-auth', 'cluster-dns', 'cluster-tls'],
-  called: 'cluster',
+  displayName: 'cluster',
   failovers: 1,
   checks: clusterChecks,
-  standing: ['ip-rewrite', 'topology-converged', 'slots-covered', 'replication-restored'],
+  assertOnlyChecks: ['ip-rewrite', 'topology-converged', 'slots-covered', 'replication-restored'],
 
   recognise: (world) =>
     [...world.views.values()].some(({ server }) => server?.clusterEnabled === true),
@@ -47,7 +47,7 @@ export const clusterTopology: Topology = {
     [...world.views.values()].some(({ server }) =>
       server?.nodes.some(({ masterId }) => masterId !== null),
     ),
-  lacking,
+  unmetPreconditions: lacking,
   expect: expectationOf,
   violations,
   shards: shardsOf,
@@ -78,8 +78,8 @@ export const clusterTopology: Topology = {
     return `${server?.replication.role ?? 'unknown'}${slots.length > 0 ? ` of ${slots.join(' ')}` : ''}`;
   },
   contradiction,
-  named: () => null,
-  moment({ server }, { nodeId }) {
+  namedMaster: () => null,
+  failureState({ server }, { nodeId }) {
     const line = server?.nodes.find(({ id }) => id === nodeId);
     if (!line || server?.myId === nodeId) return null;
     if (line.flags.includes('fail')) return 'failed';
@@ -104,7 +104,7 @@ export const clusterTopology: Topology = {
       name,
       address: world.views.get(uid)?.address ?? null,
     })),
-  told: (events, world, uids) => {
+  readSettings: (events, world, uids) => {
     const said = events.filter(
       (event): event is SnapshotEvent & { readonly atUs: number } =>
         event.kind === 'snapshot' && event.nodeTimeoutMs !== null,
@@ -120,11 +120,16 @@ export const clusterTopology: Topology = {
   timing,
   defaults: { silenceMs: defaultNodeTimeoutMs, known: false },
 
-  refine: (finding, looked, snapshots) =>
+  refine: (finding, observation, snapshots) =>
     finding.id === 'ip-rewrite'
-      ? withDisk(looked, snapshots, withHostNameNote(looked, withAddressNote(looked, finding)))
+      ? withDisk(
+          observation,
+          snapshots,
+          withHostNameNote(observation, withAddressNote(observation, finding)),
+        )
       : finding,
-  unread: (id, looked, snapshots) => (id === 'ip-rewrite' ? disksUnread(looked, snapshots) : []),
+  missingEvidence: (id, observation, snapshots) =>
+    id === 'ip-rewrite' ? disksUnread(observation, snapshots) : [],
 };
 
 function formed(world: WorldState): Formed {
@@ -138,7 +143,7 @@ function formed(world: WorldState): Formed {
   };
 }
 
-function lacking(world: WorldState): readonly Wrong[] {
+function lacking(world: WorldState): readonly Violation[] {
   const { ids, shards } = expectationOf(world);
   if (shards.length === 0) return [{ kind: 'no-slots-owned' }];
   const names = new Map([...ids].map(([pod, id]) => [id, pod]));
@@ -172,7 +177,7 @@ function contradiction({ pod, server }: NodeView, target: FaultTarget): string |
  * persists any.
  */
 function storage(
-  { after }: Looked,
+  { after }: FaultObservation,
   { pod, nodeId }: FaultTarget,
   before: SnapshotEvent | null,
 ): 'yes' | 'no' | 'unknown' {

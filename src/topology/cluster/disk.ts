@@ -2,10 +2,10 @@ import type { SnapshotEvent } from '../../model/event/fault.ts';
 import type { Finding } from '../../model/finding.ts';
 import { livePods } from '../state.ts';
 import { successorOf } from '../successor.ts';
-import type { Looked } from '../topology.ts';
+import type { FaultObservation } from '../topology.ts';
 import { givesHostNames, staleBehindNames } from './host-names.ts';
 import { isNode, nodeIdOf } from './owner.ts';
-import { look } from './sight.ts';
+import { clusterSnapshot } from './snapshot.ts';
 
 /**
  * Adds what nodes.conf says to `ip-rewrite`. Where `cluster-announce-ip` is not set, the pod's own
@@ -15,7 +15,7 @@ import { look } from './sight.ts';
  * which is only worth a note.
  */
 export function withDisk(
-  fault: Looked,
+  fault: FaultObservation,
   snapshots: readonly SnapshotEvent[],
   finding: Finding,
 ): Finding {
@@ -46,7 +46,7 @@ const nodes = { isTarget: isNode, identityOf: nodeIdOf };
 /**
  * Adds a note when the new pod got the old pod's address, because then the rewrite was not tested.
  */
-export function withAddressNote(fault: Looked, finding: Finding): Finding {
+export function withAddressNote(fault: FaultObservation, finding: Finding): Finding {
   if (finding.verdict !== 'pass') return finding;
   const same = livePods(fault.after).find((pod) =>
     fault.targets.some(
@@ -65,9 +65,9 @@ export function withAddressNote(fault: Looked, finding: Finding): Finding {
 }
 
 /** Adds a note when clients get host names and an address next to them is stale. */
-export function withHostNameNote(fault: Looked, finding: Finding): Finding {
+export function withHostNameNote(fault: FaultObservation, finding: Finding): Finding {
   if (finding.verdict !== 'pass') return finding;
-  const stale = staleBehindNames(look(fault.after, fault.expectation));
+  const stale = staleBehindNames(clusterSnapshot(fault.after, fault.expectation));
   if (stale.length === 0) return finding;
   const more = stale.length > 1 ? ` (and ${stale.length - 1} more)` : '';
   const note = `clients get host names, which lead to the right pods, but ${stale[0]}${more}, which is stale: clients that read addresses there are misled`;
@@ -79,7 +79,10 @@ export function withHostNameNote(fault: Looked, finding: Finding): Finding {
 }
 
 /** Pods whose nodes.conf nobody has read although it would have decided the check. */
-export function disksUnread(fault: Looked, snapshots: readonly SnapshotEvent[]): readonly string[] {
+export function disksUnread(
+  fault: FaultObservation,
+  snapshots: readonly SnapshotEvent[],
+): readonly string[] {
   const read = snapshots.filter(({ stage, faultId }) => stage === 'after' && faultId === fault.id);
   return livePods(fault.after).flatMap(({ name, uid, ips }) => {
     const server = fault.after.views.get(uid)?.server;

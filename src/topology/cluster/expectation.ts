@@ -2,20 +2,20 @@ import type { WorldState } from '../state.ts';
 import { ownerText } from '../successor.ts';
 import type { Expectation, Shard } from '../topology.ts';
 import { countInSync } from './replication.ts';
-import { look } from './sight.ts';
 import { parseRanges, shardName } from './slot-ranges.ts';
+import { clusterSnapshot } from './snapshot.ts';
 
 /** Taken right before a fault, when the set-up is known to be green. */
 export function expectationOf(world: WorldState): Expectation {
-  const sight = look(world, null);
+  const snapshot = clusterSnapshot(world, null);
   const ids = new Map<string, string>();
   const owners = new Map<string, string>();
-  for (const { pod, id } of sight.seen) {
+  for (const { pod, id } of snapshot.seen) {
     if (id) ids.set(pod.name, id);
     const owner = ownerText(pod);
     if (owner !== null) owners.set(pod.name, owner);
   }
-  return { ids, owners, nodeCount: sight.live.length, shards: shardsOf(world) };
+  return { ids, owners, nodeCount: snapshot.live.length, shards: shardsOf(world) };
 }
 
 /**
@@ -23,14 +23,14 @@ export function expectationOf(world: WorldState): Expectation {
  * count.
  */
 export function shardsOf(world: WorldState): readonly Shard[] {
-  const sight = look(world, null);
-  const inSync = countInSync(sight);
+  const snapshot = clusterSnapshot(world, null);
+  const inSync = countInSync(snapshot);
   const shards: (Shard & { readonly first: number })[] = [];
-  for (const { id, myself } of sight.seen) {
+  for (const { id, myself } of snapshot.seen) {
     if (!id || !myself?.flags.includes('master')) continue;
     const slots = parseRanges(myself.slots);
     if (slots.length === 0) continue;
-    const replicas = sight.seen.filter((other) => other.myself?.masterId === id);
+    const replicas = snapshot.seen.filter((other) => other.myself?.masterId === id);
     shards.push({
       name: shardName(slots),
       first: slots[0]?.from ?? 0,

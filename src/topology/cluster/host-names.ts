@@ -1,5 +1,5 @@
 import type { ServerView } from '../../model/view.ts';
-import { lineAddress, type Sight } from './sight.ts';
+import { type ClusterSnapshot, lineAddress } from './snapshot.ts';
 
 /** A DNS name: neither an IP address, nor a placeholder, nor Redis's `?`. */
 const hostName = /^(?=.*[a-z])[a-z0-9]([a-z0-9._-]*[a-z0-9])?$/i;
@@ -19,11 +19,11 @@ export function givesHostNames(server: ServerView): boolean {
  * For pods whose clients get host names: own addresses in CLUSTER NODES that lead to nobody or to
  * another pod. Only clients that read CLUSTER NODES see them.
  */
-export function staleBehindNames(sight: Sight): readonly string[] {
-  return sight.seen.flatMap(({ pod, server, myself }) => {
+export function staleBehindNames(snapshot: ClusterSnapshot): readonly string[] {
+  return snapshot.seen.flatMap(({ pod, server, myself }) => {
     if (!myself || !givesHostNames(server)) return [];
     const own = lineAddress(myself);
-    return sight.addressesOf.get(pod.name)?.has(own)
+    return snapshot.addressesOf.get(pod.name)?.has(own)
       ? []
       : [`${pod.name} lists itself at ${own} in CLUSTER NODES`];
   });

@@ -1,13 +1,20 @@
 import type { ServerView, SlotRange } from '../../model/view.ts';
-import type { ClusterWrong } from '../../model/wrong.ts';
+import type { ClusterViolation } from '../../model/violation.ts';
 import { presenceViolations } from '../presence.ts';
-import type { Violation, WorldState } from '../state.ts';
+import type { CheckViolation, WorldState } from '../state.ts';
 import type { Expectation } from '../topology.ts';
 import { givesHostNames } from './host-names.ts';
 import { agreementViolations, identityViolations, peerViolations } from './membership.ts';
 import { replicationViolations } from './replication.ts';
-import { lineAddress, look, mayBeUnseen, named, rightOf, type Sight } from './sight.ts';
 import { formatRanges, overlap, parseRanges, rangesOf, uncovered } from './slot-ranges.ts';
+import {
+  type ClusterSnapshot,
+  clusterSnapshot,
+  lineAddress,
+  mayBeUnseen,
+  named,
+  validAddressesOf,
+} from './snapshot.ts';
 
 /**
  * Checks at one instant, over all live Redis pods, the invariants that told every broken Redis
@@ -15,17 +22,17 @@ import { formatRanges, overlap, parseRanges, rangesOf, uncovered } from './slot-
  * empty result means all green; but a single check is proven only when there is no `RDY`, `UNSEEN`
  * or `UNKNOWN` either, because only then was every pod asked.
  */
-export function violations(world: WorldState, expectation: Expectation): Violation[] {
-  const sight = look(world, expectation);
+export function violations(world: WorldState, expectation: Expectation): CheckViolation[] {
+  const snapshot = clusterSnapshot(world, expectation);
   return [
-    ...presenceViolations(sight, expectation),
-    ...ownAddressViolations(sight),
-    ...clientAddressViolations(sight),
-    ...identityViolations(sight, expectation),
-    ...peerViolations(sight),
-    ...agreementViolations(sight),
-    ...coverageViolations(sight),
-    ...replicationViolations(sight, expectation),
+    ...presenceViolations(snapshot, expectation),
+    ...ownAddressViolations(snapshot),
+    ...clientAddressViolations(snapshot),
+    ...identityViolations(snapshot, expectation),
+    ...peerViolations(snapshot),
+    ...agreementViolations(snapshot),
+    ...coverageViolations(snapshot),
+    ...replicationViolations(snapshot, expectation),
   ];
 }
 
@@ -33,12 +40,12 @@ export function violations(world: WorldState, expectation: Expectation): Violati
  * SELF: every pod's own address, as the pod gives it, leads to that pod. Where clients get host
  * names, only those count (see CS), and a stale address next to them is just worth a note.
  */
-function ownAddressViolations(sight: Sight): Violation[] {
-  return sight.seen.flatMap(({ pod, server, myself }) => {
-    const right = sight.addressesOf.get(pod.name);
+function ownAddressViolations(snapshot: ClusterSnapshot): CheckViolation[] {
+  return snapshot.seen.flatMap(({ pod, server, myself }) => {
+    const right = snapshot.addressesOf.get(pod.name);
     const own = myself ? lineAddress(myself) : null;
     if (own !== null && (right?.has(own) || givesHostNames(server))) return [];
-    const wrong: ClusterWrong =
+    const wrong: ClusterViolation =
       own === null
         ? { kind: 'no-own-line', pod: pod.name }
         : { kind: 'own-address', pod: pod.name, own, right: [...(right ?? [])] };
@@ -47,22 +54,22 @@ function ownAddressViolations(sight: Sight): Violation[] {
 }
 
 /** CS: what clients are told. CLUSTER SLOTS on every pod names only live (id, address) pairs. */
-function clientAddressViolations(sight: Sight): Violation[] {
-  const found: Violation[] = [];
-  for (const { pod, server } of sight.seen) {
-    const told = new Map<string, ClusterWrong>();
+function clientAddressViolations(snapshot: ClusterSnapshot): CheckViolation[] {
+  const found: CheckViolation[] = [];
+  for (const { pod, server } of snapshot.seen) {
+    const told = new Map<string, ClusterViolation>();
     for (const range of server.slots) {
       for (const node of range.nodes) {
-        const owner = sight.ownerOf.get(node.id);
+        const owner = snapshot.ownerOf.get(node.id);
         const address = lineAddress(node);
-        if (owner && sight.addressesOf.get(owner.name)?.has(address)) continue;
-        if (!owner && mayBeUnseen(sight, address)) continue;
+        if (owner && snapshot.addressesOf.get(owner.name)?.has(address)) continue;
+        if (!owner && mayBeUnseen(snapshot, address)) continue;
         told.set(node.id, {
           kind: 'clients-astray',
           pod: pod.name,
-          node: named(sight, node.id),
+          node: named(snapshot, node.id),
           address,
-          right: rightOf(sight, owner),
+          right: validAddressesOf(snapshot, owner),
         });
       }
     }
@@ -77,11 +84,11 @@ function clientAddressViolations(sight: Sight): Violation[] {
  * SL: all 16384 slots are served, each by exactly one master, according to the masters and to every
  * pod.
  */
-function coverageViolations(sight: Sight): Violation[] {
-  const found: Violation[] = [];
-  const add = (pod: string | null, wrong: ClusterWrong) =>
+function coverageViolations(snapshot: ClusterSnapshot): CheckViolation[] {
+  const found: CheckViolation[] = [];
+  const add = (pod: string | null, wrong: ClusterViolation) =>
     found.push({ check: 'slots-covered', code: 'SL', pod, wrong });
-  const claims = sight.seen
+  const claims = snapshot.seen
     .filter(({ myself }) => myself?.flags.includes('master'))
     .map(({ pod, myself }) => ({ pod, ranges: parseRanges(myself?.slots ?? []) }));
   for (const [index, a] of claims.entries()) {
@@ -95,11 +102,11 @@ function coverageViolations(sight: Sight): Violation[] {
     }
   }
   // A pod that could not be asked may own the missing slots; then only what the others say counts.
-  if (sight.unseen.length === 0 && sight.seen.length > 0) {
+  if (snapshot.unseen.length === 0 && snapshot.seen.length > 0) {
     const holes = uncovered(claims.flatMap(({ ranges }) => ranges));
     if (holes.length > 0) add(null, { kind: 'slots-unclaimed', slots: formatRanges(holes) });
   }
-  for (const { pod, server } of sight.seen) {
+  for (const { pod, server } of snapshot.seen) {
     if (server.clusterState !== 'ok') {
       add(pod.name, { kind: 'cluster-state', pod: pod.name, state: server.clusterState });
     }
@@ -107,7 +114,7 @@ function coverageViolations(sight: Sight): Violation[] {
     if (elsewhere) {
       const [first] = elsewhere.nodes;
       const slots = formatRanges([elsewhere]);
-      const node = first ? named(sight, first.id) : null;
+      const node = first ? named(snapshot, first.id) : null;
       add(pod.name, { kind: 'slots-elsewhere', pod: pod.name, slots, node });
     }
     const holes = uncovered(server.slots);

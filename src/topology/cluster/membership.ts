@@ -1,24 +1,34 @@
 import type { PodState } from '../../model/pod.ts';
-import type { ClusterWrong, RoleTold } from '../../model/wrong.ts';
-import type { Violation } from '../state.ts';
+import type { ClusterViolation, ReportedRole } from '../../model/violation.ts';
+import type { CheckViolation } from '../state.ts';
 import type { Expectation } from '../topology.ts';
-import { roleText } from '../wrong-text/cluster.ts';
-import { lineAddress, mayBeUnseen, named, rightOf, type SeenPod, type Sight } from './sight.ts';
+import { roleText } from '../violation-text/cluster.ts';
 import { formatRanges, rangesOf } from './slot-ranges.ts';
+import {
+  type ClusterSnapshot,
+  lineAddress,
+  mayBeUnseen,
+  named,
+  type ObservedPod,
+  validAddressesOf,
+} from './snapshot.ts';
 
 const badFlags = ['fail', 'fail?', 'handshake', 'noaddr'] as const;
 
 /** ID and KN: every pod has the node id that it had, and knows as many nodes as there were. */
-export function identityViolations(sight: Sight, expectation: Expectation): Violation[] {
-  const found: Violation[] = [];
+export function identityViolations(
+  snapshot: ClusterSnapshot,
+  expectation: Expectation,
+): CheckViolation[] {
+  const found: CheckViolation[] = [];
   const holders = new Map<string, string>();
-  for (const { pod, id, server } of sight.seen) {
-    const before = sight.standsFor.get(pod.name) ?? pod.name;
+  for (const { pod, id, server } of snapshot.seen) {
+    const before = snapshot.standsFor.get(pod.name) ?? pod.name;
     const wanted = expectation.ids.get(before);
     const as = before === pod.name ? null : before;
     if (!id) {
       found.push(identity('ID', pod.name, { kind: 'no-node-id', pod: pod.name }));
-    } else if (wanted && id !== wanted && !replaced(sight, pod, wanted)) {
+    } else if (wanted && id !== wanted && !replaced(snapshot, pod, wanted)) {
       const wrong = { kind: 'other-node', pod: pod.name, id, was: wanted, as } as const;
       found.push(identity('ID', pod.name, wrong));
     }
@@ -41,41 +51,44 @@ export function identityViolations(sight: Sight, expectation: Expectation): Viol
  * Whether a lost node was rightly replaced with a new one, by an operator, a sidecar or the pod's own
  * script: all others know the new one, and nobody needs the old id once no node remembers it.
  */
-export function replaced(sight: Sight, { name }: PodState, was: string): boolean {
-  const now = sight.seen.find(({ pod }) => pod.name === name)?.id;
-  const lists = ({ server }: SeenPod, id: string | null | undefined) =>
+export function replaced(snapshot: ClusterSnapshot, { name }: PodState, was: string): boolean {
+  const now = snapshot.seen.find(({ pod }) => pod.name === name)?.id;
+  const lists = ({ server }: ObservedPod, id: string | null | undefined) =>
     server.nodes.some((node) => node.id === id);
-  return sight.seen.every((seen) => lists(seen, now) && !lists(seen, was));
+  return snapshot.seen.every((seen) => lists(seen, now) && !lists(seen, was));
 }
 
 /**
  * PEER and FL: each line about another node has the address of the pod that owns the id, and no
  * failure flag.
  */
-export function peerViolations(sight: Sight): Violation[] {
-  return sight.seen.flatMap((seen) => [...wrongAddresses(sight, seen), ...wrongFlags(sight, seen)]);
+export function peerViolations(snapshot: ClusterSnapshot): CheckViolation[] {
+  return snapshot.seen.flatMap((seen) => [
+    ...wrongAddresses(snapshot, seen),
+    ...wrongFlags(snapshot, seen),
+  ]);
 }
 
-function wrongAddresses(sight: Sight, { pod, server }: SeenPod): Violation[] {
-  const found: Violation[] = [];
+function wrongAddresses(snapshot: ClusterSnapshot, { pod, server }: ObservedPod): CheckViolation[] {
+  const found: CheckViolation[] = [];
   for (const node of server.nodes) {
     if (node.flags.includes('myself') || node.flags.includes('handshake')) continue;
-    const owner = sight.ownerOf.get(node.id);
+    const owner = snapshot.ownerOf.get(node.id);
     const address = lineAddress(node);
-    if (!owner && mayBeUnseen(sight, address)) continue;
-    if (owner && sight.addressesOf.get(owner.name)?.has(address)) continue;
-    const right = rightOf(sight, owner);
-    const wrong = { pod: pod.name, node: named(sight, node.id), address, right };
+    if (!owner && mayBeUnseen(snapshot, address)) continue;
+    if (owner && snapshot.addressesOf.get(owner.name)?.has(address)) continue;
+    const right = validAddressesOf(snapshot, owner);
+    const wrong = { pod: pod.name, node: named(snapshot, node.id), address, right };
     found.push(converged('PEER', pod.name, { kind: 'peer-address', ...wrong }));
   }
   return found;
 }
 
-function wrongFlags(sight: Sight, { pod, server }: SeenPod): Violation[] {
+function wrongFlags(snapshot: ClusterSnapshot, { pod, server }: ObservedPod): CheckViolation[] {
   return server.nodes.flatMap((node) => {
     const bad = badFlags.filter((flag) => node.flags.includes(flag));
     if (bad.length === 0) return [];
-    const wrong = { pod: pod.name, node: named(sight, node.id), flags: bad };
+    const wrong = { pod: pod.name, node: named(snapshot, node.id), flags: bad };
     return [converged('FL', pod.name, { kind: 'peer-flags', ...wrong })];
   });
 }
@@ -83,10 +96,10 @@ function wrongFlags(sight: Sight, { pod, server }: SeenPod): Violation[] {
 /**
  * AGR: all pods agree on every node's role, master and slots, and INFO agrees with CLUSTER NODES.
  */
-export function agreementViolations(sight: Sight): Violation[] {
-  const found: Violation[] = [];
-  const opinions = new Map<string, Map<string, { role: RoleTold; pods: string[] }>>();
-  for (const { pod, server, myself } of sight.seen) {
+export function agreementViolations(snapshot: ClusterSnapshot): CheckViolation[] {
+  const found: CheckViolation[] = [];
+  const opinions = new Map<string, Map<string, { role: ReportedRole; pods: string[] }>>();
+  for (const { pod, server, myself } of snapshot.seen) {
     if (myself && !myself.flags.includes(server.replication.role)) {
       const { flags } = myself;
       const wrong = { pod: pod.name, info: server.replication.role, flags };
@@ -96,8 +109,9 @@ export function agreementViolations(sight: Sight): Violation[] {
       if (node.flags.includes('handshake')) continue;
       const role = node.flags.includes('master')
         ? { slots: formatRanges(rangesOf(node.slots.join(' '))) }
-        : { of: node.masterId ? named(sight, node.masterId) : null };
-      const byRole = opinions.get(node.id) ?? new Map<string, { role: RoleTold; pods: string[] }>();
+        : { of: node.masterId ? named(snapshot, node.masterId) : null };
+      const byRole =
+        opinions.get(node.id) ?? new Map<string, { role: ReportedRole; pods: string[] }>();
       const text = roleText(role);
       const side = byRole.get(text) ?? { role, pods: [] };
       side.pods.push(pod.name);
@@ -108,19 +122,19 @@ export function agreementViolations(sight: Sight): Violation[] {
   for (const [id, byRole] of opinions) {
     if (byRole.size < 2) continue;
     const sides = [...byRole.values()];
-    found.push(converged('AGR', null, { kind: 'pods-disagree', node: named(sight, id), sides }));
+    found.push(converged('AGR', null, { kind: 'pods-disagree', node: named(snapshot, id), sides }));
   }
   return found;
 }
 
-function identity(code: 'ID' | 'KN', pod: string, wrong: ClusterWrong): Violation {
+function identity(code: 'ID' | 'KN', pod: string, wrong: ClusterViolation): CheckViolation {
   return { check: 'identity-kept', code, pod, wrong };
 }
 
 function converged(
   code: 'PEER' | 'FL' | 'AGR',
   pod: string | null,
-  wrong: ClusterWrong,
-): Violation {
+  wrong: ClusterViolation,
+): CheckViolation {
   return { check: 'topology-converged', code, pod, wrong };
 }

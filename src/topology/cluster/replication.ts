@@ -1,10 +1,10 @@
-import type { ClusterWrong, ReplicaWrong } from '../../model/wrong.ts';
-import type { Violation } from '../state.ts';
+import type { ClusterViolation, ReplicaViolation } from '../../model/violation.ts';
+import type { CheckViolation } from '../state.ts';
 import type { Expectation } from '../topology.ts';
-import { mayBeUnseen, named, type SeenPod, type Sight } from './sight.ts';
 import { contains, formatRanges, parseRanges, rangesOf } from './slot-ranges.ts';
+import { type ClusterSnapshot, mayBeUnseen, named, type ObservedPod } from './snapshot.ts';
 
-type Trouble = ClusterWrong | ReplicaWrong;
+type Trouble = ClusterViolation | ReplicaViolation;
 
 /**
  * REP: as many replicas in sync as before, every link up, and each `master_host` the master's
@@ -12,41 +12,44 @@ type Trouble = ClusterWrong | ReplicaWrong;
  * and yet dial the old one for ever (stock Redis, when a master and its replica go down together).
  * A pod that cannot be asked may be a replica in sync, so it counts as unknown and not as missing.
  */
-export function replicationViolations(sight: Sight, expectation: Expectation): Violation[] {
-  const found: Violation[] = [];
-  for (const replica of sight.seen) {
-    const trouble = replicaTrouble(sight, replica);
+export function replicationViolations(
+  snapshot: ClusterSnapshot,
+  expectation: Expectation,
+): CheckViolation[] {
+  const found: CheckViolation[] = [];
+  for (const replica of snapshot.seen) {
+    const trouble = replicaTrouble(snapshot, replica);
     if (trouble) found.push(violation(replica.pod.name, trouble));
   }
-  const inSync = countInSync(sight);
-  for (const { pod, id, myself } of sight.seen) {
+  const inSync = countInSync(snapshot);
+  for (const { pod, id, myself } of snapshot.seen) {
     if (!id || !myself?.flags.includes('master')) continue;
     const slots = parseRanges(myself.slots);
     const first = slots[0]?.from;
     if (first === undefined) continue;
     const before =
       expectation.shards.find(({ name }) => contains(rangesOf(name), first))?.replicas ?? 0;
-    if (before > 0 && (inSync.get(id) ?? 0) === 0 && sight.unseen.length === 0) {
-      const node = named(sight, id);
+    if (before > 0 && (inSync.get(id) ?? 0) === 0 && snapshot.unseen.length === 0) {
+      const node = named(snapshot, id);
       const wrong = { kind: 'unreplicated', node, slots: formatRanges(slots), before } as const;
       found.push(violation(pod.name, wrong));
     }
   }
   const now = [...inSync.values()].reduce((sum, count) => sum + count, 0);
   const wanted = expectation.shards.reduce((sum, shard) => sum + shard.replicas, 0);
-  if (now + sight.unseen.length < wanted) {
+  if (now + snapshot.unseen.length < wanted) {
     found.push(violation(null, { kind: 'too-few-replicas', now, before: wanted }));
   }
   return found;
 }
 
 /** The number of replicas in sync, by the node id of their master. */
-export function countInSync(sight: Sight): ReadonlyMap<string, number> {
+export function countInSync(snapshot: ClusterSnapshot): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
-  for (const replica of sight.seen) {
+  for (const replica of snapshot.seen) {
     const masterId = replica.myself?.masterId;
     if (!masterId || replica.server.replication.role !== 'slave') continue;
-    if (replicaTrouble(sight, replica)) continue;
+    if (replicaTrouble(snapshot, replica)) continue;
     counts.set(masterId, (counts.get(masterId) ?? 0) + 1);
   }
   return counts;
@@ -54,8 +57,8 @@ export function countInSync(sight: Sight): ReadonlyMap<string, number> {
 
 /** Why this pod is not in sync with its master; null when it is, or when it is no replica. */
 function replicaTrouble(
-  sight: Sight,
-  { pod: { name: pod }, server, myself }: SeenPod,
+  snapshot: ClusterSnapshot,
+  { pod: { name: pod }, server, myself }: ObservedPod,
 ): Trouble | null {
   const { role, masterHost, masterPort, masterLink } = server.replication;
   const listed = myself?.flags.includes('slave') ?? false;
@@ -64,22 +67,22 @@ function replicaTrouble(
   }
   const masterId = myself?.masterId;
   if (!masterId) return { kind: 'unlisted-replica', pod };
-  const node = named(sight, masterId);
-  const master = sight.ownerOf.get(masterId);
+  const node = named(snapshot, masterId);
+  const master = snapshot.ownerOf.get(masterId);
   const dialled = `${masterHost}:${masterPort}`;
-  if (!master && !mayBeUnseen(sight, dialled)) return { kind: 'follows-nobody', pod, node };
-  const right = master && sight.addressesOf.get(master.name);
+  if (!master && !mayBeUnseen(snapshot, dialled)) return { kind: 'follows-nobody', pod, node };
+  const right = master && snapshot.addressesOf.get(master.name);
   if (master && !right?.has(dialled)) {
     return { kind: 'dials-elsewhere', pod, dialled, node, right: [...(right ?? [])] };
   }
   if (masterLink !== 'up') return { kind: 'link-down', pod, master: node, link: masterLink };
-  const seenMaster = sight.seen.find((candidate) => candidate.pod.uid === master?.uid);
+  const seenMaster = snapshot.seen.find((candidate) => candidate.pod.uid === master?.uid);
   if (seenMaster && seenMaster.server.replication.role !== 'master') {
     return { kind: 'follows-no-master', pod, master: node };
   }
   return null;
 }
 
-function violation(pod: string | null, wrong: Trouble): Violation {
+function violation(pod: string | null, wrong: Trouble): CheckViolation {
   return { check: 'replication-restored', code: 'REP', pod, wrong };
 }

@@ -1,20 +1,23 @@
 import type { CheckId } from '../../model/finding.ts';
-import type { Expectation, Looked, StructuralCheck } from '../topology.ts';
+import type { Expectation, FaultObservation, StructuralCheck } from '../topology.ts';
 import { staleReplicas } from './sentinels.ts';
 import { leading, namings } from './shards.ts';
-import { dialled, look, type Sight } from './sight.ts';
+import { dialled, type ReplicationSnapshot, replicationSnapshot } from './snapshot.ts';
 
-type Told = (sight: Sight, looked: Pick<Looked, 'after' | 'expectation'>) => readonly string[];
+type Told = (
+  snapshot: ReplicationSnapshot,
+  observation: Pick<FaultObservation, 'after' | 'expectation'>,
+) => readonly string[];
 
 interface Check {
   readonly expected: string;
   readonly told: Told;
-  readonly note?: (sight: Sight) => string | null;
+  readonly note?: (snapshot: ReplicationSnapshot) => string | null;
   readonly applies?: (expectation: Expectation) => boolean;
 }
 
-const roles: Told = (sight) =>
-  sight.seen.map((one) => {
+const roles: Told = (snapshot) =>
+  snapshot.seen.map((one) => {
     const { role } = one.server.replication;
     return `${one.pod.name} says ${role}${role === 'slave' ? ` of ${dialled(one)}` : ''}`;
   });
@@ -26,14 +29,14 @@ const single: Readonly<Partial<Record<CheckId, Check>>> = {
   },
   'single-master': {
     expected: 'one server says that it is the master',
-    told: (sight) => sight.masters.map(({ pod }) => `${pod.name} says master`),
+    told: (snapshot) => snapshot.masters.map(({ pod }) => `${pod.name} says master`),
   },
 };
 
 const restored: Check = {
   expected: 'as many replicas in sync as before, each connected to the master',
-  told: (sight) =>
-    sight.replicas.map(
+  told: (snapshot) =>
+    snapshot.replicas.map(
       (one) => `${one.pod.name} dials ${dialled(one)}, link ${one.server.replication.masterLink}`,
     ),
 };
@@ -43,8 +46,8 @@ const replicated: Readonly<Partial<Record<CheckId, Check>>> = {
   'replication-restored': restored,
   'sentinels-agree': {
     expected: 'every Sentinel names the same master without flags, and that server says the same',
-    told: (sight) =>
-      namings(sight).flatMap(({ name, who, by }) =>
+    told: (snapshot) =>
+      namings(snapshot).flatMap(({ name, who, by }) =>
         by.map(
           ({ called, entry }) =>
             `${called} names ${who} for ${name}, config epoch ${entry.configEpoch}`,
@@ -53,14 +56,14 @@ const replicated: Readonly<Partial<Record<CheckId, Check>>> = {
   },
   'no-ghosts': {
     expected: 'every Sentinel lists each replica and each other Sentinel once, and nobody else',
-    note: (sight) => {
-      const stale = staleReplicas(sight);
+    note: (snapshot) => {
+      const stale = staleReplicas(snapshot);
       return stale.length === 0
         ? null
         : `the Sentinels still list a replica at ${stale.join(', ')}, where no pod of these is any more: they pass it over and forget it only by SENTINEL RESET; a Redis of somebody else that is given that address may be made a replica of this master (replica-announce-ip with the pod's host name leaves none behind)`;
     },
-    told: (sight) =>
-      sight.sentinels.flatMap(({ called, says }) =>
+    told: (snapshot) =>
+      snapshot.sentinels.flatMap(({ called, says }) =>
         says.masters.map(
           ({ name, sentinels, replicas }) =>
             `${called} knows ${sentinels.length} other Sentinels and ${replicas.length} replicas of ${name}`,
@@ -70,9 +73,9 @@ const replicated: Readonly<Partial<Record<CheckId, Check>>> = {
   'endpoint-follows-master': {
     expected: "the master's Service leads only to the current master",
     applies: ({ masterServices }) => (masterServices?.size ?? 0) > 0,
-    told: (sight, { after, expectation }) =>
+    told: (snapshot, { after, expectation }) =>
       [...(expectation.masterServices ?? [])].map(([service, shard]) => {
-        const led = leading(sight).find(({ name }) => name === shard);
+        const led = leading(snapshot).find(({ name }) => name === shard);
         return `Service ${service} leads to ${(after.endpoints.get(service) ?? []).join(', ')}, ${led?.master.pod.name ?? 'nobody'} is the master`;
       }),
   },
@@ -98,8 +101,11 @@ function listed(checks: Readonly<Partial<Record<CheckId, Check>>>): readonly Str
       id,
       expected,
       ...(applies ? { applies } : {}),
-      ...(note ? { note: ({ after, expectation }) => note(look(after, expectation)) } : {}),
-      evidence: (looked) => told(look(looked.after, looked.expectation), looked),
+      ...(note
+        ? { note: ({ after, expectation }) => note(replicationSnapshot(after, expectation)) }
+        : {}),
+      evidence: (observation) =>
+        told(replicationSnapshot(observation.after, observation.expectation), observation),
     }),
   );
 }

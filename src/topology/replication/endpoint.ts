@@ -1,15 +1,15 @@
-import type { Violation, WorldState } from '../state.ts';
+import type { CheckViolation, WorldState } from '../state.ts';
 import type { Expectation } from '../topology.ts';
 import { leading, leadsOnlyTo } from './shards.ts';
-import type { Sight } from './sight.ts';
+import type { ReplicationSnapshot } from './snapshot.ts';
 
 /** ENDPOINT: a Service that led only to the master leads only to the present master. */
 export function masterServiceViolations(
   world: WorldState,
-  sight: Sight,
+  snapshot: ReplicationSnapshot,
   { masterServices = new Map() }: Expectation,
-): Violation[] {
-  const all = leading(sight);
+): CheckViolation[] {
+  const all = leading(snapshot);
   return [...masterServices].flatMap(([service, shard]) => {
     const led = all.find((one) => one.name === shard);
     const addresses = world.endpoints.get(service) ?? [];

@@ -1,26 +1,33 @@
-import type { ReplicationWrong, ReplicaWrong } from '../../model/wrong.ts';
+import type { ReplicationViolation, ReplicaViolation } from '../../model/violation.ts';
 import { isName } from '../host.ts';
 import { presenceViolations, unseenViolation } from '../presence.ts';
-import type { Violation, WorldState } from '../state.ts';
+import type { CheckViolation, WorldState } from '../state.ts';
 import type { Expectation } from '../topology.ts';
 import { masterServiceViolations } from './endpoint.ts';
 import { sentinelViolations } from './sentinels.ts';
 import { namings } from './shards.ts';
-import { dialled, look, masterOf, type SeenServer, type Sight, sourceOf } from './sight.ts';
+import {
+  dialled,
+  masterOf,
+  type ObservedServer,
+  type ReplicationSnapshot,
+  replicationSnapshot,
+  sourceOf,
+} from './snapshot.ts';
 
 /**
  * Checks the invariants of servers outside cluster mode, at one instant and over all live pods. An
  * empty result means all green; but a single check is proven only when every server was asked.
  */
-export function violations(world: WorldState, expectation: Expectation): Violation[] {
-  const sight = look(world, expectation);
+export function violations(world: WorldState, expectation: Expectation): CheckViolation[] {
+  const snapshot = replicationSnapshot(world, expectation);
   return [
-    ...presenceViolations(sight, expectation),
-    ...absentSentinels(sight, expectation),
-    ...masterViolations(sight, expectation),
-    ...replicationViolations(sight, expectation),
-    ...sentinelViolations(sight, expectation),
-    ...masterServiceViolations(world, sight, expectation),
+    ...presenceViolations(snapshot, expectation),
+    ...absentSentinels(snapshot, expectation),
+    ...masterViolations(snapshot, expectation),
+    ...replicationViolations(snapshot, expectation),
+    ...sentinelViolations(snapshot, expectation),
+    ...masterServiceViolations(world, snapshot, expectation),
   ];
 }
 
@@ -28,14 +35,17 @@ export function violations(world: WorldState, expectation: Expectation): Violati
  * Every Sentinel that was there before is there and answers, also those in pods without a data
  * server.
  */
-function absentSentinels(sight: Sight, { sentinels = [] }: Expectation): Violation[] {
+function absentSentinels(
+  snapshot: ReplicationSnapshot,
+  { sentinels = [] }: Expectation,
+): CheckViolation[] {
   const found = [
-    ...sight.silent.map(({ called, pod, view }) => unseenViolation(called, view, pod.ready)),
-    ...sight.unasked.map(({ called, pod }) => unseenViolation(called, null, pod.ready)),
+    ...snapshot.silent.map(({ called, pod, view }) => unseenViolation(called, view, pod.ready)),
+    ...snapshot.unasked.map(({ called, pod }) => unseenViolation(called, null, pod.ready)),
   ];
-  const asked = sight.sentinels.length + sight.silent.length;
+  const asked = snapshot.sentinels.length + snapshot.silent.length;
   if (asked < sentinels.length) {
-    const there = new Set([...sight.sentinels, ...sight.silent].map(({ called }) => called));
+    const there = new Set([...snapshot.sentinels, ...snapshot.silent].map(({ called }) => called));
     const sentinel = sentinels.find((name) => !there.has(name)) ?? null;
     const counts = { there: asked, before: sentinels.length };
     const wrong = { kind: 'sentinel-unseen', sentinel, ...counts } as const;
@@ -49,8 +59,11 @@ function absentSentinels(sight: Sight, { sentinels = [] }: Expectation): Violati
  * writes that costs, the history shows. While a server cannot be asked, it may be the missing
  * master.
  */
-function masterViolations(sight: Sight, { shards }: Expectation): Violation[] {
-  const { masters, unseen } = sight;
+function masterViolations(
+  snapshot: ReplicationSnapshot,
+  { shards }: Expectation,
+): CheckViolation[] {
+  const { masters, unseen } = snapshot;
   const wanted = Math.max(1, shards.length);
   const pods = masters.map(({ pod }) => pod.name);
   if (masters.length > wanted) {
@@ -58,7 +71,7 @@ function masterViolations(sight: Sight, { shards }: Expectation): Violation[] {
     return [{ check: 'single-master', code: 'MASTER', pod: null, wrong, contradiction: true }];
   }
   if (masters.length < wanted && unseen.length === 0) {
-    const wrong: ReplicationWrong =
+    const wrong: ReplicationViolation =
       masters.length === 0 ? { kind: 'no-master' } : { kind: 'too-few-masters', pods, wanted };
     return [{ check: 'single-master', code: 'MASTER', pod: null, wrong }];
   }
@@ -66,27 +79,30 @@ function masterViolations(sight: Sight, { shards }: Expectation): Violation[] {
 }
 
 /** REP: as many replicas in sync as before, each following a server that is a master. */
-function replicationViolations(sight: Sight, { shards }: Expectation): Violation[] {
-  const found: Violation[] = [];
-  const add = (pod: string | null, wrong: ReplicaWrong | ReplicationWrong) =>
+function replicationViolations(
+  snapshot: ReplicationSnapshot,
+  { shards }: Expectation,
+): CheckViolation[] {
+  const found: CheckViolation[] = [];
+  const add = (pod: string | null, wrong: ReplicaViolation | ReplicationViolation) =>
     found.push({ check: 'replication-restored', code: 'REP', pod, wrong });
-  const troubles = sight.replicas.map((replica) => ({
+  const troubles = snapshot.replicas.map((replica) => ({
     replica,
-    wrong: replicaTrouble(sight, replica),
+    wrong: replicaTrouble(snapshot, replica),
   }));
   for (const { replica, wrong } of troubles) if (wrong !== null) add(replica.pod.name, wrong);
   const now = troubles.filter(({ wrong }) => wrong === null).length;
   const wanted = shards.reduce((sum, { replicas }) => sum + replicas, 0);
-  if (now + sight.unseen.length < wanted) {
+  if (now + snapshot.unseen.length < wanted) {
     add(null, { kind: 'too-few-replicas', now, before: wanted });
   }
   return found;
 }
 
 /** For each master's name, the pod that most Sentinels give for it. */
-function mostNamed(sight: Sight): ReadonlySet<string> {
+function mostNamed(snapshot: ReplicationSnapshot): ReadonlySet<string> {
   const first = new Map<string, string | null>();
-  for (const { name, leadsTo } of namings(sight)) if (!first.has(name)) first.set(name, leadsTo);
+  for (const { name, leadsTo } of namings(snapshot)) if (!first.has(name)) first.set(name, leadsTo);
   return new Set([...first.values()].filter((uid) => uid !== null));
 }
 
@@ -96,11 +112,14 @@ function mayBeService(host: string): boolean {
 }
 
 /** Why a replica is not in sync with a master; null when it is. */
-function replicaTrouble(sight: Sight, replica: SeenServer): ReplicaWrong | ReplicationWrong | null {
+function replicaTrouble(
+  snapshot: ReplicationSnapshot,
+  replica: ObservedServer,
+): ReplicaViolation | ReplicationViolation | null {
   const { masterLink } = replica.server.replication;
   const address = dialled(replica);
   const pod = replica.pod.name;
-  const master = masterOf(sight, replica);
+  const master = masterOf(snapshot, replica);
   if (master?.uid === replica.pod.uid) return { kind: 'follows-itself', pod, address };
   if (masterLink !== 'up') {
     const { masterHost } = replica.server.replication;
@@ -109,16 +128,16 @@ function replicaTrouble(sight: Sight, replica: SeenServer): ReplicaWrong | Repli
     const astray = isGone ? ({ astray: true } as const) : {};
     return { kind: 'link-down', pod, link: masterLink, master: called, ...astray };
   }
-  if (master === null && !isListed(sight, replica)) {
+  if (master === null && !isListed(snapshot, replica)) {
     return { kind: 'follows-stranger', pod, address };
   }
-  const source = sourceOf(sight, replica);
-  const seen = sight.seen.find((one) => one.pod.uid === source?.uid);
+  const source = sourceOf(snapshot, replica);
+  const seen = snapshot.seen.find((one) => one.pod.uid === source?.uid);
   if (seen && seen.server.replication.role !== 'master') {
     return { kind: 'follows-no-master', pod, master: seen.pod.name };
   }
-  const named = mostNamed(sight);
-  if (master !== null && named.size > 0 && !named.has(master.uid) && sight.masters.length > 1) {
+  const named = mostNamed(snapshot);
+  if (master !== null && named.size > 0 && !named.has(master.uid) && snapshot.masters.length > 1) {
     return { kind: 'follows-unnamed', pod, master: master.name };
   }
   return null;
@@ -129,7 +148,10 @@ function replicaTrouble(sight: Sight, replica: SeenServer): ReplicaWrong | Repli
  * address leads to no known pod may be this replica. If it is listed, it follows that master,
  * whatever address it uses.
  */
-function isListed({ seen, masters, sentinels, leadsTo }: Sight, { pod }: SeenServer): boolean {
+function isListed(
+  { seen, masters, sentinels, leadsTo }: ReplicationSnapshot,
+  { pod }: ObservedServer,
+): boolean {
   return (sentinels.length > 0 ? masters : seen).some(({ server }) =>
     server.replication.connectedReplicas.some((listed) => {
       const named = leadsTo(listed);

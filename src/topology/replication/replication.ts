@@ -3,18 +3,18 @@ import { type FaultTarget, masteredShard } from '../../model/fault.ts';
 import type { NodeView } from '../../model/view.ts';
 import { keyOfMaster, masterNameOf } from '../../redis/master-name.ts';
 import { podUidOf, type WorldState } from '../state.ts';
-import type { Formed, Looked, Topology } from '../topology.ts';
-import { wrongText } from '../wrong-text/wrong-text.ts';
+import type { FaultObservation, Formed, Topology } from '../topology.ts';
+import { violationText } from '../violation-text/violation-text.ts';
 import { replicationChecks, singleChecks } from './checks.ts';
 import { violations } from './invariants.ts';
 import { expectationOf, homeOf, ownersOf, seedsOf, shardsOf, targetsOf } from './shards.ts';
-import { foreignAddresses, look } from './sight.ts';
+import { foreignAddresses, replicationSnapshot } from './snapshot.ts';
 import {
   sentinelDefaults,
+  sentinelSettings,
   sentinelTiming,
   singleDefaults,
   singleTiming,
-  toldBySentinels,
 } from './timing.ts';
 
 /**
@@ -22,7 +22,7 @@ import {
  * writes.
  */
 const replication = {
-  hasReplicas: (world: WorldState) => look(world, null).replicas.length > 0,
+  hasReplicas: (world: WorldState) => replicationSnapshot(world, null).replicas.length > 0,
   expect: expectationOf,
   violations,
   shards: shardsOf,
@@ -45,10 +45,10 @@ const replication = {
   serves: ({ server }: NodeView) => server?.replication.role === 'master',
   roleText: ({ server }: NodeView) => server?.replication.role ?? 'unknown',
   contradiction,
-  moment,
-  named({ sentinel }: NodeView, shard: string, before: WorldState) {
+  failureState: moment,
+  namedMaster({ sentinel }: NodeView, shard: string, before: WorldState) {
     const entry = sentinel?.masters.find(({ name }) => name === shard);
-    return (entry && look(before, null).leadsTo(entry)?.uid) ?? null;
+    return (entry && replicationSnapshot(before, null).leadsTo(entry)?.uid) ?? null;
   },
   electionEpoch: ({ sentinel }: NodeView) =>
     sentinel?.masters.length
@@ -65,7 +65,7 @@ const replication = {
   snapshot: { asks: [{ file: 'replication.txt', argv: ['INFO', 'replication'] }], disk: null },
   seeds: seedsOf,
   refine: <T>(finding: T) => finding,
-  unread: () => [],
+  missingEvidence: () => [],
 } satisfies Partial<Topology>;
 
 /**
@@ -75,21 +75,21 @@ const replication = {
 export const standaloneTopology: Topology = {
   ...replication,
   names: ['standalone'],
-  called: 'single server',
+  displayName: 'single server',
   failovers: 1,
   checks: singleChecks,
-  standing: singleChecks.map(({ id }) => id),
+  assertOnlyChecks: singleChecks.map(({ id }) => id),
   recognise: (world) =>
     world.sentinels.size === 0 &&
-    look(world, null).masters.length === 1 &&
+    replicationSnapshot(world, null).masters.length === 1 &&
     [...world.views.values()].every(({ server }) => server?.clusterEnabled !== true),
   formed(world) {
-    const { masters } = look(world, null);
+    const { masters } = replicationSnapshot(world, null);
     const names = masters.map(({ pod }) => pod.name).join(', ');
     return { done: masters.length === 1, seen: `masters: ${names || 'none'}` };
   },
-  lacking: (world) => (shardsOf(world).length > 0 ? [] : [{ kind: 'no-master' }]),
-  told: () => singleDefaults,
+  unmetPreconditions: (world) => (shardsOf(world).length > 0 ? [] : [{ kind: 'no-master' }]),
+  readSettings: () => singleDefaults,
   defaults: singleDefaults,
   timing: singleTiming,
 };
@@ -98,22 +98,22 @@ export const standaloneTopology: Topology = {
 export const sentinelTopology: Topology = {
   ...replication,
   names: ['sentinel', 'sentinel-claims', 'sentinel-proxy'],
-  called: 'Sentinel set-up',
+  displayName: 'Sentinel set-up',
   // In the field it is the second failover that fails, because what the first one left behind
   // counts in its election.
   failovers: 3,
   checks: replicationChecks,
-  standing: replicationChecks.map(({ id }) => id),
+  assertOnlyChecks: replicationChecks.map(({ id }) => id),
   recognise: (world) => world.sentinels.size > 0,
   formed: watched,
-  lacking(world) {
+  unmetPreconditions(world) {
     const shards = shardsOf(world);
     if (shards.length === 0) return [{ kind: 'no-master' }];
     return shards
       .filter(({ replicas }) => replicas === 0)
       .map(({ name, masterId }) => ({ kind: 'lonely-master', master: masterId, name }));
   },
-  told: (events, world) => toldBySentinels(events, world),
+  readSettings: (events, world) => sentinelSettings(events, world),
   defaults: sentinelDefaults,
   timing: sentinelTiming,
 };
@@ -130,7 +130,10 @@ function watched(world: WorldState): Formed {
   const sentinels = expectation.sentinels?.length ?? 0;
   const done = sentinels > 0 && expectation.shards.length > 0 && wrong.length === 0;
   const seen = `${sentinels} Sentinels, masters: ${expectation.shards.map(({ masterId }) => masterId).join(', ') || 'none'}`;
-  return { done, seen: wrong[0] === undefined ? seen : `${seen}; ${wrongText(wrong[0].wrong)}` };
+  return {
+    done,
+    seen: wrong[0] === undefined ? seen : `${seen}; ${violationText(wrong[0].wrong)}`,
+  };
 }
 
 function contradiction({ pod, server }: NodeView, target: FaultTarget): string | null {
@@ -152,7 +155,7 @@ function moment(
     .flatMap((master) => [master, ...master.replicas])
     .filter(({ flags }) => flags.includes('s_down') || flags.includes('o_down'));
   if (down.length === 0) return null;
-  const { leadsTo } = look(before, null);
+  const { leadsTo } = replicationSnapshot(before, null);
   const flags = down
     .filter((entry) => leadsTo(entry)?.uid === podUidOf(target.uid))
     .flatMap((entry) => entry.flags);
@@ -165,7 +168,7 @@ function moment(
  * volume is the same.
  */
 function storage(
-  _: Looked,
+  _: FaultObservation,
   __: FaultTarget,
   before: SnapshotEvent | null,
 ): 'yes' | 'no' | 'unknown' {

@@ -1,14 +1,17 @@
 import type { SentinelMaster } from '../../model/view.ts';
-import type { ReplicationWrong } from '../../model/wrong.ts';
-import type { Violation } from '../state.ts';
+import type { ReplicationViolation } from '../../model/violation.ts';
+import type { CheckViolation } from '../state.ts';
 import type { Expectation } from '../topology.ts';
 import { type Naming, namings } from './shards.ts';
-import { hostText, masterOf, type Sight } from './sight.ts';
+import { hostText, masterOf, type ReplicationSnapshot } from './snapshot.ts';
 
 /** What is wrong with the masters and servers that the Sentinels list. */
-export function sentinelViolations(sight: Sight, expectation: Expectation): Violation[] {
-  if (sight.sentinels.length === 0) return [];
-  return [...agreement(sight, expectation), ...ghosts(sight, expectation)];
+export function sentinelViolations(
+  snapshot: ReplicationSnapshot,
+  expectation: Expectation,
+): CheckViolation[] {
+  if (snapshot.sentinels.length === 0) return [];
+  return [...agreement(snapshot, expectation), ...ghosts(snapshot, expectation)];
 }
 
 /**
@@ -23,24 +26,24 @@ const harmless: ReadonlySet<string> = new Set(['master', 'disconnected']);
  * that pod says that it is a master. Each Sentinel must also reach enough others for its quorum, or
  * it could not act.
  */
-function agreement(sight: Sight, { shards }: Expectation): Violation[] {
-  const found: Violation[] = [];
-  const add = (pod: string | null, wrong: ReplicationWrong) =>
+function agreement(snapshot: ReplicationSnapshot, { shards }: Expectation): CheckViolation[] {
+  const found: CheckViolation[] = [];
+  const add = (pod: string | null, wrong: ReplicationViolation) =>
     found.push({ check: 'sentinels-agree', code: 'AGREE', pod, wrong });
   // The cause first, then its consequences.
-  for (const [id, same] of Map.groupBy(sight.sentinels, ({ says }) => says.myId)) {
+  for (const [id, same] of Map.groupBy(snapshot.sentinels, ({ says }) => says.myId)) {
     const sentinels = same.map(({ called }) => called);
     if (id !== null && same.length > 1) add(null, { kind: 'same-sentinel-id', sentinels, id });
   }
-  const byName = Map.groupBy(namings(sight), ({ name }) => name);
+  const byName = Map.groupBy(namings(snapshot), ({ name }) => name);
   for (const [name, all] of byName) {
     if (all.length > 1) {
       const sides = all.map(({ who, by }) => ({ by: by.map(({ called }) => called), who }));
       add(null, { kind: 'sentinels-disagree', name, sides });
     }
     const [first] = all;
-    if (first) for (const wrong of namedTroubles(sight, first)) add(first.who, wrong);
-    const silent = sight.sentinels.filter(
+    if (first) for (const wrong of namedTroubles(snapshot, first)) add(first.who, wrong);
+    const silent = snapshot.sentinels.filter(
       ({ says }) => !says.masters.some((one) => one.name === name),
     );
     for (const { called } of silent)
@@ -62,15 +65,18 @@ function agreement(sight: Sight, { shards }: Expectation): Violation[] {
   for (const { name } of shards) {
     if (!byName.has(name)) add(null, { kind: 'no-sentinel-knows', name });
   }
-  for (const { called, says } of sight.sentinels) {
+  for (const { called, says } of snapshot.sentinels) {
     if (says.tilt) add(called, { kind: 'tilt', sentinel: called });
   }
   return found;
 }
 
-function namedTroubles(sight: Sight, { name, who, leadsTo }: Naming): readonly ReplicationWrong[] {
+function namedTroubles(
+  snapshot: ReplicationSnapshot,
+  { name, who, leadsTo }: Naming,
+): readonly ReplicationViolation[] {
   if (leadsTo === null) return [{ kind: 'named-astray', name, who }];
-  const seen = sight.seen.find(({ pod }) => pod.uid === leadsTo);
+  const seen = snapshot.seen.find(({ pod }) => pod.uid === leadsTo);
   return seen && seen.server.replication.role !== 'master'
     ? [{ kind: 'named-replica', name, who }]
     : [];
@@ -83,22 +89,25 @@ function namedTroubles(sight: Sight, { name, who, leadsTo }: Naming): readonly R
  * one that is listed in place of an existing one. A replica that is gone is harmless as long as all
  * existing ones are listed (staleReplicas).
  */
-function ghosts(sight: Sight, { shards, sentinels = [] }: Expectation): Violation[] {
-  const found: Violation[] = [];
-  const there = sight.sentinels.length + sight.silent.length + sight.unasked.length;
+function ghosts(
+  snapshot: ReplicationSnapshot,
+  { shards, sentinels = [] }: Expectation,
+): CheckViolation[] {
+  const found: CheckViolation[] = [];
+  const there = snapshot.sentinels.length + snapshot.silent.length + snapshot.unasked.length;
   const others = Math.max(sentinels.length, there) - 1;
-  for (const { called, says } of sight.sentinels) {
-    const add = (wrong: ReplicationWrong) =>
+  for (const { called, says } of snapshot.sentinels) {
+    const add = (wrong: ReplicationViolation) =>
       found.push({ check: 'no-ghosts', code: 'GHOST', pod: called, wrong });
     for (const master of says.masters) {
       const of = { sentinel: called, name: master.name };
       const knows = master.sentinels.length;
-      const strangers = strangersOf(sight, says.myId, master.sentinels, others);
+      const strangers = strangersOf(snapshot, says.myId, master.sentinels, others);
       if (knows !== others || strangers.length > 0) {
         const astray = strangers.map(hostText);
         add({ kind: 'sentinel-count', ...of, knows, there: others, astray });
       }
-      const byPod = Map.groupBy([master, ...master.replicas], (one) => sight.leadsTo(one)?.name);
+      const byPod = Map.groupBy([master, ...master.replicas], (one) => snapshot.leadsTo(one)?.name);
       const astray = (byPod.get(undefined) ?? []).map(hostText);
       byPod.delete(undefined);
       for (const [pod = '', entries] of byPod) {
@@ -106,8 +115,8 @@ function ghosts(sight: Sight, { shards, sentinels = [] }: Expectation): Violatio
         add({ kind: 'listed-twice', ...of, pod, addresses: entries.map(hostText) });
       }
       const wanted = shards.find(({ name }) => name === master.name)?.members.length ?? 0;
-      byPod.delete(sight.leadsTo(master)?.name);
-      const hidden = unannounced(sight, master).filter((pod) => !byPod.has(pod)).length;
+      byPod.delete(snapshot.leadsTo(master)?.name);
+      const hidden = unannounced(snapshot, master).filter((pod) => !byPod.has(pod)).length;
       if (byPod.size + hidden < wanted - 1) {
         const counts = { knows: master.replicas.length + hidden, there: wanted - 1 };
         add({ kind: 'replica-count', ...of, ...counts, astray });
@@ -118,19 +127,19 @@ function ghosts(sight: Sight, { shards, sentinels = [] }: Expectation): Violatio
 }
 
 /** The pods of this master's replicas that SENTINEL REPLICAS leaves out at their own wish. */
-function unannounced(sight: Sight, master: SentinelMaster): readonly string[] {
-  const source = sight.leadsTo(master);
-  return sight.replicas
-    .filter((one) => one.server.replication.unannounced && masterOf(sight, one) === source)
+function unannounced(snapshot: ReplicationSnapshot, master: SentinelMaster): readonly string[] {
+  const source = snapshot.leadsTo(master);
+  return snapshot.replicas
+    .filter((one) => one.server.replication.unannounced && masterOf(snapshot, one) === source)
     .map(({ pod }) => pod.name);
 }
 
 /** Addresses of replicas that the Sentinels list although no live pod is there. */
-export function staleReplicas(sight: Sight): readonly string[] {
-  const listed = sight.sentinels.flatMap(({ says }) =>
+export function staleReplicas(snapshot: ReplicationSnapshot): readonly string[] {
+  const listed = snapshot.sentinels.flatMap(({ says }) =>
     says.masters.flatMap(({ replicas }) => replicas),
   );
-  return [...new Set(listed.filter((one) => sight.leadsTo(one) === null).map(hostText))].sort();
+  return [...new Set(listed.filter((one) => snapshot.leadsTo(one) === null).map(hostText))].sort();
 }
 
 type Listed = SentinelMaster['sentinels'][number];
@@ -142,18 +151,18 @@ type Listed = SentinelMaster['sentinels'][number];
  * no pod is has no vote either, whatever its id.
  */
 function strangersOf(
-  sight: Sight,
+  snapshot: ReplicationSnapshot,
   ownId: string | null,
   listed: readonly Listed[],
   others: number,
 ): readonly Listed[] {
   const left = new Set(
-    sight.sentinels.flatMap(({ says }) =>
+    snapshot.sentinels.flatMap(({ says }) =>
       says.myId === null || says.myId === ownId ? [] : [says.myId],
     ),
   );
   const untold = others - left.size;
-  const isLost = (one: Listed) => one.flags.includes('s_down') && sight.leadsTo(one) === null;
+  const isLost = (one: Listed) => one.flags.includes('s_down') && snapshot.leadsTo(one) === null;
   const strangers = listed.filter((one) => isLost(one) || !left.delete(one.runId));
   return strangers.length > untold ? strangers : [];
 }

@@ -5,7 +5,13 @@ import { isCalledMasters } from '../../rules/master-service.ts';
 import { serverName, type WorldState } from '../state.ts';
 import { ownerText } from '../successor.ts';
 import type { Expectation, Owner, Shard } from '../topology.ts';
-import { hostText, look, type SeenServer, type Sight, sourceOf } from './sight.ts';
+import {
+  hostText,
+  type ObservedServer,
+  type ReplicationSnapshot,
+  replicationSnapshot,
+  sourceOf,
+} from './snapshot.ts';
 
 /** The name of a shard when no Sentinel gives it one. */
 const unnamed = 'redis';
@@ -13,8 +19,8 @@ const unnamed = 'redis';
 /** A server that says that it is a master, with its name and its replicas. */
 interface Led {
   readonly name: string;
-  readonly master: SeenServer;
-  readonly replicas: readonly SeenServer[];
+  readonly master: ObservedServer;
+  readonly replicas: readonly ObservedServer[];
 }
 
 /** One server that Sentinels name as master for one name, with the Sentinels that do. */
@@ -27,11 +33,11 @@ export interface Naming {
 }
 
 /** Every master that any Sentinel names; the one that most of them name comes first. */
-export function namings(sight: Sight): readonly Naming[] {
+export function namings(snapshot: ReplicationSnapshot): readonly Naming[] {
   const found = new Map<string, Naming & { by: Naming['by'][number][] }>();
-  for (const { called, says } of sight.sentinels) {
+  for (const { called, says } of snapshot.sentinels) {
     for (const entry of says.masters) {
-      const pod = sight.leadsTo(entry);
+      const pod = snapshot.leadsTo(entry);
       const who = pod?.name ?? hostText(entry);
       const key = JSON.stringify([entry.name, who]);
       const naming = found.get(key) ?? { name: entry.name, who, leadsTo: pod?.uid ?? null, by: [] };
@@ -46,42 +52,42 @@ export function namings(sight: Sight): readonly Naming[] {
  * The masters, sorted by how many Sentinels name them and then by their number of replicas. Two
  * masters with the same name are both listed; the checks decide which one is right.
  */
-export function leading(sight: Sight): readonly Led[] {
-  const named = namings(sight);
-  const namedAs = ({ pod }: SeenServer) => named.find(({ leadsTo }) => leadsTo === pod.uid);
+export function leading(snapshot: ReplicationSnapshot): readonly Led[] {
+  const named = namings(snapshot);
+  const namedAs = ({ pod }: ObservedServer) => named.find(({ leadsTo }) => leadsTo === pod.uid);
   // A master that was away calls itself master until it is told otherwise. Its name is then found
   // by whose replica the Sentinels call it.
-  const listedAs = ({ pod }: SeenServer) =>
+  const listedAs = ({ pod }: ObservedServer) =>
     named.find(({ by }) =>
       by.some(({ entry }) =>
-        entry.replicas.some((replica) => sight.leadsTo(replica)?.uid === pod.uid),
+        entry.replicas.some((replica) => snapshot.leadsTo(replica)?.uid === pod.uid),
       ),
     );
-  const votes = (master: SeenServer) => namedAs(master)?.by.length ?? 0;
-  return sight.masters
+  const votes = (master: ObservedServer) => namedAs(master)?.by.length ?? 0;
+  return snapshot.masters
     .map((master) => ({
       name: (namedAs(master) ?? listedAs(master) ?? named[0])?.name ?? unnamed,
       master,
-      replicas: sight.replicas.filter(
-        (replica) => sourceOf(sight, replica)?.uid === master.pod.uid,
+      replicas: snapshot.replicas.filter(
+        (replica) => sourceOf(snapshot, replica)?.uid === master.pod.uid,
       ),
     }))
     .sort((a, b) => votes(b.master) - votes(a.master) || b.replicas.length - a.replicas.length);
 }
 
 /** In sync means that its link to the master is up. */
-function inSync({ server }: SeenServer): boolean {
+function inSync({ server }: ObservedServer): boolean {
   return server.replication.masterLink === 'up';
 }
 
 /** One shard for each name, with the master that most Sentinels name; sorted by name. */
 export function shardsOf(world: WorldState): readonly Shard[] {
-  return shardsIn(look(world, null));
+  return shardsIn(replicationSnapshot(world, null));
 }
 
-function shardsIn(sight: Sight): readonly Shard[] {
+function shardsIn(snapshot: ReplicationSnapshot): readonly Shard[] {
   const shards = new Map<string, Shard>();
-  for (const { name, master, replicas } of leading(sight)) {
+  for (const { name, master, replicas } of leading(snapshot)) {
     if (shards.has(name)) continue;
     shards.set(name, {
       name,
@@ -95,26 +101,29 @@ function shardsIn(sight: Sight): readonly Shard[] {
 
 /** Taken right before a fault, when the set-up is known to be green. */
 export function expectationOf(world: WorldState): Expectation {
-  const sight = look(world, null);
+  const snapshot = replicationSnapshot(world, null);
   const owners = new Map<string, string>();
-  for (const pod of sight.live) {
+  for (const pod of snapshot.live) {
     const owner = ownerText(pod);
     if (owner !== null) owners.set(pod.name, owner);
   }
-  const sentinels = [...sight.sentinels, ...sight.silent].map(({ called }) => called).sort();
+  const sentinels = [...snapshot.sentinels, ...snapshot.silent].map(({ called }) => called).sort();
   return {
-    ids: new Map(sight.seen.map(({ pod }) => [pod.name, pod.name])),
+    ids: new Map(snapshot.seen.map(({ pod }) => [pod.name, pod.name])),
     owners,
-    nodeCount: sight.live.length,
-    shards: shardsIn(sight),
+    nodeCount: snapshot.live.length,
+    shards: shardsIn(snapshot),
     ...(sentinels.length > 0 ? { sentinels } : {}),
-    masterServices: masterServices(world, sight),
+    masterServices: masterServices(world, snapshot),
   };
 }
 
 /** Services by role that lead only to a master or are named after one, with the master's name. */
-function masterServices(world: WorldState, sight: Sight): ReadonlyMap<string, string> {
-  const led = leading(sight);
+function masterServices(
+  world: WorldState,
+  snapshot: ReplicationSnapshot,
+): ReadonlyMap<string, string> {
+  const led = leading(snapshot);
   const found = [...world.roleServices].sort().flatMap((service) => {
     const addresses = world.endpoints.get(service) ?? [];
     const at = led.find(({ master }) => leadsOnlyTo(addresses, master.pod.ips));
@@ -136,7 +145,9 @@ export function leadsOnlyTo(addresses: readonly string[], ips: readonly string[]
  * The masters, the one that most Sentinels name first; only those called `name` where it is given.
  */
 export function ownersOf(world: WorldState, name: string | null = null): readonly Owner[] {
-  const led = leading(look(world, null)).filter((one) => name === null || one.name === name);
+  const led = leading(replicationSnapshot(world, null)).filter(
+    (one) => name === null || one.name === name,
+  );
   return led.map(({ master: { pod, view, server } }) => ({
     pod,
     view,
@@ -150,12 +161,12 @@ export function ownersOf(world: WorldState, name: string | null = null): readonl
  * Every data server that answers, as a possible target in the role that it reports; by pod name.
  */
 export function targetsOf(world: WorldState): readonly FaultTarget[] {
-  const sight = look(world, null);
-  const led = leading(sight);
-  const shards = shardsIn(sight);
-  const shardOf = (one: SeenServer) =>
+  const snapshot = replicationSnapshot(world, null);
+  const led = leading(snapshot);
+  const shards = shardsIn(snapshot);
+  const shardOf = (one: ObservedServer) =>
     led.find(({ master, replicas }) => master === one || replicas.includes(one))?.name ?? null;
-  return sight.seen.map((one) => ({
+  return snapshot.seen.map((one) => ({
     pod: one.pod.name,
     uid: one.pod.uid,
     shard: shardOf(one),
@@ -183,15 +194,15 @@ export function homeOf({ homes }: WorldState, key: string): string | null {
  * itself.
  */
 export function seedsOf(world: WorldState, key = '') {
-  const sight = look(world, null);
-  const asked = [...sight.sentinels, ...sight.silent];
+  const snapshot = replicationSnapshot(world, null);
+  const asked = [...snapshot.sentinels, ...snapshot.silent];
   if (asked.length === 0) {
     return ownersOf(world, homeOf(world, key))
       .slice(0, 1)
       .map(({ pod, address }) => ({ name: pod.name, address }));
   }
-  const [first] = leading(sight);
-  const sentinel = homeOf(world, key) ?? first?.name ?? namings(sight)[0]?.name ?? 'mymaster';
+  const [first] = leading(snapshot);
+  const sentinel = homeOf(world, key) ?? first?.name ?? namings(snapshot)[0]?.name ?? 'mymaster';
   return asked.map(({ pod, view }) => ({
     name: serverName(pod, view.uid),
     address: view.address,

@@ -62,7 +62,7 @@ export function singleTiming({ silenceMs }: Settings): Timing {
  * null when none reported any. The last report of each Sentinel counts, because one that was just
  * told whom to watch (SENTINEL MONITOR) has the defaults for a moment.
  */
-export function toldBySentinels(events: readonly RunEvent[], world: WorldState): Settings | null {
+export function sentinelSettings(events: readonly RunEvent[], world: WorldState): Settings | null {
   const last = new Map<string, NodeView>(world.sentinels);
   let said = false;
   for (const event of events) {

@@ -1,4 +1,4 @@
-import type { LooksEvent } from '../../../src/model/event/servers.ts';
+import type { PollCoverageEvent } from '../../../src/model/event/servers.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
 
 const everyUs = 1_000_000;
@@ -18,7 +18,7 @@ export function proven(script: readonly RunEvent[]): readonly RunEvent[] {
     if (silences.some(({ fromUs, toUs }) => fromUs < atUs && atUs < toUs)) return;
     // a script without views says nothing of servers, but its observer is there
     const turns: [string, number][] = views.size > 0 ? [...views] : [['of-no-script', 0]];
-    const looks: LooksEvent['looks'] = turns.map(([uid, turn]) => ({ uid, turn, agoUs: 0 }));
+    const looks: PollCoverageEvent['looks'] = turns.map(([uid, turn]) => ({ uid, turn, agoUs: 0 }));
     result.push({ atUs, kind: 'looks', looks });
     result.push({ atUs, kind: 'listed', pods: [...pods].map(([uid, turn]) => ({ uid, turn })) });
   };

@@ -1,4 +1,4 @@
-import type { Evidence } from '../../../src/checker/run-story.ts';
+import type { Evidence } from '../../../src/checker/run-index.ts';
 import type { EventBody, RunEvent } from '../../../src/model/event.ts';
 import type { FaultName, HoldMode } from '../../../src/model/fault.ts';
 import type { Operation } from '../../../src/model/operation.ts';

@@ -1,6 +1,6 @@
 import type { LossWindow } from '../../../src/checker/counter/loss/loss-window.ts';
-import type { FaultStory, RunStory } from '../../../src/checker/run-story.ts';
-import { tellStory } from '../../../src/checker/tell-story.ts';
+import { indexEvidence } from '../../../src/checker/index-evidence.ts';
+import type { IndexedFault, RunIndex } from '../../../src/checker/run-index.ts';
 import type { EventBody, RunEvent } from '../../../src/model/event.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import type { Plan } from '../../../src/model/plan.ts';
@@ -14,8 +14,8 @@ export const storyOf = (
   events: readonly RunEvent[],
   operations: readonly Operation[] = [],
   change: (plan: Plan) => Plan = (same) => same,
-): RunStory =>
-  tellStory({ plan: change(plan), topology: 'cluster', events: proven(events), operations });
+): RunIndex =>
+  indexEvidence({ plan: change(plan), topology: 'cluster', events: proven(events), operations });
 
 export const at = (ms: number, body: EventBody): RunEvent => ({ atUs: ms * 1000, ...body });
 
@@ -35,7 +35,7 @@ export const request = (change: Partial<Operation> = {}): Operation => ({
 });
 
 /** A master delete without a hold, from 10 s to 100 s, in an empty world. */
-export const faultStory = (change: Partial<FaultStory> = {}): FaultStory => ({
+export const faultStory = (change: Partial<IndexedFault> = {}): IndexedFault => ({
   id: 'f1',
   name: 'master-delete',
   hold: 'none',

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { openLedgers } from '../../../src/checker/counter/ledgers.ts';
 import { historyOf } from '../../../src/checker/history.ts';
-import { worldAt } from '../../../src/checker/run-story.ts';
-import { tellStory } from '../../../src/checker/tell-story.ts';
-import type { PhaseName } from '../../../src/model/event/course.ts';
+import { indexEvidence } from '../../../src/checker/index-evidence.ts';
+import { worldAt } from '../../../src/checker/run-index.ts';
+import type { PhaseName } from '../../../src/model/event/lifecycle.ts';
 import type { EventBody, RunEvent } from '../../../src/model/event.ts';
 import type { PodState } from '../../../src/model/pod.ts';
 import { podState, viewEvent } from './script-cluster.ts';
@@ -169,7 +169,7 @@ describe('a run’s story', () => {
     expect(storyOf([phase(1, 'drain')], some).load).toEqual({ fromUs: 3000, toUs: 3000 });
   });
   test('knows each key once, sorted, with its acknowledged ends ascending', () => {
-    const story = storyOf(
+    const run = storyOf(
       [at(0, initial('z', 7)), at(0, initial('hits', 100))],
       [
         request({ id: 'a', startUs: 1, endUs: 9 }),
@@ -178,28 +178,28 @@ describe('a run’s story', () => {
         request({ id: 'd', startUs: 3, endUs: 7, key: 'b' }),
       ],
     );
-    expect(story.keys).toEqual(['b', 'hits', 'z']);
-    expect([...story.slotOf]).toEqual([
+    expect(run.keys).toEqual(['b', 'hits', 'z']);
+    expect([...run.slotOf]).toEqual([
       ['z', 7],
       ['hits', 100],
     ]);
-    expect([...story.acknowledgedUs('hits')]).toEqual([5, 9]);
-    expect(story.acknowledgedUs('hits')).toBe(story.acknowledgedUs('hits'));
-    expect([...story.acknowledgedUs('b')]).toEqual([7]);
-    expect([...story.acknowledgedUs('z')]).toEqual([]);
+    expect([...run.acknowledgedUs('hits')]).toEqual([5, 9]);
+    expect(run.acknowledgedUs('hits')).toBe(run.acknowledgedUs('hits'));
+    expect([...run.acknowledgedUs('b')]).toEqual([7]);
+    expect([...run.acknowledgedUs('z')]).toEqual([]);
   });
   test('takes ledgers and a history as they were read', () => {
     const history = historyOf([request()]);
     const ledgers = openLedgers(history);
-    const story = tellStory({
+    const run = indexEvidence({
       plan,
       topology: 'cluster',
       events: [],
       operations: history,
       ledgers,
     });
-    expect(story.history).toBe(history);
-    expect(story.ledgers).toBe(ledgers);
+    expect(run.history).toBe(history);
+    expect(run.ledgers).toBe(ledgers);
   });
   test('the world at a moment has seen that moment', () => {
     const events = [pod(5), pod(6, { uid: 'uid-1' })];

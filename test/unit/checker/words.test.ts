@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { compose, reasonsOf } from '../../../src/checker/compose.ts';
 import { shortened } from '../../../src/checker/evidence.ts';
 import { applies, withClaims, withoutIdleExcuses } from '../../../src/checker/expectations.ts';
-import { natureOf } from '../../../src/fault/catalogue.ts';
+import { traitsOf } from '../../../src/fault/catalogue.ts';
 import { momentText } from '../../../src/model/duration.ts';
 import type { FaultName } from '../../../src/model/fault.ts';
 import type { CheckId, Finding } from '../../../src/model/finding.ts';
@@ -70,7 +70,7 @@ describe('what is claimed', () => {
     ['node-drain', 'one-pod', true, true],
     ['maxmemory', 'one-pod', false, true],
   ])('%s takes away: %s', (name, fault, promotion, outage) => {
-    expect(natureOf(name).class).toBe(fault);
+    expect(traitsOf(name).class).toBe(fault);
     expect(applies('promotion', name)).toBe(promotion);
     expect(applies('outage-within-budget', name)).toBe(outage);
     expect(applies('one-owner', name)).toBe(true);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { worldAt } from '../../../src/checker/run-story.ts';
+import { worldAt } from '../../../src/checker/run-index.ts';
 import { promotionAfter } from '../../../src/fault/catalogue.ts';
 import { randomOfFault } from '../../../src/fault/draw.ts';
 import type { Choice, Fault } from '../../../src/fault/fault.ts';

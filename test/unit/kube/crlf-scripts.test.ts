@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { crlfWarnings } from '../../../src/kube/crlf-scripts.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import type { PodState } from '../../../src/model/pod.ts';
+import { SetupBroken } from '../../../src/run/context.ts';
 import { withScriptCause } from '../../../src/run/setup/start/script-cause.ts';
-import { SetupBroken } from '../../../src/run/stage.ts';
 
 const script = '#!/bin/sh\r\nexec redis-server\r\n';
 

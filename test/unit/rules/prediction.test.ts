@@ -27,6 +27,6 @@ test.each([
   const cluster = topologyOf('cluster');
   const view = serverView(1, 0);
   const server = { ...(view.server ?? expect.fail()), version };
-  const settings = cluster.told([snapshot], worldOf(0, { views: [{ ...view, server }] }));
+  const settings = cluster.readSettings([snapshot], worldOf(0, { views: [{ ...view, server }] }));
   expect(cluster.timing(settings ?? expect.fail()).promotion).toEqual({ lowMs, highMs: 10_000 });
 });

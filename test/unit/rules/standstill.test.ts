@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { EventBody, RunEvent } from '../../../src/model/event.ts';
 import type { NodeView } from '../../../src/model/view.ts';
-import { afterUs, lostUs, type Standstill, standstills } from '../../../src/rules/standstill.ts';
+import { afterUs, type HostStall, hostStalls, stalledUs } from '../../../src/rules/host-stall.ts';
 import { sentinelView } from '../topology/replication-world.ts';
 
 /**
@@ -19,7 +19,7 @@ const host = (change: object): EventBody => ({
   ...change,
 });
 const lost = (events: readonly RunEvent[], toS = 100) =>
-  lostUs(standstills(events), 0, toS * 1e6) / 1e6;
+  stalledUs(hostStalls(events), 0, toS * 1e6) / 1e6;
 
 describe('what a second was worth', () => {
   test.each<[string, object, number]>([
@@ -81,7 +81,7 @@ describe('an old report, without our own wait for a CPU', () => {
 });
 
 describe('a deadline that a standstill is no part of', () => {
-  const stills: Standstill[] = [
+  const stills: HostStall[] = [
     { fromUs: 10, toUs: 20, share: 1 },
     { fromUs: 30, toUs: 50, share: 0.5 },
   ];
@@ -96,6 +96,6 @@ describe('a deadline that a standstill is no part of', () => {
     [60, 7, 67],
   ])('from %i on, %i long: at %i', (from, length, end) => {
     expect(afterUs(stills, from, length)).toBe(end);
-    expect(end - from - lostUs(stills, from, end)).toBe(length);
+    expect(end - from - stalledUs(stills, from, end)).toBe(length);
   });
 });

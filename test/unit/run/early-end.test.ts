@@ -6,8 +6,8 @@ import { InfrastructureError } from '../../../src/model/errors.ts';
 import { resolvePlan } from '../../../src/plan/resolve.ts';
 import { systemClock } from '../../../src/platform/clock.ts';
 import type { Provider } from '../../../src/provider/provider.ts';
+import { InsufficientLoad, NoCounterFound, SetupBroken } from '../../../src/run/context.ts';
 import { runPlan } from '../../../src/run/run.ts';
-import { NothingToCount, SetupBroken, TooLittleLoad } from '../../../src/run/stage.ts';
 
 /**
  * Goal: a wait that failed while the API server is gone ends the run as an error, and blames nobody.
@@ -38,8 +38,8 @@ async function endedBy(error: Error, list: () => Promise<never[]>) {
 }
 
 test.each([
-  [new TooLittleLoad('too few requests were acknowledged'), 'inconclusive'],
-  [new NothingToCount('no page showed a counter'), 'inconclusive'],
+  [new InsufficientLoad('too few requests were acknowledged'), 'inconclusive'],
+  [new NoCounterFound('no page showed a counter'), 'inconclusive'],
   [new SetupBroken('a pod is not ready'), 'fail'],
 ])('%s is %s only while the API server answers', async (error, verdict) => {
   expect((await endedBy(error, async () => [])).verdict).toBe(verdict);

@@ -223,13 +223,13 @@ test('what others say of the victim: PFAIL is suspected, FAIL is failed, and its
     const world = changed(index, ({ nodes }) => ({
       nodes: nodes.map((one) => (line(one.id) ? { ...one, flags: ['master', ...flags] } : one)),
     }));
-    return cluster.moment(viewOf(index, world), victim, well);
+    return cluster.failureState(viewOf(index, world), victim, well);
   };
   expect([flagged(1), flagged(1, 'fail?'), flagged(1, 'fail')]).toEqual([
     ...[null, 'suspected', 'failed'],
   ]);
   expect(flagged(0, 'fail')).toBeNull();
-  expect(cluster.moment(viewOf(1), { ...victim, nodeId: 'other' }, well)).toBeNull();
+  expect(cluster.failureState(viewOf(1), { ...victim, nodeId: 'other' }, well)).toBeNull();
 });
 
 describe('the node timeout', () => {
@@ -240,10 +240,10 @@ describe('the node timeout', () => {
     ...[snapshot('a', null), snapshot('a', 5000), snapshot('b', 7000), snapshot('a', 9000)],
   ];
   test('is the first that was told, or the last of certain pods', () => {
-    expect(cluster.told(events, well)).toEqual({ silenceMs: 5000, known: true });
-    expect(cluster.told(events, well, ['a'])).toEqual({ silenceMs: 9000, known: true });
-    expect(cluster.told(events, well, ['b'])?.silenceMs).toBe(7000);
-    expect(cluster.told([snapshot('a', null)], well)).toBeNull();
+    expect(cluster.readSettings(events, well)).toEqual({ silenceMs: 5000, known: true });
+    expect(cluster.readSettings(events, well, ['a'])).toEqual({ silenceMs: 9000, known: true });
+    expect(cluster.readSettings(events, well, ['b'])?.silenceMs).toBe(7000);
+    expect(cluster.readSettings([snapshot('a', null)], well)).toBeNull();
   });
   test('is 15 s where nobody has told it', () => {
     expect(cluster.defaults).toEqual({ silenceMs: 15_000, known: false });

@@ -167,14 +167,14 @@ describe('whether it is formed', () => {
     expect(cluster.formed(unasked).seen).toContain('redis-0 knows 0');
   });
   test('a master without a replica in sync lacks one', () => {
-    expect(cluster.lacking(well)).toEqual([]);
+    expect(cluster.unmetPreconditions(well)).toEqual([]);
     const world = changed(3, ({ replication }) => ({
       replication: { ...replication, masterLink: 'down' },
     }));
-    expect(cluster.lacking(world)).toEqual([
+    expect(cluster.unmetPreconditions(world)).toEqual([
       { kind: 'lonely-slots', pod: 'redis-0', slots: '0-5460' },
     ]);
-    expect(cluster.lacking(emptyWorld)).toEqual([{ kind: 'no-slots-owned' }]);
+    expect(cluster.unmetPreconditions(emptyWorld)).toEqual([{ kind: 'no-slots-owned' }]);
   });
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { worldAt } from '../../../src/checker/run-story.ts';
+import { worldAt } from '../../../src/checker/run-index.ts';
 import type { SnapshotEvent } from '../../../src/model/event/fault.ts';
 import type { EventBody, RunEvent } from '../../../src/model/event.ts';
 import type { Finding } from '../../../src/model/finding.ts';
@@ -11,7 +11,7 @@ import {
   withDisk,
   withHostNameNote,
 } from '../../../src/topology/cluster/disk.ts';
-import type { Looked } from '../../../src/topology/topology.ts';
+import type { FaultObservation } from '../../../src/topology/topology.ts';
 import { podState } from '../checker/script-cluster.ts';
 import { ipOf, newIp } from '../checker/script-plan.ts';
 import { at, faultStory } from '../checker/small-story.ts';
@@ -116,7 +116,8 @@ const named = (index: number, world = well) =>
     }),
     world,
   );
-const looked = (after = well, id = 'f1') => ({ id, after, expectation: expected }) as Looked;
+const looked = (after = well, id = 'f1') =>
+  ({ id, after, expectation: expected }) as FaultObservation;
 const finding: Finding = {
   ...{ id: 'ip-rewrite', verdict: 'pass', expected: '', observed: 'fine', evidence: ['a'] },
 };
@@ -190,12 +191,12 @@ describe('clients that get host names', () => {
 
 test('the disk is part of one check', () => {
   const snapshots = [read(0, { diskMyselfIp: '9.9.9.9' })];
-  const fault = { ...looked(), targets: [] } as unknown as Looked;
+  const fault = { ...looked(), targets: [] } as unknown as FaultObservation;
   const refined = (id: Finding['id']) => cluster.refine({ ...finding, id }, fault, snapshots);
   expect(refined('ip-rewrite').verdict).toBe('fail');
   expect(refined('slots-covered')).toEqual({ ...finding, id: 'slots-covered' });
-  expect(cluster.unread('ip-rewrite', looked(), [])).toHaveLength(6);
-  expect(cluster.unread('slots-covered', looked(), [])).toEqual([]);
+  expect(cluster.missingEvidence('ip-rewrite', looked(), [])).toHaveLength(6);
+  expect(cluster.missingEvidence('slots-covered', looked(), [])).toEqual([]);
 });
 
 test('a node that kept its id kept its disk, and its data if it writes any', () => {

@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import type { NodeView, SentinelMaster } from '../../../src/model/view.ts';
 import { sentinelTopology as sentinel } from '../../../src/topology/replication/replication.ts';
 import {
+  sentinelSettings,
   sentinelTiming,
   singleTiming,
-  toldBySentinels,
 } from '../../../src/topology/replication/timing.ts';
 import { hostOf, sentinelView, serverView, worldOf } from './replication-world.ts';
 
@@ -64,11 +64,11 @@ test('a master alone lacks a replica, with one it lacks nothing', () => {
       views: new Map([...world.views].filter(([uid]) => !indexes.includes(Number(uid.slice(4))))),
     };
   };
-  expect(sentinel.lacking(gone(1))).toEqual([]);
-  expect(sentinel.lacking(gone(1, 2))).toEqual([
+  expect(sentinel.unmetPreconditions(gone(1))).toEqual([]);
+  expect(sentinel.unmetPreconditions(gone(1, 2))).toEqual([
     { kind: 'lonely-master', master: 'redis-0', name: 'mymaster' },
   ]);
-  expect(sentinel.lacking(gone(0, 1, 2))).toEqual([{ kind: 'no-master' }]);
+  expect(sentinel.unmetPreconditions(gone(0, 1, 2))).toEqual([{ kind: 'no-master' }]);
 });
 
 describe('the waits', () => {
@@ -99,7 +99,7 @@ describe('the waits', () => {
   test('are those of the slowest Sentinel, and of nobody when none has said', () => {
     const slow = sentinelView(1, 0, { downAfterMs: 9000 });
     const world = worldOf(0, { sentinels: [slow] });
-    expect(toldBySentinels([], world)).toEqual({
+    expect(sentinelSettings([], world)).toEqual({
       silenceMs: 9000,
       spreadMs: 4000,
       failoverTimeoutMs: 30_000,
@@ -107,8 +107,8 @@ describe('the waits', () => {
     });
     expect(sentinelTiming({ silenceMs: 9000, spreadMs: 4000, known: true }).spreadMs).toBe(4000);
     const later = sentinelView(2, 0, { failoverTimeoutMs: 60_000 });
-    const told = toldBySentinels([{ atUs: 1, kind: 'view', view: later }], world);
+    const told = sentinelSettings([{ atUs: 1, kind: 'view', view: later }], world);
     expect(told).toMatchObject({ silenceMs: 9000, failoverTimeoutMs: 60_000 });
-    expect(toldBySentinels([], { ...world, sentinels: new Map() })).toBeNull();
+    expect(sentinelSettings([], { ...world, sentinels: new Map() })).toBeNull();
   });
 });

@@ -198,7 +198,7 @@ describe('what a set-up is', () => {
     expect(standalone.formed(alone)).toEqual({ done: true, seen: 'masters: redis-0' });
     const none = { ...alone, views: new Map() };
     expect(standalone.formed(none)).toEqual({ done: false, seen: 'masters: none' });
-    expect(standalone.lacking(none)).toEqual([{ kind: 'no-master' }]);
+    expect(standalone.unmetPreconditions(none)).toEqual([{ kind: 'no-master' }]);
     expect(standalone.formed(plain(serverView(1, null))).done).toBe(false);
   });
   test('a Sentinel set-up is formed when Sentinels watch its master', () => {

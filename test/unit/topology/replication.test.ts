@@ -7,7 +7,7 @@ import {
   standaloneTopology as standalone,
 } from '../../../src/topology/replication/replication.ts';
 import { advance, emptyWorld, isOfServers, type WorldState } from '../../../src/topology/state.ts';
-import { wrongText } from '../../../src/topology/wrong-text/wrong-text.ts';
+import { violationText } from '../../../src/topology/violation-text/violation-text.ts';
 import {
   hostOf,
   ipOf,
@@ -42,7 +42,7 @@ describe('a set-up that is well', () => {
       masterServices: new Map([['master', 'mymaster']]),
     });
     expect(sentinel.formed(worldOf()).done).toBe(true);
-    expect(sentinel.lacking(worldOf())).toEqual([]);
+    expect(sentinel.unmetPreconditions(worldOf())).toEqual([]);
     expect(sentinel.recognise(worldOf())).toBe(true);
     expect(standalone.recognise(worldOf())).toBe(false);
   });
@@ -387,7 +387,7 @@ describe('two masters under one set of Sentinels', () => {
     const codes = (now: WorldState) =>
       sentinel
         .violations(now, expected)
-        .map(({ code, wrong: one }) => (code === 'ENDPOINT' ? wrongText(one) : ''));
+        .map(({ code, wrong: one }) => (code === 'ENDPOINT' ? violationText(one) : ''));
     expect(codes(before).join('')).toBe('');
     expect(codes(world({ endpoints: { master: [ipOf(0)] } })).join('')).toContain('redis-2');
   });
@@ -413,7 +413,7 @@ describe('a replica of itself', () => {
     const view = serverView(2, 2);
     const found = sentinel.violations(worldOf(0, { views: [view] }), expectation);
     const told = found.filter(({ check }) => check === 'replication-restored');
-    expect(told.map(({ wrong: one }) => wrongText(one))).toContain(
+    expect(told.map(({ wrong: one }) => violationText(one))).toContain(
       `redis-2 follows itself, at ${hostOf(2)}:6379`,
     );
   });
@@ -432,7 +432,7 @@ describe('a single server', () => {
       false,
     ]);
     expect(standalone.timing(standalone.defaults).promotion).toBeNull();
-    expect(standalone.lacking(alone())).toEqual([]);
+    expect(standalone.unmetPreconditions(alone())).toEqual([]);
     expect(standalone.violations(alone(), standalone.expect(alone()))).toEqual([]);
     expect(standalone.seeds(alone())).toEqual([{ name: 'redis-0', address: `${ipOf(0)}:6379` }]);
   });
@@ -488,8 +488,8 @@ describe('what a Sentinel says', () => {
     [['master', 'o_down', 's_down'], 'failed'],
   ])('of the victim: %s is %s', (flags, moment) => {
     const before = worldOf();
-    expect(sentinel.moment(sentinelView(1, 0, { flags }), target, before)).toBe(moment);
-    expect(sentinel.moment(sentinelView(1, 2, { flags }), target, before)).toBeNull();
+    expect(sentinel.failureState(sentinelView(1, 0, { flags }), target, before)).toBe(moment);
+    expect(sentinel.failureState(sentinelView(1, 2, { flags }), target, before)).toBeNull();
   });
   test('of a victim that announces the address of a Service of its own', () => {
     const dial = (index: number): [string, Extract<RunEvent, { kind: 'announced' }>[]] => [
@@ -509,14 +509,14 @@ describe('what a Sentinel says', () => {
     const before: WorldState = { ...worldOf(), announced: new Map([dial(0), dial(2)]) };
     const says = (index: number) =>
       sentinelView(1, 0, { ip: `10.96.0.${index}`, flags: ['master', 's_down'] });
-    expect(sentinel.moment(says(0), target, before)).toBe('suspected');
-    expect(sentinel.moment(says(2), target, before)).toBeNull();
-    expect(sentinel.moment(says(7), target, before)).toBeNull();
+    expect(sentinel.failureState(says(0), target, before)).toBe('suspected');
+    expect(sentinel.failureState(says(2), target, before)).toBeNull();
+    expect(sentinel.failureState(says(7), target, before)).toBeNull();
   });
   test('tells how long a silence may be', () => {
-    const told = sentinel.told([], worldOf());
+    const told = sentinel.readSettings([], worldOf());
     expect(told).toEqual({ silenceMs: 5000, failoverTimeoutMs: 30_000, known: true });
-    expect(sentinel.told([], emptyWorld)).toBeNull();
+    expect(sentinel.readSettings([], emptyWorld)).toBeNull();
     expect(sentinel.timing(told ?? sentinel.defaults).promotion).toEqual({
       lowMs: 4000,
       highMs: 7000,
@@ -527,7 +527,8 @@ describe('what a Sentinel says', () => {
       ...{ atUs, kind: 'view', view: sentinelView(1, 0, { downAfterMs }) },
     });
     const fault = { atUs: 3, kind: 'fault' } as RunEvent;
-    const told = (...events: readonly RunEvent[]) => sentinel.told(events, emptyWorld)?.silenceMs;
+    const told = (...events: readonly RunEvent[]) =>
+      sentinel.readSettings(events, emptyWorld)?.silenceMs;
     expect(told(said(1, 30_000), said(2, 3000))).toBe(3000);
     expect(told(said(1, 3000), fault, said(4, 30_000))).toBe(3000);
     expect(told(fault, said(4, 3000))).toBe(3000);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { SnapshotEvent } from '../../../src/model/event/fault.ts';
 import { type FaultPlan, stepsOf } from '../../../src/model/fault-step.ts';
-import { forgetful, plainDelete } from '../../../src/topology/plain-delete.ts';
+import { losesDataOnRestart, plainDelete } from '../../../src/topology/plain-delete.ts';
 import { sentinelTopology as sentinel } from '../../../src/topology/replication/replication.ts';
 import { advance, emptyWorld, livePods } from '../../../src/topology/state.ts';
 import { predecessors } from '../../../src/topology/successor.ts';
@@ -57,18 +57,18 @@ describe('a server that may forget', () => {
   const event = (change: object) =>
     ({ ...before, atUs: 1, ...change }) as SnapshotEvent & { atUs: 1 };
   test('is one that said so right before this fault', () => {
-    const told = (change: object, uid?: string) => forgetful([event(change)], 'f1', uid);
+    const told = (change: object, uid?: string) => losesDataOnRestart([event(change)], 'f1', uid);
     expect(told({ mayForget: true })).toBe(true);
     expect(told({ mayForget: true }, 'a')).toBe(true);
     expect(told({ mayForget: true }, 'b')).toBe(false);
     expect(told({ mayForget: true, faultId: 'f2' })).toBe(false);
     expect(told({ mayForget: true, stage: 'after' })).toBe(false);
-    expect(forgetful([{ atUs: 1, kind: 'note', text: '' }], 'f1')).toBe(false);
+    expect(losesDataOnRestart([{ atUs: 1, kind: 'note', text: '' }], 'f1')).toBe(false);
   });
   test('wrote nothing to its disk, for versions that knew no more', () => {
-    expect(forgetful([event({ persists: false })], 'f1')).toBe(true);
-    expect(forgetful([event({ persists: true })], 'f1')).toBe(false);
-    expect(forgetful([event({ persists: false, mayForget: false })], 'f1')).toBe(false);
+    expect(losesDataOnRestart([event({ persists: false })], 'f1')).toBe(true);
+    expect(losesDataOnRestart([event({ persists: true })], 'f1')).toBe(false);
+    expect(losesDataOnRestart([event({ persists: false, mayForget: false })], 'f1')).toBe(false);
   });
   test('is deleted plainly only where the plan has no steps of its own', () => {
     const events = [event({ mayForget: true })];

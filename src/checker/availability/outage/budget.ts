@@ -1,10 +1,10 @@
-import { natureOf } from '../../../fault/catalogue.ts';
+import { traitsOf } from '../../../fault/catalogue.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { rolesBefore } from '../../guards/landed.ts';
-import { type FaultStory, inForceWith, type RunStory } from '../../run-story.ts';
+import { concurrentFaults, type IndexedFault, type RunIndex } from '../../run-index.ts';
 import { predictionOf } from '../promotion.ts';
-import type { AwayMoments } from './away.ts';
-import { soonerMs } from './sooner.ts';
+import { skippedWaitMs } from './skipped-wait.ts';
+import type { VictimDowntime } from './victim-downtime.ts';
 
 /**
  * How long an outage may last, ms: what the plan says, or what is predicted and some slack. Where a
@@ -12,18 +12,22 @@ import { soonerMs } from './sooner.ts';
  * only the slack does. Of faults that overlap it is the longest, because nobody can tell whose
  * outage it was. Null where nothing can be predicted.
  */
-export function budgetOf(story: RunStory, fault: FaultStory, moments: AwayMoments): number | null {
-  const faults = inForceWith(story, fault);
+export function budgetOf(
+  run: RunIndex,
+  fault: IndexedFault,
+  moments: VictimDowntime,
+): number | null {
+  const faults = concurrentFaults(run, fault);
   const isOne = faults.length === 1 && fault.targets.length === 1;
   const predicted = faults.map((one) => {
-    const prediction = predictionOf(story, one) ?? story.timing.promotion;
+    const prediction = predictionOf(run, one) ?? run.timing.promotion;
     if (prediction === null) return null;
-    if (mastersStay(story, one)) return budgetSlackMs;
-    const sooner = isOne ? soonerMs(story.timing, fault, moments, prediction) : 0;
+    if (mastersStay(run, one)) return budgetSlackMs;
+    const sooner = isOne ? skippedWaitMs(run.timing, fault, moments, prediction) : 0;
     return prediction.highMs - sooner + budgetSlackMs;
   });
   const predictedMs = predicted.reduce((most, ms) => most && ms && Math.max(most, ms));
-  return story.plan.assert.outageBudgetMs ?? predictedMs;
+  return run.plan.assert.outageBudgetMs ?? predictedMs;
 }
 
 /**
@@ -31,10 +35,10 @@ export function budgetOf(story: RunStory, fault: FaultStory, moments: AwayMoment
  * proxy or nothing, or it costs the masters nothing. Clients then have no promotion to wait for. A
  * replica may have become a master before the fault hit it.
  */
-export function mastersStay(story: RunStory, fault: FaultStory): boolean {
+export function mastersStay(run: RunIndex, fault: IndexedFault): boolean {
   const { name, targets } = fault;
-  const { takeover, losses, harmless } = natureOf(name);
+  const { takeover, losses, harmless } = traitsOf(name);
   if (harmless || (takeover === 'none' && losses === 'none')) return true;
   const aimed = targets.length > 0 && targets.every(({ role }) => role !== 'master');
-  return aimed && rolesBefore(story, fault).length === 0;
+  return aimed && rolesBefore(run, fault).length === 0;
 }

@@ -1,8 +1,8 @@
-import { natureOf } from '../../../fault/catalogue.ts';
+import { traitsOf } from '../../../fault/catalogue.ts';
 import type { Span } from '../../../model/duration.ts';
 import { masteredShards } from '../../../model/fault.ts';
 import { firstFrom } from '../../counter/ascending.ts';
-import type { FaultStory, RunStory } from '../../run-story.ts';
+import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { eachGap } from './gaps.ts';
 
 /** A time without an acknowledged write; µs since run start. `key` null: at the LoadBalancer. */
@@ -14,15 +14,15 @@ export interface Gap {
 
 /** For each key, the longest time without an acknowledged write that ends within (fromUs, toUs]. */
 export function longestGaps(
-  story: RunStory,
+  run: RunIndex,
   fromUs: number,
   toUs: number,
   refused: Refused | null = null,
 ): readonly Gap[] {
-  const { load } = story;
+  const { load } = run;
   if (load === null) return [];
-  return [...story.keys, null].map((key) => {
-    const keys = key === null ? story.keys : [key];
+  return [...run.keys, null].map((key) => {
+    const keys = key === null ? run.keys : [key];
     let longest: Gap = { key, fromUs, toUs: fromUs };
     let lastUs = load.fromUs;
     const visit = (previousUs: number, endUs: number) => {
@@ -31,7 +31,7 @@ export function longestGaps(
         if (part.toUs - part.fromUs > longest.toUs - longest.fromUs) longest = part;
       }
     };
-    const ends = keys.map((name) => story.acknowledgedUs(name));
+    const ends = keys.map((name) => run.acknowledgedUs(name));
     // Requests that are acknowledged during the drain end no outage; the end of the load does.
     const span = { fromUs, toUs: Math.min(toUs, load.toUs - 1), startUs: load.fromUs };
     eachGap(ends, span, visit);
@@ -60,8 +60,8 @@ function counted(gap: Gap, refused: Refused | null): readonly Gap[] {
 }
 
 /** Which writes a fault refuses by design, and from when to when; null for most faults. */
-export function refusedBy({ covers }: RunStory, fault: FaultStory): Refused | null {
-  if (!natureOf(fault.name).refusesWrites) return null;
+export function refusedBy({ covers }: RunIndex, fault: IndexedFault): Refused | null {
+  if (!traitsOf(fault.name).refusesWrites) return null;
   const shards = masteredShards(fault.targets);
   return {
     fromUs: fault.beginUs,
@@ -79,10 +79,10 @@ function before(ends: readonly Float64Array[], us: number): number {
 }
 
 /** The longest outage of any key that ends in `span`, or during the whole load, ms; null without load. */
-export function longestOutageMs(story: RunStory, span: Span | null = null): number | null {
-  if (story.load === null) return null;
-  const { fromUs, toUs } = span ?? { ...story.load, fromUs: story.load.fromUs - 1 };
-  const gaps = longestGaps(story, fromUs, toUs);
+export function longestOutageMs(run: RunIndex, span: Span | null = null): number | null {
+  if (run.load === null) return null;
+  const { fromUs, toUs } = span ?? { ...run.load, fromUs: run.load.fromUs - 1 };
+  const gaps = longestGaps(run, fromUs, toUs);
   return Math.round(Math.max(0, ...gaps.map((gap) => gap.toUs - gap.fromUs)) / 1000);
 }
 
@@ -90,7 +90,7 @@ export function longestOutageMs(story: RunStory, span: Span | null = null): numb
  * The period whose outages belong to a fault: until the next one; the first fault's begins with the
  * load.
  */
-export function outageSpan({ load, faults }: RunStory, fault: FaultStory): Span | null {
+export function outageSpan({ load, faults }: RunIndex, fault: IndexedFault): Span | null {
   if (load === null) return null;
   return {
     fromUs: faults[0] === fault ? load.fromUs - 1 : fault.beginUs,
@@ -101,12 +101,10 @@ export function outageSpan({ load, faults }: RunStory, fault: FaultStory): Span 
 /**
  * The keys of the shards that a lost shard does not affect; null for all other classes of faults.
  */
-export function sparedKeys(story: RunStory, fault: FaultStory): ReadonlySet<string> | null {
-  if (natureOf(fault.name).class !== 'shard') return null;
+export function unaffectedKeys(run: RunIndex, fault: IndexedFault): ReadonlySet<string> | null {
+  if (traitsOf(fault.name).class !== 'shard') return null;
   const gone = masteredShards(fault.targets);
   return new Set(
-    story.keys.filter(
-      (key) => story.slotOf.has(key) && !gone.some((shard) => story.covers(shard, key)),
-    ),
+    run.keys.filter((key) => run.slotOf.has(key) && !gone.some((shard) => run.covers(shard, key))),
   );
 }

@@ -1,9 +1,9 @@
 import { formatMs } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
-import { notSent, tooMany } from '../../../model/operation.ts';
+import { notSent, rateLimited } from '../../../model/operation.ts';
 import { firstFrom } from '../../counter/ascending.ts';
-import type { FaultStory, RunStory } from '../../run-story.ts';
-import { answersInstead } from './answers.ts';
+import type { IndexedFault, RunIndex } from '../../run-index.ts';
+import { errorsInGap } from './gap-errors.ts';
 import type { Gap } from './longest-gaps.ts';
 
 /** A key without an answer for less than this may only have waited for one, µs. */
@@ -17,23 +17,23 @@ const leastFailures = 5;
  * undecided then. Other findings stay as they are.
  */
 export function withOpenEnd(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   finding: Finding | null,
 ): Finding | null {
-  if (finding?.verdict !== 'pass' || story.faults.at(-1) !== fault) return finding;
-  const gaps = openGaps(story);
+  if (finding?.verdict !== 'pass' || run.faults.at(-1) !== fault) return finding;
+  const gaps = openGaps(run);
   const [worst] = gaps;
   if (!worst) return finding;
   const keys = gaps.map(({ key }) => key).join(', ');
-  const text = `when the load ended, no request for ${keys} had been served for ${formatMs((worst.toUs - worst.fromUs) / 1000)} (answers: ${answersInstead(story, worst)}), and nobody saw for how long that went on`;
+  const text = `when the load ended, no request for ${keys} had been served for ${formatMs((worst.toUs - worst.fromUs) / 1000)} (answers: ${errorsInGap(run, worst)}), and nobody saw for how long that went on`;
   const { note: _, ...rest } = finding;
   return { ...rest, verdict: 'inconclusive', observed: text, evidence: [text, finding.observed] };
 }
 
 /** The keys that were not served any more when the load ended, since when; the longest first. */
-function openGaps(story: RunStory): readonly Gap[] {
-  const { load, keys, acknowledgedUs } = story;
+function openGaps(run: RunIndex): readonly Gap[] {
+  const { load, keys, acknowledgedUs } = run;
   if (load === null) return [];
   const { toUs } = load;
   const gaps = keys
@@ -42,15 +42,15 @@ function openGaps(story: RunStory): readonly Gap[] {
       return { key, fromUs: ends[firstFrom(ends, toUs, true) - 1] ?? load.fromUs, toUs };
     })
     .filter(({ fromUs }) => toUs - fromUs > briefUs);
-  const failures = gaps.reduce((sum, gap) => sum + failuresIn(story, gap), 0);
+  const failures = gaps.reduce((sum, gap) => sum + failuresIn(run, gap), 0);
   return failures >= leastFailures ? gaps.sort((a, b) => a.fromUs - b.fromUs) : [];
 }
 
-function failuresIn({ history }: RunStory, { key, fromUs }: Gap): number {
+function failuresIn({ history }: RunIndex, { key, fromUs }: Gap): number {
   let count = 0;
   for (let index = firstFrom(history.startUs, fromUs); index < history.size; index++) {
     const error = history.errors[history.error[index] ?? 0] ?? null;
-    const isFailure = error !== null && error !== notSent && error !== tooMany;
+    const isFailure = error !== null && error !== notSent && error !== rateLimited;
     if (isFailure && history.keys[history.key[index] ?? 0] === key) count++;
   }
   return count;

@@ -1,28 +1,28 @@
 import { formatMs, type Span } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
+import { longestStallUs } from '../../../rules/host-stall.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
-import { longestStillUs } from '../../../rules/standstill.ts';
 import { shortened } from '../../evidence.ts';
-import { lostMs, starvedText } from '../../guards/starved.ts';
+import { stalledMs, stallText } from '../../guards/host-stalls.ts';
 import { isNumbered } from '../../guards/whole-events.ts';
 import { phaseUs } from '../../phases.ts';
-import type { FaultStory, RunStory } from '../../run-story.ts';
+import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { electionsText } from '../elections.ts';
 import { unknownTimeout } from '../promotion.ts';
-import { answersInstead, letThrough } from './answers.ts';
-import {
-  type AwayMoments,
-  awayOf,
-  cutShort,
-  refusesAlone,
-  silentKeys,
-  silentWhileAway,
-} from './away.ts';
 import { budgetOf } from './budget.ts';
-import { type Gap, longestGaps, outageSpan, refusedBy, sparedKeys } from './longest-gaps.ts';
+import { withClientStalls } from './client-stalls.ts';
+import { admittedPartOfGap, errorsInGap } from './gap-errors.ts';
+import { type Gap, longestGaps, outageSpan, refusedBy, unaffectedKeys } from './longest-gaps.ts';
 import { servedAgain } from './served-again.ts';
-import { signOf } from './signs.ts';
-import { withStarvedClients } from './starved-clients.ts';
+import { outageSymptomOf } from './symptoms.ts';
+import {
+  downtimeTooShort,
+  refusesWithoutReplicas,
+  unwritableKeys,
+  unwritableWhileDown,
+  type VictimDowntime,
+  victimDowntimeOf,
+} from './victim-downtime.ts';
 
 /**
  * `outage-within-budget` for the time from one fault to the next; the time before the first fault
@@ -31,28 +31,28 @@ import { withStarvedClients } from './starved-clients.ts';
  * is no key to judge.
  */
 export function outageFinding(
-  story: RunStory,
-  fault: FaultStory,
-  moments: AwayMoments,
+  run: RunIndex,
+  fault: IndexedFault,
+  moments: VictimDowntime,
 ): Finding | null {
-  const budgetMs = budgetOf(story, fault, moments);
-  const span = outageSpan(story, fault);
+  const budgetMs = budgetOf(run, fault, moments);
+  const span = outageSpan(run, fault);
   if (budgetMs === null) {
-    const again = servedAgain(story, fault, moments, span?.toUs ?? Number.NEGATIVE_INFINITY);
+    const again = servedAgain(run, fault, moments, span?.toUs ?? Number.NEGATIVE_INFINITY);
     return again && { id: 'outage-within-budget', ...again, faultId: fault.id };
   }
   const budget = { fault, budgetMs };
   if (span === null) return finding(budget, 'inconclusive', 'there was no load');
-  const spared = sparedKeys(story, fault);
+  const spared = unaffectedKeys(run, fault);
   if (spared?.size === 0) return null;
-  const gaps = longestGaps(story, span.fromUs, span.toUs, refusedBy(story, fault))
+  const gaps = longestGaps(run, span.fromUs, span.toUs, refusedBy(run, fault))
     .filter(({ key }) => spared === null || (key !== null && spared.has(key)))
     .sort((a, b) => lengthMs(b) - lengthMs(a));
   const [worst] = gaps;
   if (!worst) return finding(budget, 'inconclusive', 'no key was under load');
   // A plan cannot ask for 0; it stands for a stored run that released its victim at the promotion.
-  const away = story.plan.faults.awayMs === 0 ? null : awayOf(story, fault, moments);
-  const outage = { ...budget, story, moments, span, gaps, worst, away };
+  const away = run.plan.faults.awayMs === 0 ? null : victimDowntimeOf(run, fault, moments);
+  const outage = { ...budget, run, moments, span, gaps, worst, away };
   return (
     silentAllAlong(outage) ??
     (lengthMs(worst) > budgetMs ? overBudget(outage) : withinBudget(outage))
@@ -60,14 +60,14 @@ export function outageFinding(
 }
 
 interface Budget {
-  readonly fault: FaultStory;
+  readonly fault: IndexedFault;
   readonly budgetMs: number;
 }
 
 /** The outages of one fault, and what they are judged by. */
 interface Outage extends Budget {
-  readonly story: RunStory;
-  readonly moments: AwayMoments;
+  readonly run: RunIndex;
+  readonly moments: VictimDowntime;
   readonly span: Span;
   /** The longest of each key, the longest of all first. */
   readonly gaps: readonly Gap[];
@@ -97,15 +97,16 @@ function finding(
  * outage lasts as long as the victim is away.
  */
 function silentAllAlong(outage: Outage): Finding | null {
-  const { story, fault, moments, gaps, away } = outage;
-  const silent = away === null ? [] : silentWhileAway(story, fault, moments, away);
+  const { run, fault, moments, gaps, away } = outage;
+  const silent = away === null ? [] : unwritableWhileDown(run, fault, moments, away);
   if (away === null || silent.length === 0) return null;
   const lastedMs = lengthMs(away);
-  const hadTime = lastedMs - lostMs(story, away.fromUs, away.toUs) >= budgetSlackMs;
-  if (!hadTime && !(lastedMs >= budgetSlackMs && refusesAlone(story, silent, away))) return null;
+  const hadTime = lastedMs - stalledMs(run, away.fromUs, away.toUs) >= budgetSlackMs;
+  if (!hadTime && !(lastedMs >= budgetSlackMs && refusesWithoutReplicas(run, silent, away)))
+    return null;
   const text = `no write of ${silent.join(', ')} was acknowledged in the ${formatMs(lastedMs)} that the victim stayed away after the promotion, not even the observer's own`;
-  const signs = [{ kind: 'silent-while-away' }] as const;
-  return { ...finding(outage, 'fail', text, gaps.map(gapText)), signs };
+  const symptoms = [{ kind: 'silent-while-away' }] as const;
+  return { ...finding(outage, 'fail', text, gaps.map(gapText)), symptoms };
 }
 
 /**
@@ -121,14 +122,14 @@ function withinBudget(outage: Outage): Finding {
 }
 
 /** Why short outages prove nothing; null when they do. */
-function unprovenBecause({ story, fault, away, worst }: Outage): string | null {
-  const short = away === null ? null : cutShort(story, fault, away);
+function unprovenBecause({ run, fault, away, worst }: Outage): string | null {
+  const short = away === null ? null : downtimeTooShort(run, fault, away);
   if (short !== null) return short;
-  const silent = away === null ? [] : silentKeys(story, fault, away);
+  const silent = away === null ? [] : unwritableKeys(run, fault, away);
   if (away !== null && silent.length > 0) {
     return `no write of ${silent.join(', ')} was acknowledged while the victim stayed away for ${formatMs(lengthMs(away))} after the promotion, so perhaps only its return ended the outage; a longer --away tells`;
   }
-  if (story.faults.at(-1) === fault && phaseUs(story.events, 'drain', 'begin') === null) {
+  if (run.faults.at(-1) === fault && phaseUs(run.events, 'drain', 'begin') === null) {
     return `the load did not run to its end; so far ${gapText(worst)}`;
   }
   const refused = [...fault.after.probes.values()].find(({ ok }) => !ok);
@@ -142,44 +143,45 @@ function unprovenBecause({ story, fault, away, worst }: Outage): string | null {
  * missing event may explain it.
  */
 function overBudget(outage: Outage): Finding {
-  const { story, fault, moments, budgetMs, gaps, worst } = outage;
+  const { run, fault, moments, budgetMs, gaps, worst } = outage;
   const lines = gaps.filter((gap) => lengthMs(gap) > budgetMs).map(gapText);
   // People ask first who refused the requests or did not answer.
-  const answers = answersInstead(story, worst);
+  const answers = errorsInGap(run, worst);
   const longest = `${gapText(worst)}${answers === '' ? '' : ` (answers: ${answers})`}`;
   const inconclusive = (reason: string) =>
     finding(outage, 'inconclusive', `${longest}, but ${reason}`, lines);
 
-  const starving = { ...story, standstills: withStarvedClients(story, fault, outage.span) };
-  const stalledMs = (gap: Gap) => lostMs(starving, gap.fromUs, gap.toUs);
+  const starving = { ...run, stalls: withClientStalls(run, fault, outage.span) };
+  const stalledInGapMs = (gap: Gap) => stalledMs(starving, gap.fromUs, gap.toUs);
   const unexcusedMs = (gap: Gap) =>
-    lengthMs(gap) - stalledMs(gap) - (stoodStillLikeDead(starving, gap) ? budgetMs : 0);
-  const election = electionsText(story, fault, moments, (givenMs) =>
+    lengthMs(gap) - stalledInGapMs(gap) - (stoodStillLikeDead(starving, gap) ? budgetMs : 0);
+  const election = electionsText(run, fault, moments, (givenMs) =>
     gaps.every((gap) => {
       const given = spans(gap, moments.promotedUs) ? givenMs : 0;
-      return unexcusedMs(gap) - seldomMs(story, gap) - given <= budgetMs;
+      return unexcusedMs(gap) - seldomMs(run, gap) - given <= budgetMs;
     }),
   );
   if (election !== null) return inconclusive(election);
   if (gaps.every((gap) => unexcusedMs(gap) <= budgetMs)) {
-    return { ...inconclusive(starvedText(stalledMs(worst))), starved: true };
+    return { ...inconclusive(stallText(stalledInGapMs(worst))), starved: true };
   }
-  if (isNumbered(story.events) && story.missing !== null) return inconclusive(story.missing);
-  if (gaps.every((gap) => unexcusedMs(gap) - seldomMs(story, gap) <= budgetMs)) {
+  if (isNumbered(run.events) && run.historyIncomplete !== null)
+    return inconclusive(run.historyIncomplete);
+  if (gaps.every((gap) => unexcusedMs(gap) - seldomMs(run, gap) <= budgetMs)) {
     return inconclusive(
-      `a key had a request only every ${formatMs(everyMs(story, worst))}, and its outage may have been that much shorter at both ends; a higher --rate tells`,
+      `a key had a request only every ${formatMs(everyMs(run, worst))}, and its outage may have been that much shorter at both ends; a higher --rate tells`,
     );
   }
-  if (gaps.every((gap) => unexcusedMs({ ...gap, ...letThrough(story, gap) }) <= budgetMs)) {
+  if (gaps.every((gap) => unexcusedMs({ ...gap, ...admittedPartOfGap(run, gap) }) <= budgetMs)) {
     return inconclusive('a limit refused the visitors for their number; a lower --rate tells');
   }
-  if (story.plan.assert.outageBudgetMs === null && !story.timingKnown) {
-    return inconclusive(`${unknownTimeout(story)}; --outage-budget says how long it may be`);
+  if (run.plan.assert.outageBudgetMs === null && !run.timingKnown) {
+    return inconclusive(`${unknownTimeout(run)}; --outage-budget says how long it may be`);
   }
-  const sign = signOf(outage);
+  const symptom = outageSymptomOf(outage);
   return {
     ...finding(outage, 'fail', `longest: ${longest}`, lines),
-    ...(sign ? { signs: [sign] } : {}),
+    ...(symptom ? { symptoms: [symptom] } : {}),
   };
 }
 
@@ -187,7 +189,7 @@ function overBudget(outage: Outage): Finding {
 const oftenMs = 500;
 
 /** The time from one request of a key to the next, or from any to the next, ms. */
-function everyMs({ keys, plan }: RunStory, { key }: Gap): number {
+function everyMs({ keys, plan }: RunIndex, { key }: Gap): number {
   return (1000 * (key === null ? 1 : keys.length)) / plan.load.rate;
 }
 
@@ -195,8 +197,8 @@ function everyMs({ keys, plan }: RunStory, { key }: Gap): number {
  * How much of a gap may only be the time from the last served request to the first that was refused,
  * and from the end of the outage to the next request, ms.
  */
-function seldomMs(story: RunStory, gap: Gap): number {
-  const ms = everyMs(story, gap);
+function seldomMs(run: RunIndex, gap: Gap): number {
+  const ms = everyMs(run, gap);
   return ms < oftenMs ? 0 : 2 * ms;
 }
 
@@ -207,10 +209,10 @@ function seldomMs(story: RunStory, gap: Gap): number {
  * again.
  */
 function stoodStillLikeDead(
-  { standstills, timing }: Pick<RunStory, 'standstills' | 'timing'>,
+  { stalls, timing }: Pick<RunIndex, 'stalls' | 'timing'>,
   { fromUs, toUs }: Gap,
 ): boolean {
-  return longestStillUs(standstills, fromUs, toUs) >= timing.silenceMs * 1000;
+  return longestStallUs(stalls, fromUs, toUs) >= timing.silenceMs * 1000;
 }
 
 /**

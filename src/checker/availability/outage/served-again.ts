@@ -1,10 +1,10 @@
 import { formatMs, momentText } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { firstFrom } from '../../counter/ascending.ts';
-import { lostMs, starvedIn } from '../../guards/starved.ts';
-import type { FaultStory, RunStory } from '../../run-story.ts';
-import { type AwayMoments, victimKeys } from './away.ts';
+import { stalledDuring, stalledMs } from '../../guards/host-stalls.ts';
+import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { outageSpan } from './longest-gaps.ts';
+import { type VictimDowntime, victimKeys } from './victim-downtime.ts';
 
 /**
  * An app may wait longer each time before it reconnects, but not this long without a single served
@@ -18,14 +18,14 @@ export const servedAgainMs = 15_000;
  * when that moment is not known.
  */
 export function servedAgain(
-  story: RunStory,
-  fault: FaultStory,
-  { firstAckUs }: Pick<AwayMoments, 'firstAckUs'>,
+  run: RunIndex,
+  fault: IndexedFault,
+  { firstAckUs }: Pick<VictimDowntime, 'firstAckUs'>,
   untilUs: number,
 ): Omit<Finding, 'id' | 'faultId'> | null {
   if (firstAckUs === null || firstAckUs >= untilUs) return null;
-  const served = victimKeys(story, fault).map((key) => {
-    const ends = story.acknowledgedUs(key);
+  const served = victimKeys(run, fault).map((key) => {
+    const ends = run.acknowledgedUs(key);
     const endUs = ends[firstFrom(ends, firstAckUs)] ?? Number.POSITIVE_INFINITY;
     return { key, endUs: endUs > untilUs ? null : endUs };
   });
@@ -33,19 +33,19 @@ export function servedAgain(
   const never = served.filter(({ endUs }) => endUs === null).map(({ key }) => key);
   const forMs = (untilUs - firstAckUs) / 1000;
   if (never.length > 0) {
-    if (forMs - lostMs(story, firstAckUs, untilUs) < servedAgainMs) return null;
+    if (forMs - stalledMs(run, firstAckUs, untilUs) < servedAgainMs) return null;
     return {
       verdict: 'fail',
       expected,
       observed: `no write of ${never.join(', ')} was acknowledged in the ${formatMs(forMs)} after the master took the observer's again`,
       evidence: [`${momentText(firstAckUs)} the observer's own write was acknowledged again`],
-      signs: [{ kind: 'silent-after-return' }],
+      symptoms: [{ kind: 'silent-after-return' }],
     };
   }
   if (served.length === 0) return null;
   const lastUs = Math.max(...served.map(({ endUs }) => endUs ?? firstAckUs));
   const lateMs = (lastUs - firstAckUs) / 1000;
-  const isLate = lateMs - lostMs(story, firstAckUs, lastUs) >= servedAgainMs;
+  const isLate = lateMs - stalledMs(run, firstAckUs, lastUs) >= servedAgainMs;
   return {
     verdict: isLate ? 'fail' : 'pass',
     expected,
@@ -60,12 +60,12 @@ export function servedAgain(
  * when it does, and when a busy machine may explain that it does not.
  */
 export function neverServedAgain(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   firstAckUs: number | null,
 ): Finding | null {
-  const untilUs = outageSpan(story, fault)?.toUs ?? Number.NEGATIVE_INFINITY;
-  const again = servedAgain(story, fault, { firstAckUs }, untilUs);
-  if (again?.verdict !== 'fail' || starvedIn(story, firstAckUs ?? 0, untilUs)) return null;
+  const untilUs = outageSpan(run, fault)?.toUs ?? Number.NEGATIVE_INFINITY;
+  const again = servedAgain(run, fault, { firstAckUs }, untilUs);
+  if (again?.verdict !== 'fail' || stalledDuring(run, firstAckUs ?? 0, untilUs)) return null;
   return { id: 'outage-within-budget', ...again, faultId: fault.id };
 }

@@ -1,12 +1,12 @@
-import { type FaultStory, ofKind, type RunStory } from '../../run-story.ts';
+import { type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
 
 /**
  * How long one of these pods' servers goes on taking writes without a replica, as set before the
  * fault, ms. Null: for ever. Undefined: nobody could ask.
  */
 export function fencedAfterMs(
-  { events }: Pick<RunStory, 'events'>,
-  fault: Pick<FaultStory, 'id'>,
+  { events }: Pick<RunIndex, 'events'>,
+  fault: Pick<IndexedFault, 'id'>,
   uids: readonly string[],
 ): number | null | undefined {
   return ofKind(events, 'snapshot').find(

@@ -1,5 +1,5 @@
 import type { KeyspaceEvent } from '../../../model/event/keyspace.ts';
-import { ofKind, type RunStory } from '../../run-story.ts';
+import { ofKind, type RunIndex } from '../../run-index.ts';
 
 /** One shard's master right before a fault and after it. */
 export interface KeyspaceChange {
@@ -19,7 +19,7 @@ export interface KeyspaceChange {
 const fullShare = 0.9;
 
 /** Empty for evidence that has no keyspace events. */
-export function keyspaceChanges({ events }: Pick<RunStory, 'events'>): readonly KeyspaceChange[] {
+export function keyspaceChanges({ events }: Pick<RunIndex, 'events'>): readonly KeyspaceChange[] {
   const groups = Map.groupBy(ofKind(events, 'keyspace'), (one) => `${one.faultId} ${one.shard}`);
   return [...groups.values()].flatMap((group) => {
     const earlier = group.filter(({ stage }) => stage === 'before');

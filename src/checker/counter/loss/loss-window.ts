@@ -1,14 +1,14 @@
-import { natureOf } from '../../../fault/catalogue.ts';
+import { traitsOf } from '../../../fault/catalogue.ts';
 import { formatMs } from '../../../model/duration.ts';
 import type { FaultTarget } from '../../../model/fault.ts';
 import { acknowledgesAs } from '../../../model/fault.ts';
 import { type Moments, promotionOf } from '../../availability/timeline.ts';
 import { clockSteps } from '../../guards/clock-steps.ts';
-import { lostMs, starvedIn, starvedText } from '../../guards/starved.ts';
+import { stalledDuring, stalledMs, stallText } from '../../guards/host-stalls.ts';
 import type { History, OpIndex } from '../../history.ts';
-import { type FaultStory, ofKind, type RunStory } from '../../run-story.ts';
-import { type Copied, copiedAt } from './copied.ts';
+import { type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
 import { fencedAfterMs } from './fence.ts';
+import { type Replicated, replicatedAt } from './replicated.ts';
 
 /**
  * A period in which acknowledged writes may be lost to asynchronous replication; µs since run
@@ -27,7 +27,7 @@ export interface LossWindow {
    */
   readonly doubt?: { readonly fromUs: number; readonly text: string };
   /** Whether a replica had the writes that were acknowledged by then; these must not be missing. */
-  copiedAt(acknowledgedUs: number): Copied;
+  copiedAt(acknowledgedUs: number): Replicated;
 }
 
 /**
@@ -42,7 +42,7 @@ const suddenDeathMs = 1000;
 const fenceMs = 2000;
 
 /** If the old master itself goes on running, nothing depends on what its replicas copied. */
-const neverCopied = (): Copied => ({ copied: 'no' });
+const neverCopied = (): Replicated => ({ copied: 'no' });
 
 /**
  * The window of docs/design/contract.md for one victim; null where no loss is allowed.
@@ -57,12 +57,12 @@ const neverCopied = (): Copied => ({ copied: 'no' });
  * (`appendfsync everysec`, redis.conf), even if a replica had copied it.
  */
 export function lossWindow(
-  story: RunStory,
-  fault: FaultStory,
+  run: RunIndex,
+  fault: IndexedFault,
   { target, moments }: { readonly target: FaultTarget; readonly moments: Moments },
 ): LossWindow | null {
   const { injectedUs } = fault;
-  if (story.plan.assert.loss === 'strict' || injectedUs === null) return null;
+  if (run.plan.assert.loss === 'strict' || injectedUs === null) return null;
   if (target.role !== 'master') return null;
   const window = (
     fromUs: number,
@@ -77,8 +77,8 @@ export function lossWindow(
     text,
     copiedAt: copied,
   });
-  const { losses } = natureOf(fault.name);
-  const demotion = () => demotedUs(story, fault, target) ?? fault.endUs;
+  const { losses } = traitsOf(fault.name);
+  const demotion = () => demotedUs(run, fault, target) ?? fault.endUs;
   const untilDemoted = 'until the old master learned that it was demoted';
   switch (losses) {
     case 'sudden-death':
@@ -89,20 +89,20 @@ export function lossWindow(
       const toUs = losses === 'power' ? Math.max(deathUs, injectedUs) : deathUs;
       const fromUs = deathUs - suddenDeathMs * 1000;
       const text = `in the ${formatMs(suddenDeathMs)} before the sudden death`;
-      const promoted = promotionOf(story, fault, target);
+      const promoted = promotionOf(run, fault, target);
       if (losses === 'power' && promoted === null) return window(fromUs, toUs, text);
       return window(
         fromUs,
         toUs,
         `${text} and copied by no replica`,
-        copiedAt(story, fault, target, { deathUs, promotedUid: promoted?.uid ?? null }),
+        replicatedAt(run, fault, target, { deathUs, promotedUid: promoted?.uid ?? null }),
       );
     }
     case 'cut-off': {
-      const lengthMs = aloneMs(story, fault, target);
+      const lengthMs = aloneMs(run, fault, target);
       if (lengthMs === null) return window(fault.beginUs, demotion(), untilDemoted);
       const text = `in the ${formatMs(lengthMs)} after the cut, by the isolated master`;
-      return stretched(story, window(fault.beginUs, injectedUs + lengthMs * 1000, text));
+      return stretched(run, window(fault.beginUs, injectedUs + lengthMs * 1000, text));
     }
     case 'paused':
       return window(fault.beginUs, demotion(), untilDemoted);
@@ -112,19 +112,19 @@ export function lossWindow(
 }
 
 /** How long a master takes writes that nobody copies, ms; null: until somebody tells it. */
-function aloneMs(story: RunStory, fault: FaultStory, { nodeId, uid }: FaultTarget): number | null {
+function aloneMs(run: RunIndex, fault: IndexedFault, { nodeId, uid }: FaultTarget): number | null {
   // a Redis Cluster's master sees itself that it is alone (cluster-spec)
-  if (nodeId !== null) return 1.5 * story.timing.silenceMs + 1000;
-  const fencedMs = fencedAfterMs(story, fault, [uid]);
+  if (nodeId !== null) return 1.5 * run.timing.silenceMs + 1000;
+  const fencedMs = fencedAfterMs(run, fault, [uid]);
   return fencedMs == null ? null : fencedMs + fenceMs;
 }
 
 /** A master whose machine stood still notices that much later that it has no replica. */
-function stretched(story: RunStory, window: LossWindow): LossWindow {
+function stretched(run: RunIndex, window: LossWindow): LossWindow {
   const { fromUs, toUs } = window;
-  const stillMs = lostMs(story, fromUs, toUs + lostMs(story, fromUs, toUs) * 1000);
+  const stillMs = stalledMs(run, fromUs, toUs + stalledMs(run, fromUs, toUs) * 1000);
   if (stillMs === 0) return window;
-  const text = `a master that is cut off should have stopped taking them; ${starvedText(stillMs)}`;
+  const text = `a master that is cut off should have stopped taking them; ${stallText(stillMs)}`;
   return { ...window, toUs: toUs + stillMs * 1000, doubt: { fromUs: toUs, text } };
 }
 
@@ -135,16 +135,16 @@ function stretched(story: RunStory, window: LossWindow): LossWindow {
 const behindUs = 2_000_000;
 
 /**
- * Windows that come from standstills of the machine. A healthy master was then rightly taken for
+ * Windows that come from stalls of the machine. A healthy master was then rightly taken for
  * dead and replaced, and its last writes were lost. That says nothing about the set-up on a machine
  * with enough CPU.
  */
-export function starvedWindows(story: RunStory): readonly LossWindow[] {
-  const silenceUs = story.timing.silenceMs * 1000;
-  return story.takeovers.flatMap(({ node, text, ...seen }) => {
+export function stallWindows(run: RunIndex): readonly LossWindow[] {
+  const silenceUs = run.timing.silenceMs * 1000;
+  return run.takeovers.flatMap(({ node, text, ...seen }) => {
     const fromUs = seen.fromUs - silenceUs - behindUs;
     const { toUs } = seen;
-    if (!starvedIn(story, fromUs, seen.fromUs)) return [];
+    if (!stalledDuring(run, fromUs, seen.fromUs)) return [];
     return [
       {
         faultId: '',
@@ -154,7 +154,7 @@ export function starvedWindows(story: RunStory): readonly LossWindow[] {
         text: 'by a master that was replaced while the machine stood still',
         doubt: {
           fromUs: Number.NEGATIVE_INFINITY,
-          text: `${text}; ${starvedText(lostMs(story, fromUs, toUs))}`,
+          text: `${text}; ${stallText(stalledMs(run, fromUs, toUs))}`,
         },
         copiedAt: neverCopied,
       },
@@ -201,20 +201,20 @@ export function acknowledgedBy(history: History, index: OpIndex): string | undef
  * The largest error between the observer's clock and ours from the first fault on, µs; null when no
  * echo was recorded.
  */
-export function clockErrorUs(story: Pick<RunStory, 'events' | 'faults'>): number | null {
-  const echoes = ofKind(story.events, 'clock');
+export function clockErrorUs(run: Pick<RunIndex, 'events' | 'faults'>): number | null {
+  const echoes = ofKind(run.events, 'clock');
   if (echoes.length === 0) return null;
-  const firstUs = story.faults[0]?.beginUs ?? 0;
+  const firstUs = run.faults[0]?.beginUs ?? 0;
   const sinceUs = echoes.findLast(({ atUs }) => atUs <= firstUs)?.atUs ?? 0;
   const errors = [
     ...echoes.filter(({ atUs }) => atUs >= sinceUs),
-    ...clockSteps(story).filter(({ toUs }) => toUs > sinceUs),
+    ...clockSteps(run).filter(({ toUs }) => toUs > sinceUs),
   ].map(({ errorUs }) => errorUs);
   return errors.reduce((worst, us) => Math.max(worst, us), 0);
 }
 
-function demotedUs(story: RunStory, fault: FaultStory, target: FaultTarget): number | null {
-  const demoted = ofKind(story.events, 'view').find(
+function demotedUs(run: RunIndex, fault: IndexedFault, target: FaultTarget): number | null {
+  const demoted = ofKind(run.events, 'view').find(
     ({ atUs, view }) =>
       atUs > fault.beginUs &&
       atUs <= fault.endUs &&

@@ -1,5 +1,5 @@
 import { describe, type History, isAcknowledged, type OpIndex } from '../../history.ts';
-import type { RunStory } from '../../run-story.ts';
+import type { RunIndex } from '../../run-index.ts';
 import { type Storage, storageOf } from '../../structure/storage.ts';
 import type { KeyAccount } from '../accounting.ts';
 import type { DeadBranch } from '../model/counter-history.ts';
@@ -48,11 +48,11 @@ export interface Losses {
 
 /** Assigns the lost writes to the windows of the faults. */
 export function lossesOf(
-  story: RunStory,
+  run: RunIndex,
   accounts: readonly KeyAccount[],
   windows: readonly LossWindow[],
 ): Losses {
-  const errorUs = clockErrorUs(story);
+  const errorUs = clockErrorUs(run);
   const windowOf = new Map<OpIndex, LossWindow>();
   const forbidden: OpIndex[] = [];
   const copies = new Map<OpIndex, string>();
@@ -60,13 +60,13 @@ export function lossesOf(
   for (const { lost } of accounts) {
     for (const index of lost) {
       const window = windows.find((candidate) =>
-        inWindow(candidate, story.history, index, errorUs ?? 0),
+        inWindow(candidate, run.history, index, errorUs ?? 0),
       );
-      const copied = window?.copiedAt((story.history.endUs[index] ?? 0) + (errorUs ?? 0));
+      const copied = window?.copiedAt((run.history.endUs[index] ?? 0) + (errorUs ?? 0));
       if (copied?.copied === 'yes') copies.set(index, copied.by);
       if (copied?.copied === 'unknown') {
         unlooked.push(
-          `${describe(story.history, index)} and is missing; how much its replicas had copied by then was not recorded`,
+          `${describe(run.history, index)} and is missing; how much its replicas had copied by then was not recorded`,
         );
       }
       if (window && !copies.has(index)) windowOf.set(index, window);
@@ -78,7 +78,7 @@ export function lossesOf(
     if (doubt === undefined) continue;
     const firm = { ...window, toUs: doubt.fromUs };
     const count = [...windowOf].filter(
-      ([index, one]) => one === window && !inWindow(firm, story.history, index, errorUs ?? 0),
+      ([index, one]) => one === window && !inWindow(firm, run.history, index, errorUs ?? 0),
     ).length;
     if (count > 0) unlooked.push(`${count} acknowledged increments were lost when ${doubt.text}`);
   }
@@ -92,17 +92,17 @@ export function lossesOf(
     allowed: new Set(windowOf.keys()),
     forbidden,
     mayCost: (index) =>
-      windows.some((window) => isDuring(window, story.history, index, errorUs ?? 0)),
+      windows.some((window) => isDuring(window, run.history, index, errorUs ?? 0)),
     copiedBy: (index) => copies.get(index) ?? null,
     branchesOf: (account) =>
       windows
         .map((window) => ({
           lost: account.lost.filter((index) => windowOf.get(index) === window),
-          kept: lastKept(story.history, account, window),
+          kept: lastKept(run.history, account, window),
         }))
         .filter(({ lost }) => lost.length > 0),
     unlooked,
-    storage: storageOf(story),
+    storage: storageOf(run),
     clockTrouble: windowOf.size > 0 && !known ? trouble : null,
   };
 }

@@ -1,8 +1,8 @@
 import type { KeyspaceEvent } from '../../../model/event/keyspace.ts';
 import type { Finding } from '../../../model/finding.ts';
-import type { Sign } from '../../../model/sign.ts';
+import type { Symptom } from '../../../model/symptom.ts';
 import { shortened } from '../../evidence.ts';
-import type { RunStory } from '../../run-story.ts';
+import type { RunIndex } from '../../run-index.ts';
 import {
   isEvicting,
   type KeyspaceChange,
@@ -15,20 +15,20 @@ import {
  * that the one before had room for, or when sampled keys without a TTL vanished while nobody else
  * wrote. Any other drop in a shard's key count is a note.
  */
-export function withUserKeys(canaries: Finding, story: Pick<RunStory, 'events'>): Finding {
-  const changes = keyspaceChanges(story);
+export function withUserKeys(canaries: Finding, run: Pick<RunIndex, 'events'>): Finding {
+  const changes = keyspaceChanges(run);
   if (changes.length === 0) return canaries;
   const expected = `${canaries.expected}; no master evicts keys that the one before had room for; no sampled key without a TTL vanishes while nobody else writes`;
   const losses = changes.flatMap((change) => forcedEviction(change) ?? vanished(change) ?? []);
   const [first] = losses;
   if (canaries.verdict === 'fail') {
     // Missing canaries already tell that a shard lost keys; only an eviction adds a cause.
-    const evictions = losses.filter(({ sign }) => sign.kind === 'evicted');
+    const evictions = losses.filter(({ symptom }) => symptom.kind === 'evicted');
     return {
       ...canaries,
       expected,
       evidence: shortened([...evictions.map(({ text }) => text), ...canaries.evidence]),
-      signs: [...evictions.map(({ sign }) => sign), ...(canaries.signs ?? [])],
+      symptoms: [...evictions.map(({ symptom }) => symptom), ...(canaries.symptoms ?? [])],
     };
   }
   if (first) {
@@ -38,7 +38,7 @@ export function withUserKeys(canaries: Finding, story: Pick<RunStory, 'events'>)
       expected,
       observed: first.text,
       evidence: shortened(losses.map(({ text }) => text)),
-      signs: losses.map(({ sign }) => sign),
+      symptoms: losses.map(({ symptom }) => symptom),
       // The data reached a server that outlived the fault, so lost storage does not explain it.
       contradiction: 'sure',
     };
@@ -58,7 +58,7 @@ export function withUserKeys(canaries: Finding, story: Pick<RunStory, 'events'>)
 
 interface Loss {
   readonly text: string;
-  readonly sign: Sign;
+  readonly symptom: Symptom;
 }
 
 function forcedEviction({ shard, before, after, evicted, quiet }: KeyspaceChange): Loss | null {
@@ -69,7 +69,7 @@ function forcedEviction({ shard, before, after, evicted, quiet }: KeyspaceChange
   if (!isSmaller || !(before.usedMemoryBytes > limit || quiet)) return null;
   return {
     text: `${after.pod} evicted ${keysText(evicted)} as master of ${shard} (${limitText(after)}, ${after.maxmemoryPolicy}); before the fault ${before.pod} had room for them (${mebibytes(before.usedMemoryBytes)} used, ${limitText(before)}); the key count went from ${before.keys} to ${after.keys}`,
-    sign: { kind: 'evicted' },
+    symptom: { kind: 'evicted' },
   };
 }
 
@@ -81,7 +81,7 @@ function vanished({ shard, before, after, evicted, quiet }: KeyspaceChange): Los
   if (mayEvictAnyKey(before) || (evicted > 0 && mayEvictAnyKey(after))) return null;
   return {
     text: `${missingText(after.sample)} on ${after.pod}, the master of ${shard}, and nobody else wrote; the key count went from ${before.keys} to ${after.keys}`,
-    sign: { kind: 'sample-missing' },
+    symptom: { kind: 'sample-missing' },
   };
 }
 

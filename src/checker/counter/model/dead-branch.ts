@@ -1,4 +1,4 @@
-import type { Sign } from '../../../model/sign.ts';
+import type { Symptom } from '../../../model/symptom.ts';
 import { describe, type History, type OpIndex, outcomeCodes } from '../../history.ts';
 import type { CounterHistory, DeadBranch } from './counter-history.ts';
 import { illegal, type Legality, legal } from './legality.ts';
@@ -32,17 +32,17 @@ export function checkBranch(
   const placed = lost
     .map((index) => ({ index, place: (history.value[index] ?? Number.NaN) - base - 1 }))
     .sort((a, b) => a.place - b.place);
-  const result = (words: readonly string[], sign?: Sign) => ({
-    legality: illegal(words, sign),
+  const result = (words: readonly string[], symptom?: Symptom) => ({
+    legality: illegal(words, symptom),
     gaps: [],
   });
   const impossible = placed.find(({ place }) => !(place >= 0));
   if (impossible) {
     // Such a number went to a visitor before the load began.
-    const sign = Number.isNaN(impossible.place) ? undefined : ({ kind: 'given-twice' } as const);
+    const symptom = Number.isNaN(impossible.place) ? undefined : ({ kind: 'given-twice' } as const);
     return result(
       [`${describe(history, impossible.index)}, but the counter was ${base} before`],
-      sign,
+      symptom,
     );
   }
   for (const [at, { index, place }] of placed.entries()) {

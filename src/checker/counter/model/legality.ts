@@ -1,4 +1,4 @@
-import type { Sign } from '../../../model/sign.ts';
+import type { Symptom } from '../../../model/symptom.ts';
 
 /** Legal, or the smallest contradiction that was found, in words. */
 export type Legality =
@@ -7,15 +7,15 @@ export type Legality =
       readonly legal: false;
       readonly counterexample: readonly string[];
       /** The known cause that it points to. */
-      readonly sign: Sign;
+      readonly symptom: Symptom;
     };
 
 export const legal: Legality = { legal: true };
 
-/** Without `sign`, the numbers do not fit a single counter. */
+/** Without `symptom`, the numbers do not fit a single counter. */
 export function illegal(
   counterexample: readonly string[],
-  sign: Sign = { kind: 'miscounted' },
+  symptom: Symptom = { kind: 'miscounted' },
 ): Legality {
-  return { legal: false, counterexample, sign };
+  return { legal: false, counterexample, symptom };
 }

@@ -1,7 +1,7 @@
 import { isAcknowledged, outcomeCodes } from '../../history.ts';
-import { ofKind, type RunStory } from '../../run-story.ts';
+import { ofKind, type RunIndex } from '../../run-index.ts';
 import type { KeyAccount } from '../accounting.ts';
-import { strangersOf } from '../strangers.ts';
+import { externalRequestBound } from '../external-requests.ts';
 
 /** The load is cut into this many parts, of which most must show the surplus. */
 const parts = 10;
@@ -15,17 +15,17 @@ const margin = 2;
  * measured without our load before and after it, is far too low to explain it. A crawler's burst
  * falls into a few parts only.
  */
-export function surplusOfLoad(story: RunStory, account: KeyAccount): number {
+export function surplusOfLoad(run: RunIndex, account: KeyAccount): number {
   const { key, counts, initial, final } = account;
-  const others = strangersOf(story, key);
-  const idle = ofKind(story.events, 'idle-growth').findLast((event) => event.key === key);
+  const others = externalRequestBound(run, key);
+  const idle = ofKind(run.events, 'idle-growth').findLast((event) => event.key === key);
   if (!idle || others === null || initial === null || final === null) return 0;
-  if (story.missing !== null) return 0;
-  const startUs = ofKind(story.events, 'initial').find((event) => event.key === key)?.atUs ?? 0;
+  if (run.historyIncomplete !== null) return 0;
+  const startUs = ofKind(run.events, 'initial').find((event) => event.key === key)?.atUs ?? 0;
   const afterwards = (idle.grown * (idle.atUs - startUs)) / 1000 / Math.max(1, idle.overMs);
   const byOthers = Math.max(others.most, Math.ceil(afterwards));
   const surplus = final - initial - counts.ok - counts.indeterminate - byOthers;
-  const beyond = surplusByPart(story, account, initial).filter(
+  const beyond = surplusByPart(run, account, initial).filter(
     (count) => count > (margin * byOthers) / parts + 1,
   );
   return beyond.length >= neededParts ? Math.max(0, surplus) : 0;
@@ -33,7 +33,7 @@ export function surplusOfLoad(story: RunStory, account: KeyAccount): number {
 
 /** How much more the counter grew than requests may have been applied, in each part of the load. */
 function surplusByPart(
-  { history }: RunStory,
+  { history }: RunIndex,
   { members, counts }: KeyAccount,
   initial: number,
 ): readonly number[] {

@@ -9,7 +9,7 @@ import { portsToTry } from '../../load/service-ports.ts';
  * The Service of the user's app; null when the manifests contain none.
  * @throws UsageError when the plan names a Service or port that is not in the manifests
  */
-export function theirAppService(
+export function userAppService(
   theirs: readonly KubeObject[],
   name: string,
   load: Plan['load'],

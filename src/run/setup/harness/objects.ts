@@ -4,8 +4,8 @@ import { asMap, changeAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { marked } from '../servers/part.ts';
 import { type Access, withAccess } from './access.ts';
-import { podAlone } from './beside.ts';
 import type { Credentials } from './credentials.ts';
+import { standalonePod } from './existing-names.ts';
 import { withPassword } from './password.ts';
 import { withTls } from './tls-files.ts';
 
@@ -20,7 +20,7 @@ export async function harnessObjects(
   { alone }: { readonly alone: boolean },
 ): Promise<KubeObject[]> {
   const watching = withoutDuplicates(await observerManifests(), app);
-  const observer = alone ? watching.flatMap(podAlone).map(withoutNodeAffinity) : watching;
+  const observer = alone ? watching.flatMap(standalonePod).map(withoutNodeAffinity) : watching;
   const ours = withAccess([...marked(app, 'app'), ...marked(observer, 'observer')], access);
   return withTls(withPassword(ours, credentials), credentials.tls).map(withoutSidecars);
 }

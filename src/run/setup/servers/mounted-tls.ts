@@ -1,6 +1,6 @@
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { SetupPlan } from '../../../model/plan.ts';
-import { mountedFiles } from '../../find/used-texts.ts';
+import { mountedFiles } from '../../find/config-texts.ts';
 
 /** The Secret and key of a CA that the server's pods mount; null when they mount none. */
 export function mountedCa(

@@ -1,7 +1,7 @@
 import { podTemplatePath } from '../../../kube/pod-template.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
+import { scriptedServers } from '../../find/declared-servers.ts';
 import { mentions, textOf } from '../../find/mentions.ts';
-import { scriptedServers } from '../../find/written-servers.ts';
 import { maySelect, podOf } from './redis-service.ts';
 import { runsServer } from './server-container.ts';
 

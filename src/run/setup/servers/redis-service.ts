@@ -2,7 +2,11 @@ import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { asMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { isCalledMasters } from '../../../rules/master-service.ts';
-import { type WrittenServer, writtenSentinel, writtenServer } from '../../find/written-servers.ts';
+import {
+  type DeclaredServer,
+  declaredSentinel,
+  declaredServer,
+} from '../../find/declared-servers.ts';
 import { partLabel } from './part.ts';
 import { redisPort, sentinelPort } from './server-container.ts';
 
@@ -113,11 +117,11 @@ export function maySelect(
 }
 
 function dataServers(theirs: readonly KubeObject[]): Wanted {
-  return { usual: redisPort, server: (workload) => writtenServer(theirs, workload, true) };
+  return { usual: redisPort, server: (workload) => declaredServer(theirs, workload, true) };
 }
 
 function sentinelsOf(theirs: readonly KubeObject[]): Wanted {
-  return { usual: sentinelPort, server: (workload) => writtenSentinel(theirs, workload) };
+  return { usual: sentinelPort, server: (workload) => declaredSentinel(theirs, workload) };
 }
 
 export interface ServicePort {
@@ -125,7 +129,7 @@ export interface ServicePort {
   readonly port: number;
 }
 
-type Server = Pick<WrittenServer, 'port' | 'isMade'>;
+type Server = Pick<DeclaredServer, 'port' | 'isMade'>;
 
 interface Wanted {
   readonly usual: number;

@@ -3,7 +3,12 @@ import type { UsageError } from '../../../model/errors.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { SetupPlan } from '../../../model/plan.ts';
-import { containersOf, isScript, ofSentinel, usedTexts } from '../../find/used-texts.ts';
+import {
+  containersOf,
+  isScript,
+  isSentinelConfig,
+  mountedConfigTexts,
+} from '../../find/config-texts.ts';
 import { mountedCa } from './mounted-tls.ts';
 
 /** A directive of redis.conf or an argument of the server, with its place in the manifests. */
@@ -149,11 +154,11 @@ function tlsFlag(objects: readonly KubeObject[], server: KubeObject): string {
 }
 
 function directivesOf(objects: readonly KubeObject[], server: KubeObject): readonly Directive[] {
-  const texts = usedTexts(objects, server);
+  const texts = mountedConfigTexts(objects, server);
   const overridden = texts.flatMap(({ text }) => text.match(overriddenInclude) ?? []);
   return texts.flatMap(({ text, object, file }) => {
     if (file !== null && overridden.some((line) => line.includes(file))) return [];
-    if (file !== null && ofSentinel.test(text)) return []; // a Sentinel beside the server has its own login
+    if (file !== null && isSentinelConfig.test(text)) return []; // a Sentinel beside the server has its own login
     const plain = file !== null && !isScript(text);
     return [...text.matchAll(plain ? fileDirective : argument)].flatMap(
       ([, name, value]): Directive[] => {

@@ -2,13 +2,13 @@ import type { PodEvent } from '../../../model/event/kube.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
 import {
+  type DeclaredServer,
+  declaredSentinel,
+  declaredServer,
+  declaredServerIn,
   scriptedClient,
   scriptedServers,
-  type WrittenServer,
-  writtenIn,
-  writtenSentinel,
-  writtenServer,
-} from '../../find/written-servers.ts';
+} from '../../find/declared-servers.ts';
 import { servesNeighbours } from './neighbours.ts';
 import { parseSelector, partOf, type ServerChoice } from './part.ts';
 import { runsServer } from './server-container.ts';
@@ -47,12 +47,12 @@ export function serverWorkloads(
     operators.includes(object) ? null : redisServerOf(objects, object, selector, named);
   const redis = objects.filter((object) => redisIn(object) !== null);
   const sentinelIn = (object: KubeObject) =>
-    podOf(object) === null || operators.includes(object) ? null : writtenSentinel(objects, object);
+    podOf(object) === null || operators.includes(object) ? null : declaredSentinel(objects, object);
   const everySentinel = objects.filter((object) => sentinelIn(object) !== null);
   const sentinels = chosenSentinels(
     everySentinel,
     selector,
-    (one) => writtenServer(objects, one, false) !== null || servesNeighbours(objects, one, redis),
+    (one) => declaredServer(objects, one, false) !== null || servesNeighbours(objects, one, redis),
   );
   const redisPorts = portsOf(redis, redisIn);
   const sentinelPorts = portsOf(sentinels, sentinelIn);
@@ -78,7 +78,7 @@ function redisServerOf(
   object: KubeObject,
   selector: ServerChoice,
   { container = null, port = null }: Named,
-): WrittenServer | null {
+): DeclaredServer | null {
   const found =
     container === null
       ? foundServer(objects, object, selector)
@@ -92,18 +92,18 @@ function namedServer(
   object: KubeObject,
   selector: ServerChoice,
   container: string,
-): WrittenServer | null {
+): DeclaredServer | null {
   const pod = podOf(object);
   const selected = selector !== null && selector !== 'named';
   if (pod === null || (selected && partOf(pod, selector) !== 'redis')) return null;
-  return writtenIn(objects, object, container);
+  return declaredServerIn(objects, object, container);
 }
 
 function foundServer(
   objects: readonly KubeObject[],
   object: KubeObject,
   selector: ServerChoice,
-): WrittenServer | null {
+): DeclaredServer | null {
   const pod = podOf(object);
   if (pod === null) return null;
   const selected = selector !== null && selector !== 'named';
@@ -112,9 +112,9 @@ function foundServer(
     partOf(pod, selector) === 'redis' || (!selected && scriptedServers(objects, object).size > 0);
   if (!isRedis) return null;
   // A selector may match the Sentinels' pods too.
-  const isWritten = writtenServer(objects, object, false) !== null;
-  return isWritten || writtenSentinel(objects, object) === null
-    ? writtenServer(objects, object, selected)
+  const isWritten = declaredServer(objects, object, false) !== null;
+  return isWritten || declaredSentinel(objects, object) === null
+    ? declaredServer(objects, object, selected)
     : null;
 }
 

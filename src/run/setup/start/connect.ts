@@ -1,18 +1,18 @@
+import type { TopologyContext } from '../../context.ts';
 import { refuseProxies } from '../../find/ask-servers.ts';
-import { foundText } from '../../find/found-text.ts';
-import { refuseSeveral } from '../../find/several.ts';
-import type { ObservedStage } from '../../stage.ts';
+import { discoveredServersText } from '../../find/found-text.ts';
+import { refuseMultipleSetups } from '../../find/multiple-setups.ts';
 import type { Watching } from './deploy.ts';
-import { everyServerSeen } from './form.ts';
-import { recognised } from './recognise.ts';
+import { detectTopology } from './detect-topology.ts';
+import { awaitFirstPolls } from './form.ts';
 
 /** Connects to the observer and finds out from the servers' answers what the set-up is. */
-export async function connect(watching: Watching): Promise<ObservedStage> {
+export async function connect(watching: Watching): Promise<TopologyContext> {
   const seen = await watching.connectObserver();
-  await everyServerSeen(seen);
+  await awaitFirstPolls(seen);
   await refuseProxies(seen);
-  await refuseSeveral(seen);
-  const topology = await recognised(seen);
-  seen.progress.say(foundText(seen, topology));
+  await refuseMultipleSetups(seen);
+  const topology = await detectTopology(seen);
+  seen.progress.say(discoveredServersText(seen, topology));
   return { ...seen, topology };
 }

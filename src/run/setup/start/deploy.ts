@@ -3,7 +3,7 @@ import type { Target } from '../../../pod/observer/observer-protocol.ts';
 import { authorityOf } from '../../../redis/address.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
 import { liveServerPods } from '../../../topology/state.ts';
-import type { SeenStage, Stage } from '../../stage.ts';
+import type { ObservedContext, RunContext } from '../../context.ts';
 import { type ObserverClient, openObserver } from '../../watch/observer-client.ts';
 import { type PodWatch, startPodWatch } from '../../watch/pod-watch.ts';
 import { type RedisServer, sentinelOf, serverOf } from '../../watch/world.ts';
@@ -12,8 +12,8 @@ import { workloadsOf } from '../servers/wanted-pods.ts';
 import { observerStarted } from './ready.ts';
 
 /** Applies all objects and saves them in the report, without the values of secrets. */
-export async function deploy(stage: Stage): Promise<void> {
-  const { setup, provider, signal, folder, redact } = stage;
+export async function deploy(context: RunContext): Promise<void> {
+  const { setup, provider, signal, folder, redact } = context;
   const shown = [...(setup.before ?? []), ...setup.applied].map((object) => {
     if (object.kind === 'Secret')
       return { ...object, data: '(left out)', stringData: '(left out)' };
@@ -27,9 +27,9 @@ export async function deploy(stage: Stage): Promise<void> {
   });
   folder.write('manifests.yaml', redact(shown.map((object) => stringify(object)).join('---\n')));
   const redis = workloadsOf(setup);
-  stage.recorder.record({ kind: 'allowance', ...startAllowance(redis) });
+  context.recorder.record({ kind: 'allowance', ...startAllowance(redis) });
   const containers = preStopHooks(redis);
-  if (containers.length > 0) stage.recorder.record({ kind: 'pre-stop', containers });
+  if (containers.length > 0) context.recorder.record({ kind: 'pre-stop', containers });
   await provider.apply(setup.applied, signal);
 }
 
@@ -41,27 +41,27 @@ const observerPort = 8080;
  */
 export interface Watching extends AsyncDisposable {
   /** Connects to the observer once its pod answers, and keeps its list of servers up to date. */
-  connectObserver(): Promise<SeenStage>;
+  connectObserver(): Promise<ObservedContext>;
 }
 
-export async function watchAndObserve(stage: Stage): Promise<Watching> {
-  const watch: PodWatch = startPodWatch(stage);
+export async function watchAndObserve(context: RunContext): Promise<Watching> {
+  const watch: PodWatch = startPodWatch(context);
   let observer: ObserverClient | null = null;
   let unsubscribe = () => {};
   return {
     async connectObserver() {
-      await observerStarted(stage);
+      await observerStarted(context);
       const client = await openObserver({
-        origin: `http://${authorityOf(await observerAt(stage))}`,
-        token: stage.setup.token,
-        clock: stage.clock,
-        zeroUs: stage.clock.nowUs() - stage.recorder.nowUs(),
-        record: stage.recorder.record,
-        signal: stage.signal,
+        origin: `http://${authorityOf(await observerAt(context))}`,
+        token: context.setup.token,
+        clock: context.clock,
+        zeroUs: context.clock.nowUs() - context.recorder.nowUs(),
+        record: context.recorder.record,
+        signal: context.signal,
       });
       observer = client;
-      unsubscribe = followPods(stage, client);
-      return { ...stage, observer: client };
+      unsubscribe = followPods(context, client);
+      return { ...context, observer: client };
     },
     async [Symbol.asyncDispose]() {
       unsubscribe();
@@ -72,7 +72,7 @@ export async function watchAndObserve(stage: Stage): Promise<Watching> {
 }
 
 /** The observer's address: its Service, or the API server's proxy where it has none. */
-function observerAt({ provider, setup, signal }: Stage) {
+function observerAt({ provider, setup, signal }: RunContext) {
   const { observerPod, observerService } = setup;
   return observerPod !== null && provider.forward
     ? provider.forward(observerPod, observerPort, signal)
@@ -85,11 +85,11 @@ function observerAt({ provider, setup, signal }: Stage) {
  * because its silence is evidence.
  */
 export function followPods(
-  stage: Pick<Stage, 'recorder' | 'setup' | 'clock' | 'signal'>,
+  context: Pick<RunContext, 'recorder' | 'setup' | 'clock' | 'signal'>,
   observer: Pick<ObserverClient, 'setTargets'>,
 ): () => void {
   const closing = new AbortController();
-  const until = AbortSignal.any([stage.signal, closing.signal]);
+  const until = AbortSignal.any([context.signal, closing.signal]);
   let taken = '';
   let telling = false;
   const tell = async () => {
@@ -97,7 +97,7 @@ export function followPods(
     telling = true;
     let pauseMs = leastPauseMs;
     while (!until.aborted) {
-      const targets = targetsOf(stage);
+      const targets = targetsOf(context);
       const text = JSON.stringify(targets);
       if (text === taken) break;
       try {
@@ -107,14 +107,14 @@ export function followPods(
       } catch {
         // Nothing proves that the unlisted servers were looked at meanwhile; the checker takes that
         // into account.
-        await stage.clock.sleep(pauseMs, until).catch(() => {});
+        await context.clock.sleep(pauseMs, until).catch(() => {});
         pauseMs = Math.min(2 * pauseMs, mostPauseMs);
       }
     }
     telling = false;
   };
   void tell();
-  const unsubscribe = stage.recorder.subscribe((event) => {
+  const unsubscribe = context.recorder.subscribe((event) => {
     // A note may say that a server was found on another port.
     if (event.kind === 'pod' || event.kind === 'pod-gone' || event.kind === 'note') void tell();
   });
@@ -128,15 +128,15 @@ export function followPods(
 const leastPauseMs = 100;
 const mostPauseMs = 2000;
 
-function targetsOf(stage: Pick<Stage, 'recorder' | 'setup'>): Target[] {
-  const { world } = stage.recorder;
+function targetsOf(context: Pick<RunContext, 'recorder' | 'setup'>): Target[] {
+  const { world } = context.recorder;
   const live = new Set(liveServerPods(world).map((pod) => pod.uid));
   return [...world.pods.values()]
     .filter(({ part }) => part === 'redis' || part === 'sentinel')
     .filter(({ pod }) => live.has(pod.uid) || pod.terminating)
     .flatMap(({ part, pod }): Target[] => {
-      const server = part === 'redis' ? serverOf(pod, stage.setup.redisPorts) : null;
-      const sentinel = sentinelOf(pod, stage.setup);
+      const server = part === 'redis' ? serverOf(pod, context.setup.redisPorts) : null;
+      const sentinel = sentinelOf(pod, context.setup);
       const target = ({ uid, address }: RedisServer) => ({ pod: pod.name, uid, address });
       return [
         ...(server ? [target(server)] : []),

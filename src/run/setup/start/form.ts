@@ -5,17 +5,17 @@ import { formedWithinMs } from '../../../rules/green-within.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
 import { type Former, formerOf } from '../../../topology/form.ts';
 import { isOfServers, livePods } from '../../../topology/state.ts';
-import { askElsewhere } from '../../find/ask-servers.ts';
+import { type ObservedContext, SetupBroken, type TopologyContext } from '../../context.ts';
+import { probeOtherPorts } from '../../find/ask-servers.ts';
 import { owningResource } from '../../find/operators.ts';
-import { type ObservedStage, type SeenStage, SetupBroken } from '../../stage.ts';
-import { waitPatiently } from '../../watch/patience.ts';
+import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { untilAnswered } from '../../watch/until-answered.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../../watch/world.ts';
 import { formsItself, workloadsOf } from '../servers/wanted-pods.ts';
-import { throwClusterTrouble } from './cluster-trouble.ts';
+import { throwIfInfrastructureFailed } from './infrastructure-failure.ts';
 import { recordLogs, throwSentinelTrouble, watchStarts } from './ready.ts';
-import { endedServer } from './start-trouble.ts';
-import { watchRefusals, whyUnseen } from './unseen.ts';
+import { endedServer } from './start-failure.ts';
+import { watchRefusals, whyUnobservable } from './unobservable.ts';
 
 /**
  * Nodes that know only themselves for this long will not form a cluster on their own
@@ -35,76 +35,77 @@ type FormedBy = 'tool' | 'self' | 'already';
  * @returns who did it
  * @throws SetupBroken when it has not formed by its deadline
  */
-export async function form(stage: ObservedStage): Promise<FormedBy> {
-  const former = formerOf(stage.topology);
-  const by = await whoForms(stage, former);
-  stage.progress.status(by === 'tool' ? 'forming' : `formed by ${by}`);
+export async function form(context: TopologyContext): Promise<FormedBy> {
+  const former = formerOf(context.topology);
+  const by = await whoForms(context, former);
+  context.progress.status(by === 'tool' ? 'forming' : `formed by ${by}`);
   const result =
     by === 'tool' && former !== null
-      ? await formOurselves(stage, former)
+      ? await formOurselves(context, former)
       : { ok: true, detail: `formed by ${by}` };
   if (result.ok) {
-    await hasFormed(stage).catch(async (error: unknown) => {
+    await hasFormed(context).catch(async (error: unknown) => {
       if (!(error instanceof DeadlineError)) throw error;
-      await throwClusterTrouble(stage);
-      await throwSentinelTrouble(stage);
-      const { world } = stage.recorder;
-      const owner = by === 'self' && former?.met(world) === false ? operatorResource(stage) : null;
+      await throwIfInfrastructureFailed(context);
+      await throwSentinelTrouble(context);
+      const { world } = context.recorder;
+      const owner =
+        by === 'self' && former?.met(world) === false ? operatorResource(context) : null;
       const left = owner === null ? {} : { owner };
-      stage.recorder.record({ kind: 'formed', ok: false, by, detail: error.message, ...left });
-      const wrong = stage.topology.violations(world, stage.topology.expect(world));
+      context.recorder.record({ kind: 'formed', ok: false, by, detail: error.message, ...left });
+      const wrong = context.topology.violations(world, context.topology.expect(world));
       const ofServers = wrong.filter(isOfServers).map((violation) => violation.wrong);
-      throw new SetupBroken(error.message, { cause: error, wrong: ofServers });
+      throw new SetupBroken(error.message, { cause: error, violations: ofServers });
     });
   }
-  stage.recorder.record({ kind: 'formed', ok: result.ok, by, detail: result.detail });
+  context.recorder.record({ kind: 'formed', ok: result.ok, by, detail: result.detail });
   if (!result.ok) throw new SetupBroken(result.detail);
   return by;
 }
 
-async function whoForms(stage: ObservedStage, former: Former | null): Promise<FormedBy> {
-  const { form: wish } = stage.plan.setup;
-  if (stage.topology.formed(stage.recorder.world).done) return 'already';
-  if (former === null || wish === 'self' || (wish === 'auto' && formsItself(stage.setup)))
+async function whoForms(context: TopologyContext, former: Former | null): Promise<FormedBy> {
+  const { form: wish } = context.plan.setup;
+  if (context.topology.formed(context.recorder.world).done) return 'already';
+  if (former === null || wish === 'self' || (wish === 'auto' && formsItself(context.setup)))
     return 'self';
-  if (wish === 'tool' || stage.setup.shipped) return 'tool';
-  if (operatorResource(stage) !== null) return 'self';
-  return (await staysAlone(stage, former)) ? 'tool' : 'self';
+  if (wish === 'tool' || context.setup.shipped) return 'tool';
+  if (operatorResource(context) !== null) return 'self';
+  return (await staysAlone(context, former)) ? 'tool' : 'self';
 }
 
 /** The custom resource that owns Redis pods, as `KIND/NAME`; null when there is none. */
-function operatorResource({ setup, recorder }: SeenStage): string | null {
+function operatorResource({ setup, recorder }: ObservedContext): string | null {
   const pods = livePods(recorder.world);
   return pods.flatMap((pod) => owningResource(setup.objects, pod) ?? [])[0] ?? null;
 }
 
-async function formOurselves(stage: ObservedStage, former: Former) {
-  const members = [...redisServers(stage)].sort((a, b) =>
+async function formOurselves(context: TopologyContext, former: Former) {
+  const members = [...redisServers(context)].sort((a, b) =>
     a.pod.localeCompare(b.pod, 'en', { numeric: true }),
   );
-  const met = await meetingPlaceOf(stage, former, members[0]);
+  const met = await meetingPlaceOf(context, former, members[0]);
   const formed = former.form({
-    provider: stage.provider,
+    provider: context.provider,
     members: members.map(({ pod, container, ip, port }, index) =>
       index === 0 && met !== null
         ? { pod, container, ip: met.host, port: met.port }
         : { pod, container, ip, port },
     ),
-    tls: await tlsArguments(stage, members[0]),
-    password: stage.setup.password,
-    user: stage.setup.user,
-    timeoutMs: formedWithinMs(stage.plan.assert, { podMs: 0 }),
-    signal: stage.signal,
+    tls: await tlsArguments(context, members[0]),
+    password: context.setup.password,
+    user: context.setup.user,
+    timeoutMs: formedWithinMs(context.plan.assert, { podMs: 0 }),
+    signal: context.signal,
   });
   return formed.catch(async (error: unknown) => {
-    if (error instanceof InfrastructureError) await blameServers(stage, error);
+    if (error instanceof InfrastructureError) await blameServers(context, error);
     throw error;
   });
 }
 
 /** Where the others are told to meet the first server; null when nothing is known of it. */
 async function meetingPlaceOf(
-  { clock, signal, observer, recorder }: ObservedStage,
+  { clock, signal, observer, recorder }: TopologyContext,
   former: Former,
   first: RedisServer | undefined,
 ): Promise<Address | null> {
@@ -124,7 +125,7 @@ async function meetingPlaceOf(
 
 /** The TLS options for redis-cli in the pod from which the cluster is formed; empty without TLS. */
 async function tlsArguments(
-  { observer, setup }: ObservedStage,
+  { observer, setup }: TopologyContext,
   server: RedisServer | undefined,
 ): Promise<readonly string[]> {
   if (!setup.tls || server === undefined) return [];
@@ -136,26 +137,26 @@ async function tlsArguments(
  * @throws SetupBroken when a server has ended meanwhile, because that explains why no command could
  * run in its pod
  */
-async function blameServers(stage: SeenStage, cause: Error): Promise<void> {
-  for (const pod of livePods(stage.recorder.world)) {
+async function blameServers(context: ObservedContext, cause: Error): Promise<void> {
+  for (const pod of livePods(context.recorder.world)) {
     const ended = endedServer(pod);
     if (ended === null) continue;
-    await recordLogs(stage, pod);
+    await recordLogs(context, pod);
     throw new SetupBroken(`pod ${pod.name}: ${ended}`, { cause });
   }
 }
 
 /** Waits until the observer has looked at every Redis pod once. */
-export async function everyServerSeen(stage: SeenStage): Promise<void> {
-  const { recorder } = stage;
-  const starting = watchStarts(stage, 'redis');
-  const throwRefused = watchRefusals(stage);
-  const elsewhere = askElsewhere(stage);
-  await waitPatiently(
-    stage,
+export async function awaitFirstPolls(context: ObservedContext): Promise<void> {
+  const { recorder } = context;
+  const starting = watchStarts(context, 'redis');
+  const throwRefused = watchRefusals(context);
+  const elsewhere = probeOtherPorts(context);
+  await waitExcludingStalls(
+    context,
     {
       what: 'the observer to reach every Redis pod',
-      timeoutMs: answerMs + podMs(stage),
+      timeoutMs: answerMs + podMs(context),
       everyMs: 20,
     },
     async () => {
@@ -173,7 +174,7 @@ export async function everyServerSeen(stage: SeenStage): Promise<void> {
           ({ name, uid }) => `${name}: ${recorder.world.views.get(uid)?.error ?? 'no answer yet'}`,
         ),
         // Sentinels need not answer here: that they exist is enough to tell what the set-up is.
-        ...sentinelServers(stage)
+        ...sentinelServers(context)
           .filter(({ uid }) => !recorder.world.sentinels.has(uid))
           .map(({ pod, container }) => `${pod}/${container}: not looked at yet`),
         ...(refused === null ? [] : [refused.message]),
@@ -184,25 +185,25 @@ export async function everyServerSeen(stage: SeenStage): Promise<void> {
     },
   ).catch(async (error: unknown) => {
     if (!(error instanceof DeadlineError)) throw error;
-    const why = await whyUnseen(stage, error);
+    const why = await whyUnobservable(context, error);
     if (why instanceof SetupBroken) {
       for (const pod of livePods(recorder.world)) {
-        if (recorder.world.views.get(pod.uid)?.status !== 'ok') await recordLogs(stage, pod);
+        if (recorder.world.views.get(pod.uid)?.status !== 'ok') await recordLogs(context, pod);
       }
     }
     throw why;
   });
 }
 
-async function hasFormed(stage: ObservedStage): Promise<void> {
-  const { recorder, topology } = stage;
+async function hasFormed(context: TopologyContext): Promise<void> {
+  const { recorder, topology } = context;
   const wait = {
-    what: `the ${topology.called} to be formed`,
-    timeoutMs: formedWithinMs(stage.plan.assert, { podMs: podMs(stage) }),
+    what: `the ${topology.displayName} to be formed`,
+    timeoutMs: formedWithinMs(context.plan.assert, { podMs: podMs(context) }),
     everyMs: 20,
   };
-  const throwRefused = watchRefusals(stage);
-  await waitPatiently(stage, wait, () => {
+  const throwRefused = watchRefusals(context);
+  await waitExcludingStalls(context, wait, () => {
     throwRefused();
     const { done, seen } = topology.formed(recorder.world);
     return done ? { done: true, value: undefined } : { done: false, seen };
@@ -214,14 +215,14 @@ async function hasFormed(stage: ObservedStage): Promise<void> {
  * should be according to their manifests; then they may be waiting for us to form the cluster.
  * False as soon as one node has met another.
  */
-async function staysAlone(stage: ObservedStage, former: Former): Promise<boolean> {
-  const { clock, recorder } = stage;
+async function staysAlone(context: TopologyContext, former: Former): Promise<boolean> {
+  const { clock, recorder } = context;
   const startUs = clock.nowUs();
-  const readyMs = podMs(stage);
+  const readyMs = podMs(context);
   let sinceUs: number | null = null;
   const timeoutMs = readyMs + aloneMs + 5000;
-  return waitPatiently(
-    stage,
+  return waitExcludingStalls(
+    context,
     { what: 'the nodes to meet or to stay alone', timeoutMs, everyMs: 100 },
     () => {
       const pods = livePods(recorder.world);
@@ -236,6 +237,6 @@ async function staysAlone(stage: ObservedStage, former: Former): Promise<boolean
 }
 
 /** How long one Redis pod may take to be ready, by its probes. */
-function podMs({ setup }: SeenStage): number {
+function podMs({ setup }: ObservedContext): number {
   return startAllowance(workloadsOf(setup)).podMs;
 }

@@ -1,7 +1,7 @@
 import { asMap, asText } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { PodState } from '../../../model/pod.ts';
-import type { Stage } from '../../stage.ts';
+import type { RunContext } from '../../context.ts';
 
 /** A Kubernetes Event: what a pod's or workload's status does not show. */
 export interface KubeEvent {
@@ -18,7 +18,7 @@ export interface KubeEvent {
 export async function listEvents({
   provider,
   signal,
-}: Pick<Stage, 'provider' | 'signal'>): Promise<readonly KubeEvent[] | null> {
+}: Pick<RunContext, 'provider' | 'signal'>): Promise<readonly KubeEvent[] | null> {
   const found = await provider.list('Event', null, signal).catch(() => null);
   signal.throwIfAborted();
   const time = (event: KubeObject) => asText(event.lastTimestamp) ?? '';
@@ -52,10 +52,10 @@ export function imageBeingPulled(pod: PodState, events: readonly KubeEvent[]): s
  * succeeded. The kubelet updates the status only after it has started the container.
  */
 export async function isPullErrorStale(
-  stage: Pick<Stage, 'provider' | 'signal'>,
+  context: Pick<RunContext, 'provider' | 'signal'>,
   pod: PodState,
 ): Promise<boolean> {
-  const events = (await listEvents(stage)) ?? [];
+  const events = (await listEvents(context)) ?? [];
   const pulls = pod.containers
     .filter(({ state }) => state === 'waiting')
     .map(({ name }) => lastPull(pod, name, events));

@@ -1,5 +1,5 @@
 import { InfrastructureError } from '../../../model/errors.ts';
-import type { Stage } from '../../stage.ts';
+import type { RunContext } from '../../context.ts';
 import type { RedisServer } from '../../watch/world.ts';
 
 /** The ports on which a pod's processes listen, from the kernel. */
@@ -19,7 +19,7 @@ const listenState = '0A';
  * cannot be read (no `cat` in the image).
  */
 export async function listeningPorts(
-  { provider, signal }: Pick<Stage, 'provider' | 'signal'>,
+  { provider, signal }: Pick<RunContext, 'provider' | 'signal'>,
   server: RedisServer,
 ): Promise<Listening | null> {
   const argv = ['cat', '/proc/net/tcp', '/proc/net/tcp6'];

@@ -17,7 +17,7 @@ const broughtAlong = [
  * Why a crash says nothing about the set-up, according to the program's last lines: a package was
  * missing. Null where the set-up may be at fault.
  */
-export function lackingPackage(lines: readonly string[], provider: ProviderName): string | null {
+export function missingPackage(lines: readonly string[], provider: ProviderName): string | null {
   const offline = lines.findLast((line) => registries.test(line));
   if (offline !== undefined) {
     return `it installs packages when it starts, and cannot download them: ${offline.trim()}; use an image that has them, or give the pods access to the network`;

@@ -3,16 +3,16 @@ import type { KubeObject } from '../../../model/kube-object.ts';
 import type { ContainerState, PodState } from '../../../model/pod.ts';
 import { type Look, waitFor } from '../../../platform/wait.ts';
 import { loadAllowanceMs, startAllowance } from '../../../rules/start-allowance.ts';
-import { SetupBroken, type Stage } from '../../stage.ts';
-import { stoodStill } from '../../watch/patience.ts';
+import { type RunContext, SetupBroken } from '../../context.ts';
+import { stallExtension } from '../../watch/stall-aware-wait.ts';
 import { podsOf, serverOf } from '../../watch/world.ts';
 import { partOf } from '../servers/part.ts';
 import { wantedPods, workloadsOf } from '../servers/wanted-pods.ts';
-import { throwClusterTrouble } from './cluster-trouble.ts';
+import { throwIfInfrastructureFailed } from './infrastructure-failure.ts';
 import { isPullErrorStale } from './kube-events.ts';
-import { lackingPackage } from './packages.ts';
+import { missingPackage } from './packages.ts';
 import { watchRefusedPods } from './refused-pods.ts';
-import { crashedSince, type StartTrouble, startTrouble } from './start-trouble.ts';
+import { crashedSince, type StartFailure, startFailureOf } from './start-failure.ts';
 
 /** The pods that a wait is for; `others` includes the observer. */
 type Part = 'redis' | 'others' | 'observer';
@@ -22,8 +22,8 @@ const partNames = { redis: 'Redis', others: 'app', observer: 'observer' } as con
  * How much longer a program may need than its probes say, ms; on a real cluster images may have to
  * be pulled first.
  */
-function programMs(stage: Stage): number {
-  return stage.provider.name === 'embedded' ? 90_000 : 300_000;
+function programMs(context: RunContext): number {
+  return context.provider.name === 'embedded' ? 90_000 : 300_000;
 }
 
 /**
@@ -33,51 +33,51 @@ function programMs(stage: Stage): number {
  * @throws SetupBroken when pods crash, are wrongly configured or never start, which is the set-up's
  * fault
  */
-export async function redisStarted(stage: Stage): Promise<void> {
-  const { redisPorts } = stage.setup;
+export async function awaitRedisPods(context: RunContext): Promise<void> {
+  const { redisPorts } = context.setup;
   const runs = (pod: PodState) => {
     const server = serverOf(pod, redisPorts);
     return pod.containers.some(
       ({ name, state }) => name === server?.container && state === 'running',
     );
   };
-  await podsThat(stage, 'redis', 'started', (pod) => pod.ready || runs(pod));
+  await podsThat(context, 'redis', 'started', (pod) => pod.ready || runs(pod));
 }
 
 /** Waits until the app and the observer are ready. They may need a formed cluster first. */
-export async function othersReady(stage: Stage): Promise<void> {
-  await podsThat(stage, 'others', 'ready', (pod) => pod.ready);
+export async function awaitOtherPods(context: RunContext): Promise<void> {
+  await podsThat(context, 'others', 'ready', (pod) => pod.ready);
 }
 
 /**
  * Waits until the observer's container runs, which may take a pull of its own.
  * @throws InfrastructureError, never SetupBroken: the observer is not part of the user's set-up
  */
-export async function observerStarted(stage: Stage): Promise<void> {
+export async function observerStarted(context: RunContext): Promise<void> {
   const runs = (pod: PodState) => pod.containers.some(({ state }) => state === 'running');
-  await podsThat(stage, 'observer', 'started', runs).catch((cause: unknown) => {
+  await podsThat(context, 'observer', 'started', runs).catch((cause: unknown) => {
     if (!(cause instanceof SetupBroken)) throw cause;
     throw new InfrastructureError(`our observer does not start: ${cause.message}`, { cause });
   });
 }
 
 async function podsThat(
-  stage: Stage,
+  context: RunContext,
   part: Part,
   state: 'started' | 'ready',
   isThere: (pod: PodState) => boolean,
 ): Promise<void> {
-  const { objects, applied, selector } = stage.setup;
+  const { objects, applied, selector } = context.setup;
   const deployed = { objects: part === 'redis' ? objects : applied, selector };
   const wanted = part === 'observer' ? 1 : wantedPods(deployed, part);
-  const starting = watchStarts(stage, part);
+  const starting = watchStarts(context, part);
   const look = async (): Promise<Look<undefined>> => {
-    const pods = startingPods(stage, part);
+    const pods = startingPods(context, part);
     const there = pods.filter(isThere).length;
     const delayed = pods
-      .map((pod) => startTrouble(pod, stage.provider.name))
+      .map((pod) => startFailureOf(pod, context.provider.name))
       .find((trouble) => trouble?.kind === 'infrastructure');
-    stage.progress.status(`${there} of ${wanted} ${state}${delayed ? `; ${delayed.text}` : ''}`);
+    context.progress.status(`${there} of ${wanted} ${state}${delayed ? `; ${delayed.text}` : ''}`);
     if (pods.length >= wanted && there === pods.length) return { done: true, value: undefined };
     await starting.throwTrouble();
     return { done: false, seen: `${there} of ${wanted} ${state}; ${describe(pods)}` };
@@ -85,16 +85,20 @@ async function podsThat(
   try {
     const { timeoutMs, moreMs } = starting;
     const what = `${wanted} ${partNames[part]} ${wanted === 1 ? 'pod' : 'pods'} to be ${state}`;
-    const { signal, clock } = stage;
+    const { signal, clock } = context;
     await waitFor({ what, timeoutMs, everyMs: 50, signal, clock, moreMs }, look);
   } catch (error) {
     if (!(error instanceof DeadlineError)) throw error;
-    for (const pod of podsIn(stage, part)) {
-      const trouble = startTrouble(pod, stage.provider.name);
+    for (const pod of podsIn(context, part)) {
+      const trouble = startFailureOf(pod, context.provider.name);
       if (trouble?.kind === 'infrastructure') throw cannotStart(pod, trouble, error);
-      if (!pod.ready) await recordLogs(stage, pod);
+      if (!pod.ready) await recordLogs(context, pod);
     }
-    await throwClusterTrouble(stage, startingPods(stage, part), workloadsIn(stage, part));
+    await throwIfInfrastructureFailed(
+      context,
+      startingPods(context, part),
+      workloadsIn(context, part),
+    );
     throw new SetupBroken(error.message, { cause: error });
   }
 }
@@ -103,16 +107,16 @@ async function podsThat(
  * The pods to wait for. Those of Jobs are left out, because they are never ready for long and may
  * fail until the servers are up.
  */
-function startingPods(stage: Stage, part: Part): readonly PodState[] {
-  return podsIn(stage, part).filter((pod) => !pod.terminating && pod.owner?.kind !== 'Job');
+function startingPods(context: RunContext, part: Part): readonly PodState[] {
+  return podsIn(context, part).filter((pod) => !pod.terminating && pod.owner?.kind !== 'Job');
 }
 
-function podsIn({ recorder: { world } }: Stage, part: Part): readonly PodState[] {
+function podsIn({ recorder: { world } }: RunContext, part: Part): readonly PodState[] {
   if (part !== 'observer') return podsOf(world, part);
   return [...world.pods.values()].filter((entry) => entry.part === part).map(({ pod }) => pod);
 }
 
-function workloadsIn({ setup }: Stage, part: Part): readonly KubeObject[] {
+function workloadsIn({ setup }: RunContext, part: Part): readonly KubeObject[] {
   if (part !== 'observer') return workloadsOf(setup, part);
   return workloadsOf(setup, 'others').filter(
     ({ spec }) => partOf((spec as { template: KubeObject }).template, null) === part,
@@ -144,16 +148,16 @@ interface StartWatch {
   throwTrouble(): Promise<void>;
 }
 
-export function watchStarts(stage: Stage, part: Part): StartWatch {
-  const workloads = workloadsIn(stage, part);
-  const throwRefused = watchRefusedPods(stage, workloads);
+export function watchStarts(context: RunContext, part: Part): StartWatch {
+  const workloads = workloadsIn(context, part);
+  const throwRefused = watchRefusedPods(context, workloads);
   const loadMs = Math.min(loadAllowanceMs(workloads), mostLoadMs);
-  const timeoutMs = programMs(stage) + startAllowance(workloads).podMs + loadMs;
-  const startMs = stage.recorder.nowUs() / 1000;
-  const stillMs = stoodStill(stage, timeoutMs);
+  const timeoutMs = programMs(context) + startAllowance(workloads).podMs + loadMs;
+  const startMs = context.recorder.nowUs() / 1000;
+  const stillMs = stallExtension(context, timeoutMs);
   const stuckSinceMs = new Map<string, number>();
   // The servers and the observer wait for nobody.
-  const seen = part !== 'others' ? [] : startingPods(stage, part);
+  const seen = part !== 'others' ? [] : startingPods(context, part);
   const first = new Map(seen.map((pod) => [pod.uid, pod]));
   const steps = new Set<string>();
   let lastStepMs = startMs;
@@ -162,15 +166,15 @@ export function watchStarts(stage: Stage, part: Part): StartWatch {
     moreMs: () => stillMs() + lastStepMs - startMs,
     async throwTrouble() {
       await throwRefused();
-      const now = stage.recorder.nowUs() / 1000;
-      for (const pod of startingPods(stage, part)) {
+      const now = context.recorder.nowUs() / 1000;
+      for (const pod of startingPods(context, part)) {
         const made = steps.size;
         for (const step of stepsOf(pod)) steps.add(step);
         if (steps.size > made) {
           lastStepMs = now;
           stuckSinceMs.delete(pod.uid); // the wait for a node does not count against the pull
         }
-        const trouble = startTrouble(pod, stage.provider.name);
+        const trouble = startFailureOf(pod, context.provider.name);
         const before = first.get(pod.uid);
         const isEarlier = trouble?.kind === 'crash' && before && !crashedSince(before, pod);
         if (trouble === null || isEarlier) {
@@ -180,14 +184,14 @@ export function watchStarts(stage: Stage, part: Part): StartWatch {
         const since = stuckSinceMs.get(pod.uid) ?? now;
         stuckSinceMs.set(pod.uid, since);
         if (now - since < trouble.lastsMs) continue;
-        if (trouble.transientPull && (await isPullErrorStale(stage, pod))) {
+        if (trouble.transientPull && (await isPullErrorStale(context, pod))) {
           stuckSinceMs.set(pod.uid, now - trouble.lastsMs + pullRecheckMs);
           continue;
         }
         if (trouble.kind === 'infrastructure') throw cannotStart(pod, trouble);
-        const lines = await recordLogs(stage, pod);
+        const lines = await recordLogs(context, pod);
         const lacking =
-          trouble.kind === 'crash' ? lackingPackage(lines, stage.provider.name) : null;
+          trouble.kind === 'crash' ? missingPackage(lines, context.provider.name) : null;
         if (lacking !== null) throw new InfrastructureError(`pod ${pod.name}: ${lacking}`);
         throw new SetupBroken(`pod ${pod.name}: ${trouble.text}`);
       }
@@ -200,13 +204,13 @@ export function watchStarts(stage: Stage, part: Part): StartWatch {
  * failed: Sentinels that start together with their master crash until its name can be resolved,
  * which is normal.
  */
-export async function throwSentinelTrouble(stage: Stage): Promise<void> {
-  for (const { part, pod } of stage.recorder.world.pods.values()) {
+export async function throwSentinelTrouble(context: RunContext): Promise<void> {
+  for (const { part, pod } of context.recorder.world.pods.values()) {
     const trouble =
-      part !== 'sentinel' || pod.terminating ? null : startTrouble(pod, stage.provider.name);
+      part !== 'sentinel' || pod.terminating ? null : startFailureOf(pod, context.provider.name);
     if (trouble === null) continue;
     if (trouble.kind === 'infrastructure') throw cannotStart(pod, trouble);
-    await recordLogs(stage, pod);
+    await recordLogs(context, pod);
     throw new SetupBroken(`pod ${pod.name}: ${trouble.text}`);
   }
 }
@@ -224,19 +228,19 @@ function stepsOf(pod: PodState): readonly string[] {
   ];
 }
 
-function cannotStart(pod: PodState, { text, next }: StartTrouble, cause?: Error): Error {
+function cannotStart(pod: PodState, { text, next }: StartFailure, cause?: Error): Error {
   return new InfrastructureError(`pod ${pod.name} cannot start: ${text}${next}`, { cause });
 }
 
 /** The last lines that failing containers wrote, for the report too: they usually say why. */
-export async function recordLogs(stage: Stage, pod: PodState): Promise<readonly string[]> {
+export async function recordLogs(context: RunContext, pod: PodState): Promise<readonly string[]> {
   const all: string[] = [];
   for (const container of pod.containers) {
     const { state, exitCode, restarts } = container;
     const isDone = state === 'terminated' && exitCode === 0 && restarts === 0;
     if (container.ready || isDone) continue;
-    const lines = await lastLines(stage, pod, container);
-    stage.recorder.record({ kind: 'pod-log', pod: pod.name, container: container.name, lines });
+    const lines = await lastLines(context, pod, container);
+    context.recorder.record({ kind: 'pod-log', pod: pod.name, container: container.name, lines });
     all.push(...lines);
   }
   return all;
@@ -251,7 +255,7 @@ const removedInstance = /^unable to retrieve container logs/;
  * only one ended instance of each container.
  */
 async function lastLines(
-  { provider, signal }: Stage,
+  { provider, signal }: RunContext,
   pod: PodState,
   container: ContainerState,
 ): Promise<readonly string[]> {

@@ -1,10 +1,10 @@
 import { InfrastructureError } from '../../../model/errors.ts';
 import { asList, asMap, asText } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
-import { SetupBroken, type Stage } from '../../stage.ts';
+import { type RunContext, SetupBroken } from '../../context.ts';
 import { listEvents } from './kube-events.ts';
 
-type Cluster = Pick<Stage, 'provider' | 'signal'>;
+type Cluster = Pick<RunContext, 'provider' | 'signal'>;
 
 /** The API server accepted a workload but refuses its pods. */
 interface Refusal {
@@ -27,16 +27,16 @@ const manifestFault = /" is invalid: |serviceaccount "[^"]*" not found/;
  * @returns a function that looks once, and throws as `throwRefusedPods` when a refusal has lasted
  */
 export function watchRefusedPods(
-  stage: Cluster & Pick<Stage, 'recorder'>,
+  context: Cluster & Pick<RunContext, 'recorder'>,
   workloads: readonly KubeObject[],
 ): () => Promise<void> {
-  const nowMs = () => stage.recorder.nowUs() / 1000;
+  const nowMs = () => context.recorder.nowUs() / 1000;
   let lookedMs = nowMs();
   let sinceMs = new Map<string, number>();
   return async () => {
     if (nowMs() - lookedMs < lookEveryMs) return;
     lookedMs = nowMs();
-    const found = (await refusals(stage, workloads)).filter(
+    const found = (await refusals(context, workloads)).filter(
       ({ message }) => !webhookDown.test(message),
     );
     sinceMs = new Map(found.map(({ workload }) => [workload, sinceMs.get(workload) ?? lookedMs]));
@@ -52,10 +52,10 @@ export function watchRefusedPods(
  * the pod is invalid or its ServiceAccount is missing
  */
 export async function throwRefusedPods(
-  stage: Cluster,
+  context: Cluster,
   workloads: readonly KubeObject[],
 ): Promise<void> {
-  const [refusal] = await refusals(stage, workloads);
+  const [refusal] = await refusals(context, workloads);
   if (refusal) throw errorOf(refusal);
 }
 
@@ -68,11 +68,11 @@ function errorOf({ workload, message }: Refusal): Error {
   );
 }
 
-async function refusals(stage: Cluster, workloads: readonly KubeObject[]): Promise<Refusal[]> {
+async function refusals(context: Cluster, workloads: readonly KubeObject[]): Promise<Refusal[]> {
   const live = async (kind: string) => {
     const names = workloads.filter((one) => one.kind === kind).map((one) => one.metadata.name);
     if (names.length === 0) return [];
-    const found = await stage.provider.list(kind, null, stage.signal);
+    const found = await context.provider.list(kind, null, context.signal);
     return found.filter(({ metadata }) => names.includes(metadata.name));
   };
   const [sets, ...others] = await Promise.all([
@@ -80,7 +80,7 @@ async function refusals(stage: Cluster, workloads: readonly KubeObject[]): Promi
     live('Deployment'),
     live('ReplicaSet'),
   ]);
-  return [...(await statefulSetRefusals(stage, sets)), ...others.flat().flatMap(replicaFailure)];
+  return [...(await statefulSetRefusals(context, sets)), ...others.flat().flatMap(replicaFailure)];
 }
 
 function replicaFailure({ kind, metadata, status }: KubeObject): Refusal[] {
@@ -95,15 +95,15 @@ function replicaFailure({ kind, metadata, status }: KubeObject): Refusal[] {
  * the pod that it names is missing.
  */
 async function statefulSetRefusals(
-  stage: Cluster,
+  context: Cluster,
   sets: readonly KubeObject[],
 ): Promise<Refusal[]> {
   const incomplete = sets.filter(
     ({ spec, status }) => Number(asMap(status).replicas ?? 0) < Number(asMap(spec).replicas ?? 1),
   );
   if (incomplete.length === 0) return [];
-  const events = (await listEvents(stage)) ?? [];
-  const pods = await stage.provider.list('Pod', null, stage.signal);
+  const events = (await listEvents(context)) ?? [];
+  const pods = await context.provider.list('Pod', null, context.signal);
   const existing = new Set(pods.map(({ metadata }) => metadata.name));
   return incomplete.flatMap(({ metadata }) => {
     const last = events.findLast(({ uid, reason, message }) => {

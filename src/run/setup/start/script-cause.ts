@@ -1,7 +1,7 @@
 import { crlfScripts } from '../../../kube/crlf-scripts.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { type PodState, workloadOf } from '../../../model/pod.ts';
-import { SetupBroken } from '../../stage.ts';
+import { SetupBroken } from '../../context.ts';
 
 /**
  * Adds to a failed start that a container which is not ready runs a script with CRLF. Its log says
@@ -22,6 +22,6 @@ export function withScriptCause(
   if (script === undefined) return error;
   return new SetupBroken(`${error.message}; ${script.problem}`, {
     cause: error.cause,
-    wrong: error.wrong,
+    violations: error.violations,
   });
 }

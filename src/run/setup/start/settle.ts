@@ -1,20 +1,20 @@
-import { proofOf, spansWithin } from '../../../checker/guards/proof.ts';
+import { coverageOf, spansWithin } from '../../../checker/guards/coverage.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { DeadlineError } from '../../../model/errors.ts';
-import type { Wrong } from '../../../model/wrong.ts';
+import type { Violation } from '../../../model/violation.ts';
 import { formedWithinMs } from '../../../rules/green-within.ts';
-import { steadyMs } from '../../../rules/look.ts';
+import { steadyMs } from '../../../rules/observation-windows.ts';
 import { readySinceUs } from '../../../rules/ready-since.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
-import { isOfServers, livePods, type Violation } from '../../../topology/state.ts';
+import { type CheckViolation, isOfServers, livePods } from '../../../topology/state.ts';
 import type { Expectation } from '../../../topology/topology.ts';
-import { wrongText } from '../../../topology/wrong-text/wrong-text.ts';
+import { violationText } from '../../../topology/violation-text/violation-text.ts';
+import { SetupBroken, type TopologyContext } from '../../context.ts';
 import { refuseCrowdedPods } from '../../find/crowded-pods.ts';
-import { type ObservedStage, SetupBroken } from '../../stage.ts';
-import { stoodStill, waitPatiently } from '../../watch/patience.ts';
+import { stallExtension, waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { podsOf } from '../../watch/world.ts';
 import { workloadsOf } from '../servers/wanted-pods.ts';
-import { throwClusterTrouble } from './cluster-trouble.ts';
+import { throwIfInfrastructureFailed } from './infrastructure-failure.ts';
 import { recordLogs, throwSentinelTrouble, watchStarts } from './ready.ts';
 
 /** If the nodes of a formed cluster name no replica for this long, the cluster has none, ms. */
@@ -25,16 +25,16 @@ const noReplicaMs = 10_000;
  * with which the rest of the run is compared.
  * @throws SetupBroken when that does not happen; the checker says which invariant failed
  */
-export async function settled(stage: ObservedStage): Promise<Expectation> {
-  const { recorder, clock, plan, setup, topology } = stage;
-  const starting = watchStarts(stage, 'redis');
-  const refuseCrowded = refuseCrowdedPods(stage);
+export async function awaitSettled(context: TopologyContext): Promise<Expectation> {
+  const { recorder, clock, plan, setup, topology } = context;
+  const starting = watchStarts(context, 'redis');
+  const refuseCrowded = refuseCrowdedPods(context);
   const allowance = startAllowance(workloadsOf(setup));
-  let lastWrong: readonly Wrong[] = [];
+  let lastWrong: readonly Violation[] = [];
   let noReplicaSince: { readonly us: number; readonly stillMs: () => number } | null = null;
   try {
-    return await waitPatiently(
-      stage,
+    return await waitExcludingStalls(
+      context,
       {
         what: 'every replica in sync, every view right and every pod ready',
         timeoutMs: formedWithinMs(plan.assert, allowance),
@@ -44,25 +44,25 @@ export async function settled(stage: ObservedStage): Promise<Expectation> {
         await starting.throwTrouble();
         const expectation = topology.expect(recorder.world);
         const wrong = topology.violations(recorder.world, expectation).filter(isOfServers);
-        const lacking = topology.lacking(recorder.world);
+        const lacking = topology.unmetPreconditions(recorder.world);
         if (wrong.length === 0 && lacking.length === 0) {
           return { done: true, value: expectation };
         }
         await refuseCrowded();
         lastWrong = wrong.length > 0 ? wrong.map((violation) => violation.wrong) : lacking;
-        const seen = wrong.length > 0 ? summarise(wrong) : lacking.map(wrongText).join('; ');
-        stage.progress.status(seen);
+        const seen = wrong.length > 0 ? summarise(wrong) : lacking.map(violationText).join('; ');
+        context.progress.status(seen);
         const us = clock.nowUs();
         noReplicaSince =
           topology.hasReplicas(recorder.world) || lacking.length === 0
             ? null
-            : (noReplicaSince ?? { us, stillMs: stoodStill(stage, noReplicaMs) });
+            : (noReplicaSince ?? { us, stillMs: stallExtension(context, noReplicaMs) });
         if (
           noReplicaSince &&
           (us - noReplicaSince.us) / 1000 > noReplicaMs + noReplicaSince.stillMs()
         ) {
           throw new SetupBroken(
-            `the ${topology.called} has no replicas, so nothing can be promoted`,
+            `the ${topology.displayName} has no replicas, so nothing can be promoted`,
           );
         }
         return { done: false, seen };
@@ -70,12 +70,12 @@ export async function settled(stage: ObservedStage): Promise<Expectation> {
     );
   } catch (error) {
     if (!(error instanceof DeadlineError)) throw error;
-    await throwClusterTrouble(stage);
-    await throwSentinelTrouble(stage);
+    await throwIfInfrastructureFailed(context);
+    await throwSentinelTrouble(context);
     for (const pod of podsOf(recorder.world, 'redis')) {
-      if (!pod.ready) await recordLogs(stage, pod);
+      if (!pod.ready) await recordLogs(context, pod);
     }
-    throw new SetupBroken(error.message, { cause: error, wrong: lastWrong });
+    throw new SetupBroken(error.message, { cause: error, violations: lastWrong });
   }
 }
 
@@ -83,10 +83,10 @@ export async function settled(stage: ObservedStage): Promise<Expectation> {
  * Waits until all Redis pods have been ready for 10 s without a restart.
  * @throws SetupBroken when that does not happen in time
  */
-export async function steady(stage: ObservedStage, timeoutMs = 60_000): Promise<void> {
-  const { recorder } = stage;
-  await waitPatiently(
-    stage,
+export async function awaitSteadyPods(context: TopologyContext, timeoutMs = 60_000): Promise<void> {
+  const { recorder } = context;
+  await waitExcludingStalls(
+    context,
     { what: 'all Redis pods ready for 10 s without a restart', timeoutMs, everyMs: 50 },
     () => {
       const ready = podsOf(recorder.world, 'redis').every((pod) => pod.ready);
@@ -106,19 +106,19 @@ export async function steady(stage: ObservedStage, timeoutMs = 60_000): Promise<
  * all the time. While the API server is away, for example, nobody knows about the pods.
  * @returns false when the deadline passed first; what was wrong is in the events
  */
-export async function green(
-  stage: ObservedStage,
+export async function awaitHealthy(
+  context: TopologyContext,
   expectation: Expectation,
   forMs: number,
   timeoutMs: number,
 ): Promise<boolean> {
-  const { recorder } = stage;
+  const { recorder } = context;
   const startUs = recorder.nowUs();
-  const stillMs = stoodStill(stage, timeoutMs);
-  using judge = judgeEveryEvent(stage, expectation);
+  const stillMs = stallExtension(context, timeoutMs);
+  using judge = judgeEveryEvent(context, expectation);
   let provenUs = startUs;
-  return await waitPatiently(
-    stage,
+  return await waitExcludingStalls(
+    context,
     { what: 'all green', timeoutMs: timeoutMs + forMs + 1000, everyMs: 20 },
     () => {
       const { wrong, greenSinceUs } = judge;
@@ -132,7 +132,7 @@ export async function green(
           greenForMs = (nowUs - holeUs) / 1000;
         }
       }
-      stage.progress.status(
+      context.progress.status(
         wrong.length > 0 ? summarise(wrong) : `green for ${formatMs(greenForMs)}`,
       );
       if (greenSinceUs !== null && greenForMs >= forMs) return { done: true, value: true };
@@ -151,11 +151,11 @@ export async function green(
  * does; null when there was none.
  */
 function lastHoleUs(
-  { events, world }: ObservedStage['recorder'],
+  { events, world }: TopologyContext['recorder'],
   fromUs: number,
   nowUs: number,
 ): number | null {
-  const proof = proofOf(
+  const proof = coverageOf(
     [...events].sort((a, b) => a.atUs - b.atUs),
     nowUs,
   );
@@ -167,7 +167,7 @@ function lastHoleUs(
 
 /** What is wrong now, and since when nothing has been. */
 interface Judge extends Disposable {
-  readonly wrong: readonly Violation[];
+  readonly wrong: readonly CheckViolation[];
   readonly greenSinceUs: number | null;
 }
 
@@ -176,11 +176,11 @@ interface Judge extends Disposable {
  * short disturbance.
  */
 function judgeEveryEvent(
-  { recorder, topology }: Pick<ObservedStage, 'recorder' | 'topology'>,
+  { recorder, topology }: Pick<TopologyContext, 'recorder' | 'topology'>,
   expectation: Expectation,
 ): Judge {
   let judged = recorder.world;
-  let wrong: readonly Violation[] = topology.violations(judged, expectation);
+  let wrong: readonly CheckViolation[] = topology.violations(judged, expectation);
   let greenSinceUs = wrong.length > 0 ? null : recorder.nowUs();
   const unsubscribe = recorder.subscribe(() => {
     if (recorder.world === judged) return;
@@ -199,8 +199,8 @@ function judgeEveryEvent(
   };
 }
 
-function summarise(wrong: readonly Violation[]): string {
+function summarise(wrong: readonly CheckViolation[]): string {
   const [first] = wrong;
   if (!first) return 'all green';
-  return `${wrongText(first.wrong)}${wrong.length > 1 ? ` (and ${wrong.length - 1} more)` : ''}`;
+  return `${violationText(first.wrong)}${wrong.length > 1 ? ` (and ${wrong.length - 1} more)` : ''}`;
 }

@@ -1,12 +1,12 @@
 import type { ProgramSearch } from '../../../kube/render/kustomize-program.ts';
-import { withoutIdleHolds } from '../../fault/fault-needs.ts';
-import type { Stage } from '../../stage.ts';
+import type { RunContext } from '../../context.ts';
+import { withoutUnsupportedHolds } from '../../fault/fault-needs.ts';
 import { prepareSetup } from '../prepare.ts';
 import { serversIn } from '../servers/redis-service.ts';
 import type { Where } from '../source.ts';
-import { madeByOthers } from './made-by-others.ts';
+import { awaitOperatorPods } from './operator-pods.ts';
 import type { PreparedStep } from './prepare-steps.ts';
-import { takeSteps } from './take-steps.ts';
+import { runSteps } from './run-steps.ts';
 
 /**
  * Applies the plan's steps and then the set-up, waits until the servers' pods exist, and continues
@@ -15,20 +15,20 @@ import { takeSteps } from './take-steps.ts';
  * @returns the stage to continue with, whose plan suits the controller of the pods
  */
 export async function afterSteps(
-  stage: Stage,
+  context: RunContext,
   steps: readonly PreparedStep[],
   where: Where,
   search: Partial<ProgramSearch>,
-): Promise<Stage> {
-  const { runId, recorder, progress } = stage;
-  await takeSteps(stage, steps);
-  const existing = await madeByOthers(stage);
-  const setup = await prepareSetup(stage.plan, runId, { ...where, existing }, search);
-  const { plan, remark } = withoutIdleHolds(stage.plan, serversIn(setup.objects));
+): Promise<RunContext> {
+  const { runId, recorder, progress } = context;
+  await runSteps(context, steps);
+  const existing = await awaitOperatorPods(context);
+  const setup = await prepareSetup(context.plan, runId, { ...where, existing }, search);
+  const { plan, remark } = withoutUnsupportedHolds(context.plan, serversIn(setup.objects));
   if (remark !== null) {
     recorder.record({ kind: 'note', text: remark });
     progress.say(remark);
   }
-  const remarks = [...stage.setup.remarks, ...setup.remarks];
-  return { ...stage, plan, setup: { ...setup, remarks, before: stage.setup.applied } };
+  const remarks = [...context.setup.remarks, ...setup.remarks];
+  return { ...context, plan, setup: { ...setup, remarks, before: context.setup.applied } };
 }

@@ -1,11 +1,11 @@
 import { podState } from '../../../kube/pod-state.ts';
 import { describeError, InfrastructureError } from '../../../model/errors.ts';
-import { SetupBroken, type Stage } from '../../stage.ts';
+import { type RunContext, SetupBroken } from '../../context.ts';
 import { partOf } from '../servers/part.ts';
-import { clusterDelay } from '../start/cluster-trouble.ts';
+import { clusterDelay } from '../start/infrastructure-failure.ts';
 import { isPullErrorStale, listEvents } from '../start/kube-events.ts';
 import { throwRefusedPods } from '../start/refused-pods.ts';
-import { startTrouble } from '../start/start-trouble.ts';
+import { startFailureOf } from '../start/start-failure.ts';
 
 /**
  * Watches the pods of the plan's steps while somebody waits for them.
@@ -17,12 +17,12 @@ export function watchStuckPods({
   provider,
   recorder,
   signal,
-}: Pick<Stage, 'provider' | 'recorder' | 'signal'>): () => Promise<void> {
+}: Pick<RunContext, 'provider' | 'recorder' | 'signal'>): () => Promise<void> {
   const since = new Map<string, number>();
   return async () => {
     for (const object of await provider.list('Pod', null, signal)) {
       const pod = podState(object);
-      const trouble = pod.terminating ? null : startTrouble(pod, provider.name);
+      const trouble = pod.terminating ? null : startFailureOf(pod, provider.name);
       // Sentinels that start together with their master crash until its name can be resolved.
       const mayCrash = trouble?.kind === 'crash' && partOf(object, null) === 'sentinel';
       if (trouble === null || mayCrash) {
@@ -49,11 +49,13 @@ export function watchStuckPods({
  * @throws InfrastructureError when the cluster delays or refuses a pod; SetupBroken when the API
  * server refuses one because of its manifest
  */
-export async function throwStepTrouble(stage: Pick<Stage, 'provider' | 'signal'>): Promise<void> {
-  const { provider, signal } = stage;
-  const events = await listEvents(stage);
+export async function throwStepTrouble(
+  context: Pick<RunContext, 'provider' | 'signal'>,
+): Promise<void> {
+  const { provider, signal } = context;
+  const events = await listEvents(context);
   for (const pod of (await provider.list('Pod', null, signal)).map(podState)) {
-    const trouble = pod.terminating ? null : startTrouble(pod, provider.name);
+    const trouble = pod.terminating ? null : startFailureOf(pod, provider.name);
     const stuck = trouble?.kind === 'infrastructure' ? trouble.text + trouble.next : null;
     const delay = pod.terminating ? null : (stuck ?? clusterDelay(pod, events));
     if (delay !== null) throw new InfrastructureError(`pod ${pod.name} has not started: ${delay}`);
@@ -62,7 +64,7 @@ export async function throwStepTrouble(stage: Pick<Stage, 'provider' | 'signal'>
   const lists = await Promise.all(
     ['StatefulSet', 'Deployment'].map((kind) => provider.list(kind, null, signal).catch(() => [])),
   );
-  await throwRefusedPods(stage, lists.flat());
+  await throwRefusedPods(context, lists.flat());
 }
 
 /** The line that names the error, even if a stack trace follows it; otherwise the last line. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { besideOf } from '../../../../src/checker/availability/beside.ts';
+import { compareStopModes } from '../../../../src/checker/availability/stop-modes.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { FaultName, FaultRecord, FaultTimeline } from '../../../../src/model/fault.ts';
 import { besideLines } from '../../../../src/report/beside-lines.ts';
@@ -43,7 +43,7 @@ function record(
 }
 const hook: RunEvent = { atUs: 1, kind: 'pre-stop', containers: ['redis'] };
 const lines = (events: readonly RunEvent[], ...faults: FaultRecord[]) => {
-  const beside = besideOf({ events }, faults);
+  const beside = compareStopModes({ events }, faults);
   return beside === null ? null : besideLines(beside);
 };
 const kill = record('f2', 'process-kill', [0, 0, 1500]);
@@ -70,7 +70,7 @@ describe('told to stop beside without a shutdown', () => {
     expect(lines([hook], handsOver, kill)?.[0]).toContain('silent for 300ms, 300ms of it before');
   });
   test('several of one kind: their mean', () => {
-    const beside = besideOf({ events: [] }, [
+    const beside = compareStopModes({ events: [] }, [
       record('f1', 'master-delete', [0, 0, 1000]),
       kill,
       record('f3', 'pod-zero', [0, 0, 3000]),
@@ -100,10 +100,10 @@ test.each([
     record('f1', 'master-delete', [0, toldMs, 3000]),
     record('f2', 'process-kill', [lastAck, killedMs, 3000]),
   ];
-  expect(besideOf({ events: [hook] }, faults)?.hookMs).toBe(hookMs);
+  expect(compareStopModes({ events: [hook] }, faults)?.hookMs).toBe(hookMs);
 });
 
 test('a silence that never ended has no length', () => {
   const endless = record('f1', 'master-delete', [0, 0, null]);
-  expect(besideOf({ events: [] }, [endless, kill])?.graceful.totalMs).toBeNull();
+  expect(compareStopModes({ events: [] }, [endless, kill])?.graceful.totalMs).toBeNull();
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { electionsText } from '../../../../src/checker/availability/elections.ts';
-import type { RunStory } from '../../../../src/checker/run-story.ts';
+import type { RunIndex } from '../../../../src/checker/run-index.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
 import { sentinelTiming } from '../../../../src/topology/replication/timing.ts';
 import { emptyWorld } from '../../../../src/topology/state.ts';
@@ -18,9 +18,9 @@ describe('elections of Sentinels that failed', () => {
   const fault = faultStory({ before, endUs: 200e6 });
 
   /** Told 1.5 s after the promotion, by one of them; before the fault it was 1. */
-  const told = (epoch: number, afterMs = 1500, change: Partial<RunStory> = {}) => {
+  const told = (epoch: number, afterMs = 1500, change: Partial<RunIndex> = {}) => {
     const view = sentinelView(1, 1, { configEpoch: epoch });
-    const story: RunStory = {
+    const run: RunIndex = {
       ...storyOf([at(promotedMs + afterMs, { kind: 'view', view })]),
       topology: sentinelTopology,
       timing: sentinelTiming({ silenceMs: 2000, failoverTimeoutMs: 30_000, known: true }),
@@ -33,7 +33,7 @@ describe('elections of Sentinels that failed', () => {
       firstAckUs: null,
       lastAckUs: null,
     };
-    return electionsText(story, fault, moments, (givenMs) => givenMs >= 59_000);
+    return electionsText(run, fault, moments, (givenMs) => givenMs >= 59_000);
   };
 
   test('an epoch more than the one that was won: one failed', () => {
@@ -67,9 +67,9 @@ test.each<[string, number[], number, string | undefined]>([
 ])('epoch 5 %s', (_, epochs, ms, failed) => {
   const views = epochs.map((configEpoch, index) => sentinelView(index, 0, { configEpoch }));
   const before = { ...emptyWorld, sentinels: new Map(views.map((view) => [view.uid, view])) };
-  const story = sentinelStory([seenAt(ms, sentinelView(0, 1, { configEpoch: 5 }))]);
+  const run = sentinelStory([seenAt(ms, sentinelView(0, 1, { configEpoch: 5 }))]);
   const text = electionsText(
-    story,
+    run,
     faultStory({ before }),
     { ...unseenMoments, promotedUs: 20e6 },
     () => true,

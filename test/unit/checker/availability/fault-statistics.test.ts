@@ -4,7 +4,7 @@ import { failoverTrials } from '../../../../src/checker/availability/failover-tr
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
 import type { LossWindow } from '../../../../src/checker/counter/loss/loss-window.ts';
 import { lossesOf } from '../../../../src/checker/counter/loss/losses.ts';
-import type { FaultStory } from '../../../../src/checker/run-story.ts';
+import type { IndexedFault } from '../../../../src/checker/run-index.ts';
 import type { CheckId, Finding } from '../../../../src/model/finding.ts';
 import { at, faultStory, lossWindowAt, request, storyOf } from '../small-story.ts';
 
@@ -30,7 +30,7 @@ describe('the statistics of failovers', () => {
   const statistics = (
     findings: readonly Finding[],
     lost: readonly number[] = [],
-    faults: readonly FaultStory[] = [one, two],
+    faults: readonly IndexedFault[] = [one, two],
     windows: readonly LossWindow[] = [],
     numbers: readonly { readonly second: number; readonly value: number }[] = [],
     twice: readonly number[] = [],
@@ -57,10 +57,10 @@ describe('the statistics of failovers', () => {
       last: true,
     });
     const drain = at(90_000, { kind: 'phase', name: 'drain', edge: 'begin' });
-    const story = { ...storyOf([ledger, drain], operations), faults };
-    const accounts = accountsOf(story);
-    const counted = { accounts, losses: lossesOf(story, accounts, windows) };
-    return failoverStatistics([failoverTrials(story, counted, findings)]);
+    const run = { ...storyOf([ledger, drain], operations), faults };
+    const accounts = accountsOf(run);
+    const counted = { accounts, losses: lossesOf(run, accounts, windows) };
+    return failoverStatistics([failoverTrials(run, counted, findings)]);
   };
   test('need two that landed', () => {
     expect(statistics(landed)).toMatchObject({ failovers: 2 });
@@ -186,8 +186,8 @@ describe('the statistics of failovers', () => {
     expect(statistics(landed, [85], [one, two])?.lossy.upper).toBeCloseTo(0.9747, 4);
   });
   test('call no failover lossless when a counter without a ledger lost writes', () => {
-    const story = { ...storyOf([], [request()]), faults: [one, two] };
-    const accounts = accountsOf(story);
+    const run = { ...storyOf([], [request()]), faults: [one, two] };
+    const accounts = accountsOf(run);
     const lossy = (verdict: Finding['verdict']) => {
       const continuity: Finding = {
         id: 'counter-continuity',
@@ -196,8 +196,8 @@ describe('the statistics of failovers', () => {
         observed: '',
         evidence: [],
       };
-      const counted = { accounts, losses: lossesOf(story, accounts, []) };
-      return failoverTrials(story, counted, [...landed, continuity], []).lossy;
+      const counted = { accounts, losses: lossesOf(run, accounts, []) };
+      return failoverTrials(run, counted, [...landed, continuity], []).lossy;
     };
     expect(lossy('pass')).toEqual({ count: 0, of: 2 });
     expect(lossy('fail')).toEqual({ count: 0, of: 0 });

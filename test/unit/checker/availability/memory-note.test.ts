@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { withMemoryNote } from '../../../../src/checker/availability/memory-note.ts';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
-import type { FaultStory } from '../../../../src/checker/run-story.ts';
+import type { IndexedFault } from '../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Finding } from '../../../../src/model/finding.ts';
 import { at, faultStory, storyOf } from '../small-story.ts';
@@ -46,7 +46,7 @@ describe('a replica and two masters that keep nothing were held', () => {
   const targets = [masterAt(0, { role: 'slave' }), masterAt(1), masterAt(2)];
   const fault = faultStory({ held: true, hold: 'auto', targets });
   const unread = { diskMyselfIp: null, diskNodes: [], announceIp: null, nodeTimeoutMs: null };
-  const story = storyOf(
+  const run = storyOf(
     targets.map(({ pod, uid }) =>
       at(0, {
         ...unread,
@@ -67,8 +67,8 @@ describe('a replica and two masters that keep nothing were held', () => {
     observed: '',
     evidence: [],
   };
-  const note = (finding: Finding, ...others: FaultStory[]) =>
-    withMemoryNote({ ...story, faults: [fault, ...others] }, fault, finding).note;
+  const note = (finding: Finding, ...others: IndexedFault[]) =>
+    withMemoryNote({ ...run, faults: [fault, ...others] }, fault, finding).note;
   test('the note names the first master, after what was noted already', () => {
     expect(note(green)).toMatch(/^redis-1 may not have/);
     expect(note({ ...green, note: 'late' })).toMatch(/^late; redis-1 may not have/);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { momentsOf, timelineOf } from '../../../../src/checker/availability/timeline.ts';
-import type { FaultStory } from '../../../../src/checker/run-story.ts';
-import type { Stretch } from '../../../../src/checker/structure/stretches.ts';
+import type { IndexedFault } from '../../../../src/checker/run-index.ts';
+import type { ViolationSpan } from '../../../../src/checker/structure/violation-spans.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import type { PodState } from '../../../../src/model/pod.ts';
@@ -35,7 +35,7 @@ const contact =
 
 const moments = (
   events: readonly RunEvent[],
-  change: Partial<FaultStory> = {},
+  change: Partial<IndexedFault> = {},
   operations: readonly Operation[] = [],
 ) => {
   const told = momentsOf(
@@ -47,7 +47,7 @@ const moments = (
 };
 
 describe('stopped', () => {
-  const stopped = (events: readonly RunEvent[], change: Partial<FaultStory> = {}) =>
+  const stopped = (events: readonly RunEvent[], change: Partial<IndexedFault> = {}) =>
     moments(events, change).stoppedMs;
   const state = (uid: string, ...states: PodState['containers'][number]['state'][]) => ({
     uid,
@@ -276,7 +276,10 @@ describe('the pod is ready', () => {
 });
 
 test('redundant: replication is as before after it was not', () => {
-  const part = (fromUs: number, ...checks: ('replication-restored' | 'ip-rewrite')[]): Stretch => ({
+  const part = (
+    fromUs: number,
+    ...checks: ('replication-restored' | 'ip-rewrite')[]
+  ): ViolationSpan => ({
     fromUs,
     toUs: fromUs + 1000,
     blind: false,
@@ -287,7 +290,7 @@ test('redundant: replication is as before after it was not', () => {
       wrong: { kind: 'no-master' },
     })),
   });
-  const redundant = (...parts: Stretch[]) =>
+  const redundant = (...parts: ViolationSpan[]) =>
     timelineOf(momentsOf(storyOf([]), faultStory(), parts)).redundantMs;
   const broken = part(2000, 'replication-restored');
   expect(redundant(part(1000), broken, part(3000, 'ip-rewrite'), part(4000))).toBe(3);

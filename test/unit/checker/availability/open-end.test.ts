@@ -21,9 +21,9 @@ const judged = (fromMs: number, error: string, intervalMs = 100) => {
     const answer = startMs >= fromMs ? no : {};
     return request({ id: `${index}`, value: index, startUs: startMs * 1000, ...answer });
   });
-  const story = storyOf([at(40_000, { kind: 'phase', name: 'drain', edge: 'begin' })], requests);
+  const run = storyOf([at(40_000, { kind: 'phase', name: 'drain', edge: 'begin' })], requests);
   const fault = faultStory({ endUs: 40e6 });
-  return withOpenEnd({ ...story, faults: [fault] }, fault, green);
+  return withOpenEnd({ ...run, faults: [fault] }, fault, green);
 };
 
 test.each(['timeout', 'http-502', 'ECONNREFUSED'])('nobody served in the last 4 s: %s', (error) => {

@@ -5,7 +5,7 @@ import {
   outageSpan,
 } from '../../../../src/checker/availability/outage/longest-gaps.ts';
 import { outageFinding } from '../../../../src/checker/availability/outage/outage.ts';
-import type { RunStory } from '../../../../src/checker/run-story.ts';
+import type { RunIndex } from '../../../../src/checker/run-index.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { emptyWorld } from '../../../../src/topology/state.ts';
@@ -19,7 +19,7 @@ const load = (
   k0: readonly number[] = [],
   more: readonly RunEvent[] = [],
   change?: (plan: Plan) => Plan,
-): RunStory => {
+): RunIndex => {
   const requests = (key: string, seconds: readonly number[]) =>
     seconds.map((second, index) => {
       const us = second * 1e6;
@@ -28,8 +28,8 @@ const load = (
   const drain = at(90_000, { kind: 'phase', name: 'drain', edge: 'begin' });
   return storyOf([drain, ...more], [...requests('hits', hits), ...requests('k0', k0)], change);
 };
-const seconds = (story: RunStory, fromS: number, toS: number) =>
-  longestGaps(story, fromS * 1e6, toS * 1e6).map(({ key, fromUs, toUs }) => [
+const seconds = (run: RunIndex, fromS: number, toS: number) =>
+  longestGaps(run, fromS * 1e6, toS * 1e6).map(({ key, fromUs, toUs }) => [
     key,
     fromUs / 1e6,
     toUs / 1e6,
@@ -76,9 +76,9 @@ describe('outage-within-budget', () => {
   const fault = faultStory({ predicted: { lowMs: 6000, highMs: 10_000 } });
   const every = (stepS: number) =>
     Array.from({ length: Math.floor(80 / stepS) + 1 }, (_, index) => 10 + index * stepS);
-  const judged = (story: RunStory, change: Partial<typeof fault> = {}) => {
+  const judged = (run: RunIndex, change: Partial<typeof fault> = {}) => {
     const told = { ...fault, ...change };
-    return outageFinding({ ...story, faults: [told] }, told, noMoments);
+    return outageFinding({ ...run, faults: [told] }, told, noMoments);
   };
 
   test('a limit on visitors is no outage, and hides none that those let through saw', () => {
@@ -163,7 +163,7 @@ describe('outage-within-budget', () => {
     ).toMatchObject({
       verdict: 'fail',
       observed: 'longest: 10.0s of hits from 20.0 s on (answers: NOREPLICAS 9)',
-      signs: [{ kind: 'silent-alone' }],
+      symptoms: [{ kind: 'silent-alone' }],
     });
   });
 
@@ -188,8 +188,8 @@ describe('outage-within-budget', () => {
       observed: 'there was no load',
       evidence: [],
     });
-    const story = load(every(1));
-    const cut = { ...story, events: [] };
+    const run = load(every(1));
+    const cut = { ...run, events: [] };
     expect(judged(cut)).toMatchObject({
       verdict: 'inconclusive',
       observed: 'the load did not run to its end; so far 1.0s of hits from 10.0 s on',
@@ -205,10 +205,10 @@ describe('outage-within-budget', () => {
 
   test('a fault’s span ends where the next begins, and the first one’s begins with the load', () => {
     const [one, two] = [faultStory(), faultStory({ id: 'f2', beginUs: 40e6, endUs: 60e6 })];
-    const story = { ...load(every(1)), faults: [one, two] };
-    expect(outageSpan(story, one)).toEqual({ fromUs: 10e6 - 1, toUs: 100e6 });
-    expect(outageSpan(story, two)).toEqual({ fromUs: 40e6, toUs: 90e6 });
-    expect(outageSpan({ ...story, load: null }, one)).toBeNull();
+    const run = { ...load(every(1)), faults: [one, two] };
+    expect(outageSpan(run, one)).toEqual({ fromUs: 10e6 - 1, toUs: 100e6 });
+    expect(outageSpan(run, two)).toEqual({ fromUs: 40e6, toUs: 90e6 });
+    expect(outageSpan({ ...run, load: null }, one)).toBeNull();
   });
 
   describe('our own stalls explain as much as they lasted', () => {
@@ -222,7 +222,7 @@ describe('outage-within-budget', () => {
       cpuPressure: number | null = null,
     ) => sample(second, { kind: 'host', loopLagMs, steal, cpuPressure });
     /** An outage of 14 s, one over the budget, from 20 to 34 s. */
-    const story = (...samples: RunEvent[]) =>
+    const run = (...samples: RunEvent[]) =>
       load(
         every(1).filter((second) => second <= 20 || second >= 34),
         [],
@@ -266,10 +266,10 @@ describe('outage-within-budget', () => {
       ['after it', [generator(33.1, 0), generator(36, 3e5)], 'fail'],
       ['long before it', [generator(12, 0), generator(15, 3e5)], 'fail'],
     ])('%s', (_, samples, verdict) => {
-      expect(judged(story(...samples))?.verdict).toBe(verdict);
+      expect(judged(run(...samples))?.verdict).toBe(verdict);
     });
     test('it is told by how much', () => {
-      expect(judged(story(generator(21, 0), generator(23, 3e5)))).toMatchObject({
+      expect(judged(run(generator(21, 0), generator(23, 3e5)))).toMatchObject({
         verdict: 'inconclusive',
         observed:
           '14.0s of hits from 20.0 s on, but the generator or the host stood still for 2.0s of it; give the machine more CPU, a longer --node-timeout or a lower --rate',
@@ -280,7 +280,7 @@ describe('outage-within-budget', () => {
 
   describe('a stall as long as the silence that means death (5 s) is a fault of its own, with its time', () => {
     /** An outage from 20 s on, in which nothing of the tool ran for a while. */
-    const story = (lengthS: number, stallS: number) =>
+    const run = (lengthS: number, stallS: number) =>
       load(
         every(1).filter((second) => second <= 20 || second >= 20 + lengthS),
         [],
@@ -303,7 +303,7 @@ describe('outage-within-budget', () => {
       [46, 20, 'inconclusive'],
       [47, 20, 'fail'],
     ])('%d s without a write, a stall of %d s: %s', (lengthS, stallS, verdict) => {
-      const found = judged(story(lengthS, stallS));
+      const found = judged(run(lengthS, stallS));
       expect(found?.verdict).toBe(verdict);
     });
     test('many short ones are none', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { predictionOf, promotionFinding } from '../../../../src/checker/availability/promotion.ts';
 import { type Moments, momentsOf } from '../../../../src/checker/availability/timeline.ts';
-import type { FaultStory } from '../../../../src/checker/run-story.ts';
+import type { IndexedFault } from '../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { NodeView } from '../../../../src/model/view.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
@@ -14,9 +14,9 @@ import { at, faultStory, storyOf } from '../small-story.ts';
 
 const noMoments: Moments = momentsOf(storyOf([]), faultStory({ targets: [] }), []);
 const predicted = { lowMs: 6000, highMs: 10_000 };
-const held: Partial<FaultStory> = { held: true, hold: 'auto', releaseUs: 50e6, predicted };
+const held: Partial<IndexedFault> = { held: true, hold: 'auto', releaseUs: 50e6, predicted };
 const judged = (
-  change: Partial<FaultStory>,
+  change: Partial<IndexedFault>,
   moments: Partial<Moments>,
   events: readonly RunEvent[] = [],
 ) => {
@@ -30,7 +30,7 @@ const judged = (
 
 describe('what is predicted', () => {
   const replica = { ...victim, role: 'slave' as const };
-  const predictedFor = (change: Partial<FaultStory>) =>
+  const predictedFor = (change: Partial<IndexedFault>) =>
     predictionOf(storyOf([]), faultStory(change));
   test('is what the fault said, else follows the node timeout of 5 s', () => {
     expect(predictedFor({ predicted: { lowMs: 1, highMs: 2 } })).toEqual({ lowMs: 1, highMs: 2 });
@@ -71,7 +71,7 @@ describe('a held master', () => {
     expect(finding?.note).toBeUndefined();
   });
   test('while it was down, which ends with the release, or with the span', () => {
-    const until = (promotedUs: number, change: Partial<FaultStory> = {}) =>
+    const until = (promotedUs: number, change: Partial<IndexedFault> = {}) =>
       judged({ ...held, ...change }, { ...stopped, promotedUs })?.verdict;
     expect(until(50e6)).toBe('pass');
     expect(until(50e6 + 1)).toBe('fail');

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { modeOf } from '../../../../src/checker/availability/recovery-mode.ts';
 import { type Moments, momentsOf } from '../../../../src/checker/availability/timeline.ts';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
-import { type FaultStory, worldAt } from '../../../../src/checker/run-story.ts';
+import { type IndexedFault, worldAt } from '../../../../src/checker/run-index.ts';
 import type { Recovery } from '../../../../src/checker/structure/convergence.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { PodState } from '../../../../src/model/pod.ts';
@@ -31,7 +31,7 @@ const world = (events: readonly RunEvent[] = set) => worldAt(events, 1e9);
 describe('the mode of a recovery', () => {
   const before = world();
   const mode = (
-    change: Partial<FaultStory> = {},
+    change: Partial<IndexedFault> = {},
     moments: Partial<Moments> = {},
     events: readonly RunEvent[] = [],
     extra: { tookCanaries?: boolean; recovery?: Recovery; acked?: readonly number[] } = {},
@@ -45,7 +45,7 @@ describe('the mode of a recovery', () => {
     const requests = (extra.acked ?? []).map((second) =>
       request({ id: `o${second}`, startUs: second * 1e6, endUs: second * 1e6 }),
     );
-    const story = {
+    const run = {
       ...storyOf([at(0, initial('hits', 100)), ...events], requests),
       faults: [fault],
     };
@@ -55,7 +55,7 @@ describe('the mode of a recovery', () => {
       moments: { ...noMoments, ...moments },
       recovery: extra.recovery ?? whole,
     };
-    return modeOf(story, fault, how, accountsOf(story), extra.tookCanaries ?? false);
+    return modeOf(run, fault, how, accountsOf(run), extra.tookCanaries ?? false);
   };
 
   test('restarted or promoted', () => {
@@ -155,8 +155,8 @@ test('without Sentinels: promoted where a replica is the master now, restarted w
     const expectation = standaloneTopology.expect(before);
     const fault = faultStory({ before, after, expectation, targets: [target] });
     const timing = standaloneTopology.timing(standaloneTopology.defaults);
-    const story = { ...storyOf([]), topology: standaloneTopology, timing, faults: [fault] };
-    return modeOf(story, fault, { target, moments: noMoments, recovery: whole }, [], false);
+    const run = { ...storyOf([]), topology: standaloneTopology, timing, faults: [fault] };
+    return modeOf(run, fault, { target, moments: noMoments, recovery: whole }, [], false);
   };
   expect(mode()).toBe('restarted');
   expect(mode(moved)).toBe('promoted');

@@ -13,8 +13,8 @@ const judged = (seconds: readonly number[], endS = 60, firstAckUs: number | null
     request({ id: `${index}`, startUs: second * 1e6, endUs: second * 1e6 }),
   );
   const drain = at(endS * 1000, { kind: 'phase', name: 'drain', edge: 'begin' });
-  const story = storyOf([at(0, initial('hits', 1)), drain], requests);
-  const alone = { ...story, faults: [fault], timing: { ...story.timing, promotion: null } };
+  const run = storyOf([at(0, initial('hits', 1)), drain], requests);
+  const alone = { ...run, faults: [fault], timing: { ...run.timing, promotion: null } };
   return outageFinding(alone, fault, { ...noMoments, lastAckUs: 10e6, firstAckUs });
 };
 
@@ -57,15 +57,15 @@ describe('after a master came back that nobody replaces', () => {
   });
   test('where somebody takes over, the outage that never ends is told as that, too', () => {
     const drain = at(60_000, { kind: 'phase', name: 'drain', edge: 'begin' });
-    const story = storyOf([at(0, initial('hits', 1)), drain], [request({ startUs: 9e6 })]);
+    const run = storyOf([at(0, initial('hits', 1)), drain], [request({ startUs: 9e6 })]);
     const moments = { ...noMoments, lastAckUs: 10e6, firstAckUs: 20e6 };
-    const judgedStory = { ...story, faults: [fault] };
+    const judgedStory = { ...run, faults: [fault] };
     expect(outageFinding(judgedStory, fault, moments)).toMatchObject({
       verdict: 'fail',
-      signs: [{ kind: 'silent-after-return' }],
+      symptoms: [{ kind: 'silent-after-return' }],
     });
     const late = { ...moments, firstAckUs: 50e6 };
-    expect(outageFinding(judgedStory, fault, late)).not.toHaveProperty('signs');
+    expect(outageFinding(judgedStory, fault, late)).not.toHaveProperty('symptoms');
   });
   test('nothing is said of a look that was too short, or of a master that nobody saw back', () => {
     expect(judged([5, 9], 34)).toBeNull();

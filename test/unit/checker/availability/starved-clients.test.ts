@@ -51,8 +51,8 @@ function judged({
   const fault = faultStory({ predicted: { lowMs: 6000, highMs: 10_000 } });
   const rate = keys.length / every;
   const atRate = (plan: Plan): Plan => ({ ...plan, load: { ...plan.load, rate } });
-  const story = { ...storyOf(events, operations, atRate), faults: [fault] };
-  return outageFinding(story, fault, noMoments)?.verdict;
+  const run = { ...storyOf(events, operations, atRate), faults: [fault] };
+  return outageFinding(run, fault, noMoments)?.verdict;
 }
 
 test('the app stood still: shards without a fault were not written to either, and took the observer’s writes', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withTurnedAway } from '../../../../src/checker/availability/outage/turned-away.ts';
+import { withPersistentErrors } from '../../../../src/checker/availability/outage/persistent-errors.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { at, faultStory, request, storyOf } from '../small-story.ts';
 
@@ -22,7 +22,7 @@ const judged = (
     return request({ id: `${index}`, value: index, startUs, ...answer });
   });
   const drain = at(40_000, { kind: 'phase', name: 'drain', edge: 'begin' });
-  return withTurnedAway(storyOf([...host, drain], requests), of, { greenUs: 20e6 }, null);
+  return withPersistentErrors(storyOf([...host, drain], requests), of, { greenUs: 20e6 }, null);
 };
 
 test('every second one to the end is red', () => {
@@ -56,10 +56,10 @@ test('a limit on visitors that answers 503 is told by the time before the first 
   expect(of(since, 'http-503')).toBe('fail');
 });
 test('silence is red too, or an error page that looks like any other', () => {
-  const signs = (error: string) => judged((index) => index % 2 === 0, error)?.signs;
-  expect(signs('timeout')).toEqual([{ kind: 'turned-away', by: 'silence' }]);
-  expect(signs('READONLY')).toEqual([{ kind: 'turned-away', by: 'replica' }]);
-  expect(signs('no-number')).toEqual([{ kind: 'turned-away' }]);
+  const symptoms = (error: string) => judged((index) => index % 2 === 0, error)?.symptoms;
+  expect(symptoms('timeout')).toEqual([{ kind: 'turned-away', by: 'silence' }]);
+  expect(symptoms('READONLY')).toEqual([{ kind: 'turned-away', by: 'replica' }]);
+  expect(symptoms('no-number')).toEqual([{ kind: 'turned-away' }]);
 });
 test('one connection of twelve is enough where there was no refusal before, but no silence', () => {
   const since = (index: number) => index >= 100 && index % 8 === 0;
@@ -103,5 +103,5 @@ test('silence before the fault too is a limit on visitors only where the machine
 test('a red of its own stays as it is', () => {
   const red = { id: 'outage-within-budget', verdict: 'fail', expected: '' } as const;
   const finding = { ...red, observed: 'longest', evidence: [] };
-  expect(withTurnedAway(storyOf([]), fault, { greenUs: 20e6 }, finding)).toBe(finding);
+  expect(withPersistentErrors(storyOf([]), fault, { greenUs: 20e6 }, finding)).toBe(finding);
 });

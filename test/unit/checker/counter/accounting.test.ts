@@ -105,12 +105,12 @@ describe('a key’s account', () => {
 describe('a ledger that was there before', () => {
   const operation = request({ id: 'mine', value: 4 });
   const cut = (length: number, entries: readonly string[]) => {
-    const story = storyOf(
+    const run = storyOf(
       [at(0, initial('hits', 100, 3, length)), at(1, ledger('hits', entries))],
       [operation],
     );
-    const found = accountsOf(story)[0]?.ledger;
-    return found && { ...found, entries: [...found.entries].map(story.ledgers.idOf) };
+    const found = accountsOf(run)[0]?.ledger;
+    return found && { ...found, entries: [...found.entries].map(run.ledgers.idOf) };
   };
   test('counts from where this run began', () => {
     expect(cut(2, ['x', 'y', 'mine'])).toEqual({ entries: ['mine'], base: 3, reset: false });
@@ -144,8 +144,8 @@ describe('the totals', () => {
       counterRead('hits', 3),
       counterRead('b', 2),
     ].map((body) => at(0, body));
-    const story = storyOf(events, operations);
-    expect(totalsOf(story, accountsOf(story))).toMatchObject({
+    const run = storyOf(events, operations);
+    expect(totalsOf(run, accountsOf(run))).toMatchObject({
       attempted: 6,
       ok: 4,
       rejected: 1,
@@ -156,8 +156,8 @@ describe('the totals', () => {
       stale: 1,
       finalCounter: 3,
     });
-    const others = accountsOf(story).filter(({ key }) => key !== 'hits');
-    expect(totalsOf(story, others).finalCounter).toBe(2);
-    expect(totalsOf(story, []).finalCounter).toBeNull();
+    const others = accountsOf(run).filter(({ key }) => key !== 'hits');
+    expect(totalsOf(run, others).finalCounter).toBe(2);
+    expect(totalsOf(run, []).finalCounter).toBeNull();
   });
 });

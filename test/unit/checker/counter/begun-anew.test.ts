@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
-import { begunAnew } from '../../../../src/checker/counter/begun-anew.ts';
 import { continuityFinding } from '../../../../src/checker/counter/continuity.ts';
-import { culprits } from '../../../../src/checker/counter/culprits.ts';
 import { lossesOf } from '../../../../src/checker/counter/loss/losses.ts';
+import { faultsCausingRollback } from '../../../../src/checker/counter/rollback-faults.ts';
+import { sinceReset } from '../../../../src/checker/counter/since-reset.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import { at, faultStory, initial, lossWindowAt, request, storyOf } from '../small-story.ts';
 
@@ -21,8 +21,8 @@ const storyWith = (operations: readonly Operation[], ...faultsAtS: readonly numb
 
 describe('a number that was given before accuses the fault between the two', () => {
   const accused = (operations: readonly Operation[], ...faultsAtS: readonly number[]) => {
-    const story = storyWith(operations, ...faultsAtS);
-    return [...culprits(story, accountsOf(story))].map(({ id }) => id);
+    const run = storyWith(operations, ...faultsAtS);
+    return [...faultsCausingRollback(run, accountsOf(run))].map(({ id }) => id);
   };
   const two = [op(1, 1), op(2, 2)];
   test('and no other', () => {
@@ -41,14 +41,14 @@ describe('a number that was given before accuses the fault between the two', () 
 
 describe('the account of a counter since it began anew', () => {
   const since = (storageOutlived: boolean, operations: readonly Operation[]) => {
-    const story = storyWith(operations, 4);
-    const [account] = accountsOf(story);
+    const run = storyWith(operations, 4);
+    const [account] = accountsOf(run);
     if (!account) throw new Error('there is a key');
     const contradiction = storageOutlived ? 'sure' : null;
     const storage = { ofKey: () => contradiction, ofWrite: () => contradiction } as const;
-    const anew = begunAnew(story, account, storage);
+    const anew = sinceReset(run, account, storage);
     return (
-      anew && { ...anew, members: [...anew.members].map((index) => story.history.ids.idOf(index)) }
+      anew && { ...anew, members: [...anew.members].map((index) => run.history.ids.idOf(index)) }
     );
   };
   const before = [op(1, 1), op(2, 2), op(3, 3), op(3.5, null, unknown)];
@@ -81,11 +81,11 @@ test('what is missing since a wipe is no wipe’s doing, but may be that of a fa
       at(0, { kind: 'app', own: false, service: 'shop' }),
       at(9000, { ...read, value: final, error: null }),
     ];
-    const story = { ...storyOf(events, operations), faults: [faultStory({ beginUs: 4e6 })] };
-    const accounts = accountsOf(story);
+    const run = { ...storyOf(events, operations), faults: [faultStory({ beginUs: 4e6 })] };
+    const accounts = accountsOf(run);
     const storage = { ofKey: () => null, ofWrite: () => null };
-    const losses = lossesOf(story, accounts, windows.map(lossWindowAt));
-    const { verdict, contradiction } = continuityFinding(story, accounts, { ...losses, storage });
+    const losses = lossesOf(run, accounts, windows.map(lossWindowAt));
+    const { verdict, contradiction } = continuityFinding(run, accounts, { ...losses, storage });
     return [verdict, contradiction];
   };
   expect(judged(2)).toEqual(['fail', undefined]);
@@ -94,9 +94,9 @@ test('what is missing since a wipe is no wipe’s doing, but may be that of a fa
 });
 
 test('a number given as the fault began does not make a smaller one the new beginning', () => {
-  const story = storyWith([op(1, 1), op(3, 3, { endUs: 4e6 }), op(4, 2), op(5, 1)], 4);
+  const run = storyWith([op(1, 1), op(3, 3, { endUs: 4e6 }), op(4, 2), op(5, 1)], 4);
   const storage = { ofKey: () => null, ofWrite: () => null };
-  expect(accountsOf(story).map((account) => begunAnew(story, account, storage)?.counts.ok)).toEqual(
-    [1],
-  );
+  expect(accountsOf(run).map((account) => sinceReset(run, account, storage)?.counts.ok)).toEqual([
+    1,
+  ]);
 });

@@ -10,7 +10,7 @@ const green: Finding = {
 };
 const gone: Finding = {
   ...{ id: 'data-kept', verdict: 'fail', expected: '', observed: '', evidence: [] },
-  signs: [{ kind: 'vanished', owner: null }],
+  symptoms: [{ kind: 'vanished', owner: null }],
 };
 /** The verdict on a page of the user's with one request that has an answer, and one that has none. */
 const judged = (
@@ -20,11 +20,11 @@ const judged = (
   continuity = green,
 ) => {
   const rest = { grown: 0, overMs: 5000 };
-  const story = storyOf(
+  const run = storyOf(
     [at(0, { kind: 'app', own, service: 'shop', visitors: [], rest })],
     [request(), request({ id: 'b', outcome, value: outcome === 'ok' ? 2 : null })],
   );
-  return behindTotals(continuity, story, accountsOf(story), dataKept).verdict;
+  return behindTotals(continuity, run, accountsOf(run), dataKept).verdict;
 };
 
 test('a total that requests without an answer may have filled up proves nothing after a wipe', () => {
@@ -35,7 +35,7 @@ test('it stands where nothing was wiped, every request has its answer, or there 
   expect(judged(false, { ...gone, verdict: 'pass' }, 'indeterminate')).toBe('pass');
   expect(judged(false, null, 'indeterminate')).toBe('pass');
   // a canary with another value was not wiped
-  expect(judged(false, { ...gone, signs: [] }, 'indeterminate')).toBe('pass');
+  expect(judged(false, { ...gone, symptoms: [] }, 'indeterminate')).toBe('pass');
   expect(judged(false, gone, 'ok')).toBe('pass');
   expect(judged(true, gone, 'indeterminate')).toBe('pass');
 });
@@ -45,6 +45,6 @@ test('a total that is wrong stays red', () => {
 });
 
 test('it tells how many requests had no answer', () => {
-  const story = pageStory([request({ outcome: 'indeterminate', value: null })], 1);
-  expect(behindTotals(green, story, accountsOf(story), gone).observed).toContain('and 1 request');
+  const run = pageStory([request({ outcome: 'indeterminate', value: null })], 1);
+  expect(behindTotals(green, run, accountsOf(run), gone).observed).toContain('and 1 request');
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { dataKeptFinding } from '../../../../src/checker/counter/data-kept.ts';
 import { oneOwnerFinding } from '../../../../src/checker/counter/one-owner.ts';
-import type { EventOf } from '../../../../src/checker/run-story.ts';
+import type { EventOf } from '../../../../src/checker/run-index.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
 import { podState } from '../script-cluster.ts';
 import { ipOf } from '../script-plan.ts';
@@ -60,7 +60,7 @@ describe('one-owner', () => {
     expect(judged({}, { seed: 'redis-1', value: null })).toEqual({
       verdict: 'fail',
       observed: 'c0 has 2 values, depending on the pod that is asked',
-      signs: [{ kind: 'split' }],
+      symptoms: [{ kind: 'split' }],
       evidence: [
         'c0 has 2 values, depending on the pod that is asked',
         'c0 through redis-0: v, from n@1.1.1.1:6379',
@@ -127,7 +127,7 @@ describe('one-owner', () => {
     expect(judged(...both(gone))).toMatchObject({
       verdict: 'fail',
       contradiction: 'sure',
-      signs: [],
+      symptoms: [],
     });
     expect(judged(...both({ ...gone, expected: null, value: '0' })).verdict).toBe('pass');
   });
@@ -212,7 +212,7 @@ describe('data-kept', () => {
   test('it is gone, though one pod still has it', () => {
     expect(judged(before, {}, { seed: 'redis-1', value: null, owner: null })).toEqual({
       verdict: 'fail',
-      signs: [{ kind: 'vanished', owner: null }],
+      symptoms: [{ kind: 'vanished', owner: null }],
       observed: 'c0 through redis-1: nothing, expected v, from nobody known',
       evidence: ['c0 through redis-1: nothing, expected v, from nobody known'],
       contradiction: 'sure',
@@ -227,18 +227,18 @@ describe('data-kept', () => {
     });
     const shards = [shard('8192-16383', 'a'), shard('0-8191', 'b')];
     const expectation = { ids: new Map(), owners: new Map(), nodeCount: 2, shards };
-    const signs = (owner: string) => {
-      const story = storyOf(
+    const symptoms = (owner: string) => {
+      const run = storyOf(
         [
           { ...before, owner: 'a@1.1.1.1:6379' },
           { value: null, owner },
         ].map(read),
       );
-      return dataKeptFinding({ ...story, faults: [faultStory({ expectation })] }).signs;
+      return dataKeptFinding({ ...run, faults: [faultStory({ expectation })] }).symptoms;
     };
-    expect(signs('a@1.1.1.1:6379')).toEqual([{ kind: 'vanished', owner: 'a' }]);
-    expect(signs('b@1.1.1.2:6379')).toEqual([{ kind: 'vanished', owner: 'b', moved: true }]);
-    expect(signs('new@1.1.1.3:6379')).toEqual([{ kind: 'vanished', owner: 'new' }]);
+    expect(symptoms('a@1.1.1.1:6379')).toEqual([{ kind: 'vanished', owner: 'a' }]);
+    expect(symptoms('b@1.1.1.2:6379')).toEqual([{ kind: 'vanished', owner: 'b', moved: true }]);
+    expect(symptoms('new@1.1.1.3:6379')).toEqual([{ kind: 'vanished', owner: 'new' }]);
   });
   test('it; what answers for another key does not count could not be read', () => {
     const other = { key: 'c1' };
@@ -261,8 +261,8 @@ describe('data-kept', () => {
       'c0 through redis-0: v, expected nothing, from n@1.1.1.1:6379',
     );
   });
-  test('another value is no sign of a wipe', () => {
-    expect(judged(before, { value: 'w' })).toMatchObject({ verdict: 'fail', signs: [] });
+  test('another value is no symptom of a wipe', () => {
+    expect(judged(before, { value: 'w' })).toMatchObject({ verdict: 'fail', symptoms: [] });
   });
   test('twelve lines of what is lost are enough', () => {
     const many = Array.from({ length: 14 }, () => ({ value: null }));

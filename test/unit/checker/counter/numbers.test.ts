@@ -6,7 +6,7 @@ import { duplicatesFinding } from '../../../../src/checker/counter/duplicates.ts
 import { linearizableFinding } from '../../../../src/checker/counter/linearizability.ts';
 import type { LossWindow } from '../../../../src/checker/counter/loss/loss-window.ts';
 import { lossesOf } from '../../../../src/checker/counter/loss/losses.ts';
-import type { RunStory } from '../../../../src/checker/run-story.ts';
+import type { RunIndex } from '../../../../src/checker/run-index.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import { at, faultStory, initial, lossWindowAt, request, storyOf } from '../small-story.ts';
@@ -47,16 +47,16 @@ const judged = (
   operations: readonly Operation[],
   bodies: readonly EventBody[],
   windows: readonly LossWindow[] = [],
-  change: Partial<RunStory> = {},
+  change: Partial<RunIndex> = {},
 ) => {
   const events = [...bodies, clock].map((body) => at(0, body));
-  const story = { ...storyOf(events, operations), ...change };
-  const accounts = accountsOf(story);
-  const losses = lossesOf(story, accounts, windows);
+  const run = { ...storyOf(events, operations), ...change };
+  const accounts = accountsOf(run);
+  const losses = lossesOf(run, accounts, windows);
   return {
-    continuity: continuityFinding(story, accounts, losses),
-    duplicates: duplicatesFinding(story, accounts),
-    linearizable: linearizableFinding(story, accounts, losses),
+    continuity: continuityFinding(run, accounts, losses),
+    duplicates: duplicatesFinding(run, accounts),
+    linearizable: linearizableFinding(run, accounts, losses),
   };
 };
 const said = (verdict: string, observed: string, evidence?: readonly string[]) =>
@@ -114,10 +114,12 @@ describe('with a ledger', () => {
     // where lines are missing, they may have got the numbers between
     const missing = 'lines are missing';
     const bodies = [begun, ledger(['a', 'b', 'd']), value(3)];
-    expect(judged(operations, bodies, [window], { missing }).linearizable).toEqual(
-      said('inconclusive', missing),
-    );
-    const whole = judged(three, [begun, ledger(['a', 'b', 'c']), value(3)], [], { missing });
+    expect(
+      judged(operations, bodies, [window], { historyIncomplete: missing }).linearizable,
+    ).toEqual(said('inconclusive', missing));
+    const whole = judged(three, [begun, ledger(['a', 'b', 'c']), value(3)], [], {
+      historyIncomplete: missing,
+    });
     expect(whole.linearizable.verdict).toBe('pass');
   });
   test('a number went back: the deepest first, in front of what is missing', () => {
@@ -132,12 +134,12 @@ describe('with a ledger', () => {
     ]);
     const miscounted = { kind: 'miscounted' };
     const lost = { kind: 'lost', copied: false };
-    expect(continuity.signs).toEqual([miscounted, lost, miscounted, miscounted]);
+    expect(continuity.symptoms).toEqual([miscounted, lost, miscounted, miscounted]);
     const same = [op('a', 1, 9), op('b', 2, 9)];
     const twice = judged(same, [begun, ledger(['a', 'b']), value(2)]);
-    expect(twice.continuity.signs).toEqual([{ kind: 'given-twice' }]);
+    expect(twice.continuity.symptoms).toEqual([{ kind: 'given-twice' }]);
     const again = judged([op('a', 1, 1), op('b', 2, 1)], [begun, ledger(['b']), value(1)]);
-    expect(again.continuity.signs).toEqual([miscounted, { ...lost, followed: true }]);
+    expect(again.continuity.symptoms).toEqual([miscounted, { ...lost, followed: true }]);
     expect(continuity.observed).toBe(
       `1 acknowledged increments lost: ${drop('c (3.000-3.001 s) got 1')}`,
     );
@@ -146,15 +148,19 @@ describe('with a ledger', () => {
     /** Whether that is said of `b`, with a fault at that second. */
     const isFollowed = (later: Partial<Operation>, faultS = 99) => {
       const node = 'n@x';
-      const story = storyOf(
+      const run = storyOf(
         [begun, ledger(['a', 'c']), value(2), clock].map((body) => at(0, body)),
         [op('a', 1, 1, { node }), op('b', 2, 2, { node }), op('c', 3, 2, { node, ...later })],
       );
       const faults = [faultS, 200].map((second) => faultStory({ beginUs: second * 1e6 }));
-      const faulted = { ...story, faults };
+      const faulted = { ...run, faults };
       const accounts = accountsOf(faulted);
-      const { signs = [] } = continuityFinding(faulted, accounts, lossesOf(faulted, accounts, []));
-      return signs.some((sign) => sign.kind === 'lost' && sign.followed);
+      const { symptoms = [] } = continuityFinding(
+        faulted,
+        accounts,
+        lossesOf(faulted, accounts, []),
+      );
+      return symptoms.some((symptom) => symptom.kind === 'lost' && symptom.followed);
     };
     expect(isFollowed({})).toBe(true);
     expect(isFollowed({}, 1.5)).toBe(true);
@@ -167,15 +173,15 @@ describe('with a ledger', () => {
       ...{ pod: node, node, fromUs: 0, toUs: toS * 1e6 },
       text: `${node} was replaced by ${toS} s`,
     });
-    const story = {
+    const run = {
       ...storyOf(
         [begun, ledger(['a']), value(1), clock].map((body) => at(0, body)),
         [op('a', 1, 1), op('b', 2, 2, { node: 'n@x' })],
       ),
       takeovers: [takeover('m', 9), takeover('n', 1), takeover('n', 2), takeover('n', 9)],
     };
-    const accounts = accountsOf(story);
-    expect(continuityFinding(story, accounts, lossesOf(story, accounts, [])).evidence).toEqual([
+    const accounts = accountsOf(run);
+    expect(continuityFinding(run, accounts, lossesOf(run, accounts, [])).evidence).toEqual([
       'b (2.000-2.001 s) got 2 and is missing; n was replaced by 2 s',
     ]);
   });
@@ -308,13 +314,13 @@ describe('without a ledger', () => {
   });
   test('a number from before the load was given twice too', () => {
     const stale = [op('a', 1, 0), op('b', 2, 2)];
-    expect(final(2, stale).linearizable.signs?.[0]).toEqual({ kind: 'given-twice' });
+    expect(final(2, stale).linearizable.symptoms?.[0]).toEqual({ kind: 'given-twice' });
   });
   test('numbers that fit no line are red, or undecided where a fault may fork', () => {
     const twice = [op('a', 1, 1), op('b', 2, 1)];
     const line = 'hits: a (1.000-1.001 s) got 1 and b (2.000-2.001 s) got 1 got the same number';
     expect(final(2, twice).linearizable).toEqual(said('fail', line));
-    expect(final(2, twice).linearizable.signs?.[0]).toEqual({ kind: 'given-twice' });
+    expect(final(2, twice).linearizable.symptoms?.[0]).toEqual({ kind: 'given-twice' });
     expect(final(2, twice, [window]).linearizable).toEqual(said('inconclusive', line));
     // A number that was given twice is no lost write as long as the total holds.
     const drop = 'hits went back: b (2.000-2.001 s) got 1, after a (1.000-1.001 s) got 1';
@@ -343,20 +349,18 @@ describe('without a ledger', () => {
     expect([continuity.verdict, linearizable.verdict]).toEqual(['pass', 'pass']);
   });
   test('bounds need both ends', () => {
-    const story = storyOf([at(0, theirs), at(0, value(1))], three);
-    const account = accountsOf(story)[0];
+    const run = storyOf([at(0, theirs), at(0, value(1))], three);
+    const account = accountsOf(run)[0];
     if (!account) throw new Error('there is a key');
-    expect(boundsProblems(story, [account])).toEqual({
+    expect(boundsProblems(run, [account])).toEqual({
       continuity: [],
       duplicates: [],
       strangers: [],
       unknown: [],
     });
-    expect(boundsProblems(story, [{ ...account, initial: 0, final: null }]).continuity).toEqual([]);
-    expect(boundsProblems(story, [{ ...account, initial: 5, final: 7 }]).continuity).toHaveLength(
-      1,
-    );
-    expect(boundsProblems(story, [{ ...account, initial: 5, final: 8 }]).continuity).toEqual([]);
+    expect(boundsProblems(run, [{ ...account, initial: 0, final: null }]).continuity).toEqual([]);
+    expect(boundsProblems(run, [{ ...account, initial: 5, final: 7 }]).continuity).toHaveLength(1);
+    expect(boundsProblems(run, [{ ...account, initial: 5, final: 8 }]).continuity).toEqual([]);
   });
 });
 

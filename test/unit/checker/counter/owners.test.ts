@@ -56,13 +56,13 @@ test('a canary has moved if it is missing in another shard than that which had i
   const shards = sentinelTopology
     .shards(worldOf())
     .flatMap((shard) => ['n', 'm'].map((id) => ({ ...shard, members: [id] })));
-  const story = storyOf([
+  const run = storyOf([
     read({ purpose: 'canary', stage: 'before' }),
     read({ purpose: 'canary', stage: 'before', owner: 'm@there' }),
     read({ purpose: 'canary', owner: 'm@there', value: null }),
   ]);
   const faults = [faultStory({ expectation: { ...expectation, shards } })];
-  expect(dataKeptFinding({ ...story, faults }).signs).toEqual([
+  expect(dataKeptFinding({ ...run, faults }).symptoms).toEqual([
     { kind: 'vanished', owner: 'm', moved: true },
   ]);
 });
@@ -72,12 +72,12 @@ test.each([
   ['CLUSTERDOWN The cluster is down', -20, 'fail'],
   ['WRONGPASS invalid username-password pair', 15, 'fail'],
 ])('%s at 20 s, after a standstill of 5 s from %i s on: %s', (error, fromS, verdict) => {
-  const story = storyOf([read(), read({ value: null, owner: null, error })]);
-  const standstills = [{ fromUs: fromS * 1e6, toUs: (fromS + 5) * 1e6, share: 1 }];
+  const run = storyOf([read(), read({ value: null, owner: null, error })]);
+  const stalls = [{ fromUs: fromS * 1e6, toUs: (fromS + 5) * 1e6, share: 1 }];
   const found = oneOwnerFinding({
-    ...story,
-    timing: { ...story.timing, stableMs: 10_000 },
-    standstills,
+    ...run,
+    timing: { ...run.timing, stableMs: 10_000 },
+    stalls: stalls,
   });
   expect(found.verdict).toBe(verdict);
   expect(found.observed.includes('give the machine more CPU')).toBe(verdict !== 'fail');

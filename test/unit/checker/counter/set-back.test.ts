@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
-import { isSetBack } from '../../../../src/checker/counter/set-back.ts';
+import { isRolledBack } from '../../../../src/checker/counter/rollback.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import { at, initial, request, storyOf } from '../small-story.ts';
 import { visits } from './page/page-story.ts';
@@ -10,10 +10,10 @@ const judged = (...numbers: number[]) => {
   const operations = numbers.map((value, second) =>
     request({ id: `${second}`, value, startUs: second * 1e6 }),
   );
-  const story = storyOf([at(0, initial('hits', 100))], operations);
-  const [account] = accountsOf(story);
+  const run = storyOf([at(0, initial('hits', 100))], operations);
+  const [account] = accountsOf(run);
   const [drop] = account?.stale.deepest(1, () => false) ?? [];
-  return account !== undefined && drop !== undefined && isSetBack(story, account, drop);
+  return account !== undefined && drop !== undefined && isRolledBack(run, account, drop);
 };
 
 test.each<[string, boolean, readonly number[]]>([
@@ -27,7 +27,7 @@ test.each<[string, boolean, readonly number[]]>([
 
 /** Whether the drop from the first of these visits to the second is a set-back. */
 const isFirstDrop = (began: number | null, operations: readonly Operation[]) =>
-  isSetBack(
+  isRolledBack(
     storyOf([], operations),
     { ledger: null, initial: began, members: Uint32Array.from(operations.keys()) },
     { earlier: 0, operation: 1 },

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
 import { duplicatesFinding } from '../../../../src/checker/counter/duplicates.ts';
+import { externalRequestBound } from '../../../../src/checker/counter/external-requests.ts';
 import { linearizableFinding } from '../../../../src/checker/counter/linearizability.ts';
 import { lossesOf } from '../../../../src/checker/counter/loss/losses.ts';
 import { oneOwnerFinding } from '../../../../src/checker/counter/one-owner.ts';
-import { strangersOf } from '../../../../src/checker/counter/strangers.ts';
 import type { AppEvent } from '../../../../src/model/event/counter.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import { at, faultStory, initial, request, storyOf } from '../small-story.ts';
@@ -46,8 +46,8 @@ const quiet = { grown: 0, overMs: 5000 };
 const nobody = { visitors: [], rest: quiet };
 const probed = { visitors: [probe], rest: quiet };
 
-const judged = (...story: Parameters<typeof storyWith>) => {
-  const told = storyWith(...story);
+const judged = (...run: Parameters<typeof storyWith>) => {
+  const told = storyWith(...run);
   const accounts = accountsOf(told);
   return {
     duplicates: duplicatesFinding(told, accounts),
@@ -58,17 +58,17 @@ const judged = (...story: Parameters<typeof storyWith>) => {
 describe('increments that somebody else made', () => {
   test('the probes of the page explain as many as their period allows', () => {
     // two pods, 60 s: three each, and two for the edges
-    const story = storyWith(9, [], probed);
-    expect(strangersOf(story, 'hits')?.seen).toBe(10);
+    const run = storyWith(9, [], probed);
+    expect(externalRequestBound(run, 'hits')?.seen).toBe(10);
     // from the first time that it was read to the last
     const between = [
       at(20_000, initial('hits', 300, 5)),
-      ...story.events.flatMap((event) =>
+      ...run.events.flatMap((event) =>
         event.kind === 'counter-read' ? [{ ...event, atUs: 30e6 }] : [],
       ),
     ];
-    const events = [...story.events, ...between].sort((a, b) => a.atUs - b.atUs);
-    expect(strangersOf({ ...story, events }, 'hits')?.seen).toBe(10);
+    const events = [...run.events, ...between].sort((a, b) => a.atUs - b.atUs);
+    expect(externalRequestBound({ ...run, events }, 'hits')?.seen).toBe(10);
     const { duplicates, linearizable } = judged(13, [1, 4, 6], probed);
     expect(duplicates).toMatchObject({
       verdict: 'pass',
@@ -105,8 +105,8 @@ describe('increments that somebody else made', () => {
     expect(linearizable.verdict).toBe('pass');
     const during = (beginUs: number, final = 6) => {
       const fault = faultStory({ beginUs, injectedUs: beginUs, endUs: 60e6 });
-      const story = { ...storyWith(final, [1, 4, 6], nobody), faults: [fault] };
-      return duplicatesFinding(story, accountsOf(story));
+      const run = { ...storyWith(final, [1, 4, 6], nobody), faults: [fault] };
+      return duplicatesFinding(run, accountsOf(run));
     };
     expect(during(1.5e6).verdict).toBe('inconclusive');
     expect(during(4e6).verdict).toBe('pass');
@@ -114,7 +114,7 @@ describe('increments that somebody else made', () => {
     expect(during(1.5e6, 39).verdict).toBe('inconclusive');
     expect(during(1.5e6, 40)).toMatchObject({
       verdict: 'fail',
-      signs: [{ kind: 'beyond-requests', unknown: 0 }],
+      symptoms: [{ kind: 'beyond-requests', unknown: 0 }],
     });
     // when nothing fails any more, nothing is sent again
     expect(during(-2e6, 39).verdict).toBe('pass');
@@ -128,8 +128,8 @@ describe('increments that somebody else made', () => {
       const skipped = (index: number) =>
         (index >= 20 ? during : 0) + always * Math.floor(index / 10);
       const numbers = Array.from({ length: 55 }, (_, index) => index + 1 + skipped(index));
-      const story = { ...storyWith(numbers.at(-1) ?? 0, numbers, nobody), faults: [fault] };
-      return duplicatesFinding(story, accountsOf(story)).verdict;
+      const run = { ...storyWith(numbers.at(-1) ?? 0, numbers, nobody), faults: [fault] };
+      return duplicatesFinding(run, accountsOf(run)).verdict;
     };
     expect(judgedWith(4)).toBe('fail');
     expect(judgedWith(3)).toBe('inconclusive');
@@ -149,12 +149,12 @@ describe('increments that somebody else made', () => {
     const judgedWith = (during: number) => {
       const skipped = (index: number) => (index >= 10 ? 20 : 0) + (index >= 40 ? during : 0);
       const numbers = Array.from({ length: 55 }, (_, index) => index + 1 + skipped(index));
-      const story = storyWith(numbers.at(-1) ?? 0, numbers, app, (one, index) => ({
+      const run = storyWith(numbers.at(-1) ?? 0, numbers, app, (one, index) => ({
         ...one,
         ...changes[index],
       }));
       const fault = faultStory({ beginUs: 27.5e6, injectedUs: 27.5e6, endUs: 60e6 });
-      const told = { ...story, faults: [fault] };
+      const told = { ...run, faults: [fault] };
       return duplicatesFinding(told, accountsOf(told)).verdict;
     };
     expect([judgedWith(22), judgedWith(23)]).toEqual(['inconclusive', 'fail']);
@@ -200,7 +200,7 @@ describe('increments that somebody else made', () => {
 
   test('what went on at rest goes on under load', () => {
     const crawled = { visitors: [], rest: { grown: 9, overMs: 10_000 } };
-    expect(strangersOf(storyWith(9, [], crawled), 'hits')?.most).toBe(78);
+    expect(externalRequestBound(storyWith(9, [], crawled), 'hits')?.most).toBe(78);
     expect(judged(60, [1, 20, 40], crawled).duplicates.note).toContain('grow by 9 in 10 s');
     expect(judged(90, [1, 20, 40], crawled).duplicates.verdict).toBe('inconclusive');
   });
@@ -227,9 +227,9 @@ describe('increments that somebody else made', () => {
           owner,
           error: null,
         });
-      const { events, ...story } = storyWith(3, [1, 2, 3], app);
+      const { events, ...run } = storyWith(3, [1, 2, 3], app);
       return oneOwnerFinding({
-        ...story,
+        ...run,
         events: [...events, read('redis-0', '3', 'n@y'), read('redis-1', '4', other)],
       }).verdict;
     };

@@ -1,64 +1,95 @@
 import { describe, expect, test } from 'vitest';
-import { type Symptoms, symptomsOf } from '../../../../src/checker/explain/symptoms.ts';
+import {
+  type Circumstances,
+  circumstancesOf,
+} from '../../../../src/checker/explain/circumstances.ts';
 import { withWhy } from '../../../../src/checker/explain/why.ts';
-import { worldAt } from '../../../../src/checker/run-story.ts';
+import { worldAt } from '../../../../src/checker/run-index.ts';
 import type { CheckId, Finding } from '../../../../src/model/finding.ts';
-import type { Sign } from '../../../../src/model/sign.ts';
-import type { Wrong } from '../../../../src/model/wrong.ts';
+import type { Symptom } from '../../../../src/model/symptom.ts';
+import type { Violation } from '../../../../src/model/violation.ts';
 import { type ViewChange, viewEvent } from '../script-cluster.ts';
 import { idOf, ipOf, victim } from '../script-plan.ts';
 import { at, faultStory } from '../small-story.ts';
 
-/** Goal: a cause is recognised among signs that say something else, and not by those alone. */
-const plain = symptomsOf(faultStory(), null, [], {
+/** Goal: a cause is recognised among symptoms that say something else, and not by those alone. */
+const plain = circumstancesOf(faultStory(), null, [], {
   ...{ wiped: false, promoted: false, handedOver: false, overlapped: false },
   ...{ killed: null, app: null, crowded: false, writableReplica: false },
 });
-function why(id: CheckId, signs: readonly Sign[], change: Partial<Symptoms> = {}): string {
-  const red: Finding = { id, verdict: 'fail', expected: '', observed: '', evidence: [], signs };
+function why(
+  id: CheckId,
+  symptoms: readonly Symptom[],
+  change: Partial<Circumstances> = {},
+): string {
+  const red: Finding = {
+    id,
+    verdict: 'fail',
+    expected: '',
+    observed: '',
+    evidence: [],
+    symptoms,
+  };
   return withWhy(red, { ...plain, findings: [red], ...change }).why ?? '';
 }
 
-const listed = (kind: 'clients-astray' | 'peer-address', pod: string, address: string): Wrong => ({
+const listed = (
+  kind: 'clients-astray' | 'peer-address',
+  pod: string,
+  address: string,
+): Violation => ({
   kind,
   pod: 'peer',
   node: { id: 'n', pod },
   address,
   right: null,
 });
-const unreachable = (error: string): Sign => ({
+const unreachable = (error: string): Symptom => ({
   kind: 'unreachable',
   server: 's',
   ready: false,
   error,
 });
-const refusing = (error: string): Sign => ({
+const refusing = (error: string): Symptom => ({
   kind: 'no-answer',
   server: 's',
   status: 'error',
   error,
 });
-const unready = (phase: string): Sign => ({ kind: 'pod-not-ready', pod: 'p', phase, reason: null });
-const knowing = (knows: number): Sign => ({
+const unready = (phase: string): Symptom => ({
+  kind: 'pod-not-ready',
+  pod: 'p',
+  phase,
+  reason: null,
+});
+const knowing = (knows: number): Symptom => ({
   kind: 'sentinel-count',
   sentinel: 's',
   name: 'm',
   knows,
   there: 2,
 });
-const service = (...addresses: string[]): Sign => ({
+const service = (...addresses: string[]): Symptom => ({
   kind: 'service-astray',
   service: 's',
   addresses,
   pod: 'p',
   ips: [],
 });
-const exporter = (up: boolean | null): Sign => ({ kind: 'exporter-wrong', up });
-const beyond = (unknown: number): Sign => ({ kind: 'beyond-requests', unknown });
+const exporter = (up: boolean | null): Symptom => ({ kind: 'exporter-wrong', up });
+const beyond = (unknown: number): Symptom => ({ kind: 'beyond-requests', unknown });
 const lost = { kind: 'lost', copied: false } as const;
-const twice: Wrong = { kind: 'listed-twice', sentinel: 's', name: 'm', pod: 'p', addresses: [] };
+const twice: Violation = {
+  kind: 'listed-twice',
+  sentinel: 's',
+  name: 'm',
+  pod: 'p',
+  addresses: [],
+};
 
-test.each<[id: CheckId, words: string, telling: Sign, other: Sign, change?: Partial<Symptoms>]>([
+test.each<
+  [id: CheckId, words: string, telling: Symptom, other: Symptom, change?: Partial<Circumstances>]
+>([
   [
     'topology-formed',
     'told no address',
@@ -100,13 +131,13 @@ test.each<[id: CheckId, words: string, telling: Sign, other: Sign, change?: Part
     { kind: 'too-few-replicas', now: 1, before: 2 },
     { wrong: [twice] },
   ],
-])('%s: one sign among others is enough for "%s"', (id, words, telling, other, change = {}) => {
+])('%s: one symptom among others is enough for "%s"', (id, words, telling, other, change = {}) => {
   expect(why(id, [other, telling], change)).toContain(words);
   expect(why(id, [other], change)).not.toContain(words);
 });
 
 test('a pod announces its old address when peers list that very pod under that very address', () => {
-  const own: Wrong = { kind: 'own-address', pod: 'p', own: 'old:1', right: [] };
+  const own: Violation = { kind: 'own-address', pod: 'p', own: 'old:1', right: [] };
   const told = (pod: string, address: string) =>
     why('topology-converged', [], { wrong: [own, listed('peer-address', pod, address)] });
   expect(told('p', 'old:1')).toContain('its peers believe it');
@@ -115,8 +146,8 @@ test('a pod announces its old address when peers list that very pod under that v
 });
 
 test('a new node that knows too few others was not taken out of the cluster', () => {
-  const few: Wrong = { kind: 'node-count', pod: 'p', knows: 1, expected: 6 };
-  const fresh: Wrong = { kind: 'other-node', pod: 'p', id: 'b', was: 'a', as: null };
+  const few: Violation = { kind: 'node-count', pod: 'p', knows: 1, expected: 6 };
+  const fresh: Violation = { kind: 'other-node', pod: 'p', id: 'b', was: 'a', as: null };
   expect(why('slots-covered', [], { wrong: [few] })).toContain('taken out of the cluster');
   expect(why('slots-covered', [], { wrong: [few, fresh] })).toContain('that nobody knows');
 });
@@ -140,15 +171,15 @@ test.each<[shards: string[][], words: string]>([
   expect(why('data-kept', [], { wiped: true, fault })).toContain(words);
 });
 
-test.each<[words: string, sign: Sign]>([
+test.each<[words: string, symptom: Symptom]>([
   [
     'one of the app’s pods, or some of its connections, wait',
     { kind: 'turned-away', by: 'silence' },
   ],
   ['some of the app’s connections lead to a replica', { kind: 'turned-away', by: 'replica' }],
   ['one of the app’s pods did not come through', { kind: 'turned-away' }],
-])('visitors are turned away: %s', (words, sign) => {
-  expect(why('outage-within-budget', [sign])).toContain(`all the same: ${words}`);
+])('visitors are turned away: %s', (words, symptom) => {
+  expect(why('outage-within-budget', [symptom])).toContain(`all the same: ${words}`);
 });
 
 describe('cluster-replica-no-failover', () => {
@@ -178,41 +209,43 @@ describe('cluster-replica-no-failover', () => {
   });
 });
 
-test.each<[Sign, string]>([
+test.each<[Symptom, string]>([
   [{ kind: 'forgotten' }, 'deleted or overwrote the key'],
   [{ kind: 'given-twice' }, 'Two visitors got the same number'],
-])('%j is put down to replicas that take writes only where one does', (sign, otherwise) => {
-  expect(why('linearizable', [sign], { writableReplica: true })).toContain('replica-read-only no');
-  expect(why('linearizable', [sign])).toContain(otherwise);
+])('%j is put down to replicas that take writes only where one does', (symptom, otherwise) => {
+  expect(why('linearizable', [symptom], { writableReplica: true })).toContain(
+    'replica-read-only no',
+  );
+  expect(why('linearizable', [symptom])).toContain(otherwise);
 });
 
 test('no key vanishes because a replica takes writes', () => {
-  const signs: Sign[] = [{ kind: 'forgotten' }, { kind: 'vanished', owner: null }];
-  expect(why('data-kept', signs, { writableReplica: true })).toContain('deleted or overwrote');
+  const symptoms: Symptom[] = [{ kind: 'forgotten' }, { kind: 'vanished', owner: null }];
+  expect(why('data-kept', symptoms, { writableReplica: true })).toContain('deleted or overwrote');
 });
 
-test.each<[string, Wrong[]]>([
+test.each<[string, Violation[]]>([
   ['not on a volume that outlives the pod', []],
   [
     'not on the volume but the data is',
     [{ kind: 'slots-claimed-twice', pods: ['p', 'q'], slots: '1' }],
   ],
 ])('a new node’s nodes.conf is %s, or has another name now', (words, more) => {
-  const fresh: Wrong = { kind: 'other-node', pod: 'p', id: 'b', was: 'a', as: null };
+  const fresh: Violation = { kind: 'other-node', pod: 'p', id: 'b', was: 'a', as: null };
   const told = why('identity-kept', [], { wrong: [fresh, ...more] });
   expect(told).toContain(words);
   expect(told).toContain('its name changes with the pod');
 });
 
-test('a missing promotion names TILT only with its sign', () => {
+test('a missing promotion names TILT only with its symptom', () => {
   expect(why('promotion', [{ kind: 'tilt', sentinel: 's' }])).toContain('TILT');
   expect(why('promotion', [])).not.toContain('TILT');
 });
 
 test('a link that is down is blamed on masterauth only when its master answers', () => {
-  const signs: Sign[] = [{ kind: 'link-down', pod: 'r', link: 'down', master: 'm' }];
+  const symptoms: Symptom[] = [{ kind: 'link-down', pod: 'r', link: 'down', master: 'm' }];
   const whileSilent = (server: string) =>
-    why('replication-restored', signs, {
+    why('replication-restored', symptoms, {
       wrong: [{ kind: 'unreachable', server, ready: false, error: 'ECONNREFUSED' }],
     });
   expect(whileSilent('m')).toContain('a master that does not answer');
@@ -220,7 +253,11 @@ test('a link that is down is blamed on masterauth only when its master answers',
 });
 
 test('Sentinels that flag a master as down have not replaced it, unless one was promoted', () => {
-  const signs: Sign[] = [{ kind: 'master-flags', sentinel: 's', name: 'm', flags: ['s_down'] }];
-  expect(why('sentinels-agree', signs)).toContain('have not replaced it');
-  expect(why('sentinels-agree', signs, { promoted: true })).not.toContain('have not replaced it');
+  const symptoms: Symptom[] = [
+    { kind: 'master-flags', sentinel: 's', name: 'm', flags: ['s_down'] },
+  ];
+  expect(why('sentinels-agree', symptoms)).toContain('have not replaced it');
+  expect(why('sentinels-agree', symptoms, { promoted: true })).not.toContain(
+    'have not replaced it',
+  );
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { circumstancesOf } from '../../../../src/checker/explain/circumstances.ts';
 import { crashesSince } from '../../../../src/checker/explain/start.ts';
-import { symptomsOf } from '../../../../src/checker/explain/symptoms.ts';
-import { worldAt } from '../../../../src/checker/run-story.ts';
+import { worldAt } from '../../../../src/checker/run-index.ts';
 import type { ContainerState } from '../../../../src/model/pod.ts';
 import { podState } from '../script-cluster.ts';
 import { ipOf } from '../script-plan.ts';
@@ -13,7 +13,7 @@ function causeOf(change: Partial<ContainerState>): string | null {
   const containers = well.containers.map((each) => ({ ...each, ready: false, ...change }));
   const pod = { ...well, ready: false, containers };
   const after = worldAt([at(0, { kind: 'pod', part: 'redis', pod })], 0);
-  const symptoms = symptomsOf(faultStory({ after }), null, [], {
+  const symptoms = circumstancesOf(faultStory({ after }), null, [], {
     ...{ wiped: false, promoted: false, handedOver: false, overlapped: false },
     ...{ killed: null, app: null, crowded: false, writableReplica: false },
   });

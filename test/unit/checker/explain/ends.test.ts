@@ -5,7 +5,7 @@ import {
   killedAfterGrace,
   withRestartNote,
 } from '../../../../src/checker/explain/ends.ts';
-import { worldAt } from '../../../../src/checker/run-story.ts';
+import { worldAt } from '../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';
 import type { Finding } from '../../../../src/model/finding.ts';

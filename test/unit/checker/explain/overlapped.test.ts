@@ -16,10 +16,10 @@ test.each<[stoppedMs: number | null, overlapped: boolean]>([
 ])('the next server answers at 12 s, the old one ends at %s ms: %s', (stoppedMs, overlapped) => {
   const { fault, again } = deployedMaster;
   const events = [at(12_000, { kind: 'view', view: again })];
-  const story = { ...storyOf(events), topology: sentinelTopology };
+  const run = { ...storyOf(events), topology: sentinelTopology };
   const stoppedUs = stoppedMs === null ? null : stoppedMs * 1000;
   const victims = fault.targets.map((target) => ({ target, moments: { stoppedUs } }));
-  expect(hasOverlapped(story, fault, victims)).toBe(overlapped);
+  expect(hasOverlapped(run, fault, victims)).toBe(overlapped);
 });
 
 /** The old server ends at 17 s; of a second victim no end was seen. */

@@ -1,75 +1,78 @@
 import { describe, expect, test } from 'vitest';
-import { type Symptoms, symptomsOf } from '../../../../src/checker/explain/symptoms.ts';
-import { withWhy } from '../../../../src/checker/explain/why.ts';
-import type { FaultStory } from '../../../../src/checker/run-story.ts';
 import {
-  crashSign,
-  toldSigns,
-  unreadySigns,
-} from '../../../../src/checker/structure/start-signs.ts';
+  type Circumstances,
+  circumstancesOf,
+} from '../../../../src/checker/explain/circumstances.ts';
+import { withWhy } from '../../../../src/checker/explain/why.ts';
+import type { IndexedFault } from '../../../../src/checker/run-index.ts';
+import {
+  crashSymptom,
+  symptomsInMessage,
+  unreadySymptoms,
+} from '../../../../src/checker/structure/start-symptoms.ts';
 import type { CheckId, Finding } from '../../../../src/model/finding.ts';
 import type { ContainerState } from '../../../../src/model/pod.ts';
-import type { Sign } from '../../../../src/model/sign.ts';
-import type { Wrong } from '../../../../src/model/wrong.ts';
+import type { Symptom } from '../../../../src/model/symptom.ts';
+import type { Violation } from '../../../../src/model/violation.ts';
 import { emptyWorld } from '../../../../src/topology/state.ts';
 import { viewEvent } from '../script-cluster.ts';
 import { idOf, ipOf, victim } from '../script-plan.ts';
 import { faultStory } from '../small-story.ts';
 
-const red = (id: CheckId, ...signs: readonly Sign[]): Finding => ({
+const red = (id: CheckId, ...symptoms: readonly Symptom[]): Finding => ({
   id,
   verdict: 'fail',
   expected: '',
   observed: '',
   evidence: [],
-  signs,
+  symptoms,
 });
 const node = (index: number, pod: string | null = null) => ({ id: idOf(index), pod });
-const own = (address: string): Wrong => ({
+const own = (address: string): Violation => ({
   kind: 'own-address',
   pod: 'redis-0',
   own: address,
   right: ['10.0.0.1:6379'],
 });
-const peer = (pod: string, index: number, address: string): Wrong => ({
+const peer = (pod: string, index: number, address: string): Violation => ({
   kind: 'peer-address',
   pod,
   node: node(index, `redis-${index}`),
   address,
   right: [`10.0.0.${index}:6379`],
 });
-const astray = (address: string): Wrong =>
-  ({ ...peer('redis-1', 0, address), kind: 'clients-astray' }) as Wrong;
-const known = (knows: number, ...astray: readonly string[]): Wrong => ({
+const astray = (address: string): Violation =>
+  ({ ...peer('redis-1', 0, address), kind: 'clients-astray' }) as Violation;
+const known = (knows: number, ...astray: readonly string[]): Violation => ({
   ...{ kind: 'sentinel-count', sentinel: 's', name: 'm', there: 2 },
   ...{ knows, astray },
 });
-const twice: Wrong = {
+const twice: Violation = {
   ...{ kind: 'listed-twice', sentinel: 's', name: 'm', pod: 'r-0' },
   addresses: ['x:1', 'y:1'],
 };
-const claimedTwice: Wrong = { kind: 'slots-claimed-twice', pods: ['a', 'b'], slots: '1' };
-const service = (...addresses: readonly string[]): Sign => ({
+const claimedTwice: Violation = { kind: 'slots-claimed-twice', pods: ['a', 'b'], slots: '1' };
+const service = (...addresses: readonly string[]): Symptom => ({
   kind: 'service-astray',
   service: 'm',
   addresses,
   pod: 'r-0',
   ips: ['10.0.0.1'],
 });
-const crash = (how: 'ended' | 'stopped' | 'memory' | 'failed'): Sign => ({
+const crash = (how: 'ended' | 'stopped' | 'memory' | 'failed'): Symptom => ({
   kind: 'crash-loop',
   how,
 });
-const lost: Sign = { kind: 'lost', copied: false };
-const dials: Sign = {
+const lost: Symptom = { kind: 'lost', copied: false };
+const dials: Symptom = {
   kind: 'dials-elsewhere',
   pod: 'x',
   dialled: 'y:6379',
   node: node(1),
   right: [],
 };
-const linkDown: Sign = { kind: 'link-down', pod: 'x', master: 'y', link: 'down' };
-const symptoms = (change: Partial<Symptoms> = {}): Symptoms => ({
+const linkDown: Symptom = { kind: 'link-down', pod: 'x', master: 'y', link: 'down' };
+const symptoms = (change: Partial<Circumstances> = {}): Circumstances => ({
   fault: faultStory(),
   wrong: [],
   findings: [],
@@ -84,7 +87,7 @@ const symptoms = (change: Partial<Symptoms> = {}): Symptoms => ({
   app: null,
   ...change,
 });
-const why = (finding: Finding, change: Partial<Symptoms> = {}) =>
+const why = (finding: Finding, change: Partial<Circumstances> = {}) =>
   withWhy(finding, symptoms(change)).why ?? null;
 const shards = (...replicas: readonly number[]) => ({
   ids: new Map([0, 1].map((index) => [`redis-${index}`, idOf(index)])),
@@ -101,16 +104,16 @@ const allDeleted = faultStory({ name: 'all-delete' });
 function vanished(
   name: string,
   id: CheckId,
-  change: { fault?: FaultStory; also?: readonly Finding[]; owners?: readonly number[] },
+  change: { fault?: IndexedFault; also?: readonly Finding[]; owners?: readonly number[] },
   words: string,
-): [name: string, finding: Finding, change: Partial<Symptoms>, words: string] {
+): [name: string, finding: Finding, change: Partial<Circumstances>, words: string] {
   const { owners = [1, 2], also = [], fault = faultStory() } = change;
-  const gone = owners.map((owner): Sign => ({ kind: 'vanished', owner: idOf(owner) }));
+  const gone = owners.map((owner): Symptom => ({ kind: 'vanished', owner: idOf(owner) }));
   const kept = red('data-kept', ...gone);
   const finding = id === 'data-kept' ? kept : red(id, lost);
   return [`${id}: ${name}`, finding, { wiped: true, fault, findings: [kept, ...also] }, words];
 }
-const newNode: Wrong = {
+const newNode: Violation = {
   kind: 'other-node',
   pod: 'redis-0',
   id: idOf(8),
@@ -121,579 +124,586 @@ const everyone = [peer('redis-0', 1, '10.0.0.1:6379'), peer('redis-0', 2, '10.0.
 const stale = [0, 1].map((index) => peer(`redis-${index}`, 2, `10.0.9.${index}:6379`));
 
 describe('what a red means is told by its signature', () => {
-  test.each<[name: string, finding: Finding, change: Partial<Symptoms>, words: string | null]>([
+  test.each<[name: string, finding: Finding, change: Partial<Circumstances>, words: string | null]>(
     [
-      'no replica in sync',
-      red('topology-formed', { kind: 'lonely-slots', pod: 'x', slots: '7' }),
-      {},
-      'cannot be replaced',
-    ],
-    ['no replicas', red('topology-formed', { kind: 'no-replicas' }), {}, 'cannot be replaced'],
-    ['its link is down', red('topology-formed', linkDown), {}, 'cannot be replaced'],
-    [
-      'Sentinels that never agreed',
-      red('topology-formed', { kind: 'sentinels-unformed' }),
-      {},
-      'never agreed on a master',
-    ],
-    [
-      'Sentinels that each have their own name for the master',
-      red('topology-formed', { kind: 'knows-no-master', sentinel: 's', name: 'm' }),
-      {},
-      'under the same name',
-    ],
-    [
-      'Sentinels that are kept apart',
-      red('topology-formed', {
-        ...{ kind: 'below-quorum', sentinel: 's' },
-        ...{ reaches: 0, quorum: 2 },
-      }),
-      {},
-      'a NetworkPolicy that does not let port 26379 in',
-    ],
-    [
-      'a Sentinel that never gets through to its master',
-      red('topology-formed', {
-        kind: 'master-flags',
-        sentinel: 'redis-0/sentinel',
-        name: 'mymaster',
-        flags: ['disconnected', 's_down'],
-      }),
-      {},
-      'use a wrong password',
-    ],
-    [
-      'a command that was renamed away',
-      red('topology-formed', { kind: 'command-missing' }),
-      {},
-      'rename-command',
-    ],
-    [
-      'two words for an address',
-      red('topology-formed', { kind: 'blank-in-address' }),
-      {},
-      'Announce the first word alone',
-    ],
-    [
-      'nodes that met and got no slots',
-      red('topology-formed', { kind: 'no-slots-given' }),
-      {},
-      'none got slots',
-    ],
-    [
-      'nodes that never met',
-      red('topology-formed', { kind: 'unformed' }),
-      {},
-      'the others cannot reach them',
-    ],
-    [
-      'a Service over several pods',
-      red('endpoint-follows-master', service('10.0.0.1', '10.0.0.2')),
-      {},
-      'selects more pods than the master',
-    ],
-    [
-      'a Service that stayed',
-      red('endpoint-follows-master', service('10.0.0.2')),
-      {},
-      'did not follow the failover',
-    ],
-    [
-      'ended by the kubelet, again and again',
-      red('topology-formed', crash('stopped')),
-      {},
-      'The kubelet stops a server again and again',
-    ],
-    ['out of memory', red('topology-formed', crash('memory')), {}, 'more memory than its limit'],
-    [
-      'killed after its whole grace period, and empty after it',
-      red('data-kept'),
-      { wiped: true, killed: { pod: 'redis-0', afterMs: 30_100 } },
-      'redis-0 did not stop when it was told to. The kubelet killed it after its whole grace period (30.1s)',
-    ],
-    [
-      'empty, because the kubelet had ended the replicas too',
-      red('data-kept'),
-      {
-        ...{ wiped: true, promoted: true },
-        findings: [
-          { ...red('topology-converged', { kind: 'others-killed' }), verdict: 'inconclusive' },
-        ],
-      },
-      'They held the data in memory only',
-    ],
-    [
-      'written to the old master, which came back as one',
-      red('counter-continuity', { kind: 'miscounted' }),
-      { twoMasters: true },
-      'until it was made a replica was thrown away',
-    ],
-    [
-      'replaced before it had ended, and empty after it',
-      red('data-kept'),
-      { wiped: true, overlapped: true },
-      'A Deployment does not wait for that end',
-    ],
-    [
-      'killed after its whole grace period, and its last writes with it',
-      red('counter-continuity', lost),
-      { killed: { pod: 'redis-0', afterMs: 30_100 } },
-      'SIGTERM does not reach the server',
-    ],
-    [
-      'an app that its liveness probe restarts',
-      red('outage-within-budget'),
-      { app: { kind: 'restarted', pod: 'web-1', exitCode: 137 } },
-      'their liveness probe fails while Redis fails over',
-    ],
-    [
-      'an app that crashes',
-      red('outage-within-budget'),
-      { app: { kind: 'restarted', pod: 'web-1', exitCode: 1 } },
-      'crashed during the fault (web-1, exit code 1)',
-    ],
-    [
-      'copies of an app that count on their own',
-      red('counter-continuity', { kind: 'miscounted' }),
-      { findings: [red('linearizable', { kind: 'given-twice' })] },
-      'each copy of the app counts on its own',
-    ],
-    [
-      'a lost write whose number was given again',
-      red('counter-continuity', { kind: 'miscounted' }, lost),
-      { findings: [red('linearizable', { kind: 'given-twice' })] },
-      'before its replica has it',
-    ],
-    [
-      'a container without a server',
-      red('topology-formed', {
-        kind: 'unreachable',
-        server: 'redis-0',
-        ready: false,
-        error: 'ECONNREFUSED',
-      }),
-      {},
-      'no Redis server listens in it',
-    ],
-    [
-      'a server in protected mode',
-      red('topology-formed', {
-        ...{ kind: 'no-answer', server: 'redis-0', status: 'refused' },
-        error: 'DENIED Redis is running in protected mode',
-      }),
-      {},
-      'turns away everybody outside its own pod',
-    ],
-    [
-      'a pod that is never ready',
-      red('topology-formed', {
-        kind: 'pod-not-ready',
-        pod: 'redis-0',
-        phase: 'Running',
-        reason: null,
-      }),
-      {},
-      'the readiness probe fails for good',
-    ],
-    ...(['identity-kept', 'slots-covered', 'replication-restored', 'one-owner'] as const).map(
-      (id): [string, Finding, Partial<Symptoms>, string] => [
-        `${id}: nodes that left the cluster when they stopped`,
-        red(id),
-        { wrong: [{ kind: 'node-count', pod: 'redis-0', knows: 3, expected: 6 }] },
-        'taken out of the cluster',
+      [
+        'no replica in sync',
+        red('topology-formed', { kind: 'lonely-slots', pod: 'x', slots: '7' }),
+        {},
+        'cannot be replaced',
       ],
-    ),
-    [
-      'slots that a repair gave to another shard',
-      red('counter-continuity', lost),
-      {
-        wiped: true,
-        promoted: true,
-        findings: [red('data-kept', { kind: 'vanished', owner: idOf(1), moved: true })],
-      },
-      'given to a master of another shard',
-    ],
-    [
-      'an app that servers without room for another client turn away',
-      red('outage-within-budget', { kind: 'silent-after-return' }),
-      { crowded: true },
-      'The servers are full',
-    ],
-    [
-      'a replica that its master has no room for',
-      red('replication-restored', linkDown),
-      { crowded: true },
-      'The servers are full',
-    ],
-    [
-      'an app whose readiness probe takes it away',
-      red('outage-within-budget'),
-      { app: { kind: 'out-of-service', forMs: 9000 } },
-      'no pod of the app was in its Service',
-    ],
-    [
-      'no promotion, whatever became of the app',
-      red('outage-within-budget'),
-      {
-        app: { kind: 'restarted', pod: 'web-1', exitCode: 137 },
-        findings: [red('promotion')],
-      },
-      'Nothing was promoted',
-    ],
-    [
-      'no promotion, because the voters were restarted',
-      red('promotion'),
-      { findings: [red('topology-converged', { kind: 'others-killed' })] },
-      'their liveness probe fails during a fail-over',
-    ],
-    [
-      'too few',
-      red('topology-formed', { kind: 'too-few-servers' }),
-      {},
-      'fewer Redis pods than a cluster needs',
-    ],
-    [
-      'clients that are told no address',
-      red('topology-formed', astray(':6379')),
-      {},
-      'unknown-endpoint',
-    ],
-    [
-      'clients that are told a wrong address',
-      red('topology-formed', astray('10.0.0.9:6379')),
-      {},
-      'does not lead back to them',
-    ],
-    ['stopped by a probe', red('topology-formed', crash('ended')), {}, 'a failing liveness probe'],
-    [
-      'a master that came back as one',
-      red('replication-restored', { kind: 'too-few-replicas', now: 1, before: 2 }),
-      { wrong: [{ kind: 'too-many-masters', pods: ['a', 'b'], wanted: 1 }] },
-      'came back as a master of its own',
-    ],
-    [
-      'a replica that had it',
-      red('counter-continuity', lost, { kind: 'lost', copied: true }),
-      {},
-      'A replica had copied the write',
-    ],
-    ['crashed', red('topology-formed', crash('failed')), {}, 'crashes again and again'],
-    [
-      'Sentinels that name two',
-      red('topology-formed', { kind: 'sentinels-disagree', name: 'm', sides: [] }),
-      {},
-      'never agreed on a master',
-    ],
-    [
-      'a master of a name alone',
-      red('topology-formed', { kind: 'lonely-master', master: 'r-0', name: 'm' }),
-      {},
-      'cannot be replaced',
-    ],
-    [
-      'two masters',
-      red('single-master', { kind: 'too-many-masters', pods: [], wanted: 1 }),
-      {},
-      'Split',
-    ],
-    [
-      'numbers given again, by a master that outlived its failover',
-      red('linearizable', { kind: 'given-twice' }),
-      { handedOver: true },
-      'while the old master was still running',
-    ],
-    [
-      'numbers given again, by a master beside the one that was promoted',
-      red('counter-continuity', { kind: 'given-twice' }),
-      { findings: [red('endpoint-follows-master', { kind: 'written-astray', stays: false })] },
-      'Two masters took writes',
-    ],
-    [
-      'a replica that dials an address of nobody',
-      red('replication-restored', { ...linkDown, astray: true }),
-      {},
-      'where none of these pods is any more',
-    ],
-    ['no master', red('single-master', { kind: 'no-master' }), {}, 'There is no master'],
-    [
-      'an address of nobody',
-      red('sentinels-agree', { kind: 'named-astray', name: 'm', who: 'x' }),
-      {},
-      'where none of these pods is any more',
-    ],
-    ['a Sentinel that disagrees', red('sentinels-agree'), {}, 'depends on the Sentinel'],
-    [
-      'no write while it was away',
-      red('outage-within-budget', { kind: 'silent-while-away' }),
-      {},
-      'NOREPLICAS',
-    ],
-    ['a ghost', red('no-ghosts', known(3)), {}, 'that is gone'],
-    ['a ghost in place of another', red('no-ghosts', known(2, 'x:1')), {}, 'that is gone'],
-    ['a Sentinel too few', red('no-ghosts', known(1)), {}, 'does not know all the others'],
-    [
-      'Several Sentinels have the same id',
-      red('topology-formed', { kind: 'same-sentinel-id', sentinels: ['a', 'b'], id: '1' }),
-      {},
-      'takes the others for itself',
-    ],
-    ['one server taken for two', red('no-ghosts', twice), {}, 'a replica of itself'],
-    [
-      'a replica that follows itself, because it is taken for two',
-      red('replication-restored', { kind: 'follows-itself', pod: 'r-0', address: 'y:1' }),
-      { wrong: [twice] },
-      'take it for two',
-    ],
-    ['something else', red('topology-formed', { kind: 'no-master' }), {}, null],
-    [
-      'a placeholder',
-      red('ip-rewrite'),
-      { wrong: [own('{POD_IP}:6379')] },
-      'wrote its placeholder',
-    ],
-    [
-      'five octets',
-      red('ip-rewrite'),
-      { wrong: [own('10.0.0.1.1:6379')] },
-      'three of the four octets',
-    ],
-    ['a good address is neither', red('ip-rewrite'), { wrong: [own('10.0.9.9:6379')] }, null],
-    [
-      'the address of before',
-      red('ip-rewrite'),
-      { wrong: [own(`${ipOf(0)}:6379`)] },
-      'No start script',
-    ],
-    [
-      'the address of before, which its peers have too',
-      red('topology-converged'),
-      { wrong: [own(`${ipOf(0)}:6379`), peer('redis-1', 0, `${ipOf(0)}:6379`)] },
-      'announces the address it had before',
-    ],
-    [
-      'an address that only begins like it',
-      red('ip-rewrite'),
-      { wrong: [own(`${ipOf(0)}5:6379`)] },
-      null,
-    ],
-    [
-      'the address of before, of a peer',
-      red('ip-rewrite'),
-      { wrong: [peer('redis-1', 0, `${ipOf(0)}:6379`)] },
-      null,
-    ],
-    [
-      'the address of before without a fault',
-      red('ip-rewrite'),
-      { fault: null, wrong: [own(`${ipOf(0)}:6379`)] },
-      null,
-    ],
-    ['a new node', red('ip-rewrite'), { wrong: [newNode] }, 'a new node that nobody knows'],
-    ['everyone at one place', red('ip-rewrite'), { wrong: everyone }, 'rewrites every node'],
-    [
-      'clients sent away',
-      red('ip-rewrite', {
-        kind: 'clients-astray',
-        pod: 'x',
-        node: node(1),
-        address: 'y',
-        right: [],
-      }),
-      {},
-      'Clients that ask',
-    ],
-    ['a new node', red('identity-kept'), { wrong: [newNode] }, 'a new node that nobody knows'],
-    [
-      'one node too many',
-      red('identity-kept'),
-      { wrong: [{ kind: 'node-count', pod: 'redis-0', knows: 7, expected: 6 }] },
-      null,
-    ],
-    [
-      'an id that changed for another reason',
-      red('identity-kept'),
-      { wrong: [{ kind: 'no-node-id', pod: 'redis-0' }] },
-      null,
-    ],
-    [
-      'a new node with the data of the old one',
-      red('identity-kept'),
-      { wrong: [newNode, claimedTwice] },
-      'claims the slots of its data on its own',
-    ],
-    [
-      'a volume that was taken',
-      red('identity-kept'),
-      { wrong: [newNode], fault: faultStory({ name: 'delete-with-claim' }) },
-      'The fault deleted the volume too',
-    ],
-    [
-      'everyone at one place',
-      red('topology-converged'),
-      { wrong: everyone },
-      'rewrites every node',
-    ],
-    ['a new node', red('topology-converged'), { wrong: [newNode] }, 'a new node that nobody'],
-    [
-      'every pod has a stale peer',
-      red('topology-converged'),
-      { wrong: stale, fault: faultStory({ expectation: shards(1) }) },
-      'needs CLUSTER MEET',
-    ],
-    [
-      'one pod has a stale peer',
-      red('topology-converged'),
-      { wrong: stale.slice(1), fault: faultStory({ expectation: shards(1) }) },
-      null,
-    ],
-    [
-      'the only pod has a stale peer',
-      red('topology-converged'),
-      {
-        wrong: stale.slice(1),
-        fault: faultStory({ expectation: { ...shards(1), ids: new Map([['redis-1', 'b']]) } }),
-      },
-      null,
-    ],
-    ['without a fault', red('topology-converged'), { wrong: stale, fault: null }, null],
-    [
-      'not reached',
-      red('topology-converged', {
-        kind: 'unreachable',
-        server: 'redis-1',
-        ready: true,
-        error: null,
-      }),
-      {},
-      'does not answer',
-    ],
-    ['both claim', red('slots-covered', claimedTwice), {}, 'Split brain'],
-    ['a new node', red('slots-covered'), { wrong: [newNode] }, 'a new node that nobody knows'],
-    ['no owner', red('slots-covered'), {}, 'A shard has no master'],
-    ['dials', red('replication-restored', dials), {}, 'dials the address'],
-    [
-      'itself',
-      red('replication-restored', { kind: 'follows-itself', pod: 'x', address: 'y' }),
-      {},
-      'a replica of itself',
-    ],
-    ['dials, beside another', red('replication-restored', linkDown, dials), {}, 'dials the'],
-    ['dials without a fault', red('replication-restored', dials), { fault: null }, null],
-    ['a new node', red('replication-restored'), { wrong: [newNode] }, 'a new node that nobody'],
-    ['its link', red('replication-restored', linkDown), {}, 'cannot copy from it'],
-    [
-      'fewer',
-      red('replication-restored', { kind: 'too-few-replicas', now: 2, before: 3 }),
-      {},
-      null,
-    ],
-    [
-      'no replica',
-      red('promotion'),
-      { fault: faultStory({ expectation: shards(1, 0) }) },
-      'There was no replica in sync',
-    ],
-    [
-      'replicas that did not stand',
-      red('promotion'),
-      { fault: faultStory({ expectation: shards(1, 1, 1) }) },
-      'did not stand for election',
-    ],
-    ['everyone at one place', red('one-owner'), { wrong: everyone }, 'rewrites every node'],
-    ['a new node', red('one-owner'), { wrong: [newNode] }, 'a new node that nobody knows'],
-    [
-      'a new node that was let in beside the old one',
-      red('identity-kept'),
-      { wrong: [newNode, { kind: 'node-count', pod: 'redis-1', knows: 7, expected: 6 }] },
-      'CLUSTER FORGET',
-    ],
-    ['two values', red('one-owner', { kind: 'split' }), {}, 'Split brain'],
-    ['nowhere', red('one-owner'), {}, 'gets nowhere'],
-    ['came back empty', red('data-kept'), { wiped: true }, 'The master came back empty'],
-    ['promoted empty', red('data-kept'), { wiped: true, promoted: true }, 'had never copied'],
-    ['not wiped', red('data-kept'), { promoted: true }, null],
-    ...(['data-kept', 'counter-continuity', 'linearizable'] as const).flatMap((id) => [
-      vanished('gone from two shards', id, {}, 'the fault did not touch'),
-      vanished('gone from two, by a fault of all', id, { fault: allDeleted }, 'came back empty'),
-      vanished('views still wrong', id, { also: [red('one-owner')] }, 'came back empty'),
-      vanished('views still wrong', id, { also: [red('topology-converged')] }, 'came back empty'),
-      vanished('gone from one', id, { owners: [1, 1] }, 'came back empty'),
-    ]),
-    ['emptied', red('counter-continuity', lost), { wiped: true }, 'The master came back empty'],
-    [
-      'given twice',
-      red('counter-continuity', { kind: 'given-twice' }, lost),
-      {},
-      'Two visitors got the same number',
-    ],
-    ['a lower one', red('counter-continuity', { kind: 'miscounted' }), {}, null],
-    [
-      'the tail',
-      red('counter-continuity', { kind: 'miscounted' }, lost),
-      {},
-      'before its replica has it',
-    ],
-    ['emptied', red('linearizable', lost), { wiped: true }, 'The master came back empty'],
-    ['the tail', red('linearizable', lost), {}, 'before its replica has it'],
-    ['the order', red('linearizable', { kind: 'miscounted' }, lost), {}, null],
-    [
-      'the same number to two at a time',
-      red('linearizable', { kind: 'given-twice' }),
-      {},
-      'Two visitors got the same number',
-    ],
-    [
-      'nobody repeated',
-      red('no-duplicates', { kind: 'beyond-requests', unknown: 0 }),
-      {},
-      'nobody repeated one',
-    ],
-    [
-      'somebody repeats',
-      red('no-duplicates', { kind: 'beyond-requests', unknown: 1 }),
-      {},
-      'repeats requests whose answer is late',
-    ],
-    [
-      'the others stopped',
-      red('outage-within-budget'),
-      { fault: faultStory({ name: 'shard-delete' }) },
-      'cluster-require-full-coverage',
-    ],
-    [
-      'nobody got through',
-      red('outage-within-budget'),
-      {
-        findings: [
-          red('one-owner', { kind: 'too-few-before', acknowledged: 0 }),
-          red('load-sufficient', { kind: 'too-few-before', acknowledged: 0 }),
-          red('promotion'),
+      ['no replicas', red('topology-formed', { kind: 'no-replicas' }), {}, 'cannot be replaced'],
+      ['its link is down', red('topology-formed', linkDown), {}, 'cannot be replaced'],
+      [
+        'Sentinels that never agreed',
+        red('topology-formed', { kind: 'sentinels-unformed' }),
+        {},
+        'never agreed on a master',
+      ],
+      [
+        'Sentinels that each have their own name for the master',
+        red('topology-formed', { kind: 'knows-no-master', sentinel: 's', name: 'm' }),
+        {},
+        'under the same name',
+      ],
+      [
+        'Sentinels that are kept apart',
+        red('topology-formed', {
+          ...{ kind: 'below-quorum', sentinel: 's' },
+          ...{ reaches: 0, quorum: 2 },
+        }),
+        {},
+        'a NetworkPolicy that does not let port 26379 in',
+      ],
+      [
+        'a Sentinel that never gets through to its master',
+        red('topology-formed', {
+          kind: 'master-flags',
+          sentinel: 'redis-0/sentinel',
+          name: 'mymaster',
+          flags: ['disconnected', 's_down'],
+        }),
+        {},
+        'use a wrong password',
+      ],
+      [
+        'a command that was renamed away',
+        red('topology-formed', { kind: 'command-missing' }),
+        {},
+        'rename-command',
+      ],
+      [
+        'two words for an address',
+        red('topology-formed', { kind: 'blank-in-address' }),
+        {},
+        'Announce the first word alone',
+      ],
+      [
+        'nodes that met and got no slots',
+        red('topology-formed', { kind: 'no-slots-given' }),
+        {},
+        'none got slots',
+      ],
+      [
+        'nodes that never met',
+        red('topology-formed', { kind: 'unformed' }),
+        {},
+        'the others cannot reach them',
+      ],
+      [
+        'a Service over several pods',
+        red('endpoint-follows-master', service('10.0.0.1', '10.0.0.2')),
+        {},
+        'selects more pods than the master',
+      ],
+      [
+        'a Service that stayed',
+        red('endpoint-follows-master', service('10.0.0.2')),
+        {},
+        'did not follow the failover',
+      ],
+      [
+        'ended by the kubelet, again and again',
+        red('topology-formed', crash('stopped')),
+        {},
+        'The kubelet stops a server again and again',
+      ],
+      ['out of memory', red('topology-formed', crash('memory')), {}, 'more memory than its limit'],
+      [
+        'killed after its whole grace period, and empty after it',
+        red('data-kept'),
+        { wiped: true, killed: { pod: 'redis-0', afterMs: 30_100 } },
+        'redis-0 did not stop when it was told to. The kubelet killed it after its whole grace period (30.1s)',
+      ],
+      [
+        'empty, because the kubelet had ended the replicas too',
+        red('data-kept'),
+        {
+          ...{ wiped: true, promoted: true },
+          findings: [
+            { ...red('topology-converged', { kind: 'others-killed' }), verdict: 'inconclusive' },
+          ],
+        },
+        'They held the data in memory only',
+      ],
+      [
+        'written to the old master, which came back as one',
+        red('counter-continuity', { kind: 'miscounted' }),
+        { twoMasters: true },
+        'until it was made a replica was thrown away',
+      ],
+      [
+        'replaced before it had ended, and empty after it',
+        red('data-kept'),
+        { wiped: true, overlapped: true },
+        'A Deployment does not wait for that end',
+      ],
+      [
+        'killed after its whole grace period, and its last writes with it',
+        red('counter-continuity', lost),
+        { killed: { pod: 'redis-0', afterMs: 30_100 } },
+        'SIGTERM does not reach the server',
+      ],
+      [
+        'an app that its liveness probe restarts',
+        red('outage-within-budget'),
+        { app: { kind: 'restarted', pod: 'web-1', exitCode: 137 } },
+        'their liveness probe fails while Redis fails over',
+      ],
+      [
+        'an app that crashes',
+        red('outage-within-budget'),
+        { app: { kind: 'restarted', pod: 'web-1', exitCode: 1 } },
+        'crashed during the fault (web-1, exit code 1)',
+      ],
+      [
+        'copies of an app that count on their own',
+        red('counter-continuity', { kind: 'miscounted' }),
+        { findings: [red('linearizable', { kind: 'given-twice' })] },
+        'each copy of the app counts on its own',
+      ],
+      [
+        'a lost write whose number was given again',
+        red('counter-continuity', { kind: 'miscounted' }, lost),
+        { findings: [red('linearizable', { kind: 'given-twice' })] },
+        'before its replica has it',
+      ],
+      [
+        'a container without a server',
+        red('topology-formed', {
+          kind: 'unreachable',
+          server: 'redis-0',
+          ready: false,
+          error: 'ECONNREFUSED',
+        }),
+        {},
+        'no Redis server listens in it',
+      ],
+      [
+        'a server in protected mode',
+        red('topology-formed', {
+          ...{ kind: 'no-answer', server: 'redis-0', status: 'refused' },
+          error: 'DENIED Redis is running in protected mode',
+        }),
+        {},
+        'turns away everybody outside its own pod',
+      ],
+      [
+        'a pod that is never ready',
+        red('topology-formed', {
+          kind: 'pod-not-ready',
+          pod: 'redis-0',
+          phase: 'Running',
+          reason: null,
+        }),
+        {},
+        'the readiness probe fails for good',
+      ],
+      ...(['identity-kept', 'slots-covered', 'replication-restored', 'one-owner'] as const).map(
+        (id): [string, Finding, Partial<Circumstances>, string] => [
+          `${id}: nodes that left the cluster when they stopped`,
+          red(id),
+          { wrong: [{ kind: 'node-count', pod: 'redis-0', knows: 3, expected: 6 }] },
+          'taken out of the cluster',
         ],
-      },
-      'even before the fault',
+      ),
+      [
+        'slots that a repair gave to another shard',
+        red('counter-continuity', lost),
+        {
+          wiped: true,
+          promoted: true,
+          findings: [red('data-kept', { kind: 'vanished', owner: idOf(1), moved: true })],
+        },
+        'given to a master of another shard',
+      ],
+      [
+        'an app that servers without room for another client turn away',
+        red('outage-within-budget', { kind: 'silent-after-return' }),
+        { crowded: true },
+        'The servers are full',
+      ],
+      [
+        'a replica that its master has no room for',
+        red('replication-restored', linkDown),
+        { crowded: true },
+        'The servers are full',
+      ],
+      [
+        'an app whose readiness probe takes it away',
+        red('outage-within-budget'),
+        { app: { kind: 'out-of-service', forMs: 9000 } },
+        'no pod of the app was in its Service',
+      ],
+      [
+        'no promotion, whatever became of the app',
+        red('outage-within-budget'),
+        {
+          app: { kind: 'restarted', pod: 'web-1', exitCode: 137 },
+          findings: [red('promotion')],
+        },
+        'Nothing was promoted',
+      ],
+      [
+        'no promotion, because the voters were restarted',
+        red('promotion'),
+        { findings: [red('topology-converged', { kind: 'others-killed' })] },
+        'their liveness probe fails during a fail-over',
+      ],
+      [
+        'too few',
+        red('topology-formed', { kind: 'too-few-servers' }),
+        {},
+        'fewer Redis pods than a cluster needs',
+      ],
+      [
+        'clients that are told no address',
+        red('topology-formed', astray(':6379')),
+        {},
+        'unknown-endpoint',
+      ],
+      [
+        'clients that are told a wrong address',
+        red('topology-formed', astray('10.0.0.9:6379')),
+        {},
+        'does not lead back to them',
+      ],
+      [
+        'stopped by a probe',
+        red('topology-formed', crash('ended')),
+        {},
+        'a failing liveness probe',
+      ],
+      [
+        'a master that came back as one',
+        red('replication-restored', { kind: 'too-few-replicas', now: 1, before: 2 }),
+        { wrong: [{ kind: 'too-many-masters', pods: ['a', 'b'], wanted: 1 }] },
+        'came back as a master of its own',
+      ],
+      [
+        'a replica that had it',
+        red('counter-continuity', lost, { kind: 'lost', copied: true }),
+        {},
+        'A replica had copied the write',
+      ],
+      ['crashed', red('topology-formed', crash('failed')), {}, 'crashes again and again'],
+      [
+        'Sentinels that name two',
+        red('topology-formed', { kind: 'sentinels-disagree', name: 'm', sides: [] }),
+        {},
+        'never agreed on a master',
+      ],
+      [
+        'a master of a name alone',
+        red('topology-formed', { kind: 'lonely-master', master: 'r-0', name: 'm' }),
+        {},
+        'cannot be replaced',
+      ],
+      [
+        'two masters',
+        red('single-master', { kind: 'too-many-masters', pods: [], wanted: 1 }),
+        {},
+        'Split',
+      ],
+      [
+        'numbers given again, by a master that outlived its failover',
+        red('linearizable', { kind: 'given-twice' }),
+        { handedOver: true },
+        'while the old master was still running',
+      ],
+      [
+        'numbers given again, by a master beside the one that was promoted',
+        red('counter-continuity', { kind: 'given-twice' }),
+        { findings: [red('endpoint-follows-master', { kind: 'written-astray', stays: false })] },
+        'Two masters took writes',
+      ],
+      [
+        'a replica that dials an address of nobody',
+        red('replication-restored', { ...linkDown, astray: true }),
+        {},
+        'where none of these pods is any more',
+      ],
+      ['no master', red('single-master', { kind: 'no-master' }), {}, 'There is no master'],
+      [
+        'an address of nobody',
+        red('sentinels-agree', { kind: 'named-astray', name: 'm', who: 'x' }),
+        {},
+        'where none of these pods is any more',
+      ],
+      ['a Sentinel that disagrees', red('sentinels-agree'), {}, 'depends on the Sentinel'],
+      [
+        'no write while it was away',
+        red('outage-within-budget', { kind: 'silent-while-away' }),
+        {},
+        'NOREPLICAS',
+      ],
+      ['a ghost', red('no-ghosts', known(3)), {}, 'that is gone'],
+      ['a ghost in place of another', red('no-ghosts', known(2, 'x:1')), {}, 'that is gone'],
+      ['a Sentinel too few', red('no-ghosts', known(1)), {}, 'does not know all the others'],
+      [
+        'Several Sentinels have the same id',
+        red('topology-formed', { kind: 'same-sentinel-id', sentinels: ['a', 'b'], id: '1' }),
+        {},
+        'takes the others for itself',
+      ],
+      ['one server taken for two', red('no-ghosts', twice), {}, 'a replica of itself'],
+      [
+        'a replica that follows itself, because it is taken for two',
+        red('replication-restored', { kind: 'follows-itself', pod: 'r-0', address: 'y:1' }),
+        { wrong: [twice] },
+        'take it for two',
+      ],
+      ['something else', red('topology-formed', { kind: 'no-master' }), {}, null],
+      [
+        'a placeholder',
+        red('ip-rewrite'),
+        { wrong: [own('{POD_IP}:6379')] },
+        'wrote its placeholder',
+      ],
+      [
+        'five octets',
+        red('ip-rewrite'),
+        { wrong: [own('10.0.0.1.1:6379')] },
+        'three of the four octets',
+      ],
+      ['a good address is neither', red('ip-rewrite'), { wrong: [own('10.0.9.9:6379')] }, null],
+      [
+        'the address of before',
+        red('ip-rewrite'),
+        { wrong: [own(`${ipOf(0)}:6379`)] },
+        'No start script',
+      ],
+      [
+        'the address of before, which its peers have too',
+        red('topology-converged'),
+        { wrong: [own(`${ipOf(0)}:6379`), peer('redis-1', 0, `${ipOf(0)}:6379`)] },
+        'announces the address it had before',
+      ],
+      [
+        'an address that only begins like it',
+        red('ip-rewrite'),
+        { wrong: [own(`${ipOf(0)}5:6379`)] },
+        null,
+      ],
+      [
+        'the address of before, of a peer',
+        red('ip-rewrite'),
+        { wrong: [peer('redis-1', 0, `${ipOf(0)}:6379`)] },
+        null,
+      ],
+      [
+        'the address of before without a fault',
+        red('ip-rewrite'),
+        { fault: null, wrong: [own(`${ipOf(0)}:6379`)] },
+        null,
+      ],
+      ['a new node', red('ip-rewrite'), { wrong: [newNode] }, 'a new node that nobody knows'],
+      ['everyone at one place', red('ip-rewrite'), { wrong: everyone }, 'rewrites every node'],
+      [
+        'clients sent away',
+        red('ip-rewrite', {
+          kind: 'clients-astray',
+          pod: 'x',
+          node: node(1),
+          address: 'y',
+          right: [],
+        }),
+        {},
+        'Clients that ask',
+      ],
+      ['a new node', red('identity-kept'), { wrong: [newNode] }, 'a new node that nobody knows'],
+      [
+        'one node too many',
+        red('identity-kept'),
+        { wrong: [{ kind: 'node-count', pod: 'redis-0', knows: 7, expected: 6 }] },
+        null,
+      ],
+      [
+        'an id that changed for another reason',
+        red('identity-kept'),
+        { wrong: [{ kind: 'no-node-id', pod: 'redis-0' }] },
+        null,
+      ],
+      [
+        'a new node with the data of the old one',
+        red('identity-kept'),
+        { wrong: [newNode, claimedTwice] },
+        'claims the slots of its data on its own',
+      ],
+      [
+        'a volume that was taken',
+        red('identity-kept'),
+        { wrong: [newNode], fault: faultStory({ name: 'delete-with-claim' }) },
+        'The fault deleted the volume too',
+      ],
+      [
+        'everyone at one place',
+        red('topology-converged'),
+        { wrong: everyone },
+        'rewrites every node',
+      ],
+      ['a new node', red('topology-converged'), { wrong: [newNode] }, 'a new node that nobody'],
+      [
+        'every pod has a stale peer',
+        red('topology-converged'),
+        { wrong: stale, fault: faultStory({ expectation: shards(1) }) },
+        'needs CLUSTER MEET',
+      ],
+      [
+        'one pod has a stale peer',
+        red('topology-converged'),
+        { wrong: stale.slice(1), fault: faultStory({ expectation: shards(1) }) },
+        null,
+      ],
+      [
+        'the only pod has a stale peer',
+        red('topology-converged'),
+        {
+          wrong: stale.slice(1),
+          fault: faultStory({ expectation: { ...shards(1), ids: new Map([['redis-1', 'b']]) } }),
+        },
+        null,
+      ],
+      ['without a fault', red('topology-converged'), { wrong: stale, fault: null }, null],
+      [
+        'not reached',
+        red('topology-converged', {
+          kind: 'unreachable',
+          server: 'redis-1',
+          ready: true,
+          error: null,
+        }),
+        {},
+        'does not answer',
+      ],
+      ['both claim', red('slots-covered', claimedTwice), {}, 'Split brain'],
+      ['a new node', red('slots-covered'), { wrong: [newNode] }, 'a new node that nobody knows'],
+      ['no owner', red('slots-covered'), {}, 'A shard has no master'],
+      ['dials', red('replication-restored', dials), {}, 'dials the address'],
+      [
+        'itself',
+        red('replication-restored', { kind: 'follows-itself', pod: 'x', address: 'y' }),
+        {},
+        'a replica of itself',
+      ],
+      ['dials, beside another', red('replication-restored', linkDown, dials), {}, 'dials the'],
+      ['dials without a fault', red('replication-restored', dials), { fault: null }, null],
+      ['a new node', red('replication-restored'), { wrong: [newNode] }, 'a new node that nobody'],
+      ['its link', red('replication-restored', linkDown), {}, 'cannot copy from it'],
+      [
+        'fewer',
+        red('replication-restored', { kind: 'too-few-replicas', now: 2, before: 3 }),
+        {},
+        null,
+      ],
+      [
+        'no replica',
+        red('promotion'),
+        { fault: faultStory({ expectation: shards(1, 0) }) },
+        'There was no replica in sync',
+      ],
+      [
+        'replicas that did not stand',
+        red('promotion'),
+        { fault: faultStory({ expectation: shards(1, 1, 1) }) },
+        'did not stand for election',
+      ],
+      ['everyone at one place', red('one-owner'), { wrong: everyone }, 'rewrites every node'],
+      ['a new node', red('one-owner'), { wrong: [newNode] }, 'a new node that nobody knows'],
+      [
+        'a new node that was let in beside the old one',
+        red('identity-kept'),
+        { wrong: [newNode, { kind: 'node-count', pod: 'redis-1', knows: 7, expected: 6 }] },
+        'CLUSTER FORGET',
+      ],
+      ['two values', red('one-owner', { kind: 'split' }), {}, 'Split brain'],
+      ['nowhere', red('one-owner'), {}, 'gets nowhere'],
+      ['came back empty', red('data-kept'), { wiped: true }, 'The master came back empty'],
+      ['promoted empty', red('data-kept'), { wiped: true, promoted: true }, 'had never copied'],
+      ['not wiped', red('data-kept'), { promoted: true }, null],
+      ...(['data-kept', 'counter-continuity', 'linearizable'] as const).flatMap((id) => [
+        vanished('gone from two shards', id, {}, 'the fault did not touch'),
+        vanished('gone from two, by a fault of all', id, { fault: allDeleted }, 'came back empty'),
+        vanished('views still wrong', id, { also: [red('one-owner')] }, 'came back empty'),
+        vanished('views still wrong', id, { also: [red('topology-converged')] }, 'came back empty'),
+        vanished('gone from one', id, { owners: [1, 1] }, 'came back empty'),
+      ]),
+      ['emptied', red('counter-continuity', lost), { wiped: true }, 'The master came back empty'],
+      [
+        'given twice',
+        red('counter-continuity', { kind: 'given-twice' }, lost),
+        {},
+        'Two visitors got the same number',
+      ],
+      ['a lower one', red('counter-continuity', { kind: 'miscounted' }), {}, null],
+      [
+        'the tail',
+        red('counter-continuity', { kind: 'miscounted' }, lost),
+        {},
+        'before its replica has it',
+      ],
+      ['emptied', red('linearizable', lost), { wiped: true }, 'The master came back empty'],
+      ['the tail', red('linearizable', lost), {}, 'before its replica has it'],
+      ['the order', red('linearizable', { kind: 'miscounted' }, lost), {}, null],
+      [
+        'the same number to two at a time',
+        red('linearizable', { kind: 'given-twice' }),
+        {},
+        'Two visitors got the same number',
+      ],
+      [
+        'nobody repeated',
+        red('no-duplicates', { kind: 'beyond-requests', unknown: 0 }),
+        {},
+        'nobody repeated one',
+      ],
+      [
+        'somebody repeats',
+        red('no-duplicates', { kind: 'beyond-requests', unknown: 1 }),
+        {},
+        'repeats requests whose answer is late',
+      ],
+      [
+        'the others stopped',
+        red('outage-within-budget'),
+        { fault: faultStory({ name: 'shard-delete' }) },
+        'cluster-require-full-coverage',
+      ],
+      [
+        'nobody got through',
+        red('outage-within-budget'),
+        {
+          findings: [
+            red('one-owner', { kind: 'too-few-before', acknowledged: 0 }),
+            red('load-sufficient', { kind: 'too-few-before', acknowledged: 0 }),
+            red('promotion'),
+          ],
+        },
+        'even before the fault',
+      ],
+      [
+        'nothing promoted',
+        red('outage-within-budget'),
+        {
+          findings: [
+            red('one-owner', { kind: 'too-few-before', acknowledged: 0 }),
+            red('load-sufficient', { kind: 'too-few-before', acknowledged: 1 }),
+            red('promotion'),
+          ],
+        },
+        'Nothing was promoted',
+      ],
+      [
+        'promoted',
+        red('outage-within-budget'),
+        { findings: [red('one-owner'), { ...red('promotion'), verdict: 'pass' }] },
+        'took longer to recover than predicted',
+      ],
+      ['slow, without a fault', red('outage-within-budget'), { fault: null }, 'took longer'],
+      ['let in', red('auth-enforced'), {}, 'requirepass is missing'],
+      ['a check without signatures', red('load-sufficient'), {}, null],
     ],
-    [
-      'nothing promoted',
-      red('outage-within-budget'),
-      {
-        findings: [
-          red('one-owner', { kind: 'too-few-before', acknowledged: 0 }),
-          red('load-sufficient', { kind: 'too-few-before', acknowledged: 1 }),
-          red('promotion'),
-        ],
-      },
-      'Nothing was promoted',
-    ],
-    [
-      'promoted',
-      red('outage-within-budget'),
-      { findings: [red('one-owner'), { ...red('promotion'), verdict: 'pass' }] },
-      'took longer to recover than predicted',
-    ],
-    ['slow, without a fault', red('outage-within-budget'), { fault: null }, 'took longer'],
-    ['let in', red('auth-enforced'), {}, 'requirepass is missing'],
-    ['a check without signatures', red('load-sufficient'), {}, null],
-  ])('%s', (_, finding, change, words) => {
+  )('%s', (_, finding, change, words) => {
     const told = why(finding, change);
     if (words === null) expect(told).toBeNull();
     else expect(told).toContain(words);
@@ -706,7 +716,7 @@ describe('what a red means is told by its signature', () => {
   });
 
   test('the symptoms are what is wrong at the end of the span', () => {
-    const part = (...wrong: readonly Wrong[]) => ({
+    const part = (...wrong: readonly Violation[]) => ({
       fromUs: 0,
       toUs: 1,
       blind: false,
@@ -720,18 +730,18 @@ describe('what a red means is told by its signature', () => {
     const { fault: _, wrong: __, findings: ___, ...outcome } = symptoms({ wiped: true });
     const recovery = { parts: [part(), part(newNode)], baseUs: 0, greenUs: null };
     const fault = faultStory({ targets: [victim] });
-    expect(symptomsOf(fault, recovery, [], outcome)).toEqual({
+    expect(circumstancesOf(fault, recovery, [], outcome)).toEqual({
       fault,
       wrong: [newNode],
       findings: [],
       ...outcome,
     });
-    expect(symptomsOf(null, null, [], outcome).wrong).toEqual([]);
+    expect(circumstancesOf(null, null, [], outcome).wrong).toEqual([]);
   });
 });
 
 describe('a start that failed', () => {
-  test.each<[message: string, ...signs: readonly Sign[]]>([
+  test.each<[message: string, ...symptoms: readonly Symptom[]]>([
     ['the master of m has no replica in sync', { kind: 'no-replicas' }],
     ['the cluster has no replicas, so nothing can be promoted', { kind: 'no-replicas' }],
     ['redis-1 has its link to redis-0 down', { kind: 'no-replicas' }],
@@ -764,8 +774,8 @@ describe('a start that failed', () => {
     ],
     [`CLUSTER NODES line 1: cut off in '${idOf(0)} 10.0.0.1:6379@16379 myself,master'`],
     ['hm'],
-  ])('%s', (message, ...signs) => {
-    expect(toldSigns(message)).toEqual(signs);
+  ])('%s', (message, ...symptoms) => {
+    expect(symptomsInMessage(message)).toEqual(symptoms);
   });
 
   const container = (reason: string | null, exit: string | null, code = 1): ContainerState => ({
@@ -779,7 +789,7 @@ describe('a start that failed', () => {
     message: null,
     lastExit: exit === null ? null : { reason: exit, exitCode: code },
   });
-  test.each<[ContainerState, Sign]>([
+  test.each<[ContainerState, Symptom]>([
     [container('CrashLoopBackOff', 'Completed', 0), crash('ended')],
     [container(null, 'Completed', 0), crash('failed')],
     [container('CrashLoopBackOff', 'OOMKilled', 137), crash('memory')],
@@ -788,15 +798,15 @@ describe('a start that failed', () => {
     [container('CrashLoopBackOff', 'Error', 143), crash('stopped')],
     [container('CrashLoopBackOff', 'Error', 1), crash('failed')],
     [container('CreateContainerError', null), crash('failed')],
-  ])('a container that ends: %o', (state, sign) => {
-    expect(crashSign(state)).toEqual(sign);
+  ])('a container that ends: %o', (state, symptom) => {
+    expect(crashSymptom(state)).toEqual(symptom);
   });
 
   test('a pod that is not ready tells a crash by its reason, and else none', () => {
-    expect(unreadySigns('OOMKilled')).toEqual([crash('memory')]);
-    expect(unreadySigns('CrashLoopBackOff')).toEqual([crash('failed')]);
-    expect(unreadySigns('ContainersNotReady')).toEqual([]);
-    expect(unreadySigns(null)).toEqual([]);
+    expect(unreadySymptoms('OOMKilled')).toEqual([crash('memory')]);
+    expect(unreadySymptoms('CrashLoopBackOff')).toEqual([crash('failed')]);
+    expect(unreadySymptoms('ContainersNotReady')).toEqual([]);
+    expect(unreadySymptoms(null)).toEqual([]);
   });
 });
 
@@ -818,7 +828,7 @@ test('nobody takes over where the replicas are told not to, and that is said', (
 
 test('a script with CRLF line ends is the cause of the crash that it makes', () => {
   const crash = 'pod redis-0: redis crashed: Error, exit code 127, 2 restarts';
-  const whyOf = (message: string) => why(red('topology-formed', ...toldSigns(message)));
+  const whyOf = (message: string) => why(red('topology-formed', ...symptomsInMessage(message)));
   expect(whyOf(`${crash}; start.sh in ConfigMap redis has CRLF line ends`)).toMatch(
     /^start\.sh in ConfigMap redis has CRLF line ends.*Save it with LF/,
   );

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { landedFinding } from '../../../../src/checker/guards/landed.ts';
-import { type FaultStory, worldAt } from '../../../../src/checker/run-story.ts';
+import { type IndexedFault, worldAt } from '../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { ServerView } from '../../../../src/model/view.ts';
 import { podState, type ViewChange, viewEvent } from '../script-cluster.ts';
@@ -12,7 +12,7 @@ const now = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
 const saying = (change?: ViewChange) => worldAt([at(0, viewEvent(0, 0, now, change))], 0);
 const held = { held: true, releaseUs: 14e6, releasedUs: 14.1e6 };
 
-const judged = (change: Partial<FaultStory> = {}, events: readonly RunEvent[] = []) => {
+const judged = (change: Partial<IndexedFault> = {}, events: readonly RunEvent[] = []) => {
   const { id, evidence, ...said } = landedFinding(
     storyOf(events),
     faultStory({ before: saying(), ...change }),

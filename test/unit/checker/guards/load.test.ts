@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { loadCounts } from '../../../../src/checker/availability/load-counts.ts';
 import { loadFinding, loadNeeds } from '../../../../src/checker/guards/load.ts';
-import type { FaultStory } from '../../../../src/checker/run-story.ts';
+import type { IndexedFault } from '../../../../src/checker/run-index.ts';
 import type { Recovery } from '../../../../src/checker/structure/convergence.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import { plan, victim } from '../script-plan.ts';
@@ -20,10 +20,10 @@ const greenAt20: Recovery = { parts: [], baseUs: 10e6, greenUs: 20e6 };
 const never: Recovery = { ...greenAt20, greenUs: null };
 const fault = faultStory({ endUs: 60e6 });
 
-const story = (some = operations, ...more: RunEvent[]) =>
+const run = (some = operations, ...more: RunEvent[]) =>
   storyOf([...slots, drain, ...more], some, (p) => ({ ...p, load: { ...p.load, rate: 20 } }));
-const counts = (some = operations, change: Partial<FaultStory> = {}, recovery = greenAt20) =>
-  loadCounts(story(some), { ...fault, ...change }, recovery);
+const counts = (some = operations, change: Partial<IndexedFault> = {}, recovery = greenAt20) =>
+  loadCounts(run(some), { ...fault, ...change }, recovery);
 
 describe('the load around a fault is counted', () => {
   test('before: what was acknowledged until the deed began', () => {
@@ -85,8 +85,8 @@ describe('load-sufficient', () => {
     some = operations,
     events: readonly RunEvent[] = [sample()],
     recovery = greenAt20,
-    change: Partial<FaultStory> = {},
-  ) => loadFinding(story(some, ...events), { ...fault, ...change }, recovery);
+    change: Partial<IndexedFault> = {},
+  ) => loadFinding(run(some, ...events), { ...fault, ...change }, recovery);
   const first = (key: string, count: number) => {
     const kept = operations.filter((op) => op.key === key && op.startUs < 10e6).slice(0, count);
     return operations.filter((op) => op.key !== key || op.startUs >= 10e6 || kept.includes(op));
@@ -254,7 +254,7 @@ describe('load-sufficient', () => {
 test('a green run says which apps of the manifests got no load', () => {
   const judged = (untried: readonly string[]) => {
     const app = at(0, { kind: 'app', own: true, service: 'hit-counter-lb', untried });
-    return loadFinding(story(operations, app, sample()), fault, greenAt20);
+    return loadFinding(run(operations, app, sample()), fault, greenAt20);
   };
   expect(judged(['web']).note ?? '').toContain('--service web tries it');
   expect(judged([]).note).toBeUndefined();

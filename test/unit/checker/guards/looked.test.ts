@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { asFarAsLooked } from '../../../../src/checker/guards/population.ts';
-import type { RunStory } from '../../../../src/checker/run-story.ts';
+import { requireCoverage } from '../../../../src/checker/guards/require-coverage.ts';
+import type { RunIndex } from '../../../../src/checker/run-index.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
 import type { CheckId, Finding } from '../../../../src/model/finding.ts';
 import { at, faultStory, initial, request, storyOf } from '../small-story.ts';
@@ -18,13 +18,13 @@ const begun = initial('hits', 100);
 const looked = (
   id: CheckId,
   bodies: readonly EventBody[],
-  change: Partial<RunStory> = {},
+  change: Partial<RunIndex> = {},
   finding: Partial<Finding> = {},
 ) => {
   const green: Finding = { id, verdict: 'pass', expected: '', observed: 'green', evidence: [] };
   const events = bodies.map((body) => at(0, body));
-  const story = { ...storyOf(events, [request()]), ...change };
-  return asFarAsLooked(story, { ...green, ...finding }).observed;
+  const run = { ...storyOf(events, [request()]), ...change };
+  return requireCoverage(run, { ...green, ...finding }).observed;
 };
 
 test('of a counter: its first value, its last and, of our own app, its ledger', () => {
@@ -56,10 +56,10 @@ test('of the owners: a canary, and the pods that there are at the end', () => {
   expect(looked('one-owner', [canary])).toBe('green');
   const pods = [{ fromUs: 0, toUs: 9 }];
   const proof = { servers: new Map(), pods, observer: [] };
-  expect(looked('one-owner', [canary], { proof, endUs: 5 })).toBe(
+  expect(looked('one-owner', [canary], { coverage: proof, endUs: 5 })).toBe(
     'nobody looked at the pods at the end',
   );
-  expect(looked('one-owner', [canary], { proof, endUs: 9 })).toBe('green');
+  expect(looked('one-owner', [canary], { coverage: proof, endUs: 9 })).toBe('green');
 });
 
 test('of a fault: its targets, unless it does nothing', () => {
@@ -73,7 +73,9 @@ test('of a fault: its targets, unless it does nothing', () => {
 
 test('nothing is green on an incomplete record, and what is not green stays as it is', () => {
   const incomplete = 'events are missing';
-  expect(looked('promotion', [], { incomplete })).toBe(incomplete);
-  expect(looked('promotion', [], { incomplete }, { verdict: 'fail' })).toBe('green');
+  expect(looked('promotion', [], { eventsIncomplete: incomplete })).toBe(incomplete);
+  expect(looked('promotion', [], { eventsIncomplete: incomplete }, { verdict: 'fail' })).toBe(
+    'green',
+  );
   expect(looked('one-owner', [], {}, { verdict: 'fail' })).toBe('green');
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
-import { proofOf, spanAt, spansWithin } from '../../../../src/checker/guards/proof.ts';
+import { coverageOf, spanAt, spansWithin } from '../../../../src/checker/guards/coverage.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { PodState } from '../../../../src/model/pod.ts';
 import { check, judge, red } from '../judging.ts';
@@ -25,14 +25,14 @@ const listed = (ms: number, pods: Record<string, number>): RunEvent =>
 const ms = (spans: readonly { fromUs: number; toUs: number }[] | undefined) =>
   spans?.map(({ fromUs, toUs }) => [fromUs / 1000, toUs / 1000]);
 const server = (endMs: number, ...events: RunEvent[]) =>
-  ms(proofOf(events, endMs * 1000)?.servers.get('uid-1'));
-const pods = (endMs: number, ...events: RunEvent[]) => ms(proofOf(events, endMs * 1000)?.pods);
+  ms(coverageOf(events, endMs * 1000)?.servers.get('uid-1'));
+const pods = (endMs: number, ...events: RunEvent[]) => ms(coverageOf(events, endMs * 1000)?.pods);
 
 test('each of the lines that prove a look shows that this version keeps such lines', () => {
   const { turn: _, ...old } = { turn: 1, ...view(1000, 1) };
-  expect(proofOf([old as RunEvent], 9e6)).toBeNull();
+  expect(coverageOf([old as RunEvent], 9e6)).toBeNull();
   for (const line of [view(1000, 1), looks(1000, 1), listed(1000, {})]) {
-    expect(proofOf([old as RunEvent, line], 9e6)).not.toBeNull();
+    expect(coverageOf([old as RunEvent, line], 9e6)).not.toBeNull();
   }
 });
 
@@ -97,7 +97,7 @@ describe('a server', () => {
     const sentinel = { ...one, view: { ...one.view, uid: 'uid-1/sentinel' } };
     const gone = at(2000, { kind: 'pod-gone', name: 'redis-1', uid: 'uid-1', turn: 2 });
     const of = (...events: RunEvent[]) =>
-      ms(proofOf(events, 9_000_000)?.servers.get('uid-1/sentinel'));
+      ms(coverageOf(events, 9_000_000)?.servers.get('uid-1/sentinel'));
     expect(of(sentinel, gone)).toEqual([]);
     expect(of(sentinel)).toEqual([[1000, 9000.001]]);
   });
@@ -119,7 +119,7 @@ describe('the observer', () => {
       looks: agoMs.map((ago, index) => ({ uid: `uid-${index}`, turn: 1, agoUs: ago * 1000 })),
     });
   const silent = (endMs: number, ...events: readonly RunEvent[]) =>
-    ms(proofOf(events, endMs * 1000)?.observer);
+    ms(coverageOf(events, endMs * 1000)?.observer);
   test('looks at one of several within 2.5 s', () => {
     expect(silent(6000, told(1000, 0, 0), told(3500, 0, 0))).toEqual([]);
     expect(silent(6000, told(1000, 0, 0), told(3501, 0, 0))).toEqual([[1000, 3501]]);
@@ -138,7 +138,7 @@ describe('the observer', () => {
 });
 
 test('nobody has to look while every pod is on its way out and no new one was seen', () => {
-  const observer = (...events: RunEvent[]) => ms(proofOf(events, 9_000_000)?.observer);
+  const observer = (...events: RunEvent[]) => ms(coverageOf(events, 9_000_000)?.observer);
   const leaving = at(2500, {
     ...{ kind: 'pod', part: 'redis', turn: 2 },
     pod: { ...podState(1, ''), uid: 'uid-1', terminating: true },
@@ -169,7 +169,7 @@ test('nobody has to look while every pod is on its way out and no new one was se
   expect(observer(...seen.toSpliced(3, 0, gone, starting, answering, ready))).toEqual(gap);
   // somebody looked for longer than had to
   const longer = [pod(0, 1), view(1000, 1), leaving, looks(4000, 1), pod(5000, 1, 'uid-2')];
-  const late = proofOf([...longer, at(10_100, next)], 10.1e6);
+  const late = coverageOf([...longer, at(10_100, next)], 10.1e6);
   expect(ms(late?.observer)).toEqual([[4000, 10_100]]);
 });
 

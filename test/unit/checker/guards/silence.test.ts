@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { clockSteps } from '../../../../src/checker/guards/clock-steps.ts';
-import { proofOf } from '../../../../src/checker/guards/proof.ts';
+import { coverageOf } from '../../../../src/checker/guards/coverage.ts';
 import { observerGuards, silences } from '../../../../src/checker/guards/silence.ts';
 import type { Span } from '../../../../src/model/duration.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
@@ -21,8 +21,8 @@ describe('load from 5 s, faults at 10 s and 30 s, the drain at 50 s', () => {
   ];
   const unmet = (events: readonly RunEvent[], observer: readonly Span[] = []) => {
     const proof = { servers: new Map(), pods: [], observer };
-    const story = { ...storyOf([]), events: [...phases, ...events], faults, proof };
-    return faults.map((fault) => observerGuards(story, fault));
+    const run = { ...storyOf([]), events: [...phases, ...events], faults, proof };
+    return faults.map((fault) => observerGuards(run, fault));
   };
   const doubted = (...events: RunEvent[]) =>
     unmet(events).flatMap((lines, index) => lines.map(() => faults[index]?.id));
@@ -77,7 +77,7 @@ describe('a silence', () => {
 
 test('a server that went away must be looked for until its pod is gone', () => {
   const seen = at(1000, { kind: 'view', view: serverView(0, null), turn: 1 });
-  const unseen = (event: RunEvent) => proofOf([seen, event], 9e6)?.servers.get('uid-0');
+  const unseen = (event: RunEvent) => coverageOf([seen, event], 9e6)?.servers.get('uid-0');
   expect(unseen(at(2000, { kind: 'target-gone', pod: 'redis-0', uid: 'uid-0' }))).toHaveLength(1);
   expect(unseen(at(2000, { kind: 'pod-gone', name: 'redis-0', uid: 'uid-0' }))).toEqual([]);
 });

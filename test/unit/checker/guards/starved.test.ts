@@ -88,7 +88,7 @@ describe('a machine that stood still', () => {
 });
 
 describe('before the fault', () => {
-  const story = (
+  const run = (
     bodies: readonly [number, EventBody][],
     starving: boolean | ((second: number) => boolean),
   ) => {
@@ -122,12 +122,12 @@ describe('before the fault', () => {
     ['a refusal', '--cluster create exited 1: [ERR] Node is not empty', 'fail'],
     ['too few pods', '4 Redis pods: a cluster needs at least 3 masters', 'fail'],
   ])('%s', (_, message, verdict) => {
-    expect(check(story([broken(message)], true), 'topology-formed').verdict).toBe(verdict);
-    expect(check(story([broken(message)], false), 'topology-formed').verdict).toBe('fail');
+    expect(check(run([broken(message)], true), 'topology-formed').verdict).toBe(verdict);
+    expect(check(run([broken(message)], false), 'topology-formed').verdict).toBe('fail');
   });
   test('a standstill is told as a part of the whole start, not of one wait in it', () => {
     const waited = broken('waited 90000 ms for 6 Redis pods to be ready; last seen: 5 of 6');
-    expect(check(story([waited], true), 'topology-formed').observed).toMatch(
+    expect(check(run([waited], true), 'topology-formed').observed).toMatch(
       /last seen: 5 of 6; .* stood still for \S+ of the \S+ since the set-up was deployed; give/,
     );
   });
@@ -138,7 +138,7 @@ describe('before the fault', () => {
     );
     const found = (fromS: number) =>
       check(
-        story([phase, waited], (second) => second >= fromS),
+        run([phase, waited], (second) => second >= fromS),
         'topology-formed',
       );
     expect(found(75).observed).toMatch(
@@ -169,7 +169,7 @@ describe('before the fault', () => {
       `pod redis-0: redis crashed: ${reason}, exit code ${exitCode}, 3 restarts`,
     );
     const found = (starving: boolean) =>
-      check(story([crashing, message], starving), 'topology-formed').verdict;
+      check(run([crashing, message], starving), 'topology-formed').verdict;
     expect(found(true)).toBe(verdict);
     expect(found(false)).toBe('fail');
   });

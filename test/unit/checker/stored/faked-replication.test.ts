@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
 import { phaseUs } from '../../../../src/checker/phases.ts';
-import { ofKind } from '../../../../src/checker/run-story.ts';
+import { ofKind } from '../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { CheckId } from '../../../../src/model/finding.ts';
 import type { SentinelMaster } from '../../../../src/model/view.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { answerable } from '../../../../src/checker/answerable.ts';
 import { withEarlierDamage } from '../../../../src/checker/earlier-damage.ts';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
+import { responsibleFault } from '../../../../src/checker/responsible-fault.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';
 import type { CheckId, Finding } from '../../../../src/model/finding.ts';
@@ -57,13 +57,13 @@ test('what nobody could count after the last is not known of the first either', 
     findings: [],
   });
   const both = [account('f1', 'master-delete'), account('f2', 'all-delete')];
-  const answers = answerable(storyOf([]), both, []);
+  const answers = responsibleFault(storyOf([]), both, []);
   const of = (id: CheckId, more: Partial<Finding> = {}) =>
     answers({ ...red(id, undefined, more), verdict: 'inconclusive' })?.fault.id;
   expect(of('counter-continuity')).toBe('f1');
   expect(of('one-owner')).toBe('f2');
   expect(of('promotion', { faultId: 'f1' })).toBe('f1');
-  expect(answerable(storyOf([]), [], [])(red('data-kept'))).toBeUndefined();
+  expect(responsibleFault(storyOf([]), [], [])(red('data-kept'))).toBeUndefined();
 });
 
 test('what one has broken for good says nothing about the next', () => {

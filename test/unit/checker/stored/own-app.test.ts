@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
-import type { Evidence } from '../../../../src/checker/run-story.ts';
+import type { Evidence } from '../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import { type RunName, storedRun } from './stored-run.ts';

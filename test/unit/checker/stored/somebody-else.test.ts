@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { takeovers } from '../../../../src/checker/availability/takeovers.ts';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
-import { tellStory } from '../../../../src/checker/tell-story.ts';
+import { indexEvidence } from '../../../../src/checker/index-evidence.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import { evidenceOf, type RunName, type StoredRun, storedRun } from './stored-run.ts';
@@ -11,12 +11,12 @@ import { evidenceOf, type RunName, type StoredRun, storedRun } from './stored-ru
  * because the machine stood still is no fault of the set-up. Method: a real run of both, and real green ones in
  * which a key is emptied, as FLUSHALL would, while its server runs.
  */
-const red = (events: readonly RunEvent[], run: StoredRun) =>
-  evaluate({ ...evidenceOf(run), events }).findings.filter(({ verdict }) => verdict === 'fail');
+const red = (events: readonly RunEvent[], stored: StoredRun) =>
+  evaluate({ ...evidenceOf(stored), events }).findings.filter(({ verdict }) => verdict === 'fail');
 
 test('a failover that no fault accounts for is one of a master that ran, not of a victim that comes back', () => {
   const replaced = (name: RunName) =>
-    takeovers(tellStory(evidenceOf(storedRun(name)))).map(({ pod, fromUs }) => [
+    takeovers(indexEvidence(evidenceOf(storedRun(name)))).map(({ pod, fromUs }) => [
       pod,
       Math.trunc(fromUs / 1e6),
     ]);
@@ -28,9 +28,9 @@ test('a failover that no fault accounts for is one of a master that ran, not of 
 });
 
 test('it began when its own successor took over, also where the old master says so first', () => {
-  const run = storedRun('cluster');
-  const story = tellStory(evidenceOf(run));
-  const [first, other] = run.events.flatMap((event) =>
+  const stored = storedRun('cluster');
+  const run = indexEvidence(evidenceOf(stored));
+  const [first, other] = stored.events.flatMap((event) =>
     event.kind === 'view' && event.view.server && event.atUs > 22e6 ? [event] : [],
   );
   if (!first || !other) throw new Error('the fixture has no such views');
@@ -52,14 +52,14 @@ test('it began when its own successor took over, also where the old master says 
     says(other, 10e6, null), // of another shard
     says(first, 50e6, 'y'),
   ];
-  expect(takeovers({ ...story, events, faults: [] })).toMatchObject([{ fromUs: 50e6, toUs: 50e6 }]);
+  expect(takeovers({ ...run, events, faults: [] })).toMatchObject([{ fromUs: 50e6, toUs: 50e6 }]);
   const own = [...events.slice(0, 3), says(first, 50e6, other.view.server?.myId ?? '')];
-  expect(takeovers({ ...story, events: own, faults: [] })).toMatchObject([{ fromUs: 10e6 }]);
+  expect(takeovers({ ...run, events: own, faults: [] })).toMatchObject([{ fromUs: 10e6 }]);
 });
 
 test('a failover that a standstill brought about loses writes, and decides nothing', () => {
-  const run = storedRun('starved-sentinel');
-  const { verdict, findings } = evaluate(evidenceOf(run));
+  const stored = storedRun('starved-sentinel');
+  const { verdict, findings } = evaluate(evidenceOf(stored));
   expect(findings.filter((finding) => finding.verdict === 'fail')).toEqual([]);
   expect(verdict).toBe('inconclusive');
   expect(findings.find(({ id }) => id === 'counter-continuity')?.observed).toMatch(
@@ -68,15 +68,15 @@ test('a failover that a standstill brought about loses writes, and decides nothi
 });
 
 test('the same on a machine that never stood still is red, and the other failover is named', () => {
-  const run = storedRun('starved-sentinel');
-  const calm = run.events.map((event): RunEvent => {
+  const stored = storedRun('starved-sentinel');
+  const calm = stored.events.map((event): RunEvent => {
     if (event.kind === 'generator') return { ...event, maxLagUs: 0 };
     if (event.kind === 'looks') return { ...event, runDelay: 0 };
     return event.kind === 'host'
       ? { ...event, cpuPressure: 0, steal: 0, loopLagMs: 0, runDelay: 0 }
       : event;
   });
-  const lost = red(calm, run).find(({ id }) => id === 'counter-continuity');
+  const lost = red(calm, stored).find(({ id }) => id === 'counter-continuity');
   expect(lost?.why).toContain('a second failover that the fault does not explain');
   expect(lost?.evidence.join('\n')).toContain('redis-2, which the fault did not aim at');
 });
@@ -112,9 +112,9 @@ test.each<[RunName, number]>([
   ['sentinel', 54e6],
   ['standalone', 30e6],
 ])('%s: a key that is emptied while its server runs is somebody else’s doing', (name, atUs) => {
-  const run = storedRun(name);
-  const { events, operations } = emptied(run, 'hits', atUs);
-  const { findings } = evaluate({ ...evidenceOf(run), events, operations });
+  const stored = storedRun(name);
+  const { events, operations } = emptied(stored, 'hits', atUs);
+  const { findings } = evaluate({ ...evidenceOf(stored), events, operations });
   const lost = findings.find(({ id }) => id === 'counter-continuity');
   expect(lost?.verdict).toBe('fail');
   expect(lost?.observed).toContain('had kept running');
@@ -122,32 +122,32 @@ test.each<[RunName, number]>([
 });
 
 test('nobody forgot where the higher number came from another process, as of one that is still ending', () => {
-  const run = storedRun('standalone');
-  const { events, operations } = emptied(run, 'hits', 30e6);
+  const stored = storedRun('standalone');
+  const { events, operations } = emptied(stored, 'hits', 30e6);
   const ofTwo = operations.map((operation) =>
     operation.startUs < 30e6 ? { ...operation, node: 'another@10.0.0.1:6379' } : operation,
   );
-  const { findings } = evaluate({ ...evidenceOf(run), events, operations: ofTwo });
+  const { findings } = evaluate({ ...evidenceOf(stored), events, operations: ofTwo });
   const lost = findings.find(({ id }) => id === 'counter-continuity');
   expect(lost?.verdict).toBe('fail');
   expect(lost?.observed).not.toContain('had kept running');
 });
 
 test('increments of somebody else are no loss and no broken counter', () => {
-  const run = storedRun('standalone');
+  const stored = storedRun('standalone');
   const more = <T extends { readonly value: string | number | null }>(read: T, by: number): T => ({
     ...read,
     value: typeof read.value === 'string' ? `${Number(read.value) + by}` : (read.value ?? 0) + by,
   });
   const judged = (by: number) =>
     evaluate({
-      ...evidenceOf(run),
-      operations: run.operations.map((operation) =>
+      ...evidenceOf(stored),
+      operations: stored.operations.map((operation) =>
         operation.key === 'hits' && operation.outcome === 'ok' && operation.startUs > 30e6
           ? more(operation, by)
           : operation,
       ),
-      events: run.events.map((event): RunEvent => {
+      events: stored.events.map((event): RunEvent => {
         if (!('key' in event) || event.key !== 'hits' || !('stage' in event)) return event;
         if (event.stage !== 'after') return event;
         return event.kind === 'canary'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type RunStory, worldAt } from '../../../../src/checker/run-story.ts';
+import { type RunIndex, worldAt } from '../../../../src/checker/run-index.ts';
 import { missingRefusals } from '../../../../src/checker/structure/auth.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { sentinelView } from '../../topology/replication-world.ts';
@@ -19,7 +19,7 @@ test.each([
 describe('after a fault, a pod with a server and a Sentinel', () => {
   const shipped = { ...plan, setup: { ...plan.setup, sentinelAuth: null } };
   const after = worldAt([podAt(0, 0), viewAt(0, sentinelView(0, 0))], 0);
-  const missing = (topologyName: RunStory['topologyName'], uid: string) => {
+  const missing = (topologyName: RunIndex['topologyName'], uid: string) => {
     const refusal: RunEvent = {
       atUs: 0,
       kind: 'refusal',

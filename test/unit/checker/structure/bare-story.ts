@@ -1,13 +1,13 @@
-import type { Proof } from '../../../../src/checker/guards/proof.ts';
-import { type EventOf, inOrder, type RunStory } from '../../../../src/checker/run-story.ts';
-import type { PhaseName } from '../../../../src/model/event/course.ts';
+import type { Coverage } from '../../../../src/checker/guards/coverage.ts';
+import { type EventOf, inOrder, type RunIndex } from '../../../../src/checker/run-index.ts';
+import type { PhaseName } from '../../../../src/model/event/lifecycle.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Finding } from '../../../../src/model/finding.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import type { ContainerState } from '../../../../src/model/pod.ts';
 import type { NodeView } from '../../../../src/model/view.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
-import type { Violation } from '../../../../src/topology/state.ts';
+import type { CheckViolation } from '../../../../src/topology/state.ts';
 import type { Topology } from '../../../../src/topology/topology.ts';
 import { podOf } from '../../topology/replication-world.ts';
 import { plan } from '../script-plan.ts';
@@ -20,18 +20,18 @@ import { storyOf } from '../small-story.ts';
 export const us = (seconds: number) => Math.round(seconds * 1e6);
 export const span = (from: number, to: number) => ({ fromUs: us(from), toUs: us(to) });
 export const stillFrom = (from: number, to: number) => ({
-  standstills: [{ ...span(from, to), share: 1 }],
+  stalls: [{ ...span(from, to), share: 1 }],
 });
 
-const looked: Proof = { servers: new Map(), pods: [], observer: [] };
+const looked: Coverage = { servers: new Map(), pods: [], observer: [] };
 export const unlistedFrom = (from: number, to: number) => ({
-  proof: { ...looked, pods: [span(from, to)] },
+  coverage: { ...looked, pods: [span(from, to)] },
 });
 export const gapAt = (uid: string, from: number, to: number) => ({
-  proof: { ...looked, servers: new Map([[uid, [span(from, to)]]]) },
+  coverage: { ...looked, servers: new Map([[uid, [span(from, to)]]]) },
 });
 
-const violation = (code: Violation['code']): Violation => ({
+const violation = (code: CheckViolation['code']): CheckViolation => ({
   check: 'topology-converged',
   code,
   pod: null,
@@ -45,7 +45,7 @@ export const wrongs = {
   unready: violation('NRDY'),
   slots: { ...violation('SL'), check: 'slots-covered' },
   tilt: { ...violation('AGREE'), wrong: { kind: 'tilt', sentinel: 'redis-0' } },
-} satisfies Record<string, Violation>;
+} satisfies Record<string, CheckViolation>;
 
 /** From then on `toldTopology` finds these wrong, and nothing else. */
 export const wrongFrom = (
@@ -56,8 +56,8 @@ export const wrongFrom = (
 export const toldTopology: Topology = {
   ...sentinelTopology,
   checks: [{ id: 'topology-converged', expected: 'whole', evidence: () => [] }],
-  standing: ['topology-converged'],
-  lacking: () => [],
+  assertOnlyChecks: ['topology-converged'],
+  unmetPreconditions: () => [],
   expect: () => ({
     ids: new Map(),
     nodeCount: 2,
@@ -70,7 +70,7 @@ export const toldTopology: Topology = {
 };
 
 /** It ends at 100 s. Green must begin within 30 s and last for 10 s; the node timeout is 5 s. */
-export function bareStory(events: readonly RunEvent[], change: Partial<RunStory> = {}): RunStory {
+export function bareStory(events: readonly RunEvent[], change: Partial<RunIndex> = {}): RunIndex {
   const empty = storyOf([]);
   return {
     ...empty,
@@ -78,7 +78,7 @@ export function bareStory(events: readonly RunEvent[], change: Partial<RunStory>
     topology: toldTopology,
     timing: { ...empty.timing, recoveryMs: 30_000, stableMs: 10_000, silenceMs: 5000 },
     endUs: us(100),
-    proof: looked,
+    coverage: looked,
     ...change,
   };
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { EventOf, RunStory } from '../../../../src/checker/run-story.ts';
+import type { EventOf, RunIndex } from '../../../../src/checker/run-index.ts';
 import { withPlainClients } from '../../../../src/checker/structure/plain-clients.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Finding } from '../../../../src/model/finding.ts';
@@ -38,7 +38,7 @@ const answers = (
 const judged = (
   events: readonly RunEvent[],
   findings: readonly Finding[] = [],
-  change: Partial<RunStory> = {},
+  change: Partial<RunIndex> = {},
 ) =>
   withPlainClients(
     bareStory([...takeover, ...events], { topology, ...change }),
@@ -121,9 +121,9 @@ test('refusals of the replaced master are noted from three on', () => {
 });
 
 describe('an address that leads to the new master late', () => {
-  const note = (seconds: number, change: Partial<RunStory> = {}) =>
+  const note = (seconds: number, change: Partial<RunIndex> = {}) =>
     judged([led, answers(11, 0), answers(seconds, 1), answers(50, 1)], [], change)?.note;
-  test('is noted after more than 5 s without standstills', () => {
+  test('is noted after more than 5 s without stalls', () => {
     expect(note(20)).toBeUndefined();
     expect(note(21)).toContain('proxy led to redis-1 only 6.0s after');
     expect(note(21, stillFrom(16, 18))).toBeUndefined();
@@ -134,17 +134,19 @@ describe('an address that leads to the new master late', () => {
     );
   });
   test('is not one whose master stayed', () => {
-    const story = bareStory([led, answers(50, 0)], { topology });
-    const [finding] = withPlainClients(story, { ...fault, after: fault.before }, us(30), []);
+    const run = bareStory([led, answers(50, 0)], { topology });
+    const [finding] = withPlainClients(run, { ...fault, after: fault.before }, us(30), []);
     expect([finding?.verdict, finding?.note]).toEqual(['pass', undefined]);
   });
 });
 
-test('only a failure has signs', () => {
-  expect(judged([...well, answers(60, 2)])?.signs).toEqual([{ kind: 'led-astray', stays: false }]);
-  expect(judged(well)?.signs).toBeUndefined();
+test('only a failure has symptoms', () => {
+  expect(judged([...well, answers(60, 2)])?.symptoms).toEqual([
+    { kind: 'led-astray', stays: false },
+  ]);
+  expect(judged(well)?.symptoms).toBeUndefined();
   expect(
-    judged([led], [{ ...greenFinding, id: 'endpoint-follows-master' }])?.signs,
+    judged([led], [{ ...greenFinding, id: 'endpoint-follows-master' }])?.symptoms,
   ).toBeUndefined();
 });
 

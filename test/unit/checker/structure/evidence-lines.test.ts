@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { type RunStory, worldAt } from '../../../../src/checker/run-story.ts';
+import { indexEvidence } from '../../../../src/checker/index-evidence.ts';
+import { type RunIndex, worldAt } from '../../../../src/checker/run-index.ts';
+import { assertOnlyFindings } from '../../../../src/checker/structure/assert-only.ts';
 import { authFinding } from '../../../../src/checker/structure/auth.ts';
-import { standingFindings } from '../../../../src/checker/structure/standing.ts';
-import { tellStory } from '../../../../src/checker/tell-story.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import type { TopologyName } from '../../../../src/model/plan.ts';
 import { expectationOf } from '../../../../src/topology/cluster/expectation.ts';
@@ -83,11 +83,11 @@ describe('a set-up that is only looked at', () => {
   const end = (ms: number) => at(ms, { kind: 'note', text: 'end' });
   const wrong: ViewChange = (_pod, _ms, server) => ({ ...server, clusterState: 'fail' });
   const covered = (...events: RunEvent[]) => {
-    const story = storyOf([...set(1000), ...events].sort((a, b) => a.atUs - b.atUs));
-    return standingFindings(story).find(({ id }) => id === 'slots-covered');
+    const run = storyOf([...set(1000), ...events].sort((a, b) => a.atUs - b.atUs));
+    return assertOnlyFindings(run).find(({ id }) => id === 'slots-covered');
   };
   test('has four checks, each with its evidence', () => {
-    const findings = standingFindings(
+    const findings = assertOnlyFindings(
       storyOf([...set(1000), phase(2000, 'window', 'begin'), end(60_000)]),
     );
     expect(findings.map(({ id, verdict }) => [id, verdict])).toEqual([
@@ -145,8 +145,8 @@ describe('auth-enforced', () => {
       ...change,
     });
   const judged = (events: readonly RunEvent[], topology: TopologyName = 'cluster') => {
-    const story: RunStory = tellStory({ plan, topology, events, operations: [] });
-    return authFinding(story);
+    const run: RunIndex = indexEvidence({ plan, topology, events, operations: [] });
+    return authFinding(run);
   };
   test('is asked for where somebody tried, or the topology has a password', () => {
     expect(judged([])).toBeNull();

@@ -3,7 +3,7 @@ import { formedFinding } from '../../../../src/checker/structure/formed.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';
 import type { PodState } from '../../../../src/model/pod.ts';
-import type { Wrong } from '../../../../src/model/wrong.ts';
+import type { Violation } from '../../../../src/model/violation.ts';
 import { podState, type ViewChange, viewEvent } from '../script-cluster.ts';
 import { ipOf } from '../script-plan.ts';
 import { at, storyOf } from '../small-story.ts';
@@ -78,17 +78,17 @@ describe('topology-formed', () => {
     if (!first) throw new Error('a pod has a container');
     const ended = { ...first, ready: false, state: 'terminated' as const, reason: 'OOMKilled' };
     const memory = beforeFault(pod(12_000, 0, { ready: false, containers: [ended] }));
-    expect(memory?.signs).toEqual([
+    expect(memory?.symptoms).toEqual([
       { kind: 'pod-not-ready', pod: 'redis-0', phase: 'Running', reason: 'OOMKilled' },
       { kind: 'crash-loop', how: 'memory' },
     ]);
     const looping = { ...ended, reason: 'CrashLoopBackOff', restarts: 3 };
     const crash = beforeFault(pod(12_000, 0, { ready: false, containers: [looping] }));
-    expect(crash?.signs).toEqual([{ kind: 'crash-loop', how: 'failed' }]);
+    expect(crash?.symptoms).toEqual([{ kind: 'crash-loop', how: 'failed' }]);
     const link = beforeFault(view(12_000, 3, down));
-    expect(link?.signs?.map(({ kind }) => kind)).toEqual(['link-down']);
-    expect(beforeFault()?.signs).toBeUndefined();
-    expect(beforeFault(formed(4000, false))?.signs).toEqual([{ kind: 'unformed' }]);
+    expect(link?.symptoms?.map(({ kind }) => kind)).toEqual(['link-down']);
+    expect(beforeFault()?.symptoms).toBeUndefined();
+    expect(beforeFault(formed(4000, false))?.symptoms).toEqual([{ kind: 'unformed' }]);
   });
   test('without a fault it speaks of the end', () => {
     expect(judged([...set, at(12_000, { kind: 'note', text: '' })], 'none')).toMatchObject({
@@ -173,11 +173,11 @@ describe('topology-formed', () => {
       for (const givenUp of [[broken(5000)], []]) {
         const finding = beforeFault(...givenUp, pod(6000, 0, crashing), refusal);
         expect(finding?.verdict).toBe('fail');
-        expect(finding?.signs?.some(({ kind }) => kind === 'bus-protected')).toBe(isProtected);
+        expect(finding?.symptoms?.some(({ kind }) => kind === 'bus-protected')).toBe(isProtected);
       }
     });
     test('servers that end while somebody joins them are the cause', () => {
-      expect(beforeFault(formed(4000, false), pod(6000, 0, crashing))?.signs).toEqual([
+      expect(beforeFault(formed(4000, false), pod(6000, 0, crashing))?.symptoms).toEqual([
         { kind: 'unformed' },
         { kind: 'crash-loop', how: 'failed' },
       ]);
@@ -192,7 +192,7 @@ describe('topology-formed', () => {
       expect(beforeFault(beside)?.verdict).toBe('pass');
     });
     test('its cause goes by what was wrong, whatever the words', () => {
-      const gaveUp = (...wrong: readonly Wrong[]) =>
+      const gaveUp = (...wrong: readonly Violation[]) =>
         beforeFault(at(5000, { kind: 'broken', message: 'gave it up', wrong }));
       const flagged = {
         kind: 'master-flags',
@@ -200,9 +200,9 @@ describe('topology-formed', () => {
         name: 'mymaster',
         flags: ['disconnected', 's_down'],
       } as const;
-      expect(gaveUp(flagged)?.signs).toEqual([flagged]);
-      expect(gaveUp(flagged, { kind: 'no-master' })?.signs).toEqual([flagged]);
-      expect(gaveUp()?.signs).toEqual([]);
+      expect(gaveUp(flagged)?.symptoms).toEqual([flagged]);
+      expect(gaveUp(flagged, { kind: 'no-master' })?.symptoms).toEqual([flagged]);
+      expect(gaveUp()?.symptoms).toEqual([]);
     });
     test('a crash is red by itself', () => {
       expect(beforeFault(pod(6000, 0, crashing), at(6000, log))).toMatchObject({

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { worldAt } from '../../../../src/checker/run-story.ts';
+import { worldAt } from '../../../../src/checker/run-index.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import { check, judge, red } from '../judging.ts';
 

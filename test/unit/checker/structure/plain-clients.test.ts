@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { FaultStory, RunStory } from '../../../../src/checker/run-story.ts';
+import type { IndexedFault, RunIndex } from '../../../../src/checker/run-index.ts';
 import { withPlainClients } from '../../../../src/checker/structure/plain-clients.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Finding } from '../../../../src/model/finding.ts';
@@ -58,7 +58,7 @@ function judged(
     fencedAfterMs = null,
     greenUs = 30 * s,
     findings = green,
-    standstills = [],
+    stalls = [],
     takenOverS = 15,
     more = [],
   }: {
@@ -67,7 +67,7 @@ function judged(
     readonly fencedAfterMs?: number | null;
     readonly greenUs?: number | null;
     readonly findings?: readonly Finding[];
-    readonly standstills?: RunStory['standstills'];
+    readonly stalls?: RunIndex['stalls'];
   } = {},
 ) {
   const snapshot = {
@@ -91,9 +91,9 @@ function judged(
     before: worldOf(0),
     after: worldOf(1),
     targets: [{ uid: 'uid-0' }],
-  } as unknown as FaultStory;
-  const story = { events, topology, standstills } as unknown as RunStory;
-  const result = withPlainClients(story, fault, greenUs, findings);
+  } as unknown as IndexedFault;
+  const run = { events, topology, stalls } as unknown as RunIndex;
+  const result = withPlainClients(run, fault, greenUs, findings);
   const of = (id: Finding['id']) => result.find((finding) => finding.id === id);
   return { endpoint: of('endpoint-follows-master'), single: of('single-master'), result };
 }
@@ -129,14 +129,14 @@ describe('new connections', () => {
     const { endpoint } = judged(split);
     expect(endpoint?.verdict).toBe('fail');
     expect(endpoint?.observed).toContain('redis-0 acknowledged writes for 9');
-    expect(endpoint?.signs).toEqual([{ kind: 'written-astray', stays: false }]);
+    expect(endpoint?.symptoms).toEqual([{ kind: 'written-astray', stays: false }]);
     // as long as a fence may let it, or as short as what was under way
     expect(judged(split, { fencedAfterMs: 10_000 }).endpoint?.verdict).toBe('pass');
     expect(judged([...well, { from: 16, to: 17, server: 0 }]).endpoint?.verdict).toBe('pass');
-    const standstills = [{ fromUs: 16 * s, toUs: 25 * s, share: 1 }];
-    expect(judged(split, { standstills }).endpoint?.verdict).toBe('inconclusive');
+    const stalls = [{ fromUs: 16 * s, toUs: 25 * s, share: 1 }];
+    expect(judged(split, { stalls }).endpoint?.verdict).toBe('inconclusive');
     const toTheEnd = [...well, { from: 16, to: 28, server: 0 } as const];
-    expect(judged(toTheEnd, { standstills }).endpoint?.verdict).toBe('fail');
+    expect(judged(toTheEnd, { stalls }).endpoint?.verdict).toBe('fail');
   });
   test('that it refuses lose nothing, but may get old data: a note', () => {
     const { endpoint } = judged([...well, { from: 16, to: 25, server: 0, error: 'NOREPLICAS' }]);
@@ -156,7 +156,7 @@ describe('new connections', () => {
   test('that end up at a replica after the recovery are red', () => {
     const { endpoint } = judged([...well, { from: 34, to: 50, server: 2, error: 'READONLY' }]);
     expect(endpoint?.observed).toMatch(/reached redis-2 \d+ times after the recovery \(READONLY\)/);
-    expect(endpoint?.signs).toEqual([{ kind: 'led-astray', stays: false }]);
+    expect(endpoint?.symptoms).toEqual([{ kind: 'led-astray', stays: false }]);
   });
   test('to whoever was the master until another took over late are right', () => {
     const late = [
@@ -181,8 +181,8 @@ describe('how many and how long', () => {
     error: error || null,
   });
   const enough = line(33.001, 1, 20);
-  const endpoint = (more: readonly RunEvent[], standstills: RunStory['standstills'] = []) =>
-    judged(until33, { more, standstills }).endpoint?.verdict;
+  const endpoint = (more: readonly RunEvent[], stalls: RunIndex['stalls'] = []) =>
+    judged(until33, { more, stalls }).endpoint?.verdict;
 
   test('twenty new connections, begun 3 s after the recovery, are enough', () => {
     expect(endpoint([enough])).toBe('pass');
@@ -200,9 +200,9 @@ describe('how many and how long', () => {
     expect([written(19, 5), written(19.001, 5)]).toEqual(['pass', 'fail']);
   });
   test('a machine that stood still excuses none in the last second before it was demoted', () => {
-    const standstills = [{ fromUs: 16 * s, toUs: 28 * s, share: 1 }];
+    const stalls = [{ fromUs: 16 * s, toUs: 28 * s, share: 1 }];
     const written = (lastS: number) =>
-      endpoint([enough, line(17, 0, 1), line(lastS, 0, 5)], standstills);
+      endpoint([enough, line(17, 0, 1), line(lastS, 0, 5)], stalls);
     expect([written(27), written(27.001)]).toEqual(['inconclusive', 'fail']);
   });
   test('where it led more than 5 s before the fault does not matter', () => {
@@ -216,7 +216,7 @@ test('a client that stays with a master that was replaced writes what is lost: r
   const { single, endpoint } = judged(kept);
   expect(single?.verdict).toBe('fail');
   expect(single?.observed).toContain('a client that stayed connected at redis-proxy:6379');
-  expect(single?.signs).toEqual([{ kind: 'written-astray', stays: true }]);
+  expect(single?.symptoms).toEqual([{ kind: 'written-astray', stays: true }]);
   expect(endpoint?.verdict).toBe('pass');
   expect(judged(kept, { fencedAfterMs: 12_000 }).single?.verdict).toBe('pass');
 });

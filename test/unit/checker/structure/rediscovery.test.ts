@@ -11,8 +11,8 @@ import { bareStory, viewAt } from './bare-story.ts';
 function judged(events: readonly RunEvent[]) {
   const before = worldOf();
   const fault = faultStory({ before, after: before, expectation: sentinelTopology.expect(before) });
-  const story = bareStory(events, { topology: sentinelTopology });
-  const findings = convergenceFindings(story, fault, recoveryOf(story, fault));
+  const run = bareStory(events, { topology: sentinelTopology });
+  const findings = convergenceFindings(run, fault, recoveryOf(run, fault));
   const of = (check: string) => findings.find(({ id }) => id === check);
   return { ghosts: of('no-ghosts'), agree: of('sentinels-agree') };
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { RunStory } from '../../../../src/checker/run-story.ts';
+import type { RunIndex } from '../../../../src/checker/run-index.ts';
 import { convergenceFindings, recoveryOf } from '../../../../src/checker/structure/convergence.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { worldOf } from '../../topology/replication-world.ts';
@@ -7,9 +7,9 @@ import { victim } from '../script-plan.ts';
 import { faultStory } from '../small-story.ts';
 import { bareStory, gapAt, overlapPlan, unlistedFrom, us, wrongFrom } from './bare-story.ts';
 
-function judged(events: readonly RunEvent[], fault = faultStory(), change: Partial<RunStory> = {}) {
-  const story = bareStory(events, change);
-  return convergenceFindings(story, fault, recoveryOf(story, fault))[0];
+function judged(events: readonly RunEvent[], fault = faultStory(), change: Partial<RunIndex> = {}) {
+  const run = bareStory(events, change);
+  return convergenceFindings(run, fault, recoveryOf(run, fault))[0];
 }
 
 test.each([

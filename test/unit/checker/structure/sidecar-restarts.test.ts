@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { RunStory } from '../../../../src/checker/run-story.ts';
-import { withUntouched } from '../../../../src/checker/structure/untouched.ts';
+import type { RunIndex } from '../../../../src/checker/run-index.ts';
+import { withBystanders } from '../../../../src/checker/structure/bystanders.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { advance } from '../../../../src/topology/state.ts';
 import { serverView, worldOf } from '../../topology/replication-world.ts';
@@ -23,9 +23,9 @@ import {
 const fault = faultStory({ before: worldOf(), after: worldOf() });
 const judged = (
   events: readonly RunEvent[],
-  change: Partial<RunStory> = {},
+  change: Partial<RunIndex> = {},
   finding = greenFinding,
-) => withUntouched(bareStory(events, change), fault, finding, us(30));
+) => withBystanders(bareStory(events, change), fault, finding, us(30));
 const runs = (seconds: number, runId: string, index = 3, turn = 1): RunEvent => {
   const view = serverView(index, 0);
   const server = view.server && { ...view.server, runId };
@@ -58,11 +58,11 @@ describe('a bystander', () => {
   test.each([
     'pass',
     'fail',
-  ] as const)('that was killed while another crashed adds its sign to a %s', (verdict) => {
+  ] as const)('that was killed while another crashed adds its symptom to a %s', (verdict) => {
     const events = [podAt(20, 1, endedWith(1)), podAt(21, 2, endedWith(137))];
     expect(judged(events, {}, { ...greenFinding, verdict })).toMatchObject({
       verdict: 'fail',
-      signs: killed,
+      symptoms: killed,
     });
   });
   test('that was killed during a standstill is blamed on the machine', () => {
@@ -117,8 +117,8 @@ describe.each([
     ['the server was not seen before', [runs(51, 'any', index), look(52)]],
   ])('is undecided where %s', (_, seen) => {
     const blind = faultStory({ before: { ...worldOf(), views: new Map() } });
-    const story = bareStory([...restart, ...seen]);
-    expect(withUntouched(story, blind, greenFinding, us(30)).verdict).toBe('inconclusive');
+    const run = bareStory([...restart, ...seen]);
+    expect(withBystanders(run, blind, greenFinding, us(30)).verdict).toBe('inconclusive');
   });
   test('is undecided where the only later look got no answer', () => {
     const view = { ...serverView(index, 0), status: 'unreachable', server: null } as const;
@@ -141,7 +141,7 @@ describe.each([
     expect(judged([...harmless, ...kill, look(72, { turn: 2 })])).toMatchObject({
       verdict: 'fail',
       observed: expect.stringContaining('redis Error, exit code 137'),
-      signs: killed,
+      symptoms: killed,
     });
   });
 });
@@ -181,8 +181,8 @@ describe('a server that came back', () => {
       [podAt(34, 3, containerOf()), podAt(36, 3, endedWith(137)), podAt(38, 3, endedWith(1, 2))],
       killed,
     ],
-  ])('with a new run_id at 35 s %s', (_, told, signs) => {
-    expect(judged([...back, runs(35, 'second'), ...told]).signs).toEqual(signs);
+  ])('with a new run_id at 35 s %s', (_, told, symptoms) => {
+    expect(judged([...back, runs(35, 'second'), ...told]).symptoms).toEqual(symptoms);
   });
 });
 
@@ -192,8 +192,8 @@ test.each([
 ])('a Sentinel that restarts in pod %d of its own is noted, unless it is the victim', (index, note) => {
   const own = (event: ReturnType<typeof podAt>) => ({ ...event, part: 'sentinel' }) as const;
   const before = advance(worldOf(), own(podAt(1, index, containerOf())));
-  const story = bareStory([own(podAt(20, index, endedWith(1)))]);
-  expect(withUntouched(story, { ...fault, before }, greenFinding, null)).toEqual({
+  const run = bareStory([own(podAt(20, index, endedWith(1)))]);
+  expect(withBystanders(run, { ...fault, before }, greenFinding, null)).toEqual({
     ...greenFinding,
     note,
   });

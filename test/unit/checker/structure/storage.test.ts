@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
-import { type FaultStory, worldAt } from '../../../../src/checker/run-story.ts';
-import { gravest, storageOf } from '../../../../src/checker/structure/storage.ts';
+import { type IndexedFault, worldAt } from '../../../../src/checker/run-index.ts';
+import { mostSevere, storageOf } from '../../../../src/checker/structure/storage.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { FaultTarget } from '../../../../src/model/fault.ts';
 import { expectationOf } from '../../../../src/topology/cluster/expectation.ts';
@@ -40,7 +40,7 @@ const replica: FaultTarget = {
   slots: [],
 };
 const both = [victim, replica];
-const fault = (change: Partial<FaultStory> = {}) =>
+const fault = (change: Partial<IndexedFault> = {}) =>
   faultStory({
     targets: both,
     before,
@@ -69,9 +69,9 @@ const told = (
   });
 const off = [told(false, 'uid-0'), told(false, 'uid-3')];
 
-const storage = (events: readonly RunEvent[], ...faults: readonly FaultStory[]) =>
+const storage = (events: readonly RunEvent[], ...faults: readonly IndexedFault[]) =>
   storageOf({ ...storyOf([at(0, initial('hits', 100)), ...events]), faults });
-const ofKey = (events: readonly RunEvent[], ...faults: readonly FaultStory[]) =>
+const ofKey = (events: readonly RunEvent[], ...faults: readonly IndexedFault[]) =>
   storage(events, ...faults).ofKey('hits');
 
 describe('the storage of a key', () => {
@@ -137,10 +137,10 @@ describe('a lost write', () => {
       request({ id: 'c', startUs: 30e6, endUs: 31e6, value: 3 }),
     ];
     const events = [at(0, initial('hits', 100)), ledger(...kept), ...off];
-    const story = { ...storyOf(events, operations), faults: [fault({ endUs })] };
-    const [account] = accountsOf(story);
+    const run = { ...storyOf(events, operations), faults: [fault({ endUs })] };
+    const [account] = accountsOf(run);
     if (!account) throw new Error('a story without a key');
-    return storageOf(story).ofWrite(account, 1);
+    return storageOf(run).ofWrite(account, 1);
   };
   test('is explained by the fault in whose time it was acknowledged, or a later one', () => {
     expect(lost(['c'])).toBeNull();
@@ -156,8 +156,8 @@ describe('a lost write', () => {
 });
 
 test('the gravest of several is what a finding is', () => {
-  expect(gravest([null, 'possible', 'sure'])).toEqual({ contradiction: 'sure' });
-  expect(gravest(['sure', 'possible'])).toEqual({ contradiction: 'sure' });
-  expect(gravest([null, 'possible'])).toEqual({ contradiction: 'possible' });
-  expect(gravest([null])).toEqual({});
+  expect(mostSevere([null, 'possible', 'sure'])).toEqual({ contradiction: 'sure' });
+  expect(mostSevere(['sure', 'possible'])).toEqual({ contradiction: 'sure' });
+  expect(mostSevere([null, 'possible'])).toEqual({ contradiction: 'possible' });
+  expect(mostSevere([null])).toEqual({});
 });

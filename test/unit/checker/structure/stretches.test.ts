@@ -1,6 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { type RunStory, worldAt } from '../../../../src/checker/run-story.ts';
-import { ofCheck, runsOf, stretches } from '../../../../src/checker/structure/stretches.ts';
+import { type RunIndex, worldAt } from '../../../../src/checker/run-index.ts';
+import {
+  ofCheck,
+  runsOf,
+  violationSpans,
+} from '../../../../src/checker/structure/violation-spans.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { PodState } from '../../../../src/model/pod.ts';
 import { expectationOf } from '../../../../src/topology/cluster/expectation.ts';
@@ -24,11 +28,11 @@ const formed = pods.flatMap((index) => [podAt(1000, index), seenAt(1000, index)]
 
 const over = (fromMs: number, toMs: number, ...more: RunEvent[]) =>
   overWith({}, fromMs, toMs, ...more);
-const overWith = (change: Partial<RunStory>, fromMs: number, toMs: number, ...more: RunEvent[]) => {
-  const story = { ...storyOf([...formed, ...more]), ...change };
-  const start = worldAt(story.events, fromMs * 1000 - 1);
+const overWith = (change: Partial<RunIndex>, fromMs: number, toMs: number, ...more: RunEvent[]) => {
+  const run = { ...storyOf([...formed, ...more]), ...change };
+  const start = worldAt(run.events, fromMs * 1000 - 1);
   const span = { fromUs: fromMs * 1000, toUs: toMs * 1000 };
-  return stretches(story, span, start, expectationOf(worldAt(story.events, 1e6))).map(
+  return violationSpans(run, span, start, expectationOf(worldAt(run.events, 1e6))).map(
     ({ fromUs, toUs, violations, blind }) =>
       [fromUs / 1000, toUs / 1000, violations.map(({ code }) => code).join(' '), blind] as const,
   );
@@ -94,7 +98,7 @@ describe('without proof of a look', () => {
   ]);
   test('a server is unknown, whatever its last view says', () => {
     const proof = { servers, pods: [], observer: [] };
-    expect(overWith({ proof }, 2000, 9000, lostAt(4500, 3), seenAt(6500, 3))).toEqual([
+    expect(overWith({ coverage: proof }, 2000, 9000, lostAt(4500, 3), seenAt(6500, 3))).toEqual([
       [2000, 4000, '', false],
       [4000, 4500, 'UNKNOWN', false],
       [4500, 5000, 'UNKNOWN UNSEEN', false],
@@ -103,12 +107,12 @@ describe('without proof of a look', () => {
       [6500, 7000, 'UNKNOWN', false],
       [7000, 9000, '', false],
     ]);
-    expect(overWith({ proof }, 7000, 9000)).toEqual([[7000, 9000, '', false]]);
-    expect(overWith({ proof: null }, 2000, 9000)).toEqual([[2000, 9000, '', false]]);
+    expect(overWith({ coverage: proof }, 7000, 9000)).toEqual([[7000, 9000, '', false]]);
+    expect(overWith({ coverage: null }, 2000, 9000)).toEqual([[2000, 9000, '', false]]);
   });
   test('of the pods nothing else counts', () => {
     const proof = { servers, pods: [span(4000, 8000)], observer: [] };
-    expect(overWith({ proof }, 2000, 8000, lostAt(4500, 3))).toEqual([
+    expect(overWith({ coverage: proof }, 2000, 8000, lostAt(4500, 3))).toEqual([
       [2000, 4000, '', false],
       [4000, 8000, 'UNKNOWN', false],
       [8000, 8000, 'UNSEEN', false],

@@ -1,19 +1,19 @@
 import { describe, expect, test } from 'vitest';
-import type { Stretch } from '../../../../src/checker/structure/stretches.ts';
 import { judgeStructure } from '../../../../src/checker/structure/structure.ts';
+import type { ViolationSpan } from '../../../../src/checker/structure/violation-spans.ts';
 import type { CheckId } from '../../../../src/model/finding.ts';
-import type { Violation } from '../../../../src/topology/state.ts';
-import { wrongText } from '../../../../src/topology/wrong-text/wrong-text.ts';
+import type { CheckViolation } from '../../../../src/topology/state.ts';
+import { violationText } from '../../../../src/topology/violation-text/violation-text.ts';
 
 /**
  * Goal: every limit in time of the structural checks, to the microsecond. Method: hand-made stretches
  * against a deadline of 60 s, 10 s of green that are needed, and a node timeout of 5 s.
  */
 const violation = (
-  code: Violation['code'],
+  code: CheckViolation['code'],
   text = `${code} of redis-1`,
-  check: Violation['check'] = 'slots-covered',
-): Violation => ({
+  check: CheckViolation['check'] = 'slots-covered',
+): CheckViolation => ({
   check,
   code,
   pod: text.split(' ').at(-1) ?? null,
@@ -27,8 +27,8 @@ const notReady = violation('NRDY', 'not ready: redis-1', 'topology-converged');
 const gone = violation('RDY', 'no live redis-1', 'topology-converged');
 
 /** `[until in seconds, what is wrong]`, without a gap. */
-type Part = readonly [untilS: number, ...wrong: readonly Violation[]];
-const stretchesOf = (parts: readonly Part[], blind = false): Stretch[] =>
+type Part = readonly [untilS: number, ...wrong: readonly CheckViolation[]];
+const stretchesOf = (parts: readonly Part[], blind = false): ViolationSpan[] =>
   parts.map(([untilS, ...violations], index) => ({
     fromUs: (parts[index - 1]?.[0] ?? 0) * 1e6,
     toUs: untilS * 1e6,
@@ -40,15 +40,15 @@ const patience = {
   deadlineUs: 60e6,
   neededUs: 10e6,
   relapseUs: 5e6,
-  standstills: [],
+  stalls: [],
   contentUs: 60e6,
 };
 const judged = (parts: readonly Part[], id: CheckId = 'slots-covered', blind = false) =>
   judgeStructure(id, stretchesOf(parts, blind), patience);
 
 describe('a relapse while the machine stood still for much of it', () => {
-  const still = { ...patience, standstills: [{ fromUs: 25e6, toUs: 45e6, share: 0.8 }] };
-  const starved = (id: CheckId, ...wrong: readonly Violation[]) =>
+  const still = { ...patience, stalls: [{ fromUs: 25e6, toUs: 45e6, share: 0.8 }] };
+  const starved = (id: CheckId, ...wrong: readonly CheckViolation[]) =>
     judgeStructure(id, stretchesOf([[25], [60, ...wrong]]), still).verdict;
   test('is undecided, however much time was left of it', () => {
     expect(judged([[25], [60, sl]]).verdict).toBe('fail');
@@ -62,15 +62,15 @@ describe('a relapse while the machine stood still for much of it', () => {
     expect(starved('ip-rewrite', violation('SELF', 'redis-1', 'ip-rewrite'))).toBe('fail');
   });
   test('nor one that came after the machine ran again', () => {
-    const earlier = { ...patience, standstills: [{ fromUs: 0, toUs: 20e6, share: 1 }] };
-    const later = (id: CheckId, wrong: Violation) =>
+    const earlier = { ...patience, stalls: [{ fromUs: 0, toUs: 20e6, share: 1 }] };
+    const later = (id: CheckId, wrong: CheckViolation) =>
       judgeStructure(id, stretchesOf([[25], [60, wrong]]), earlier).verdict;
     expect(later('slots-covered', sl)).toBe('fail');
     expect(later('topology-converged', notReady)).toBe('fail');
   });
   test('a short standstill only takes its own time off', () => {
-    const brief = { ...patience, standstills: [{ fromUs: 21e6, toUs: 22e6, share: 1 }] };
-    const until = (untilS: number, id: CheckId, ...wrong: readonly Violation[]) =>
+    const brief = { ...patience, stalls: [{ fromUs: 21e6, toUs: 22e6, share: 1 }] };
+    const until = (untilS: number, id: CheckId, ...wrong: readonly CheckViolation[]) =>
       judgeStructure(id, stretchesOf([[20], [untilS, ...wrong]]), brief).verdict;
     expect(until(26, 'slots-covered', sl)).toBe('fail');
     expect(until(25.9, 'slots-covered', sl)).toBe('inconclusive');
@@ -84,7 +84,7 @@ describe('a relapse while the machine stood still for much of it', () => {
 });
 
 test('a Sentinel that takes one server for two is red by then, however busy the machine was', () => {
-  const wrong: Violation['wrong'] = {
+  const wrong: CheckViolation['wrong'] = {
     ...{ kind: 'listed-twice', sentinel: 's', name: 'm', pod: 'redis-0' },
     addresses: ['x:1', 'y:1'],
   };
@@ -188,7 +188,7 @@ describe('until it is green for long enough', () => {
   test('twelve different lines are enough', () => {
     const many = Array.from({ length: 13 }, (_, index) => violation('SL', `SL of redis-${index}`));
     expect(judged([[60, ...many]]).evidence).toEqual(
-      many.slice(0, 12).map(({ wrong }) => wrongText(wrong)),
+      many.slice(0, 12).map(({ wrong }) => violationText(wrong)),
     );
   });
 
@@ -325,7 +325,7 @@ describe('what nobody could see for too long', () => {
     ).toEqual({
       verdict: 'fail',
       observed: 'not green after 1m10s: there is no live pod no view of redis-1',
-      signs: [unseen().wrong],
+      symptoms: [unseen().wrong],
       evidence: [words('no view of redis-1')],
     });
   });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { answerable } from '../../../../src/checker/answerable.ts';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
+import { responsibleFault } from '../../../../src/checker/responsible-fault.ts';
 import { faultStory, request, storyOf } from '../small-story.ts';
 import { finding } from './small-finding.ts';
 
@@ -14,10 +14,10 @@ describe('of four faults, the second and third of which set the counter back', (
     ['the first claimed answers for what nobody counted', 'master-delete', 'inconclusive', 'f1'],
   ] as const)('%s', (_, name, verdict, id) => {
     const faults = [1, 2, 3, 4].map((n) => faultStory({ id: `f${n}`, name, beginUs: n * 10 }));
-    const story = { ...storyOf([], requests), faults };
+    const run = { ...storyOf([], requests), faults };
     const recovery = { parts: [], baseUs: null, greenUs: null };
     const perFault = faults.map((fault) => ({ fault, recovery, victims: [], findings: [] }));
-    const accountOf = answerable(story, perFault, accountsOf(story));
+    const accountOf = responsibleFault(run, perFault, accountsOf(run));
     expect(accountOf(finding('data-kept', { verdict }))?.fault.id).toBe(id);
   });
 });

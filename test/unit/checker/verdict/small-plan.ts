@@ -1,4 +1,4 @@
-import type { EventOf } from '../../../../src/checker/run-story.ts';
+import type { EventOf } from '../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { type FaultStep, stepsOf } from '../../../../src/model/fault-step.ts';
 import type { CheckId } from '../../../../src/model/finding.ts';

@@ -36,7 +36,7 @@ function cluster(...pods: PodState[]) {
   const see = (state: PodState) => record({ kind: 'pod', part: 'redis', pod: state });
   const remove = (name: string) => record({ kind: 'pod-gone', name, uid: name });
   pods.forEach(see);
-  const stage: LogStage = {
+  const context: LogStage = {
     signal: interruption.signal,
     redact: (text) => text.replaceAll('hunter2', '***'),
     clock: { sleep: (ms) => new Promise((resolve) => timers.set(ms, resolve)) },
@@ -63,13 +63,26 @@ function cluster(...pods: PodState[]) {
       },
     },
   };
-  return { stage, files, notes, timers, see, remove, interrupt: () => interruption.abort() };
+  return {
+    stage: context,
+    files,
+    notes,
+    timers,
+    see,
+    remove,
+    interrupt: () => interruption.abort(),
+  };
 }
 
 describe('at the end of a run', () => {
   test('saves the redacted log of each container, and of the one before a restart', async () => {
-    const { stage, files, notes, timers } = cluster(pod('a', { restarts: 1 }), pod('forbidden'));
-    await collectLogs(stage);
+    const {
+      stage: context,
+      files,
+      notes,
+      timers,
+    } = cluster(pod('a', { restarts: 1 }), pod('forbidden'));
+    await collectLogs(context);
     expect(files).toEqual({
       'logs/a.redis.log': 'a ***',
       'logs/a.redis.previous.log': 'previous a ***',
@@ -82,9 +95,9 @@ describe('at the end of a run', () => {
     'before',
     'during',
   ])('an interruption %s the collection keeps the logs that arrive by the deadline', async (when) => {
-    const { stage, files, notes, timers, interrupt } = cluster(pod('a'), pod('silent'));
+    const { stage: context, files, notes, timers, interrupt } = cluster(pod('a'), pod('silent'));
     if (when === 'before') interrupt();
-    const collecting = collectLogs(stage);
+    const collecting = collectLogs(context);
     interrupt();
     timers.get(afterInterruptionMs)?.();
     await collecting;
@@ -96,17 +109,17 @@ describe('at the end of a run', () => {
     const write = () => {
       throw new WriteError('logs', new Error('ENOSPC'));
     };
-    const { stage } = cluster(pod('a'));
-    await expect(collectLogs({ ...stage, folder: { write } })).rejects.toThrow(WriteError);
+    const { stage: context } = cluster(pod('a'));
+    await expect(collectLogs({ ...context, folder: { write } })).rejects.toThrow(WriteError);
   });
 });
 
 describe('around a fault', () => {
   test('keeps the earlier logs of deleted and restarted pods, and of no others', async () => {
     const names = ['replaced', 'held', 'restarted', 'untouched'];
-    const { stage, files, see, remove } = cluster(...names.map((name) => pod(name)));
+    const { stage: context, files, see, remove } = cluster(...names.map((name) => pod(name)));
     {
-      using _logs = await keepLogsBeforeFault(stage, 'f2');
+      using _logs = await keepLogsBeforeFault(context, 'f2');
       remove('replaced');
       see(pod('replaced', { uid: 'successor' }));
       see(pod('held', { terminating: true }));
@@ -117,22 +130,22 @@ describe('around a fault', () => {
       'logs/f2-before/held.redis.log': 'held ***',
       'logs/f2-before/restarted.redis.log': 'restarted ***',
     });
-    await collectLogs(stage);
+    await collectLogs(context);
     expect(files['logs/replaced.redis.log']).toBe('successor ***');
   });
 
   test('keeps every log when the run is interrupted before it saw a deletion', async () => {
-    const { stage, files, interrupt } = cluster(pod('a'));
+    const { stage: context, files, interrupt } = cluster(pod('a'));
     {
-      using _logs = await keepLogsBeforeFault(stage, 'f1');
+      using _logs = await keepLogsBeforeFault(context, 'f1');
       interrupt();
     }
     expect(files).toEqual({ 'logs/f1-before/a.redis.log': 'a ***' });
   });
 
   test('goes on without a log that is late, and says so if that pod is deleted', async () => {
-    const { stage, notes, timers, remove } = cluster(pod('silent'), pod('forbidden'));
-    const reading = keepLogsBeforeFault(stage, 'f1');
+    const { stage: context, notes, timers, remove } = cluster(pod('silent'), pod('forbidden'));
+    const reading = keepLogsBeforeFault(context, 'f1');
     timers.get(beforeFaultMs)?.();
     {
       using _logs = await reading;
@@ -142,8 +155,8 @@ describe('around a fault', () => {
   });
 
   test('an interruption ends the reading, so that no fault follows', async () => {
-    const { stage, interrupt } = cluster(pod('silent'));
-    const reading = keepLogsBeforeFault(stage, 'f1');
+    const { stage: context, interrupt } = cluster(pod('silent'));
+    const reading = keepLogsBeforeFault(context, 'f1');
     interrupt();
     await expect(reading).rejects.toThrow(/aborted/);
   });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { mayForget } from '../../../../src/run/evidence/may-forget.ts';
+import { mayLoseDataOnRestart } from '../../../../src/run/evidence/restart-data-loss.ts';
 
 function forgets(
   change: {
@@ -31,7 +31,7 @@ function forgets(
     spec: { template: { spec: { containers: [{ ...redis, volumeMounts: mounts }], volumes } } },
   };
   const disk = { aof, dataFolder: '/data', stateFolder };
-  return mayForget(disk, [configMap, workload], workload, 'redis');
+  return mayLoseDataOnRestart(disk, [configMap, workload], workload, 'redis');
 }
 
 describe('whether a plain delete may take data', () => {

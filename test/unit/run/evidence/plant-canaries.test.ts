@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { InfrastructureError } from '../../../../src/model/errors.ts';
-import { plantCanaries } from '../../../../src/run/evidence/audit.ts';
-import type { ObservedStage } from '../../../../src/run/stage.ts';
+import type { TopologyContext } from '../../../../src/run/context.ts';
+import { writeCanaries } from '../../../../src/run/evidence/audit.ts';
 
 /** Goal: a run that may not write its keys ends before the fault. Method: an owner that refuses SET. */
 function plantRefused(word: string, user: string | null): Promise<void> {
   const error = { class: word, message: `${word} no`, outcome: 'rejected' };
-  const stage = {
+  const context = {
     runId: 'r',
     setup: { user },
     signal: new AbortController().signal,
@@ -14,9 +14,9 @@ function plantRefused(word: string, user: string | null): Promise<void> {
     recorder: {},
     topology: { ownerOf: () => ({ node: 'a', address: 'a:6379' }), seeds: () => [] },
     observer: { ask: async () => ({ ok: false, error }) },
-  } as unknown as ObservedStage;
+  } as unknown as TopologyContext;
   const canaries = ['rkc:r:canary:0'];
-  return plantCanaries(stage, { load: [], probes: [], canaries, clients: [], aim: 'hits' });
+  return writeCanaries(context, { load: [], probes: [], canaries, clients: [], aim: 'hits' });
 }
 
 test.each([

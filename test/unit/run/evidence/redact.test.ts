@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { EventBody } from '../../../../src/model/event.ts';
 import { redactError, redactEvent, redactor } from '../../../../src/run/evidence/redact.ts';
-import { formsOf } from '../../../../src/run/evidence/secret-forms.ts';
-import { hideByPlace } from '../../../../src/run/evidence/secret-places.ts';
+import { encodingsOf } from '../../../../src/run/evidence/secret-encodings.ts';
+import { redactByPattern } from '../../../../src/run/evidence/secret-patterns.ts';
 import { secretsOf } from '../../../../src/run/evidence/secrets.ts';
 
 /** Goal: no value of a Secret leaves the process in a text, and nothing that is judged is touched. */
@@ -40,7 +40,7 @@ const values = [
 ];
 test.each(values)('%j is hidden in every form, glued to anything', (value) => {
   const redact = redactOf(value);
-  for (const form of formsOf(value)) {
+  for (const form of encodingsOf(value)) {
     for (const text of [form, `x${form}y`, `{"a":"${form}"}`, `_${form}-1`, `=${form}.`]) {
       expect(redact(text), text).not.toContain(form);
     }
@@ -51,15 +51,15 @@ test.each(values)('%j is hidden in every form, glued to anything', (value) => {
 });
 
 test('the forms are those that other programs write', () => {
-  expect(formsOf('a"b\\c')).toEqual(expect.arrayContaining(['a\\"b\\\\c', 'a%22b%5Cc']));
-  expect(formsOf('pä')).toEqual(
+  expect(encodingsOf('a"b\\c')).toEqual(expect.arrayContaining(['a\\"b\\\\c', 'a%22b%5Cc']));
+  expect(encodingsOf('pä')).toEqual(
     expect.arrayContaining(['p\\u00e4', 'p\\xc3\\xa4', 'p%C3%A4', 'p%c3%a4']),
   );
-  expect(formsOf('a b')).toEqual(expect.arrayContaining(['a%20b', 'a+b']));
-  expect(formsOf("it's")).toEqual(
+  expect(encodingsOf('a b')).toEqual(expect.arrayContaining(['a%20b', 'a+b']));
+  expect(encodingsOf("it's")).toEqual(
     expect.arrayContaining(["it''s", "it'\\''s", 'it%27s', 'it&apos;s']),
   );
-  expect(formsOf('hunter2')).toEqual(
+  expect(encodingsOf('hunter2')).toEqual(
     expect.arrayContaining([base64('hunter2'), base64('hunter2\n')]),
   );
 });
@@ -139,7 +139,7 @@ test.each([
   ['REDIS_PASSWORD=pw', 'REDIS_PASSWORD=******'],
   ['{"password": "pw", "port": 1}', '{"password": "******", "port": 1}'],
 ])('by place: %s', (text, expected) => {
-  expect(hideByPlace(text)).toBe(expected);
+  expect(redactByPattern(text)).toBe(expected);
 });
 
 test.each([
@@ -155,7 +155,7 @@ test.each([
   'role:master\r\nmaster_replid:abc\r\nrequirepass',
   '--sentinel-auth secret:redis-passwords/sentinel, --auth=secret:a/b',
 ])('by place nothing is hidden in: %s', (text) => {
-  expect(hideByPlace(text)).toBe(text);
+  expect(redactByPattern(text)).toBe(text);
 });
 
 const server = {

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';
 import type { FaultPlan } from '../../../../src/model/fault-step.ts';
-import { type CampaignStage, campaign, jitterMs } from '../../../../src/run/fault/campaign.ts';
-import { NothingToBreak } from '../../../../src/run/stage.ts';
+import { NoFaultTarget } from '../../../../src/run/context.ts';
+import { type CampaignContext, campaign, jitterMs } from '../../../../src/run/fault/campaign.ts';
 import { clusterTopology } from '../../../../src/topology/cluster/cluster.ts';
 import { plan } from '../../checker/script-plan.ts';
 
@@ -26,7 +26,7 @@ async function run(
   const events: RunEvent[] = Array.from({ length: deeds.stillSeconds ?? 0 }, (_, second) => ({
     ...{ atUs: (second + 1) * 1e6, kind: 'host', loopLagMs: 900, steal: 0, cpuPressure: 1 },
   })) as RunEvent[];
-  const stage: CampaignStage = {
+  const context: CampaignContext = {
     plan: {
       ...plan,
       seed: 7,
@@ -44,7 +44,7 @@ async function run(
       record: (body: EventBody) => {
         if (body.kind === 'note') notes.push(body.text);
       },
-    } as unknown as CampaignStage['recorder'],
+    } as unknown as CampaignContext['recorder'],
     progress: { say: () => {}, status: () => {}, phase: () => {}, end: () => {} },
     signal: new AbortController().signal,
     topology: {
@@ -54,9 +54,9 @@ async function run(
     },
     setup: { app: { own: deeds.ownApp ?? true } },
   };
-  await campaign(stage, {
+  await campaign(context, {
     failover: async (number) => {
-      if (number === deeds.nothingLeftAt) throw new NothingToBreak('no majority');
+      if (number === deeds.nothingLeftAt) throw new NoFaultTarget('no majority');
       done.push({ number, atMs: nowUs / 1000 });
       const seen = { kind: 'snapshot', stage: 'before', faultId: 'f1', mayForget: true };
       if (deeds.forgetful) events.push(seen as RunEvent);
@@ -65,7 +65,7 @@ async function run(
     contradiction: () =>
       done.length >= (deeds.contradictionAfter ?? 99) ? 'hits gave 7 twice' : null,
   });
-  return { done, notes, plan: stage.plan };
+  return { done, notes, plan: context.plan };
 }
 const step = (fault: FaultName, pauseMs = 0) => ({
   ...{ fault, target: null, hold: 'auto', awayMs: null, graceSeconds: null, pauseMs, mustFail: [] },

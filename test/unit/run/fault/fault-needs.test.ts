@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
 import type { FaultName } from '../../../../src/model/fault.ts';
 import type { Plan, TopologyName } from '../../../../src/model/plan.ts';
-import { refuseIncapable, refuseUnfit } from '../../../../src/run/fault/fault-needs.ts';
+import {
+  refuseUnsuitableFault,
+  refuseUnsupportedFault,
+} from '../../../../src/run/fault/fault-needs.ts';
 
 /** Goal: what a fault would do to somebody's set-up that it must not is refused before anything starts. */
 const planOf = (name: FaultName, existing: boolean) =>
@@ -12,15 +15,15 @@ const planOf = (name: FaultName, existing: boolean) =>
   }) as Plan;
 
 test.each(['rolling-restart', 'scale'] as const)('%s of what is there already', (name) => {
-  expect(() => refuseUnfit(planOf(name, true), [], [])).toThrow('tested as it is');
-  expect(() => refuseUnfit(planOf(name, false), [], [])).not.toThrow();
+  expect(() => refuseUnsuitableFault(planOf(name, true), [], [])).toThrow('tested as it is');
+  expect(() => refuseUnsuitableFault(planOf(name, false), [], [])).not.toThrow();
 });
 
 test.each(['maxmemory', 'reshard'] as const)('%s where the data is not the run’s own', (name) => {
-  expect(() => refuseIncapable(planOf(name, false), 'kubeconfig')).toThrow(
+  expect(() => refuseUnsupportedFault(planOf(name, false), 'kubeconfig')).toThrow(
     'needs own-data, which the kubeconfig provider does not have',
   );
-  expect(() => refuseIncapable(planOf(name, false), 'kind')).not.toThrow();
+  expect(() => refuseUnsupportedFault(planOf(name, false), 'kind')).not.toThrow();
 });
 
 test.each([
@@ -34,9 +37,11 @@ test.each([
     ...plan,
     setup: { ...plan.setup, manifests: null, chart: null, ...change },
   });
-  expect(() => refuseIncapable(on({ topology }), 'embedded')).toThrow(message);
+  expect(() => refuseUnsupportedFault(on({ topology }), 'embedded')).toThrow(message);
   // a set-up of somebody's own is known when it runs
-  expect(() => refuseIncapable(on({ topology: null, manifests: 'x' }), 'embedded')).not.toThrow();
+  expect(() =>
+    refuseUnsupportedFault(on({ topology: null, manifests: 'x' }), 'embedded'),
+  ).not.toThrow();
 });
 
 test('a Sentinel of a set-up that has none', () => {
@@ -45,8 +50,10 @@ test('a Sentinel of a set-up that has none', () => {
     const faults = { ...plan.faults, target: { kind: 'sentinel' as const } };
     return { ...plan, setup: { ...plan.setup, topology }, faults };
   };
-  expect(() => refuseIncapable(of('cluster'), 'embedded')).toThrow('--topology cluster has none');
+  expect(() => refuseUnsupportedFault(of('cluster'), 'embedded')).toThrow(
+    '--topology cluster has none',
+  );
   for (const topology of ['sentinel-proxy', null] as const) {
-    expect(() => refuseIncapable(of(topology), 'embedded')).not.toThrow();
+    expect(() => refuseUnsupportedFault(of(topology), 'embedded')).not.toThrow();
   }
 });

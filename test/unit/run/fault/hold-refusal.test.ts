@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { stepsOf } from '../../../../src/model/fault-step.ts';
 import type { KubeObject } from '../../../../src/model/kube-object.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
-import { withoutIdleHolds } from '../../../../src/run/fault/fault-needs.ts';
+import { withoutUnsupportedHolds } from '../../../../src/run/fault/fault-needs.ts';
 import { plan } from '../../checker/script-plan.ts';
 
 const workload = (kind: string) =>
   ({ apiVersion: 'apps/v1', kind, metadata: { name: 'kv-0' }, spec: {} }) as KubeObject;
 const fitted = (change: Partial<Plan['faults']>, ...kinds: string[]) =>
-  withoutIdleHolds(
+  withoutUnsupportedHolds(
     { ...plan, faults: { ...plan.faults, awayMs: null, ...change } },
     kinds.map(workload),
   );
@@ -38,7 +38,9 @@ test('an operator’s pods are deleted plainly, and the run says what keeps one 
   const metadata = { name: 'cache-x', ownerReferences: [{ ...owner, controller: true }] };
   const faults = { ...plan.faults, awayMs: null, hold: 'auto' } as const;
   const fits = (name: Plan['faults']['name']) =>
-    withoutIdleHolds({ ...plan, faults: { ...faults, name } }, [{ ...workload('Pod'), metadata }]);
+    withoutUnsupportedHolds({ ...plan, faults: { ...faults, name } }, [
+      { ...workload('Pod'), metadata },
+    ]);
   const { plan: plain, remark } = fits('master-delete');
   expect(plain.faults.hold).toBe('none');
   expect(remark).toMatch(/RedisCluster cache are its operator's .*--fault operator-away/);

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { EventBody } from '../../../../src/model/event.ts';
 import type { ContainerState, PodState } from '../../../../src/model/pod.ts';
+import type { TopologyContext } from '../../../../src/run/context.ts';
 import type { InjectedFault } from '../../../../src/run/fault/injected.ts';
 import { confirmLanded } from '../../../../src/run/fault/landing.ts';
-import type { ObservedStage } from '../../../../src/run/stage.ts';
 import { podState } from '../../checker/script-cluster.ts';
 import { ipOf, victim } from '../../checker/script-plan.ts';
 
@@ -33,7 +33,7 @@ async function landing(
   let nowUs = 0;
   const recorded: EventBody[] = [];
   const before = { ...podState(0, ipOf(0)), containers: [container('redis', 'running')] };
-  const stage = {
+  const context = {
     clock: {
       nowUs: () => nowUs,
       sleep: (ms: number) => {
@@ -55,7 +55,7 @@ async function landing(
         return { pods: new Map(pods), views: new Map(views) };
       },
     },
-  } as unknown as ObservedStage;
+  } as unknown as TopologyContext;
   const injected = {
     id: 'f1',
     fault: { name: 'any', shownBy: runIdAt ? 'new-run-id' : 'uid-gone' },
@@ -67,7 +67,7 @@ async function landing(
     injectedUs: 0,
     runIds: new Map([[target.uid, 'before']]),
   } as unknown as InjectedFault;
-  await confirmLanded(stage, injected);
+  await confirmLanded(context, injected);
   const [event] = recorded;
   return event?.kind === 'fault' ? { stage: event.stage, detail: event.detail } : null;
 }

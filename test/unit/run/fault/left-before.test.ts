@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { FaultName } from '../../../../src/model/fault.ts';
 import type { KubeObject } from '../../../../src/model/kube-object.ts';
-import { leftBefore } from '../../../../src/run/fault/left-before.ts';
+import { workloadsBeforeFault } from '../../../../src/run/fault/workloads-before.ts';
 import { plan } from '../../checker/script-plan.ts';
 
 const toImages = [{ from: 'redis:7.0', to: 'redis:8.0' }];
@@ -27,7 +27,9 @@ function after(...names: readonly FaultName[]) {
     ...rest,
     ...{ hold: 'auto' as const, fault },
   }));
-  return leftBefore(names.length + 1, { ...plan.faults, steps, toImages }, [running('redis:7.0')]);
+  return workloadsBeforeFault(names.length + 1, { ...plan.faults, steps, toImages }, [
+    running('redis:7.0'),
+  ]);
 }
 
 test('a fault finds the workloads as those before it left them: an upgrade is never undone', () => {

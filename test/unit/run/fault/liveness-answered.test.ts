@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { EventBody } from '../../../../src/model/event.ts';
 import type { KubeObject } from '../../../../src/model/kube-object.ts';
-import { livenessAnswered } from '../../../../src/run/fault/liveness-answered.ts';
+import { awaitLivenessProbes } from '../../../../src/run/fault/liveness-probes.ts';
 
 /**
  * Goal: no fault before the liveness probes have begun, where that can be waited for; no wait where
@@ -30,7 +30,7 @@ async function waited(livenessProbe: object | null, failsAt?: string, victims: s
       nowMs += ms;
     },
   };
-  await livenessAnswered(
+  await awaitLivenessProbes(
     {
       clock,
       provider: {
@@ -39,7 +39,7 @@ async function waited(livenessProbe: object | null, failsAt?: string, victims: s
       recorder: { record: (event: EventBody) => told.push(event) },
       progress: { status: () => {} },
       signal: new AbortController().signal,
-    } as unknown as Parameters<typeof livenessAnswered>[0],
+    } as unknown as Parameters<typeof awaitLivenessProbes>[0],
     'f1',
     victims,
   );

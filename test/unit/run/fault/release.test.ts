@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { EventBody } from '../../../../src/model/event.ts';
+import type { TopologyContext } from '../../../../src/run/context.ts';
 import type { InjectedFault } from '../../../../src/run/fault/injected.ts';
 import { releaseHolds } from '../../../../src/run/fault/release.ts';
-import type { ObservedStage } from '../../../../src/run/stage.ts';
 import { victim } from '../../checker/script-plan.ts';
 import { podOf, serverView } from '../../topology/replication-world.ts';
 
@@ -17,7 +17,7 @@ test('a hold that takes too long costs the next one nothing of its time', async 
     return null;
   };
   const recorded: EventBody[] = [];
-  const stage = { recorder: { record: (event: EventBody) => recorded.push(event) } };
+  const context = { recorder: { record: (event: EventBody) => recorded.push(event) } };
   const injected = {
     fault: { name: 'dns', releasesWithinMs: 20 },
     step: { hold: 'auto' },
@@ -28,7 +28,7 @@ test('a hold that takes too long costs the next one nothing of its time', async 
     progress: { promoted: false, released: false },
   };
   const released = releaseHolds(
-    stage as unknown as ObservedStage,
+    context as unknown as TopologyContext,
     injected as unknown as InjectedFault,
   );
   await expect(released).rejects.toThrow(/cannot release pod a: no answer within 20 ms/);
@@ -50,7 +50,7 @@ describe('a process that is another one at the release', () => {
       views: new Map([[victim.uid, serverView(0, null)]]),
       pods: new Map([[victim.uid, { pod }]]),
     };
-    const stage = { recorder: { world, record: (event: EventBody) => recorded.push(event) } };
+    const context = { recorder: { world, record: (event: EventBody) => recorded.push(event) } };
     const injected = {
       fault: { name: 'process-pause', endsWithRestart },
       step: { hold: 'auto' },
@@ -59,7 +59,7 @@ describe('a process that is another one at the release', () => {
       holds: [{ what: 'pod a', release: async () => 'process 7 is gone' }],
       progress: { promoted: false, released: false },
     };
-    await releaseHolds(stage as unknown as ObservedStage, injected as unknown as InjectedFault);
+    await releaseHolds(context as unknown as TopologyContext, injected as unknown as InjectedFault);
     return recorded.flatMap((event) => {
       if (event.kind === 'note') return ['note'];
       return event.kind === 'fault' && !event.stage.startsWith('release') ? [event.stage] : [];

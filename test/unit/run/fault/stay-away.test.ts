@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { predictPromotion } from '../../../../src/rules/prediction.ts';
-import { stayAway } from '../../../../src/run/fault/stay-away.ts';
+import { holdAfterPromotion } from '../../../../src/run/fault/hold-after-promotion.ts';
 import { clusterTopology } from '../../../../src/topology/cluster/cluster.ts';
 import { plan } from '../../checker/script-plan.ts';
 
@@ -24,15 +24,17 @@ async function awayFor(
   };
   const timing = clusterTopology.timing({ silenceMs: 5000, known: true });
   const target = { pod: 'redis-0', role: 'master', shard: '0-5460', slots: ['0-5460'] };
-  await stayAway(
+  await holdAfterPromotion(
     {
       clock,
       plan: { ...plan, assert: { ...plan.assert, outageBudgetMs } },
       progress: { status: () => {}, say: () => {} },
       signal: AbortSignal.timeout(60_000),
       topology: clusterTopology,
-    } as unknown as Parameters<typeof stayAway>[0],
-    { timing, step: { awayMs }, targets: [target] } as unknown as Parameters<typeof stayAway>[1],
+    } as unknown as Parameters<typeof holdAfterPromotion>[0],
+    { timing, step: { awayMs }, targets: [target] } as unknown as Parameters<
+      typeof holdAfterPromotion
+    >[1],
     { acknowledged },
   );
   return nowMs;

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { InfrastructureError } from '../../../../src/model/errors.ts';
 import type { AskReply } from '../../../../src/pod/observer/observer-protocol.ts';
+import type { ObservedContext } from '../../../../src/run/context.ts';
 import {
-  askElsewhere,
+  forwardingPods,
   isDataServer,
-  passedOn,
-  takenAt,
+  localAddressOf,
+  probeOtherPorts,
 } from '../../../../src/run/find/ask-servers.ts';
-import type { SeenStage } from '../../../../src/run/stage.ts';
 import { podState } from '../../checker/script-cluster.ts';
 import { ipOf } from '../../checker/script-plan.ts';
 
@@ -47,7 +47,7 @@ describe('a server that refuses connections where it was looked for', () => {
     const redisPorts = new Map([['redis', 6379]]);
     const address = `${ipOf(0)}:6379`;
     const view = { uid: pod.uid, address, status: 'unreachable', error: 'ECONNREFUSED' };
-    const stage = {
+    const context = {
       clock: { nowUs: () => us },
       setup: { redisPorts, sentinelPorts: new Map([['s', 26_379]]) },
       recorder: {
@@ -71,8 +71,8 @@ describe('a server that refuses connections where it was looked for', () => {
         ask: (at: string) =>
           Promise.resolve(answers.get(Number(at.split(':')[1])) ?? refused('ECONNREFUSED')),
       },
-    } as unknown as SeenStage;
-    const look = askElsewhere(stage);
+    } as unknown as ObservedContext;
+    const look = probeOtherPorts(context);
     await look();
     us = waitedMs * 1000;
     await look();
@@ -123,21 +123,25 @@ describe('who answers', () => {
   const one = { pod: 'kv-0', ips: ['10.0.0.1'], runId: 'a', takenAt: '10.0.0.1' };
   const proxy = { pod: 'proxy-x', ips: ['10.0.0.9'], runId: 'a', takenAt: '10.0.0.1' };
   test('the address at which the connection was taken', () => {
-    expect(takenAt('id=3 addr=10.0.0.7:1 laddr=10.0.0.1:6379 fd=8')).toBe('10.0.0.1');
-    expect(takenAt('laddr=[fd00::1]:6379')).toBe('fd00::1');
-    expect(takenAt('id=3 addr=10.0.0.7:1')).toBeNull();
-    expect(takenAt(null)).toBeNull();
+    expect(localAddressOf('id=3 addr=10.0.0.7:1 laddr=10.0.0.1:6379 fd=8')).toBe('10.0.0.1');
+    expect(localAddressOf('laddr=[fd00::1]:6379')).toBe('fd00::1');
+    expect(localAddressOf('id=3 addr=10.0.0.7:1')).toBeNull();
+    expect(localAddressOf(null)).toBeNull();
   });
   test('a proxy is told from the server behind it', () => {
-    expect(passedOn([one, proxy])).toEqual(['proxy-x (10.0.0.9) passes connections on to kv-0']);
-    expect(passedOn([proxy])).toEqual(['proxy-x (10.0.0.9) passes connections on to 10.0.0.1']);
+    expect(forwardingPods([one, proxy])).toEqual([
+      'proxy-x (10.0.0.9) passes connections on to kv-0',
+    ]);
+    expect(forwardingPods([proxy])).toEqual([
+      'proxy-x (10.0.0.9) passes connections on to 10.0.0.1',
+    ]);
     const old = [one, proxy].map((server) => ({ ...server, takenAt: null }));
-    expect(passedOn(old)).toEqual(['kv-0 and proxy-x answer as one server (run_id)']);
+    expect(forwardingPods(old)).toEqual(['kv-0 and proxy-x answer as one server (run_id)']);
   });
   test('servers are left alone, behind a sidecar too, and those that say nothing', () => {
     const other = { pod: 'kv-1', ips: ['10.0.0.2'], runId: 'b', takenAt: '127.0.0.1' };
-    expect(passedOn([one, other, { ...other, pod: 'kv-2', takenAt: null, runId: null }])).toEqual(
-      [],
-    );
+    expect(
+      forwardingPods([one, other, { ...other, pod: 'kv-2', takenAt: null, runId: null }]),
+    ).toEqual([]);
   });
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { AskReply } from '../../../../src/pod/observer/observer-protocol.ts';
+import type { ObservedContext } from '../../../../src/run/context.ts';
 import { neighboursIn, refuseCrowdedPods } from '../../../../src/run/find/crowded-pods.ts';
-import type { SeenStage } from '../../../../src/run/stage.ts';
 import type { WorldState } from '../../../../src/topology/state.ts';
 import { podState } from '../../checker/script-cluster.ts';
 import { ipOf } from '../../checker/script-plan.ts';
@@ -12,7 +12,7 @@ function lookingAt(named: { readonly ip: string; readonly port: number }, answer
   const asked: string[] = [];
   const replication = { masterHost: null, masterPort: null, connectedReplicas: [named] };
   const view = { uid: pod.uid, server: { runId: 'own', nodes: [], replication } };
-  const stage = {
+  const context = {
     setup: { redisPorts: new Map([['redis', 6379]]) },
     recorder: {
       world: {
@@ -27,7 +27,7 @@ function lookingAt(named: { readonly ip: string; readonly port: number }, answer
       },
     },
   };
-  return { refuse: refuseCrowdedPods(stage as unknown as SeenStage), asked };
+  return { refuse: refuseCrowdedPods(context as unknown as ObservedContext), asked };
 }
 
 const says = (runId: string): AskReply => ({

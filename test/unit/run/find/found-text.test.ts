@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { soughtTexts } from '../../../../src/run/find/found-text.ts';
+import { expectedServerLines } from '../../../../src/run/find/found-text.ts';
 
 test('each workload’s server is told with its own port', () => {
   const redisPorts = new Map([
@@ -7,7 +7,9 @@ test('each workload’s server is told with its own port', () => {
     ['redis', 6372],
     ['kv-6372/redis', 6372],
   ]);
-  expect(soughtTexts({ redisPorts, sentinelPorts: new Map([['s/watch', 26_380]]) })).toEqual([
+  expect(
+    expectedServerLines({ redisPorts, sentinelPorts: new Map([['s/watch', 26_380]]) }),
+  ).toEqual([
     'Redis server in kv-6371/redis, port 6371',
     'Redis server in kv-6372/redis, port 6372',
     'Sentinel in s/watch, port 26380',

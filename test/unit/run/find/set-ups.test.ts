@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { KubeObject } from '../../../../src/model/kube-object.ts';
 import { type PodState, workloadOf } from '../../../../src/model/pod.ts';
-import { setUpsOf } from '../../../../src/run/find/set-ups.ts';
-import { selectorText, severalText } from '../../../../src/run/find/several.ts';
+import { multipleSetupsText, selectorText } from '../../../../src/run/find/multiple-setups.ts';
+import { serverGroupsOf } from '../../../../src/run/find/server-groups.ts';
 import { emptyWorld, type WorldState } from '../../../../src/topology/state.ts';
 import { podState } from '../../checker/script-cluster.ts';
 
@@ -54,7 +54,7 @@ const set = (name: string, container: object) =>
     template: { spec: { containers: [{ name: 'redis', ...container }] } },
   });
 const groups = (objects: readonly KubeObject[], servers: readonly Server[], forms = false) =>
-  setUpsOf(objects, worldOf(servers), forms).map((pods) =>
+  serverGroupsOf(objects, worldOf(servers), forms).map((pods) =>
     [...new Set(pods.map(workloadOf))].sort().join('+'),
   );
 
@@ -160,7 +160,7 @@ test('each is listed with a selector that is its own', () => {
     labels: { ...common, 'app.kubernetes.io/instance': workload },
   }));
   const world = worldOf(servers);
-  expect(severalText(setUpsOf([], world, false), world)).toBe(
+  expect(multipleSetupsText(serverGroupsOf([], world, false), world)).toBe(
     '  --selector app.kubernetes.io/instance=a: 1 server, 1 of them master (a-0)\n' +
       '  --selector app.kubernetes.io/instance=b: 1 server, 1 of them master (b-1)',
   );

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { ownProxy, refuseOthersSentinels } from '../../../../src/run/find/strangers.ts';
+import type { TopologyContext } from '../../../../src/run/context.ts';
+import { ownProxy, refuseForeignSentinels } from '../../../../src/run/find/foreign-servers.ts';
 import { prepareSetup } from '../../../../src/run/setup/prepare.ts';
-import type { ObservedStage } from '../../../../src/run/stage.ts';
 import { advance } from '../../../../src/topology/state.ts';
 import { plan } from '../../checker/script-plan.ts';
 import { sentinelView, worldOf } from '../../topology/replication-world.ts';
@@ -18,7 +18,7 @@ async function proxyTo(info: string, topology: string | null = null) {
     setup: { objects, topology },
     recorder: { world: worldOf(), record: () => {} },
     observer: { ask: async () => ({ ok: true, reply: `# Server\r\n${info}\r\n` }) },
-  } as unknown as ObservedStage);
+  } as unknown as TopologyContext);
 }
 
 test.each([
@@ -37,8 +37,8 @@ function watching(answeredId: string | null, selector: string | null = 'app=cach
   const dial = { pod: 'redis-0', uid: 'uid-0', announced: 'queue:6379', answeredId, error: null };
   const before = worldOf(0, { sentinels: [sentinelView(1, 0, { ip: 'queue' })] });
   const world = advance(before, { atUs: 0, kind: 'announced', ...dial });
-  const stage = { plan: { setup: { selector } }, recorder: { world } };
-  return () => refuseOthersSentinels(stage as unknown as ObservedStage);
+  const context = { plan: { setup: { selector } }, recorder: { world } };
+  return () => refuseForeignSentinels(context as unknown as TopologyContext);
 }
 
 test("a Sentinel of a master that was not selected is the selector's fault", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { KubeObject } from '../../../../src/model/kube-object.ts';
-import { writtenSentinel, writtenServer } from '../../../../src/run/find/written-servers.ts';
+import { declaredSentinel, declaredServer } from '../../../../src/run/find/declared-servers.ts';
 import { serverWorkloads } from '../../../../src/run/setup/servers/workloads.ts';
 
 /** Goal: a server is found where it listens, by what starts it, and not by what its container declares. */
@@ -129,7 +129,7 @@ describe('the port', () => {
       6371,
     ],
   ])('%s', (_, container, data, port) => {
-    expect(writtenServer([files(data)], workload(container), false)).toMatchObject({
+    expect(declaredServer([files(data)], workload(container), false)).toMatchObject({
       name: 'c',
       port,
     });
@@ -140,18 +140,18 @@ describe('the port', () => {
       image: 'redis:8',
       args: ['redis-sentinel', '/conf/sentinel.conf'],
     });
-    expect(writtenSentinel([files(conf)], sentinel)?.port).toBe(26_380);
+    expect(declaredSentinel([files(conf)], sentinel)?.port).toBe(26_380);
   });
   test('of the file that an init container copies', () => {
     const init = { initContainers: [{ name: 'i', command: ['cp', '/conf/redis.conf', '/data/'] }] };
     const server = workload({ image: 'redis:8', args: ['redis-server', '/data/r.conf'] }, init);
-    expect(writtenServer([files({ 'redis.conf': 'port 6371' })], server, false)?.port).toBe(6371);
+    expect(declaredServer([files({ 'redis.conf': 'port 6371' })], server, false)?.port).toBe(6371);
   });
 });
 
 describe('a server in an image of any name', () => {
   test('by the script that starts it', () => {
-    const found = writtenServer(
+    const found = declaredServer(
       [files({ 'start.sh': start })],
       workload({ ...own, command: ['/conf/start.sh'] }),
       false,
@@ -164,7 +164,7 @@ describe('a server in an image of any name', () => {
     ['starts a Sentinel', '#!/bin/sh\nexec redis-server /s.conf --sentinel'],
   ])('not by one that %s', (_, text) => {
     const client = workload({ ...own, command: ['/conf/start.sh'] });
-    expect(writtenServer([files({ 'start.sh': text })], client, false)).toBeNull();
+    expect(declaredServer([files({ 'start.sh': text })], client, false)).toBeNull();
   });
 });
 
@@ -178,15 +178,15 @@ describe('a Sentinel by the script that starts it, in an image of Redis and with
       'redis.sh': start,
     });
     const pods = workload({ image: 'redis:8', command: ['sh', '/conf/run.sh'] });
-    expect(writtenSentinel([conf], pods)).toEqual({ name: 'c', port: 26_379 });
-    expect(writtenServer([conf], pods, false)).toBeNull();
+    expect(declaredSentinel([conf], pods)).toEqual({ name: 'c', port: 26_379 });
+    expect(declaredServer([conf], pods, false)).toBeNull();
   });
   const either =
     '#!/bin/sh\nif [ $1 = s ]; then\nexec redis-sentinel /s.conf\nfi\nexec redis-server';
   test('is none where the script starts either', () => {
     const pods = workload({ image: 'redis:8', command: ['sh', '/conf/run.sh'] });
-    expect(writtenSentinel([files({ 'run.sh': either })], pods)).toBeNull();
-    expect(writtenServer([files({ 'run.sh': either })], pods, false)?.name).toBe('c');
+    expect(declaredSentinel([files({ 'run.sh': either })], pods)).toBeNull();
+    expect(declaredServer([files({ 'run.sh': either })], pods, false)?.name).toBe('c');
   });
   test.each<[string, object]>([
     ['its port', { ports: [{ containerPort: 26_379 }] }],
@@ -194,8 +194,8 @@ describe('a Sentinel by the script that starts it, in an image of Redis and with
   ])('is one where the script starts either and %s says so', (_, told) => {
     const pods = workload({ image: 'redis:8', command: ['sh', '/conf/run.sh'], ...told });
     const conf = files({ 'run.sh': either });
-    expect(writtenSentinel([conf], pods)?.port).toBe(26_379);
-    expect(writtenServer([conf], pods, false)).toBeNull();
+    expect(declaredSentinel([conf], pods)?.port).toBe(26_379);
+    expect(declaredServer([conf], pods, false)).toBeNull();
     expect(serverWorkloads([conf, pods], null).redis).toEqual([]);
   });
 });

@@ -3,8 +3,8 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { KubeObject } from '../../../../src/model/kube-object.ts';
 import type { LoadPlan } from '../../../../src/model/plan.ts';
+import type { TopologyContext } from '../../../../src/run/context.ts';
 import { findPage } from '../../../../src/run/load/find-page.ts';
-import type { ObservedStage } from '../../../../src/run/stage.ts';
 import { clusterTopology } from '../../../../src/topology/cluster/cluster.ts';
 import { emptyWorld } from '../../../../src/topology/state.ts';
 import { ownPattern } from '../../../../src/workload/http-target.ts';
@@ -154,7 +154,7 @@ async function found({
       nowUs += ms * 1000;
     },
   };
-  const stage = {
+  const context = {
     plan: {
       ...plan,
       load: { ...plan.load, ...load },
@@ -197,8 +197,8 @@ async function found({
     progress: { status() {}, say() {} },
     clock,
     signal: AbortSignal.timeout(60_000),
-  } as unknown as ObservedStage;
-  const { port, path, key, pattern: search } = await findPage(stage, service, startAnew);
+  } as unknown as TopologyContext;
+  const { port, path, key, pattern: search } = await findPage(context, service, startAnew);
   return { port: port?.port, path, key, pattern: search.source };
 }
 

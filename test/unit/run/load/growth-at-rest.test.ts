@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
+import type { TopologyContext } from '../../../../src/run/context.ts';
 import { growthAtRest } from '../../../../src/run/load/counter-keys.ts';
-import type { ObservedStage } from '../../../../src/run/stage.ts';
 
 /** Goal: what others add to a counter is told from hits of ours that the app writes late. */
 async function grown(shown: number, valueAt: (seconds: number) => number) {
   let nowUs = 0;
-  const stage = {
+  const context = {
     clock: {
       nowUs: () => nowUs,
       sleep: (ms: number) => {
@@ -17,8 +17,8 @@ async function grown(shown: number, valueAt: (seconds: number) => number) {
     topology: { ownerOf: () => ({ address: 'a' }) },
     recorder: {},
     observer: { ask: () => Promise.resolve({ ok: true, reply: String(valueAt(nowUs / 1e6)) }) },
-  } as unknown as ObservedStage;
-  return growthAtRest(stage, { key: 'hits', shown });
+  } as unknown as TopologyContext;
+  return growthAtRest(context, { key: 'hits', shown });
 }
 
 test('hits that are written behind are ours', async () => {

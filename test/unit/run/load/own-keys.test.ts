@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { TopologyContext } from '../../../../src/run/context.ts';
 import { keysOfRun, removeOwnKeys } from '../../../../src/run/load/own-keys.ts';
-import type { ObservedStage } from '../../../../src/run/stage.ts';
 import { clusterTopology } from '../../../../src/topology/cluster/cluster.ts';
 import { emptyWorld, type WorldState } from '../../../../src/topology/state.ts';
 import { podState, viewEvent } from '../../checker/script-cluster.ts';
@@ -36,7 +36,7 @@ function stageOf(
 ) {
   const said: unknown[] = [];
   const noted: { text?: string }[] = [];
-  const stage = {
+  const context = {
     runId: 'r1',
     setup: { shipped },
     topology: clusterTopology,
@@ -50,22 +50,22 @@ function stageOf(
         return answer(argv[1]);
       },
     },
-  } as unknown as ObservedStage;
-  return { stage, said, noted };
+  } as unknown as TopologyContext;
+  return { stage: context, said, noted };
 }
 
 test.each([
   [true, false],
   [false, true],
 ])('shipped %s, interrupted %s: nothing to delete one by one', async (shipped, aborted) => {
-  const { stage, said, noted } = stageOf(shipped, aborted);
-  await removeOwnKeys(stage, keys);
+  const { stage: context, said, noted } = stageOf(shipped, aborted);
+  await removeOwnKeys(context, keys);
   expect([said, noted]).toEqual([[], []]);
 });
 
 test('what could not be deleted is named, and is no error', async () => {
-  const { stage, said, noted } = stageOf(false, false);
-  await removeOwnKeys(stage, keys);
+  const { stage: context, said, noted } = stageOf(false, false);
+  await removeOwnKeys(context, keys);
   expect(said).toEqual([[], []]); // probes and clients were stopped: they would make theirs again
   expect(noted[0]?.text).toContain('rkc:r1:1 (nobody owns it)');
 });
@@ -93,17 +93,21 @@ const deletions = [
 ];
 
 test('once nobody writes them, our keys are unlinked at their owners, and no other key is', async () => {
-  const { stage, said, noted } = stageOf(false, false, formed);
-  await removeOwnKeys(stage, keys);
+  const { stage: context, said, noted } = stageOf(false, false, formed);
+  await removeOwnKeys(context, keys);
   expect(said).toEqual([[], [], ...deletions]);
   expect(noted).toEqual([{ kind: 'note', text: 'our 5 keys rkc:r1:… were deleted' }]);
 });
 
 test('a key that is refused is named, and the others go all the same', async () => {
-  const { stage, said, noted } = stageOf(false, false, formed, (key) =>
+  const {
+    stage: context,
+    said,
+    noted,
+  } = stageOf(false, false, formed, (key) =>
     key === 'rkc:r1:1' ? { ok: false, error: { message: 'NOPERM' } } : { ok: true },
   );
-  await removeOwnKeys(stage, keys);
+  await removeOwnKeys(context, keys);
   expect(said).toEqual([[], [], ...deletions]);
   expect(noted.map(({ text }) => text)).toEqual([
     'not all of our keys rkc:r1:… could be deleted: rkc:r1:1 (NOPERM)',

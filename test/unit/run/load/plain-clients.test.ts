@@ -16,9 +16,9 @@ async function addressesOf(setup: Partial<SetupPlan>, services: readonly string[
   const prepared = await prepareSetup(given, 'r1', { namespace: 'ns', clusterScoped: 'allow' });
   const world = worldOf();
   const masterServices = new Map(services.map((name) => [name, 'mymaster']));
-  const stage = { setup: prepared, topology, runId: 'r1' };
+  const context = { setup: prepared, topology, runId: 'r1' };
   const clients = plainClients(
-    stage,
+    context,
     { ...topology.expect(world), masterServices },
     proxyOf(prepared.objects),
   );

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { EventBody } from '../../../../src/model/event.ts';
+import { SetupBroken, type TopologyContext } from '../../../../src/run/context.ts';
 import { throwIfWritesRefused } from '../../../../src/run/load/refused-writes.ts';
-import { type ObservedStage, SetupBroken } from '../../../../src/run/stage.ts';
 
 /** One master that answers with these errors in turn, and then accepts. */
 function probed(...errors: string[]) {
@@ -10,7 +10,7 @@ function probed(...errors: string[]) {
     const word = errors.shift();
     return word ? { ok: false, error: { class: word, message: `${word} no` } } : { ok: true };
   };
-  const stage = {
+  const context = {
     runId: 'r',
     signal: new AbortController().signal,
     clock: { sleep: async () => {} },
@@ -21,8 +21,8 @@ function probed(...errors: string[]) {
       ownerOf: () => ({ pod: { name: 'kv-0' }, address: 'a:6379' }),
     },
     observer: { ask },
-  } as unknown as ObservedStage;
-  return { events, done: throwIfWritesRefused(stage) };
+  } as unknown as TopologyContext;
+  return { events, done: throwIfWritesRefused(context) };
 }
 
 test('a master that refuses every write is a broken set-up', async () => {

@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
+import type { RunContext } from '../../../../src/run/context.ts';
 import type { Page } from '../../../../src/run/load/find-page.ts';
 import type { RunKeys } from '../../../../src/run/load/keys.ts';
 import { startLoad } from '../../../../src/run/load/load.ts';
-import type { Stage } from '../../../../src/run/stage.ts';
 import { emptyWorld } from '../../../../src/topology/state.ts';
 import { UserPattern } from '../../../../src/workload/page-pattern.ts';
 import { plan } from '../../checker/script-plan.ts';
@@ -18,7 +18,7 @@ test('a --pattern that is too slow for a page under load ends the run unjudged',
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
   const searched = Promise.withResolvers<void>();
-  const stage = {
+  const context = {
     plan: { ...plan, load: { ...plan.load, rate: 5, requestTimeoutMs: 30_000 } },
     runId: 'r0',
     setup: { app: { own: false } },
@@ -26,7 +26,7 @@ test('a --pattern that is too slow for a page under load ends the run unjudged',
     recorder: { world: emptyWorld, nowUs: () => performance.now() * 1000, record: () => {} },
     progress: { say: () => {}, status: () => {}, pulse: () => {} },
     history: { add: ({ error }: { error: string }) => error === 'no-number' && searched.resolve() },
-  } as unknown as Stage;
+  } as unknown as RunContext;
   const page = {
     origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     path: '/',
@@ -34,7 +34,7 @@ test('a --pattern that is too slow for a page under load ends the run unjudged',
     pattern: new UserPattern(String.raw`(?:.*)*(\d+) visits`) as RegExp,
   } as Page;
 
-  await using load = await startLoad(stage, { load: ['hits'] } as unknown as RunKeys, page);
+  await using load = await startLoad(context, { load: ['hits'] } as unknown as RunKeys, page);
   await searched.promise;
   expect(load.contradiction()).toContain('takes too long');
   await expect(load.drain()).rejects.toMatchObject({ name: 'UsageError' });

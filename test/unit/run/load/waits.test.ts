@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { EventBody } from '../../../../src/model/event.ts';
+import { InsufficientLoad, type TopologyContext } from '../../../../src/run/context.ts';
 import { audit } from '../../../../src/run/evidence/audit.ts';
-import { enoughBefore } from '../../../../src/run/load/load.ts';
+import { awaitBaselineLoad } from '../../../../src/run/load/load.ts';
 import type { Load } from '../../../../src/run/load/recorded-load.ts';
-import { type ObservedStage, TooLittleLoad } from '../../../../src/run/stage.ts';
 import { plan } from '../../checker/script-plan.ts';
 
 /**
@@ -19,7 +19,7 @@ function countingTo(most: number) {
     acknowledged.set('hits', Math.min(most, nowMs));
   };
   const events: EventBody[] = [];
-  const stage = {
+  const context = {
     plan: { ...plan, load: { ...plan.load, rate: 50 } },
     setup: { app: { own: false } },
     signal: new AbortController().signal,
@@ -28,26 +28,26 @@ function countingTo(most: number) {
     recorder: { nowUs, events, record: (event: EventBody) => events.push(event) },
     topology: { ownerOf: () => ({ node: 'a', address: 'a:6379' }), seeds: () => [] },
     observer: { ask: async () => ({ ok: true, reply: String(acknowledged.get('hits')) }) },
-  } as unknown as ObservedStage;
-  return { stage, events, load: { acknowledged } as unknown as Load };
+  } as unknown as TopologyContext;
+  return { stage: context, events, load: { acknowledged } as unknown as Load };
 }
 
 const keys = { load: ['hits'], probes: [], canaries: [], clients: [], aim: 'hits' };
 
 test('the fault waits for 200 acknowledged requests', async () => {
-  const { stage, load } = countingTo(200);
-  await enoughBefore(stage, load);
+  const { stage: context, load } = countingTo(200);
+  await awaitBaselineLoad(context, load);
   expect(load.acknowledged.get('hits')).toBe(200);
 });
 
 test('with one less there is no fault', async () => {
-  const { stage, load } = countingTo(199);
-  await expect(enoughBefore(stage, load)).rejects.toThrow(TooLittleLoad);
+  const { stage: context, load } = countingTo(199);
+  await expect(awaitBaselineLoad(context, load)).rejects.toThrow(InsufficientLoad);
 });
 
 test('the audit reads a counter once late increments have landed', async () => {
-  const { stage, events } = countingTo(2000);
-  await audit(stage, keys, new Map([['hits', 2000]]));
+  const { stage: context, events } = countingTo(2000);
+  await audit(context, keys, new Map([['hits', 2000]]));
   expect(events).toMatchObject([{ kind: 'counter-read', value: 2000 }]);
 });
 
@@ -55,8 +55,8 @@ test.each([
   [1000, [{ kind: 'idle-growth', key: 'hits', grown: 0, overMs: 5000 }]],
   [2000, []],
 ])('after %i acknowledged of 2000 increments the audit measures others: %j', async (ok, idle) => {
-  const { stage, events } = countingTo(2000);
+  const { stage: context, events } = countingTo(2000);
   events.push({ kind: 'initial', key: 'hits', slot: 0, value: 0, ledger: 0 });
-  await audit(stage, keys, new Map([['hits', ok]]));
+  await audit(context, keys, new Map([['hits', ok]]));
   expect(events.filter(({ kind }) => kind === 'idle-growth')).toEqual(idle);
 });

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { KubeObject } from '../../../../src/model/kube-object.ts';
 import { systemClock } from '../../../../src/platform/clock.ts';
+import type { RunContext } from '../../../../src/run/context.ts';
 import type { PreparedStep } from '../../../../src/run/setup/steps/prepare-steps.ts';
-import { takeSteps } from '../../../../src/run/setup/steps/take-steps.ts';
-import type { Stage } from '../../../../src/run/stage.ts';
+import { runSteps } from '../../../../src/run/setup/steps/run-steps.ts';
 
 /** Goal: a step waits for what it brings, and one that cannot come up is told by its pod's own words. */
 const object = (kind: string, name: string, status?: object): KubeObject => ({
@@ -37,17 +37,17 @@ function stageOf(pods: readonly KubeObject[] = []) {
     logs: async () => 'cannot find module main.js',
   };
   let us = 0;
-  const stage = {
+  const context = {
     ...{ provider, clock: systemClock, signal: new AbortController().signal },
     ...{ recorder: { nowUs: () => (us += 60e6), events: [] }, progress: { status: () => {} } },
     ...{ setup: { namespace: 'default' }, redact: String },
-  } as unknown as Stage;
-  return { stage, told };
+  } as unknown as RunContext;
+  return { stage: context, told };
 }
 
 test('each is awaited before the next', async () => {
-  const { stage, told } = stageOf();
-  await takeSteps(stage, [step('a'), step('b')]);
+  const { stage: context, told } = stageOf();
+  await runSteps(context, [step('a'), step('b')]);
   const looks = ['looked', 'looked', 'looked'];
   expect(told).toEqual(['applied a', ...looks, 'applied b', ...looks]);
 });
@@ -56,8 +56,10 @@ test('an operator that crashes is the set-up’s fault, in its own words', async
   const state = { waiting: { reason: 'CrashLoopBackOff', message: 'back-off' } };
   const container = { name: 'operator', image: 'node:24', restartCount: 4, ready: false, state };
   const status = { phase: 'Running', containerStatuses: [container] };
-  const { stage } = stageOf([{ ...object('Pod', 'operator-x', status), spec: { nodeName: 'n' } }]);
-  await expect(takeSteps(stage, [step('a')])).rejects.toThrow(
+  const { stage: context } = stageOf([
+    { ...object('Pod', 'operator-x', status), spec: { nodeName: 'n' } },
+  ]);
+  await expect(runSteps(context, [step('a')])).rejects.toThrow(
     /pod operator-x cannot start: .*it wrote: cannot find module main.js/,
   );
 });
@@ -72,9 +74,13 @@ test('an operator whose image is still being pulled at the deadline is an error'
     const list = async (kind: string) => ({ Pod: [pod], Event: events })[kind] ?? [];
     let nowUs = 0;
     const clock = { nowUs: () => (nowUs += 60e6), sleep: async () => {} };
-    const { stage } = stageOf();
-    const slow = { ...stage, clock, provider: { ...stage.provider, list } } as unknown as Stage;
-    return takeSteps(slow, [step('a')]).catch(String);
+    const { stage: context } = stageOf();
+    const slow = {
+      ...context,
+      clock,
+      provider: { ...context.provider, list },
+    } as unknown as RunContext;
+    return runSteps(slow, [step('a')]).catch(String);
   };
   expect(await ended('Pulling')).toMatch(
     /^InfrastructureError: .*operator:1 is still being pulled/,
@@ -83,7 +89,7 @@ test('an operator whose image is still being pulled at the deadline is an error'
 });
 
 test('a command needs an API server that programs of this host reach', async () => {
-  const { stage } = stageOf();
+  const { stage: context } = stageOf();
   const command = step('c', { objects: [], waitFor: [], command: 'true' });
-  await expect(takeSteps(stage, [command])).rejects.toThrow('run with --provider kind');
+  await expect(runSteps(context, [command])).rejects.toThrow('run with --provider kind');
 });

@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { WriteError } from '../../../../src/model/errors.ts';
-import { findJournals, openJournal, strikeOut } from '../../../../src/run/undo/journal.ts';
+import { findJournals, markUndone, openJournal } from '../../../../src/run/undo/journal.ts';
 
 let dir: string;
 beforeEach(() => {
@@ -58,10 +58,10 @@ test('striking out keeps what could not be undone', async () => {
   const second = await journal.record({ kind: 'hold', pod: 'b' });
   const [found] = findJournals(dir);
   if (!found) throw new Error('no journal');
-  strikeOut(found, new Set([second]));
+  markUndone(found, new Set([second]));
   const [again] = findJournals(dir);
   expect(again?.pending.map(({ id }) => id)).toEqual([first]);
-  if (again) strikeOut(again, new Set([first]));
+  if (again) markUndone(again, new Set([first]));
   expect(existsSync(journal.path)).toBe(false);
 });
 

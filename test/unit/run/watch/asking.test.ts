@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Clock } from '../../../../src/platform/clock.ts';
 import type { AskReply } from '../../../../src/pod/observer/observer-protocol.ts';
-import { judged, judgedPlain } from '../../../../src/run/fault/refusals.ts';
+import { authProbeResult, plaintextProbeResult } from '../../../../src/run/fault/auth-probe.ts';
 import { untilAnswered } from '../../../../src/run/watch/until-answered.ts';
 
 const error = (name: string, message = name): AskReply => ({
@@ -13,25 +13,27 @@ const noauth = error('NOAUTH', 'NOAUTH Authentication required.');
 
 describe('a server asked without a password', () => {
   test.each(['NOAUTH', 'NOPERM', 'WRONGPASS', 'DENIED'])('refuses with %s', (name) => {
-    expect(judged([error(name), noauth])).toEqual({ refused: true, answer: name });
+    expect(authProbeResult([error(name), noauth])).toEqual({ refused: true, answer: name });
   });
   // It owns no such slot, or serves none just now: it has let the client in all the same.
   test.each(['MOVED', 'CLUSTERDOWN', 'LOADING', 'MASTERDOWN', 'ERR'])('is open with %s', (name) => {
-    expect(judged([noauth, error(name, `${name} 4994 10.0.0.1:6379`)])).toEqual({
+    expect(authProbeResult([noauth, error(name, `${name} 4994 10.0.0.1:6379`)])).toEqual({
       refused: false,
       answer: `${name} 4994 10.0.0.1:6379`,
     });
   });
   test('is open when it answers one of two', () => {
-    expect(judged([noauth, ok])).toEqual({ refused: false, answer: 'it answered' });
+    expect(authProbeResult([noauth, ok])).toEqual({ refused: false, answer: 'it answered' });
   });
   test('says nothing when it is out of reach, full, or knows no such command', () => {
     const silent = ['timeout', 'closed', 'ECONNREFUSED', 'EHOSTUNREACH', 'ERR_SSL_WRONG_VERSION'];
-    expect(judged(silent.map((name) => error(name)))).toBeNull();
-    expect(judged([error('ERR', "ERR unknown command 'DBSIZE'")])).toBeNull();
-    expect(judged([error('ERR', 'ERR max number of clients reached')])).toBeNull();
-    expect(judged([error('ERR', "ERR unknown command 'DBSIZE'"), noauth])?.refused).toBe(true);
-    expect(judged([])).toBeNull();
+    expect(authProbeResult(silent.map((name) => error(name)))).toBeNull();
+    expect(authProbeResult([error('ERR', "ERR unknown command 'DBSIZE'")])).toBeNull();
+    expect(authProbeResult([error('ERR', 'ERR max number of clients reached')])).toBeNull();
+    expect(authProbeResult([error('ERR', "ERR unknown command 'DBSIZE'"), noauth])?.refused).toBe(
+      true,
+    );
+    expect(authProbeResult([])).toBeNull();
   });
 });
 
@@ -72,19 +74,19 @@ describe('a read is asked again until it is answered', () => {
 describe('a server that speaks TLS, asked in plain', () => {
   test.each(['ECONNRESET', 'closed', 'unknown'])('refuses with %s', (name) => {
     const refused = { refused: true, answer: `${name}, and it speaks TLS` };
-    expect(judgedPlain(error(name), ok)).toEqual(refused);
-    expect(judgedPlain(error(name), noauth)).toEqual(refused);
+    expect(plaintextProbeResult(error(name), ok)).toEqual(refused);
+    expect(plaintextProbeResult(error(name), noauth)).toEqual(refused);
   });
   test('is open with any answer, one that asks for a password too', () => {
-    expect(judgedPlain(ok, ok)).toEqual({ refused: false, answer: 'it answered' });
-    expect(judgedPlain(noauth, ok)?.refused).toBe(false);
-    expect(judgedPlain(error('LOADING'), null)).toBeNull();
+    expect(plaintextProbeResult(ok, ok)).toEqual({ refused: false, answer: 'it answered' });
+    expect(plaintextProbeResult(noauth, ok)?.refused).toBe(false);
+    expect(plaintextProbeResult(error('LOADING'), null)).toBeNull();
   });
   test('says nothing when it is not there by TLS either, or does not let go', () => {
-    expect(judgedPlain(error('ECONNRESET'), error('ECONNREFUSED'))).toBeNull();
-    expect(judgedPlain(error('closed'), error('ERR_SSL_WRONG_VERSION_NUMBER'))).toBeNull();
-    expect(judgedPlain(error('timeout'), ok)).toBeNull();
-    expect(judgedPlain(error('ECONNREFUSED'), ok)).toBeNull();
-    expect(judgedPlain(null, ok)).toBeNull();
+    expect(plaintextProbeResult(error('ECONNRESET'), error('ECONNREFUSED'))).toBeNull();
+    expect(plaintextProbeResult(error('closed'), error('ERR_SSL_WRONG_VERSION_NUMBER'))).toBeNull();
+    expect(plaintextProbeResult(error('timeout'), ok)).toBeNull();
+    expect(plaintextProbeResult(error('ECONNREFUSED'), ok)).toBeNull();
+    expect(plaintextProbeResult(null, ok)).toBeNull();
   });
 });

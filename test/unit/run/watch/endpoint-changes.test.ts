@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { KubeObject } from '../../../../src/model/kube-object.ts';
 import type { PodState } from '../../../../src/model/pod.ts';
 import type { NdjsonWriter } from '../../../../src/platform/ndjson/writer.ts';
-import type { Stage } from '../../../../src/run/stage.ts';
+import type { RunContext } from '../../../../src/run/context.ts';
 import { endpointChanges } from '../../../../src/run/watch/endpoint-changes.ts';
 import { openRecorder } from '../../../../src/run/watch/recorder.ts';
 import { topologyOf } from '../../../../src/topology/catalogue.ts';
@@ -44,7 +44,7 @@ function afterFailover(selector: Labels, workloads: KubeObject[], running: reado
     spec: { selector },
   };
   const setup = { objects: [service, ...workloads], selector: null };
-  const record = endpointChanges({ recorder, setup } as unknown as Stage);
+  const record = endpointChanges({ recorder, setup } as unknown as RunContext);
   const slice = {
     apiVersion: 'discovery.k8s.io/v1',
     kind: 'EndpointSlice',

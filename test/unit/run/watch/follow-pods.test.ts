@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import type { Clock } from '../../../../src/platform/clock.ts';
 import type { Target } from '../../../../src/pod/observer/observer-protocol.ts';
+import type { RunContext } from '../../../../src/run/context.ts';
 import { followPods } from '../../../../src/run/setup/start/deploy.ts';
-import type { Stage } from '../../../../src/run/stage.ts';
 import { openRecorder } from '../../../../src/run/watch/recorder.ts';
 import { podState } from '../../checker/script-cluster.ts';
 import { ipOf } from '../../checker/script-plan.ts';
@@ -33,15 +33,15 @@ test('targets that the observer did not take are told again until it has taken t
     write: (event: unknown) => written.push(event as RunEvent),
     close: async () => {},
   } as unknown as Parameters<typeof openRecorder>[2]);
-  const stage = {
+  const context = {
     recorder,
     clock: time,
     signal: new AbortController().signal,
     setup: { redisPorts: new Map([['redis', 6379]]), sentinelPorts: new Map() },
-  } as unknown as Pick<Stage, 'recorder' | 'setup' | 'clock' | 'signal'>;
+  } as unknown as Pick<RunContext, 'recorder' | 'setup' | 'clock' | 'signal'>;
   const told: (readonly Target[])[] = [];
   let refusals = 3;
-  const stop = followPods(stage, {
+  const stop = followPods(context, {
     setTargets: async (targets) => {
       if (targets.length > 0 && refusals-- > 0) throw new Error('lost');
       told.push(targets);

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import type { EventBody } from '../../../../src/model/event.ts';
 import type { Clock } from '../../../../src/platform/clock.ts';
 import type { NdjsonWriter } from '../../../../src/platform/ndjson/writer.ts';
-import { green } from '../../../../src/run/setup/start/settle.ts';
-import type { ObservedStage } from '../../../../src/run/stage.ts';
+import type { TopologyContext } from '../../../../src/run/context.ts';
+import { awaitHealthy } from '../../../../src/run/setup/start/settle.ts';
 import { openRecorder } from '../../../../src/run/watch/recorder.ts';
 import { clusterTopology } from '../../../../src/topology/cluster/cluster.ts';
 import { expectationOf } from '../../../../src/topology/cluster/expectation.ts';
@@ -48,7 +48,7 @@ async function watched(
   }
   second(0);
   const progress = { status: () => {}, say: () => {} };
-  const stage = {
+  const context = {
     topology: clusterTopology,
     recorder,
     clock,
@@ -56,7 +56,9 @@ async function watched(
     progress,
   };
   const expectation = expectationOf(recorder.world);
-  expect(await green(stage as unknown as ObservedStage, expectation, forMs, timeoutMs)).toBe(true);
+  expect(
+    await awaitHealthy(context as unknown as TopologyContext, expectation, forMs, timeoutMs),
+  ).toBe(true);
   return nowUs / 1e6;
 }
 const between = (from: number, to: number) => (s: number) => s > from && s < to;

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Clock } from '../../../../src/platform/clock.ts';
-import { waitPatiently } from '../../../../src/run/watch/patience.ts';
 import type { Recorder } from '../../../../src/run/watch/recorder.ts';
+import { waitExcludingStalls } from '../../../../src/run/watch/stall-aware-wait.ts';
 
 /**
  * Goal: a deadline that a standstill of the machine is no part of, and no wait without end.
@@ -36,7 +36,7 @@ const waiting = (
   const recorder = { nowUs: () => nowUs, events } as unknown as Recorder;
   const { signal } = new AbortController();
   const wait = { what: 'it', timeoutMs: 10_000, everyMs: 100 };
-  return waitPatiently({ recorder, clock, signal }, wait, () => ({
+  return waitExcludingStalls({ recorder, clock, signal }, wait, () => ({
     done: false,
     seen: 'nothing',
   })).then(

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { AwayMoments } from '../../../../../src/checker/availability/outage/away.ts';
 import { outageFinding } from '../../../../../src/checker/availability/outage/outage.ts';
-import type { FaultStory, RunStory } from '../../../../../src/checker/run-story.ts';
+import type { VictimDowntime } from '../../../../../src/checker/availability/outage/victim-downtime.ts';
+import type { IndexedFault, RunIndex } from '../../../../../src/checker/run-index.ts';
 import { sentinelTopology } from '../../../../../src/topology/replication/replication.ts';
 import { sentinelView, worldOf } from '../../../topology/replication-world.ts';
 import { victim } from '../../script-plan.ts';
@@ -9,16 +9,16 @@ import { at, faultStory, noMoments } from '../../small-story.ts';
 import { loadOf, probe, refused, secondVictim, silent, still, us } from './visitors.ts';
 
 /**
- * Goal: the edges of the budget, of what excuses a longer outage, and of the signs of its cause.
+ * Goal: the edges of the budget, of what excuses a longer outage, and of the symptoms of its cause.
  * Method: a fault at 10 s with a budget of 10 s, and keys that are silent from one moment to another.
  */
 const fault = faultStory({ predicted: { lowMs: 5000, highMs: 7000 } });
 const replica = { ...secondVictim, role: 'slave' } as const;
 const judged = (
-  story: RunStory,
-  change: Partial<FaultStory> = {},
-  moments: Partial<AwayMoments> = {},
-) => outageFinding(story, { ...fault, ...change }, { ...noMoments, ...moments });
+  run: RunIndex,
+  change: Partial<IndexedFault> = {},
+  moments: Partial<VictimDowntime> = {},
+) => outageFinding(run, { ...fault, ...change }, { ...noMoments, ...moments });
 const noReplicas = refused('hits', 'NOREPLICAS', [12.1, 12.2, 12.3, 12.4, 12.5]);
 
 test.each([
@@ -36,9 +36,9 @@ test.each([
   ['the fastest waits only 2 s less', 2000, 14, 33],
 ])('the budget of a slow Sentinel where %s', (_, spreadMs, promoted, until) => {
   const verdict = (to: number) => {
-    const story = loadOf(silent('hits', 10, to));
+    const run = loadOf(silent('hits', 10, to));
     return judged(
-      { ...story, timing: { ...story.timing, spreadMs } },
+      { ...run, timing: { ...run.timing, spreadMs } },
       { predicted: { lowMs: 19_000, highMs: 22_000 } },
       { stoppedUs: 10e6, promotedUs: us(promoted) },
     )?.verdict;
@@ -52,10 +52,10 @@ describe('an outage within the budget', () => {
     ['for less', 'inconclusive', 14.999, [], []],
     ['for 3 s with a standstill', 'inconclusive', 15, [still(13, 14)], []],
     ['for 3 s with a standstill and NOREPLICAS', 'fail', 15, [still(13, 14)], noReplicas],
-  ])('that lasts while the victim is away %s: %s', (_, verdict, release, standstills, answers) => {
-    const story = { ...loadOf([...silent('hits', 10, 16), ...answers]), standstills };
+  ])('that lasts while the victim is away %s: %s', (_, verdict, release, stalls, answers) => {
+    const run = { ...loadOf([...silent('hits', 10, 16), ...answers]), stalls };
     const held = { held: true, releaseUs: us(release) };
-    expect(judged(story, held, { promotedUs: 12e6, lastAckUs: 10e6 })?.verdict).toBe(verdict);
+    expect(judged(run, held, { promotedUs: 12e6, lastAckUs: 10e6 })?.verdict).toBe(verdict);
   });
 
   test('that ends while the victim is away passes', () => {
@@ -81,8 +81,8 @@ describe('an outage over the budget', () => {
   });
 
   test('is marked as starved where a standstill explains it', () => {
-    const story = { ...loadOf(silent('hits', 10, 21)), standstills: [still(12, 13)] };
-    expect(judged(story)).toMatchObject({ verdict: 'inconclusive', starved: true });
+    const run = { ...loadOf(silent('hits', 10, 21)), stalls: [still(12, 13)] };
+    expect(judged(run)).toMatchObject({ verdict: 'inconclusive', starved: true });
   });
 
   test.each([
@@ -103,8 +103,8 @@ describe('an outage over the budget', () => {
     [24, 'inconclusive'],
     [24.001, 'fail'],
   ])('a standstill and rare requests add up: until %d s it is %s', (until, verdict) => {
-    const story = { ...loadOf(silent('hits', 10, until), [], 1), standstills: [still(12, 14)] };
-    expect(judged(story)?.verdict).toBe(verdict);
+    const run = { ...loadOf(silent('hits', 10, until), [], 1), stalls: [still(12, 14)] };
+    expect(judged(run)?.verdict).toBe(verdict);
   });
 
   test('is undecided while the errors behind a limit on visitors fit the budget', () => {
@@ -125,12 +125,12 @@ describe('an outage over the budget', () => {
   ])('with a failed election of 5 s, when it %s: %s', (_, verdict, until, promoted) => {
     const view = sentinelView(1, 1, { configEpoch: 3 });
     const load = loadOf(silent('hits', 20, until), [at(19_000, { kind: 'view', view })]);
-    const story = {
+    const run = {
       ...load,
       topology: sentinelTopology,
       timing: { ...load.timing, failedElectionMs: 5000 },
     };
-    expect(judged(story, { before: worldOf(0) }, { promotedUs: us(promoted) })?.verdict).toBe(
+    expect(judged(run, { before: worldOf(0) }, { promotedUs: us(promoted) })?.verdict).toBe(
       verdict,
     );
   });
@@ -140,7 +140,7 @@ describe('the cause of a red outage', () => {
   const causes = (...what: Parameters<typeof judged>) => {
     const finding = judged(...what);
     expect(finding?.verdict).toBe('fail');
-    return (finding?.signs ?? []).map(({ kind }) => kind);
+    return (finding?.symptoms ?? []).map(({ kind }) => kind);
   };
   const hook = [at(0, { kind: 'pre-stop', containers: ['redis'] })];
 
@@ -183,15 +183,15 @@ describe('the cause of a red outage', () => {
     ['the client when it had 3 s to find the new master', 43, {}, [], ['silent-until-return']],
     ['not the client when the Sentinels named the master late', 43, { switchedUs: 41e6 }, [], []],
     ['not the client when the host stalled in that time', 43, {}, [still(41, 42)], []],
-  ])('is %s', (_, release, moments, standstills, wanted) => {
-    const story = { ...loadOf(silent('hits', 10, release + 0.3)), standstills };
+  ])('is %s', (_, release, moments, stalls, wanted) => {
+    const run = { ...loadOf(silent('hits', 10, release + 0.3)), stalls };
     const held = { held: true, releaseUs: us(release) };
-    expect(causes(story, held, { promotedUs: 40e6, ...moments })).toEqual(wanted);
+    expect(causes(run, held, { promotedUs: 40e6, ...moments })).toEqual(wanted);
   });
 
   test('is no preStop hook after a kill, which runs none', () => {
-    const story = loadOf(silent('hits', 12, 30), hook);
-    expect(causes(story, { name: 'process-kill' }, { stoppedUs: 20e6 })).toEqual([]);
+    const run = loadOf(silent('hits', 12, 30), hook);
+    expect(causes(run, { name: 'process-kill' }, { stoppedUs: 20e6 })).toEqual([]);
   });
 
   test('is the missing replica only when a master that stayed answers NOREPLICAS', () => {
@@ -204,8 +204,8 @@ describe('the cause of a red outage', () => {
   });
 
   test('is the app when only the observer was served in the last 15 s of the load', () => {
-    const story = loadOf(silent('hits', 10, 61));
-    expect(causes(story, {}, { firstAckUs: 45e6 })).toEqual(['silent-after-return']);
-    expect(causes(story, {}, { firstAckUs: 45e6 + 1 })).toEqual([]);
+    const run = loadOf(silent('hits', 10, 61));
+    expect(causes(run, {}, { firstAckUs: 45e6 })).toEqual(['silent-after-return']);
+    expect(causes(run, {}, { firstAckUs: 45e6 + 1 })).toEqual([]);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { withTurnedAway } from '../../../../../src/checker/availability/outage/turned-away.ts';
-import type { RunStory } from '../../../../../src/checker/run-story.ts';
+import { withPersistentErrors } from '../../../../../src/checker/availability/outage/persistent-errors.ts';
+import type { RunIndex } from '../../../../../src/checker/run-index.ts';
 import { faultStory } from '../../small-story.ts';
 import { loadOf, passed, refused, served, still } from './visitors.ts';
 
@@ -16,7 +16,7 @@ const green = { greenUs: 20e6 };
 const all = (answers: Answers): Parts => ({ first: answers, third: answers, last: answers });
 const half = all({ ok: 10, 'http-500': 10 });
 
-function visited({ before, first, third, last }: Parts): RunStory {
+function visited({ before, first, third, last }: Parts): RunIndex {
   const requests = (second: number, answers: Answers = {}) =>
     Object.entries(answers).flatMap(([answer, length]) => {
       const seconds = Array.from({ length }, () => second);
@@ -26,13 +26,13 @@ function visited({ before, first, third, last }: Parts): RunStory {
     [requests(5, before), requests(25, first), requests(32, third), requests(37, last)].flat(),
   );
 }
-const judged = (parts: Parts, change: Partial<RunStory> = {}) =>
-  withTurnedAway({ ...visited(parts), ...change }, fault, green, passed);
+const judged = (parts: Parts, change: Partial<RunIndex> = {}) =>
+  withPersistentErrors({ ...visited(parts), ...change }, fault, green, passed);
 
 test('a finding stays when it is red already, nothing became green, or there was no load', () => {
   const red = { ...passed, verdict: 'fail' } as const;
-  expect(withTurnedAway(visited(half), fault, green, red)).toBe(red);
-  expect(withTurnedAway(visited(half), fault, { greenUs: null }, passed)).toBe(passed);
+  expect(withPersistentErrors(visited(half), fault, green, red)).toBe(red);
+  expect(withPersistentErrors(visited(half), fault, { greenUs: null }, passed)).toBe(passed);
   expect(judged({})).toBe(passed);
 });
 
@@ -96,12 +96,12 @@ describe('503 may be a limit on visitors', () => {
 });
 
 test('a standstill explains refusals when it took more than a tenth of the time', () => {
-  expect(judged(half, { standstills: [still(20, 22)] })?.verdict).toBe('fail');
-  expect(judged(half, { standstills: [still(20, 22.001)] })?.verdict).toBe('inconclusive');
+  expect(judged(half, { stalls: [still(20, 22)] })?.verdict).toBe('fail');
+  expect(judged(half, { stalls: [still(20, 22.001)] })?.verdict).toBe('inconclusive');
 });
 
 test('a replica’s refusal among timeouts points to the replica', () => {
-  expect(judged(all({ ok: 10, timeout: 10, READONLY: 1 }))?.signs).toEqual([
+  expect(judged(all({ ok: 10, timeout: 10, READONLY: 1 }))?.symptoms).toEqual([
     { kind: 'turned-away', by: 'replica' },
   ]);
 });

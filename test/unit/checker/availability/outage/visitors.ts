@@ -1,10 +1,10 @@
-import type { RunStory } from '../../../../../src/checker/run-story.ts';
+import type { RunIndex } from '../../../../../src/checker/run-index.ts';
 import type { Span } from '../../../../../src/model/duration.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import type { FaultTarget } from '../../../../../src/model/fault.ts';
 import type { Finding } from '../../../../../src/model/finding.ts';
 import type { Operation } from '../../../../../src/model/operation.ts';
-import type { Standstill } from '../../../../../src/rules/standstill.ts';
+import type { HostStall } from '../../../../../src/rules/host-stall.ts';
 import { loadKeys, ranges, victim } from '../../script-plan.ts';
 import { at, initial, request, storyOf } from '../../small-story.ts';
 
@@ -13,7 +13,7 @@ export const us = (seconds: number) => Math.round(seconds * 1e6);
 
 export const span = (from: number, to: number): Span => ({ fromUs: us(from), toUs: us(to) });
 
-export const still = (from: number, to: number): Standstill => ({ ...span(from, to), share: 1 });
+export const still = (from: number, to: number): HostStall => ({ ...span(from, to), share: 1 });
 
 /** The master of `k1`. `victim` has `hits` and `k0`, and a third one has `k2`. */
 export const secondVictim: FaultTarget = {
@@ -54,7 +54,7 @@ export function loadOf(
   requests: readonly Operation[],
   events: readonly RunEvent[] = [],
   rate = 40,
-): RunStory {
+): RunIndex {
   const keys = loadKeys.filter(({ key }) => requests.some((one) => one.key === key));
   const drain = at(60_000, { kind: 'phase', name: 'drain', edge: 'begin' });
   return storyOf(

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { modeOf } from '../../../../../src/checker/availability/recovery-mode.ts';
-import type { FaultStory } from '../../../../../src/checker/run-story.ts';
+import type { IndexedFault } from '../../../../../src/checker/run-index.ts';
 import type { FaultTarget } from '../../../../../src/model/fault.ts';
 import type { PodState } from '../../../../../src/model/pod.ts';
 import type { WorldState } from '../../../../../src/topology/state.ts';
@@ -20,15 +20,9 @@ import {
 } from './sentinel-story.ts';
 
 /** Goal: how a victim came out of its fault where no promotion tells. */
-const mode = (target: FaultTarget, fault: Partial<FaultStory>, story = sentinelStory()) => {
+const mode = (target: FaultTarget, fault: Partial<IndexedFault>, run = sentinelStory()) => {
   const recovery = { parts: [], baseUs: null, greenUs: null };
-  return modeOf(
-    story,
-    sentinelFault(fault),
-    { target, moments: unseenMoments, recovery },
-    [],
-    false,
-  );
+  return modeOf(run, sentinelFault(fault), { target, moments: unseenMoments, recovery }, [], false);
 };
 
 test.each<[string, string, Partial<PodState>]>([
@@ -57,8 +51,8 @@ test('of a replica and a Sentinel in one pod, each is back when it answers itsel
 });
 
 test('without Sentinels a master was replaced only by a pod that was no victim', () => {
-  const story = { ...sentinelStory(), ...nobodyPromotes };
+  const run = { ...sentinelStory(), ...nobodyPromotes };
   const targets = [masterAt(0), masterAt(1, { role: 'slave' })];
-  expect(mode(masterAt(0), { targets }, story)).toBe('restarted');
-  expect(mode(masterAt(0), { targets, after: worldOf(2) }, story)).toBe('promoted');
+  expect(mode(masterAt(0), { targets }, run)).toBe('restarted');
+  expect(mode(masterAt(0), { targets, after: worldOf(2) }, run)).toBe('promoted');
 });

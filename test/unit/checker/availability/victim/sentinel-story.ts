@@ -1,5 +1,5 @@
 import { momentsOf } from '../../../../../src/checker/availability/timeline.ts';
-import type { FaultStory, RunStory } from '../../../../../src/checker/run-story.ts';
+import type { IndexedFault, RunIndex } from '../../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import type { FaultTarget } from '../../../../../src/model/fault.ts';
 import type { Operation } from '../../../../../src/model/operation.ts';
@@ -32,7 +32,7 @@ export const masterAt = (index: number, change: Partial<FaultTarget> = {}): Faul
 export const sentinelStory = (
   events: readonly RunEvent[] = [],
   operations: readonly Operation[] = [],
-): RunStory => ({
+): RunIndex => ({
   ...storyOf(events, operations),
   topology: sentinelTopology,
   covers: () => true,
@@ -44,7 +44,7 @@ export const nobodyPromotes = {
 };
 
 /** A delete of the master redis-0, from 10 s to 100 s, after which all is as before. */
-export const sentinelFault = (change: Partial<FaultStory> = {}) =>
+export const sentinelFault = (change: Partial<IndexedFault> = {}) =>
   faultStory({ targets: [masterAt(0)], before: worldOf(), after: worldOf(), ...change });
 
 export const seenAt = (ms: number, view: NodeView) => at(ms, { kind: 'view', view });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { promotionFinding } from '../../../../../src/checker/availability/promotion.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
-import { standstills } from '../../../../../src/rules/standstill.ts';
+import { hostStalls } from '../../../../../src/rules/host-stall.ts';
 import { sentinelView, unreachable } from '../../../topology/replication-world.ts';
 import { at } from '../../small-story.ts';
 import { masterAt, seenAt, sentinelFault, sentinelStory, unseenMoments } from './sentinel-story.ts';
@@ -10,8 +10,8 @@ import { masterAt, seenAt, sentinelFault, sentinelStory, unseenMoments } from '.
 function judged(events: readonly RunEvent[]) {
   const sorted = events.toSorted((a, b) => a.atUs - b.atUs);
   const proof = { servers: new Map(), pods: [], observer: [] };
-  const story = { ...sentinelStory(), events: sorted, standstills: standstills(sorted), proof };
-  return promotionFinding(story, sentinelFault({ held: true, releaseUs: 50e6 }), {
+  const run = { ...sentinelStory(), events: sorted, stalls: hostStalls(sorted), proof };
+  return promotionFinding(run, sentinelFault({ held: true, releaseUs: 50e6 }), {
     target: masterAt(0),
     moments: { ...unseenMoments, stoppedUs: 10e6 },
   });
@@ -43,7 +43,7 @@ describe('a Sentinel in TILT while the master is down', () => {
     expect(judged([...blocked([12, 22]), ...samples()])).toMatchObject({
       verdict: 'fail',
       observed: expect.stringContaining('TILT mode in redis-1'),
-      signs: [{ kind: 'tilt', sentinel: 'redis-1' }],
+      symptoms: [{ kind: 'tilt', sentinel: 'redis-1' }],
     });
   });
 

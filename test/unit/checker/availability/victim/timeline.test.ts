@@ -5,7 +5,7 @@ import {
   momentsOf,
   timelineOf,
 } from '../../../../../src/checker/availability/timeline.ts';
-import type { FaultStory } from '../../../../../src/checker/run-story.ts';
+import type { IndexedFault } from '../../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import {
   sentinelView,
@@ -27,7 +27,7 @@ import {
 /** Goal: the moments of a master that hands over, or that Sentinels replace. Times are ms. */
 const timeline = (
   events: readonly RunEvent[],
-  fault: Partial<FaultStory> = {},
+  fault: Partial<IndexedFault> = {},
   servedMs: readonly number[] = [],
 ) => {
   const operations = servedMs.map((ms) =>
@@ -88,8 +88,8 @@ test('a new master is no promotion where slots are moved, or where nobody promot
   const events = [promoted(13_000)];
   expect(timeline(events).promotedMs).toBe(13_000);
   expect(timeline(events, { name: 'reshard' }).promotedMs).toBeNull();
-  const story = { ...sentinelStory(events), ...nobodyPromotes };
-  expect(momentsOf(story, sentinelFault(), []).promotedUs).toBeNull();
+  const run = { ...sentinelStory(events), ...nobodyPromotes };
+  expect(momentsOf(run, sentinelFault(), []).promotedUs).toBeNull();
 });
 
 test('four Sentinels have switched when the third names the new master', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { copiedAt } from '../../../../../src/checker/counter/loss/copied.ts';
-import { worldAt } from '../../../../../src/checker/run-story.ts';
+import { replicatedAt } from '../../../../../src/checker/counter/loss/replicated.ts';
+import { worldAt } from '../../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import type { NodeView } from '../../../../../src/model/view.ts';
 import { expectationOf } from '../../../../../src/topology/cluster/expectation.ts';
@@ -34,7 +34,7 @@ describe('a replica had what its master acknowledged', () => {
   };
   /** Acknowledged at 19.5 s, the master died at 20 s. */
   const copied = (events: readonly RunEvent[], promotedUid: string | null = null, what = fault) =>
-    copiedAt(storyOf(events), what, victim, { deathUs: 20e6, promotedUid })(19.5e6).copied;
+    replicatedAt(storyOf(events), what, victim, { deathUs: 20e6, promotedUid })(19.5e6).copied;
 
   test('when it was as far as the master after the acknowledgement', () => {
     expect(copied([master(19_600, 7), offset(20_100, 3, 7)])).toBe('yes');
@@ -42,8 +42,8 @@ describe('a replica had what its master acknowledged', () => {
     expect(copied([master(19_600, 7), offset(20_100, 3, 6)])).toBe('no');
     // the first look after the acknowledgement asks for the least
     expect(copied([master(19_600, 7), master(19_900, 9), offset(20_100, 3, 8)])).toBe('yes');
-    const story = storyOf([master(19_600, 7), offset(20_100, 3, 8)]);
-    expect(copiedAt(story, fault, victim, { deathUs: 20e6, promotedUid: null })(0)).toEqual({
+    const run = storyOf([master(19_600, 7), offset(20_100, 3, 8)]);
+    expect(replicatedAt(run, fault, victim, { deathUs: 20e6, promotedUid: null })(0)).toEqual({
       copied: 'yes',
       by: 'redis-3 had copied up to 8 of the 7 bytes that its master had written by then',
     });
@@ -84,7 +84,7 @@ describe('a replica had what its master acknowledged', () => {
       master(19_600, 7),
       at(20_100, { kind: 'offset', uid: 'new', role: 'slave', offset: 9 }),
     ]);
-    const of = copiedAt(stranger, fault, victim, { deathUs: 20e6, promotedUid: 'new' });
+    const of = replicatedAt(stranger, fault, victim, { deathUs: 20e6, promotedUid: 'new' });
     expect(of(19.5e6)).toMatchObject({ by: expect.stringContaining('new had copied up to 9') });
   });
   test('is unknown where nobody looked at either in the last second and a half', () => {

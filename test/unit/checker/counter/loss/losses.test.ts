@@ -6,11 +6,11 @@ import {
   inWindow,
   type LossWindow,
   lossWindow,
-  starvedWindows,
+  stallWindows,
 } from '../../../../../src/checker/counter/loss/loss-window.ts';
 import { lossesOf } from '../../../../../src/checker/counter/loss/losses.ts';
 import { historyOf } from '../../../../../src/checker/history.ts';
-import type { FaultStory } from '../../../../../src/checker/run-story.ts';
+import type { IndexedFault } from '../../../../../src/checker/run-index.ts';
 import type { EventBody, RunEvent } from '../../../../../src/model/event.ts';
 import type { FaultTarget } from '../../../../../src/model/fault.ts';
 import type { Operation } from '../../../../../src/model/operation.ts';
@@ -23,7 +23,7 @@ const replica = { ...victim, role: 'slave' as const, nodeId: idOf(3) };
 
 describe('the window of loss', () => {
   const windowOf = (
-    change: Partial<FaultStory>,
+    change: Partial<IndexedFault>,
     moments: Partial<Moments> = {},
     events: readonly RunEvent[] = [],
     loss: 'strict' | 'window' = 'window',
@@ -129,10 +129,10 @@ test('a master that was replaced after a standstill may have lost what it took s
   const takeover = { pod: 'redis-1', node: 'n', fromUs: 30e6, toUs: 31e6, text: 'replaced' };
   /** The node timeout of 5 s and 2 s of lag before the takeover, a fifth of which stood still. */
   const windows = (untilUs: number) =>
-    starvedWindows({
+    stallWindows({
       ...storyOf([]),
       takeovers: [takeover],
-      standstills: [{ fromUs: 25e6, toUs: untilUs, share: 1 }],
+      stalls: [{ fromUs: 25e6, toUs: untilUs, share: 1 }],
     });
   expect(windows(26.4e6)).toMatchObject([{ fromUs: 23e6, toUs: 31e6, node: 'n' }]);
   expect(windows(26.3e6)).toEqual([]);
@@ -174,11 +174,11 @@ describe('what was lost is told apart', () => {
   const told = (errors: readonly number[], windows: readonly LossWindow[], ledger = ['a']) => {
     const slice = { kind: 'ledger', key: 'hits', owner: 'x', offset: 0, last: true } as const;
     const events = [at(0, { ...slice, entries: ledger }), ...errors.map((us) => at(0, echo(us)))];
-    const story = storyOf(events, operations);
-    const accounts = accountsOf(story);
-    const losses = lossesOf(story, accounts, windows);
+    const run = storyOf(events, operations);
+    const accounts = accountsOf(run);
+    const losses = lossesOf(run, accounts, windows);
     const groups = accounts.map((account) => losses.branchesOf(account).map(({ lost }) => lost));
-    return { ...losses, allowed: [...losses.allowed], groups, error: clockErrorUs(story) };
+    return { ...losses, allowed: [...losses.allowed], groups, error: clockErrorUs(run) };
   };
   const windows = [windowAt(195, 'f1'), windowAt(295, 'f2'), windowAt(900, 'f3')];
 
@@ -218,9 +218,9 @@ describe('what was lost is told apart', () => {
     const long = lossWindowAt({ fromUs: 195, toUs: 1_000_195 });
     expect(told([5001], [long]).clockTrouble).toContain('more than the 5 ms');
     const echoes = [90_000, 20].map((us, second) => at(second * 1000, echo(us)));
-    const story = { ...storyOf(echoes), faults: [faultStory()] };
-    expect(clockErrorUs(story)).toBe(20);
-    expect(clockErrorUs({ ...story, faults: [faultStory({ beginUs: 0.5e6 })] })).toBe(90_000);
+    const run = { ...storyOf(echoes), faults: [faultStory()] };
+    expect(clockErrorUs(run)).toBe(20);
+    expect(clockErrorUs({ ...run, faults: [faultStory({ beginUs: 0.5e6 })] })).toBe(90_000);
     // a clock that was set between two echoes is wrong by as much, if a fault came before
     const set = [0, 3e6].map((offsetUs, second) =>
       at(second * 1000, { kind: 'clock', offsetUs, errorUs: 20 }),
@@ -250,13 +250,13 @@ describe('a dead branch has in common with the ledger', () => {
   const kept = (entries: readonly string[], ...others: readonly Operation[]) => {
     const lost = op('l', 150);
     const slice = { kind: 'ledger', key: 'hits', owner: 'x', offset: 0, last: true } as const;
-    const story = storyOf(
+    const run = storyOf(
       [at(0, { ...slice, entries }), at(0, { kind: 'clock', offsetUs: 0, errorUs: 0 })],
       [lost, ...others],
     );
-    const accounts = accountsOf(story);
+    const accounts = accountsOf(run);
     return accounts.flatMap((account) =>
-      lossesOf(story, accounts, [lossWindowAt()])
+      lossesOf(run, accounts, [lossWindowAt()])
         .branchesOf(account)
         .map((branch) => branch.kept),
     );

@@ -30,34 +30,34 @@ test.each([
   ['that started as the lost one ended', false, 150, 161],
   ['that ended as the next fault began', false, 151, 160],
 ])('a kept write %s follows it: %s', (_, expected, startUs, beginUs) => {
-  const story = {
+  const run = {
     ...losing(1, request({ node, startUs, endUs: 160 })),
     faults: [faultStory({ beginUs })],
   };
-  const accounts = accountsOf(story);
-  const { signs } = continuityFinding(story, accounts, lossesOf(story, accounts, []));
-  expect(signs?.some((sign) => 'followed' in sign)).toBe(expected);
+  const accounts = accountsOf(run);
+  const { symptoms } = continuityFinding(run, accounts, lossesOf(run, accounts, []));
+  expect(symptoms?.some((symptom) => 'followed' in symptom)).toBe(expected);
 });
 
-test('its sign tells that a replica had copied it', () => {
-  const story = losing(1);
-  const accounts = accountsOf(story);
+test('its symptom tells that a replica had copied it', () => {
+  const run = losing(1);
+  const accounts = accountsOf(run);
   const copiedBy = (index: number) => (index === 0 ? 'redis-3 had it' : null);
-  const { signs } = linearizableFinding(story, accounts, {
-    ...lossesOf(story, accounts, []),
+  const { symptoms } = linearizableFinding(run, accounts, {
+    ...lossesOf(run, accounts, []),
     copiedBy,
   });
-  expect(signs).toEqual([{ kind: 'lost', copied: true }]);
+  expect(symptoms).toEqual([{ kind: 'lost', copied: true }]);
 });
 
 test.each([
   ['complete', 'fail', null],
   ['incomplete', 'inconclusive', 'a hole'],
 ])('numbers before it went to nobody, and the history is %s: %s', (_, verdict, missing) => {
-  const story = { ...losing(3), missing };
-  const accounts = accountsOf(story);
+  const run = { ...losing(3), missing };
+  const accounts = accountsOf(run);
   expect(
-    linearizableFinding(story, accounts, lossesOf(story, accounts, [lossWindowAt()])).verdict,
+    linearizableFinding(run, accounts, lossesOf(run, accounts, [lossWindowAt()])).verdict,
   ).toBe(verdict);
 });
 

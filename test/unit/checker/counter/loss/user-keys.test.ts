@@ -22,7 +22,7 @@ const canary = (stage: 'before' | 'after', value: string | null) =>
 
 /** kv-0 is the master before the fault; its replica kv-1 is the master after it. */
 function judged(change: { old?: Change; replica?: Change; promoted?: Change; canary?: null }) {
-  const story = storyOf([
+  const run = storyOf([
     at(0, initial('c', 5)),
     canary('before', 'v'),
     server({ pod: 'kv-0', runId: 'a', master: true, ...change.old }),
@@ -30,7 +30,7 @@ function judged(change: { old?: Change; replica?: Change; promoted?: Change; can
     server({ stage: 'after', master: true, sample: { read: 500, missing: 0 }, ...change.promoted }),
     canary('after', change.canary === null ? null : 'v'),
   ]);
-  return withUserKeys(dataKeptFinding(story), story);
+  return withUserKeys(dataKeptFinding(run), run);
 }
 
 const small = { maxmemoryBytes: 8 * mib, usedMemoryBytes: 8 * mib };
@@ -44,9 +44,9 @@ test('passes without a note when all keys are kept', () => {
 });
 
 test('leaves evidence without keyspace events as it is', () => {
-  const story = storyOf([canary('before', 'v'), canary('after', 'v')]);
-  const canaries = dataKeptFinding(story);
-  expect(withUserKeys(canaries, story)).toBe(canaries);
+  const run = storyOf([canary('before', 'v'), canary('after', 'v')]);
+  const canaries = dataKeptFinding(run);
+  expect(withUserKeys(canaries, run)).toBe(canaries);
 });
 
 describe('evictions', () => {
@@ -57,7 +57,7 @@ describe('evictions', () => {
       verdict: 'fail',
       observed:
         'kv-1 evicted 15340 keys as master of 0-16383 (maxmemory 8.0 MiB, allkeys-lru); before the fault kv-0 had room for them (24.0 MiB used, maxmemory 100.0 MiB); the key count went from 20000 to 4664',
-      signs: [{ kind: 'evicted' }],
+      symptoms: [{ kind: 'evicted' }],
     });
     expect(judged({ old: { maxmemoryBytes: 0 }, promoted: evicting }).verdict).toBe('fail');
   });
@@ -86,8 +86,8 @@ describe('evictions', () => {
   });
 
   test('names the eviction first when it took the canary too', () => {
-    const { verdict, signs } = judged({ promoted: evicting, canary: null });
-    expect([verdict, signs?.map(({ kind }) => kind)]).toEqual(['fail', ['evicted', 'vanished']]);
+    const { verdict, symptoms } = judged({ promoted: evicting, canary: null });
+    expect([verdict, symptoms?.map(({ kind }) => kind)]).toEqual(['fail', ['evicted', 'vanished']]);
   });
 
   test('excuses a canary that a full cache evicted, unless the cache was emptied or restarted', () => {
@@ -107,7 +107,7 @@ describe('sampled keys without a TTL', () => {
     expect(judged({ promoted: lacking })).toMatchObject({
       verdict: 'fail',
       observed: expect.stringMatching(/^50 of 500 sampled keys without a TTL are missing on kv-1/),
-      signs: [{ kind: 'sample-missing' }],
+      symptoms: [{ kind: 'sample-missing' }],
     });
   });
 

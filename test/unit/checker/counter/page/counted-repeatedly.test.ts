@@ -15,7 +15,7 @@ function judged(extra: (index: number) => number, idleGrown: number | null) {
     return request({ id: `${index}`, startUs: (index + 1) * 10_000, value });
   });
   const rest = { grown: 0, overMs: 5000 };
-  const story = pageStory(
+  const run = pageStory(
     operations,
     value,
     at(1, { kind: 'app', own: false, service: 'shop', visitors: [], rest }),
@@ -23,14 +23,14 @@ function judged(extra: (index: number) => number, idleGrown: number | null) {
       ? []
       : [at(25_000, { kind: 'idle-growth', key: 'hits', grown: idleGrown, overMs: 5000 })]),
   );
-  return duplicatesFinding(story, accountsOf(story));
+  return duplicatesFinding(run, accountsOf(run));
 }
 
 test('fails an app that increments twice for every request', () => {
   expect(judged(() => 1, 0)).toMatchObject({
     verdict: 'fail',
     observed: expect.stringMatching(/^hits grew by 2000, .* explains at most 12$/),
-    signs: [{ kind: 'counted-repeatedly' }],
+    symptoms: [{ kind: 'counted-repeatedly' }],
   });
 });
 

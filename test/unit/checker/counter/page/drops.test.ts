@@ -4,8 +4,8 @@ import { continuityFinding } from '../../../../../src/checker/counter/continuity
 import { linearizableFinding } from '../../../../../src/checker/counter/linearizability.ts';
 import type { LossWindow } from '../../../../../src/checker/counter/loss/loss-window.ts';
 import { lossesOf } from '../../../../../src/checker/counter/loss/losses.ts';
-import { ranOn } from '../../../../../src/checker/counter/ran-on.ts';
-import type { RunStory } from '../../../../../src/checker/run-story.ts';
+import { uninterruptedMaster } from '../../../../../src/checker/counter/uninterrupted-master.ts';
+import type { RunIndex } from '../../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import { standaloneTopology } from '../../../../../src/topology/replication/replication.ts';
 import { podOf, serverView, unreachable } from '../../../topology/replication-world.ts';
@@ -13,31 +13,31 @@ import { at, faultStory, lossWindowAt } from '../../small-story.ts';
 import { pageStory, visits } from './page-story.ts';
 
 /** Goal: what is said of a page whose number went back. */
-const judged = (story: RunStory, grave: 'sure' | null = null, windows: LossWindow[] = []) => {
-  const accounts = accountsOf(story);
+const judged = (run: RunIndex, grave: 'sure' | null = null, windows: LossWindow[] = []) => {
+  const accounts = accountsOf(run);
   const storage = { ofKey: () => grave, ofWrite: () => grave };
-  return continuityFinding(story, accounts, { ...lossesOf(story, accounts, windows), storage });
+  return continuityFinding(run, accounts, { ...lossesOf(run, accounts, windows), storage });
 };
 
 test('a drop is a contradiction only if the storage is known to have lasted', () => {
-  const story = pageStory(visits(1, 2, 1, 4), 4);
-  expect(judged(story, 'sure').contradiction).toBe('sure');
-  expect(judged(story).contradiction).toBeUndefined();
+  const run = pageStory(visits(1, 2, 1, 4), 4);
+  expect(judged(run, 'sure').contradiction).toBe('sure');
+  expect(judged(run).contradiction).toBeUndefined();
 });
 
 test('a second drop after a wipe is a contradiction only in a run that may lose no writes', () => {
-  const story = {
+  const run = {
     ...pageStory(visits(1, 2, 3, 1, 2, 1), 3),
     faults: [faultStory({ beginUs: 3.5e6 })],
   };
-  expect(judged(story).contradiction).toBe('sure');
-  const { verdict, contradiction } = judged(story, null, [lossWindowAt()]);
+  expect(judged(run).contradiction).toBe('sure');
+  const { verdict, contradiction } = judged(run, null, [lossWindowAt()]);
   expect([verdict, contradiction]).toEqual(['fail', undefined]);
 });
 
 describe('a server that kept running while the number went from 3 to 1, at 4 s', () => {
   const view = serverView(0, null);
-  const running = (final: number, ...events: RunEvent[]): RunStory => ({
+  const running = (final: number, ...events: RunEvent[]): RunIndex => ({
     ...pageStory(
       visits(1, 2, 3, 1, 2),
       final,
@@ -47,7 +47,7 @@ describe('a server that kept running while the number went from 3 to 1, at 4 s',
     ),
     topology: standaloneTopology,
   });
-  const named = (story: RunStory) => ranOn(story, 'hits', { earlier: 2, operation: 3 });
+  const named = (run: RunIndex) => uninterruptedMaster(run, 'hits', { earlier: 2, operation: 3 });
   const blamed = (final: number) =>
     judged(running(final)).evidence.filter((line) => line.includes('redis-0 had kept running'));
   test('is named once, unless the counter has that number and the page may just be old', () => {
@@ -61,7 +61,7 @@ describe('a server that kept running while the number went from 3 to 1, at 4 s',
   });
   test('is not named if nobody looked at it for a while', () => {
     const servers = new Map([[view.uid, [{ fromUs: 3e6, toUs: 4e6 }]]]);
-    expect(named({ ...running(2), proof: { servers, pods: [], observer: [] } })).toBeNull();
+    expect(named({ ...running(2), coverage: { servers, pods: [], observer: [] } })).toBeNull();
   });
   test('is not named if it never told which process it is', () => {
     const topology = {
@@ -73,10 +73,14 @@ describe('a server that kept running while the number went from 3 to 1, at 4 s',
 });
 
 test('numbers that fit no counter decide nothing if requests are missing from the history', () => {
-  const story = pageStory(visits(2, 1), 2);
-  const accounts = accountsOf(story);
+  const run = pageStory(visits(2, 1), 2);
+  const accounts = accountsOf(run);
   const verdict = (missing: string | null) =>
-    linearizableFinding({ ...story, missing }, accounts, lossesOf(story, accounts, [])).verdict;
+    linearizableFinding(
+      { ...run, historyIncomplete: missing },
+      accounts,
+      lossesOf(run, accounts, []),
+    ).verdict;
   expect(verdict(null)).toBe('fail');
   expect(verdict('a hole')).toBe('inconclusive');
 });

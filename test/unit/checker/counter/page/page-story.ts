@@ -1,4 +1,4 @@
-import type { RunStory } from '../../../../../src/checker/run-story.ts';
+import type { RunIndex } from '../../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import type { Operation } from '../../../../../src/model/operation.ts';
 import { at, initial, request, storyOf } from '../../small-story.ts';
@@ -23,7 +23,7 @@ export const pageStory = (
   operations: readonly Operation[],
   final: number | null,
   ...events: RunEvent[]
-): RunStory => ({
+): RunIndex => ({
   ...storyOf(
     [
       at(0, initial('hits', 100)),
@@ -33,5 +33,5 @@ export const pageStory = (
     ],
     operations,
   ),
-  missing: null,
+  historyIncomplete: null,
 });

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../../src/checker/counter/accounting.ts';
 import { duplicatesFinding } from '../../../../../src/checker/counter/duplicates.ts';
+import { externalRequestBound } from '../../../../../src/checker/counter/external-requests.ts';
 import { readsAfter } from '../../../../../src/checker/counter/reads-after.ts';
 import { mayBeResent } from '../../../../../src/checker/counter/resent.ts';
-import { strangersOf } from '../../../../../src/checker/counter/strangers.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import type { Operation } from '../../../../../src/model/operation.ts';
 import { at, faultStory, initial, request, storyOf } from '../../small-story.ts';
@@ -21,35 +21,35 @@ describe('others who request the page', () => {
     ['without a first read', [app(1), finalRead(1)]],
     ['without a last read', [app(1), first]],
   ])('explain nothing %s', (_, events) => {
-    expect(strangersOf(storyOf(events), 'hits')).toEqual({ most: 0, seen: 0, text: '' });
+    expect(externalRequestBound(storyOf(events), 'hits')).toEqual({ most: 0, seen: 0, text: '' });
   });
   test('are reckoned for the time between the two reads, even from a single hit', () => {
-    expect(strangersOf(storyOf([app(1), first, finalRead(1)]), 'hits')).toEqual({
+    expect(externalRequestBound(storyOf([app(1), first, finalRead(1)]), 'hits')).toEqual({
       most: 4,
       seen: 3,
       text: 'somebody who made it grow by 1 in 10 s before the load',
     });
   });
   test('are a note and no contradiction', () => {
-    const story = pageStory(visits(1, 3), 3, app(1));
-    const { verdict, note, contradiction } = duplicatesFinding(story, accountsOf(story));
+    const run = pageStory(visits(1, 3), 3, app(1));
+    const { verdict, note, contradiction } = duplicatesFinding(run, accountsOf(run));
     expect([verdict, contradiction]).toEqual(['pass', undefined]);
     expect(note).toContain('1 more than the load explains');
   });
   test('are not mentioned beside a duplicate of another key', () => {
-    const story = {
+    const run = {
       ...pageStory(visits(1, 50), 50, app(1), at(0, initial('k', 200)), finalRead(1, 'k')),
       faults,
     };
-    const { verdict, note } = duplicatesFinding(story, accountsOf(story));
+    const { verdict, note } = duplicatesFinding(run, accountsOf(run));
     expect([verdict, note]).toEqual(['fail', undefined]);
   });
 });
 
 describe('requests may have been sent again', () => {
   const resent = (operations: readonly Operation[], beginUs: number, injectedUs = beginUs) => {
-    const story = { ...pageStory(operations, null), faults: [faultStory({ beginUs, injectedUs })] };
-    return accountsOf(story).map((account) => mayBeResent(story, account))[0];
+    const run = { ...pageStory(operations, null), faults: [faultStory({ beginUs, injectedUs })] };
+    return accountsOf(run).map((account) => mayBeResent(run, account))[0];
   };
   test.each([
     ['settled before', 'no', 1e6 - 1],
@@ -78,7 +78,7 @@ describe('an app that reads its counter in a second command', () => {
     ['shows the visits of others', true, visits(2, 3), 3, [app(1)]],
     ['explains a surplus', false, together, 50, [app(0)]],
   ])('%s: %s', (_, expected, operations, final, events) => {
-    const story = { ...pageStory(operations, final, ...events), faults };
-    expect(accountsOf(story).map((account) => readsAfter(story, account))).toEqual([expected]);
+    const run = { ...pageStory(operations, final, ...events), faults };
+    expect(accountsOf(run).map((account) => readsAfter(run, account))).toEqual([expected]);
   });
 });

@@ -14,8 +14,8 @@ function totals(operations: readonly Operation[], final: number | null) {
     finalRead(final),
     at(70_000, { kind: 'idle-growth', key: 'hits', grown: 0, overMs: 50_000 }),
   ];
-  const story = { ...storyOf(events, operations), missing: null };
-  return totalsOf(story, accountsOf(story));
+  const run = { ...storyOf(events, operations), missing: null };
+  return totalsOf(run, accountsOf(run));
 }
 const unknown = (id: string) => request({ id, outcome: 'indeterminate', value: null });
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { throughPolicies } from '../../../../../src/run/setup/harness/through-policies.ts';
+import { harnessNetworkPolicies } from '../../../../../src/run/setup/harness/network-policies.ts';
 
 /** Goal: whatever the user's policies keep out, the observer and our app get in, and nobody else does. */
 const policy = (name: string, spec: object) => ({
@@ -10,15 +10,15 @@ const policy = (name: string, spec: object) => ({
 });
 
 test('nothing is added where there is no policy', () => {
-  expect(throughPolicies([{ apiVersion: 'v1', kind: 'Service', metadata: { name: 'a' } }])).toEqual(
-    [],
-  );
+  expect(
+    harnessNetworkPolicies([{ apiVersion: 'v1', kind: 'Service', metadata: { name: 'a' } }]),
+  ).toEqual([]);
 });
 
 test('ours open the same pods to our own, and only where they were closed', () => {
   const podSelector = { matchLabels: { app: 'redis' } };
   const egressOnly = policy('out', { podSelector: {}, policyTypes: ['Egress'] });
-  const added = throughPolicies([policy('in', { podSelector, ingress: [] }), egressOnly]);
+  const added = harnessNetworkPolicies([policy('in', { podSelector, ingress: [] }), egressOnly]);
   expect(added.map(({ metadata }) => metadata.name)).toEqual(['rkc-door-0', 'rkc-own']);
   expect(added[0]?.spec).toMatchObject({ podSelector, ingress: [{ from: [{}] }] });
   expect(JSON.stringify(added[0]?.spec)).toContain('"values":["app","observer"]');
@@ -32,7 +32,7 @@ test("the load is admitted to the app's target ports, on those of its pods that 
     spec: { selector: { app: 'shop' }, ports: [{ port: 80, targetPort: 'http' }, { port: 81 }] },
   };
   const isolated = { matchLabels: { tier: 'web' } };
-  const added = throughPolicies([policy('in', { podSelector: isolated })], app);
+  const added = harnessNetworkPolicies([policy('in', { podSelector: isolated })], app);
   expect(added.find(({ metadata }) => metadata.name === 'rkc-load-0')?.spec).toEqual({
     podSelector: {
       ...isolated,

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { InfrastructureError } from '../../../../../src/model/errors.ts';
 import type { PodState } from '../../../../../src/model/pod.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
-import { throwClusterTrouble } from '../../../../../src/run/setup/start/cluster-trouble.ts';
-import type { Stage } from '../../../../../src/run/stage.ts';
+import type { RunContext } from '../../../../../src/run/context.ts';
+import { throwIfInfrastructureFailed } from '../../../../../src/run/setup/start/infrastructure-failure.ts';
 import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
 import { podState } from '../../../checker/script-cluster.ts';
 import { ipOf } from '../../../checker/script-plan.ts';
@@ -23,8 +23,8 @@ function asked(change: Partial<PodState>, seconds = 60, list = async () => []) {
   });
   nowUs = seconds * 1e6;
   const { signal } = new AbortController();
-  const stage = { recorder, provider: { list }, signal, setup: { objects: [] } };
-  return throwClusterTrouble(stage as unknown as Stage);
+  const context = { recorder, provider: { list }, signal, setup: { objects: [] } };
+  return throwIfInfrastructureFailed(context as unknown as RunContext);
 }
 const unplaced = { nodeName: null, phase: 'Pending', containers: [] } as const;
 const waiting = (reason: string) => ({

@@ -4,8 +4,8 @@ import type { KubeObject } from '../../../../../src/model/kube-object.ts';
 import type { SetupPlan } from '../../../../../src/model/plan.ts';
 import type { PodState } from '../../../../../src/model/pod.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
+import type { TopologyContext } from '../../../../../src/run/context.ts';
 import { form } from '../../../../../src/run/setup/start/form.ts';
-import type { ObservedStage } from '../../../../../src/run/stage.ts';
 import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
 import { topologyOf } from '../../../../../src/topology/catalogue.ts';
 import { scriptRun } from '../../../checker/script.ts';
@@ -67,7 +67,7 @@ function unformed(
     },
   };
   const asked = { ...plan, setup: { ...plan.setup, manifests: 'cluster.yaml', form: wish } };
-  const stage = {
+  const context = {
     ...{ plan: asked, recorder, clock, provider, topology: topologyOf('cluster') },
     setup: {
       objects,
@@ -78,10 +78,10 @@ function unformed(
     },
     signal: new AbortController().signal,
     progress: { status: () => {} },
-  } as unknown as ObservedStage;
+  } as unknown as TopologyContext;
   const judged = () =>
     evaluate({ plan: asked, topology: 'cluster', events: recorder.events, operations: [] });
-  return { stage, commands, judged };
+  return { stage: context, commands, judged };
 }
 
 describe.each<[string, PodState['owner'], KubeObject[]]>([
@@ -89,8 +89,8 @@ describe.each<[string, PodState['owner'], KubeObject[]]>([
   ['their StatefulSet', statefulSet, [workload(true)]],
 ])('an operator owns %s', (_, owner, objects) => {
   test('topology-formed fails and names it when it never forms the cluster', async () => {
-    const { stage, commands, judged } = unformed(owner, objects);
-    await expect(form(stage)).rejects.toMatchObject({ name: 'SetupBroken' });
+    const { stage: context, commands, judged } = unformed(owner, objects);
+    await expect(form(context)).rejects.toMatchObject({ name: 'SetupBroken' });
     expect(commands).toEqual([]);
     expect(judged().verdict).toBe('fail');
     expect(judged().findings[0]).toMatchObject({
@@ -100,14 +100,14 @@ describe.each<[string, PodState['owner'], KubeObject[]]>([
   });
 
   test('a slow one forms it alone', async () => {
-    const { stage, commands } = unformed(owner, objects, { operatorFormsAtMs: 40_000 });
-    expect(await form(stage)).toBe('self');
+    const { stage: context, commands } = unformed(owner, objects, { operatorFormsAtMs: 40_000 });
+    expect(await form(context)).toBe('self');
     expect(commands).toEqual([]);
   });
 
   test('--form tool forms it', async () => {
-    const { stage, commands } = unformed(owner, objects, { wish: 'tool' });
-    expect(await form(stage)).toBe('tool');
+    const { stage: context, commands } = unformed(owner, objects, { wish: 'tool' });
+    expect(await form(context)).toBe('tool');
     expect(commands).toEqual([expect.stringContaining('--cluster create')]);
   });
 });

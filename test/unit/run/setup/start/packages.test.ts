@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { lackingPackage } from '../../../../../src/run/setup/start/packages.ts';
+import { missingPackage } from '../../../../../src/run/setup/start/packages.ts';
 
 /** Goal: an app that lacks a package of its image is no broken Redis. Method: last lines as such programs write them. */
 test.each([
@@ -8,8 +8,8 @@ test.each([
   ['/bin/bash: line 1: pip: command not found'],
   ['sh: 1: npm: not found'],
 ])('%s: the local program has no such package, an image might', (line) => {
-  expect(lackingPackage(['…', line], 'embedded')).toContain(`${line}: the embedded provider`);
-  expect(lackingPackage(['…', line], 'kind')).toBeNull();
+  expect(missingPackage(['…', line], 'embedded')).toContain(`${line}: the embedded provider`);
+  expect(missingPackage(['…', line], 'kind')).toBeNull();
 });
 
 test.each([
@@ -17,7 +17,7 @@ test.each([
   ['ERROR: Could not find a version that satisfies the requirement flask (from versions: none)'],
   ['npm error request to https://registry.npmjs.org/redis failed, reason: getaddrinfo EAI_AGAIN'],
 ])('%s: the network’s fault everywhere', (line) => {
-  expect(lackingPackage([line, 'exit'], 'kind')).toContain('cannot download them');
+  expect(missingPackage([line, 'exit'], 'kind')).toContain('cannot download them');
 });
 
 test.each([
@@ -25,5 +25,5 @@ test.each([
   ['sh: 1: redis-sever: not found'],
   ['redis.exceptions.ConnectionError: Error 111 connecting to redis:6379. Connection refused.'],
 ])('%s: the set-up’s own', (line) => {
-  expect(lackingPackage([line], 'embedded')).toBeNull();
+  expect(missingPackage([line], 'embedded')).toBeNull();
 });

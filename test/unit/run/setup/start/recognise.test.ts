@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
-import { recognised } from '../../../../../src/run/setup/start/recognise.ts';
-import type { SeenStage } from '../../../../../src/run/stage.ts';
+import type { ObservedContext } from '../../../../../src/run/context.ts';
+import { detectTopology } from '../../../../../src/run/setup/start/detect-topology.ts';
 import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
 import { plan } from '../../../checker/script-plan.ts';
 import { podOf, serverView } from '../../../topology/replication-world.ts';
@@ -29,8 +29,8 @@ async function found(followsAfterMs: number | null, pods = [0, 1]) {
   }
   const { signal } = new AbortController();
   const setup = { ...plan.setup, topology: null };
-  const stage = { plan: { ...plan, setup }, recorder, clock, signal };
-  return recognised(stage as unknown as SeenStage);
+  const context = { plan: { ...plan, setup }, recorder, clock, signal };
+  return detectTopology(context as unknown as ObservedContext);
 }
 
 test('two masters that nobody tells whom to follow are no set-up', async () => {

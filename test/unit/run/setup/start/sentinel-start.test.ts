@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import type { EventBody } from '../../../../../src/model/event.ts';
 import type { ContainerState } from '../../../../../src/model/pod.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
+import type { RunContext } from '../../../../../src/run/context.ts';
 import { throwSentinelTrouble } from '../../../../../src/run/setup/start/ready.ts';
-import type { Stage } from '../../../../../src/run/stage.ts';
 import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
 import { podOf } from '../../../topology/replication-world.ts';
 
@@ -28,8 +28,8 @@ async function told(
   const recorder = openRecorder(clock, 0, { write: () => {} } as unknown as NdjsonWriter);
   recorder.record({ kind: 'pod', part, pod: podOf(0, { ready: false, containers }) });
   const provider = { logs: (_: string, name: string) => Promise.resolve(`last word of ${name}\n`) };
-  const stage = { recorder, provider, signal: new AbortController().signal };
-  const error = await throwSentinelTrouble(stage as unknown as Stage).then(
+  const context = { recorder, provider, signal: new AbortController().signal };
+  const error = await throwSentinelTrouble(context as unknown as RunContext).then(
     () => undefined,
     (thrown: Error) => thrown,
   );

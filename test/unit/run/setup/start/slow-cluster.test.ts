@@ -4,10 +4,10 @@ import type { KubeObject } from '../../../../../src/model/kube-object.ts';
 import type { ProviderName } from '../../../../../src/model/plan.ts';
 import type { ContainerState, PodState } from '../../../../../src/model/pod.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
+import type { RunContext } from '../../../../../src/run/context.ts';
 import { partLabel } from '../../../../../src/run/setup/servers/part.ts';
-import { throwClusterTrouble } from '../../../../../src/run/setup/start/cluster-trouble.ts';
-import { observerStarted, redisStarted } from '../../../../../src/run/setup/start/ready.ts';
-import type { Stage } from '../../../../../src/run/stage.ts';
+import { throwIfInfrastructureFailed } from '../../../../../src/run/setup/start/infrastructure-failure.ts';
+import { awaitRedisPods, observerStarted } from '../../../../../src/run/setup/start/ready.ts';
 import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
 import { podOf } from '../../../topology/replication-world.ts';
 
@@ -24,7 +24,7 @@ interface Scenario {
   readonly workload?: Partial<KubeObject>;
 }
 
-async function outcome(wait: (stage: Stage) => Promise<void>, scenario: Scenario) {
+async function outcome(wait: (context: RunContext) => Promise<void>, scenario: Scenario) {
   const { provider: name = 'kind', part = 'redis', pod = {}, events = [] } = scenario;
   const workload = {
     ...{ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'redis', uid: 'set' } },
@@ -50,12 +50,12 @@ async function outcome(wait: (stage: Stage) => Promise<void>, scenario: Scenario
     if (kind === 'Event') return events ?? Promise.reject(new Error('forbidden'));
     return kind === 'Pod' ? pods : [workload];
   };
-  const stage = {
+  const context = {
     ...{ recorder, clock, signal: new AbortController().signal, progress: { status: () => {} } },
     setup: { objects: [workload], applied: [workload], selector: null, redisPorts: new Map() },
     provider: { name, list, logs: async () => '' },
   };
-  const end = await wait(stage as unknown as Stage).then(() => 'started', String);
+  const end = await wait(context as unknown as RunContext).then(() => 'started', String);
   return { second, end };
 }
 
@@ -90,7 +90,7 @@ describe('a failed pull', () => {
     'Back-off pulling image',
   ])('is retried after "%s"', async (message) => {
     const pod = { 0: waiting('ImagePullBackOff', message), 75: running };
-    expect(await outcome(redisStarted, { pod })).toEqual({ second: 75, end: 'started' });
+    expect(await outcome(awaitRedisPods, { pod })).toEqual({ second: 75, end: 'started' });
   });
 
   test.each([
@@ -98,7 +98,7 @@ describe('a failed pull', () => {
     ['ErrImagePull', 'pull access denied, repository does not exist'],
     ['InvalidImageName', null],
   ])('is final after %s %s', async (reason, message) => {
-    const ended = await outcome(redisStarted, { pod: { 0: waiting(reason, message) } });
+    const ended = await outcome(awaitRedisPods, { pod: { 0: waiting(reason, message) } });
     expect(ended).toEqual({ second: 10, end: error('example:1 cannot be pulled') });
   });
 
@@ -106,8 +106,11 @@ describe('a failed pull', () => {
     const events = [event('Pulling', '', 4), event('Failed', 'Failed to pull image', 4)];
     const end = error('cannot be pulled');
     const pod = { 0: failing };
-    expect(await outcome(redisStarted, { pod, events })).toEqual({ second: 90, end });
-    expect(await outcome(redisStarted, { pod, provider: 'embedded' })).toEqual({ second: 10, end });
+    expect(await outcome(awaitRedisPods, { pod, events })).toEqual({ second: 90, end });
+    expect(await outcome(awaitRedisPods, { pod, provider: 'embedded' })).toEqual({
+      second: 10,
+      end,
+    });
   });
 
   test.each([
@@ -115,14 +118,14 @@ describe('a failed pull', () => {
     ['has succeeded and the status does not show it yet', [event('Pulled')]],
   ])('is waited for while its retry %s', async (_, later) => {
     const events = [event('Pulling', '', 2), event('Failed', 'Failed to pull image'), ...later];
-    const ended = await outcome(redisStarted, { pod: { 0: failing, 200: running }, events });
+    const ended = await outcome(awaitRedisPods, { pod: { 0: failing, 200: running }, events });
     expect(ended).toEqual({ second: 200, end: 'started' });
   });
 });
 
 describe.each([
-  ['at the first start', redisStarted, verdict],
-  ['after a fault', (stage: Stage) => throwClusterTrouble(stage), 'started'],
+  ['at the first start', awaitRedisPods, verdict],
+  ['after a fault', (context: RunContext) => throwIfInfrastructureFailed(context), 'started'],
 ])('a pod that is still being created %s', (_, wait, notTheCluster) => {
   const end = async (events: readonly object[] | null, pod = creating) =>
     (await outcome(wait, { pod: { 0: pod }, events })).end;
@@ -145,11 +148,11 @@ describe.each([
 describe('no room', () => {
   test('is waited for where an autoscaler may add a node, and a failed pull starts anew', async () => {
     const pod = { 0: unschedulable, 240: waiting('ErrImagePull', '503'), 260: running };
-    expect((await outcome(redisStarted, { pod, provider: 'kubeconfig' })).end).toBe('started');
-    expect(await outcome(redisStarted, { pod })).toEqual({ second: 20, end: error('more room') });
+    expect((await outcome(awaitRedisPods, { pod, provider: 'kubeconfig' })).end).toBe('started');
+    expect(await outcome(awaitRedisPods, { pod })).toEqual({ second: 20, end: error('more room') });
   });
   test('is an error after five minutes there', async () => {
-    const ended = await outcome(redisStarted, {
+    const ended = await outcome(awaitRedisPods, {
       pod: { 0: unschedulable },
       provider: 'kubeconfig',
     });
@@ -157,7 +160,9 @@ describe('no room', () => {
   });
   test('after a fault is an error while a node is being added', async () => {
     const scenario = { pod: { 0: unschedulable }, events: [event('TriggeredScaleUp')] };
-    expect((await outcome(throwClusterTrouble, scenario)).end).toEqual(error('adding a node'));
+    expect((await outcome(throwIfInfrastructureFailed, scenario)).end).toEqual(
+      error('adding a node'),
+    );
   });
 });
 
@@ -169,30 +174,32 @@ describe('pods that the API server refuses', () => {
   });
 
   test('are an error that quotes the refusal, long before the deadline', async () => {
-    const ended = await outcome(redisStarted, { events: [failedCreate(quota)] });
+    const ended = await outcome(awaitRedisPods, { events: [failedCreate(quota)] });
     expect(ended).toEqual({ second: 24, end: error('StatefulSet redis: .*exceeded quota') });
   });
   test('are an error for a Deployment, without Events', async () => {
     const conditions = [{ type: 'ReplicaFailure', reason: 'FailedCreate', message: quota }];
     const workload = { kind: 'Deployment', status: { conditions } };
-    const { end } = await outcome(redisStarted, { workload, events: null });
+    const { end } = await outcome(awaitRedisPods, { workload, events: null });
     expect(end).toEqual(error('Deployment redis: .*exceeded quota'));
   });
   test('fail the set-up when it lacks their ServiceAccount', async () => {
     const events = [failedCreate('serviceaccount "redis" not found')];
-    expect(await outcome(redisStarted, { events })).toEqual({ second: 24, end: verdict });
+    expect(await outcome(awaitRedisPods, { events })).toEqual({ second: 24, end: verdict });
   });
   test('are waited for while a webhook is down, then an error', async () => {
-    const ended = await outcome(redisStarted, { events: [failedCreate('failed calling webhook')] });
+    const ended = await outcome(awaitRedisPods, {
+      events: [failedCreate('failed calling webhook')],
+    });
     expect(ended).toEqual({ second: 300, end: error('failed calling webhook') });
   });
   test('do not count once the pod exists, or for an earlier StatefulSet of that name', async () => {
     const pod = { 5: creating, 60: running };
-    expect((await outcome(redisStarted, { pod, events: [failedCreate(quota)] })).end).toBe(
+    expect((await outcome(awaitRedisPods, { pod, events: [failedCreate(quota)] })).end).toBe(
       'started',
     );
     const earlier = { pod: { 60: running }, events: [failedCreate(quota, 'earlier')] };
-    expect((await outcome(redisStarted, earlier)).end).toBe('started');
+    expect((await outcome(awaitRedisPods, earlier)).end).toBe('started');
   });
 });
 

@@ -3,10 +3,10 @@ import { InfrastructureError } from '../../../../../src/model/errors.ts';
 import type { KubeObject } from '../../../../../src/model/kube-object.ts';
 import type { PodState } from '../../../../../src/model/pod.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
+import { type RunContext, SetupBroken } from '../../../../../src/run/context.ts';
 import { recoveryTimeoutMs } from '../../../../../src/run/fault/fault-timing.ts';
 import { partLabel } from '../../../../../src/run/setup/servers/part.ts';
-import { redisStarted } from '../../../../../src/run/setup/start/ready.ts';
-import { SetupBroken, type Stage } from '../../../../../src/run/stage.ts';
+import { awaitRedisPods } from '../../../../../src/run/setup/start/ready.ts';
 import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
 import { clusterTopology } from '../../../../../src/topology/cluster/cluster.ts';
 import { plan, victim } from '../../../checker/script-plan.ts';
@@ -45,12 +45,14 @@ describe('the first start: 90 s for the program and 25 s for the probe', () => {
       },
     };
     const recorder = openRecorder(clock, 0, { write: () => {} } as unknown as NdjsonWriter);
-    const stage = {
+    const context = {
       ...{ setup, recorder, clock, signal: new AbortController().signal },
       provider: { name: 'embedded', list: async () => [] },
       progress: { status: () => {} },
     };
-    const error = await redisStarted(stage as unknown as Stage).catch((thrown: unknown) => thrown);
+    const error = await awaitRedisPods(context as unknown as RunContext).catch(
+      (thrown: unknown) => thrown,
+    );
     return { second, error };
   }
   const brokenAt = (second: number) => ({ second, error: expect.any(SetupBroken) });
@@ -75,7 +77,7 @@ describe('the first start: 90 s for the program and 25 s for the probe', () => {
 
 describe('the recovery', () => {
   const deadlineMs = (silenceMs: number, victims: number) =>
-    recoveryTimeoutMs({ plan, setup } as unknown as Stage, {
+    recoveryTimeoutMs({ plan, setup } as unknown as RunContext, {
       timing: clusterTopology.timing({ silenceMs, known: true }),
       targets: Array.from({ length: victims }, () => victim),
     });

@@ -3,8 +3,8 @@ import type { ContainerState, PodState } from '../../../../../src/model/pod.ts';
 import {
   crashedSince,
   endedServer,
-  startTrouble as startTroubleOn,
-} from '../../../../../src/run/setup/start/start-trouble.ts';
+  startFailureOf as startTroubleOn,
+} from '../../../../../src/run/setup/start/start-failure.ts';
 
 /** Goal: a trouble that goes by itself is not named, one that stays is, and each with its owner. */
 

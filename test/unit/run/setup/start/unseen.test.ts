@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { InfrastructureError } from '../../../../../src/model/errors.ts';
 import type { NodeView } from '../../../../../src/model/view.ts';
 import { gotSentinel } from '../../../../../src/pod/observer/server-view.ts';
+import { SetupBroken, type TopologyContext } from '../../../../../src/run/context.ts';
 import { partLabel } from '../../../../../src/run/setup/servers/part.ts';
 import { parseListening } from '../../../../../src/run/setup/start/listening.ts';
-import { refusedLogin, whyUnseen } from '../../../../../src/run/setup/start/unseen.ts';
-import { type ObservedStage, SetupBroken } from '../../../../../src/run/stage.ts';
+import { refusedLogin, whyUnobservable } from '../../../../../src/run/setup/start/unobservable.ts';
 import { podState } from '../../../checker/script-cluster.ts';
 import { ipOf } from '../../../checker/script-plan.ts';
 
@@ -49,7 +49,7 @@ function objectsOf(port: number): readonly unknown[] {
   ];
 }
 
-function stageOf(told: Told): ObservedStage {
+function stageOf(told: Told): TopologyContext {
   const { status = 'unreachable', error = 'ECONNREFUSED', ready = true } = told;
   const view = (index: number, own: NodeView['status']): NodeView => ({
     pod: `redis-${index}`,
@@ -91,9 +91,9 @@ function stageOf(told: Told): ObservedStage {
             }),
     },
     signal: AbortSignal.timeout(60_000),
-  } as unknown as ObservedStage;
+  } as unknown as TopologyContext;
 }
-const why = (told: Told) => whyUnseen(stageOf(told), new Error('waited 30000 ms'));
+const why = (told: Told) => whyUnobservable(stageOf(told), new Error('waited 30000 ms'));
 
 describe('no fault of the set-up’s', () => {
   test('TLS, whose server closes a plain connection', async () => {

@@ -1,0 +1,60 @@
+import type { Span } from '../../../model/duration.ts';
+import { masteredShards } from '../../../model/fault.ts';
+import { type HostStall, merged } from '../../../rules/host-stall.ts';
+import { usesLedger } from '../../counter/bounds.ts';
+import { isUnderCpuPressure } from '../../guards/host-stalls.ts';
+import { type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
+import { eachGap } from './gaps.ts';
+
+/** A shorter time without an acknowledgement may be a coincidence, µs. */
+const leastSilentUs = 1_000_000;
+/** So is one in which a key had fewer requests than this, as where the load is slow. */
+const leastRequests = 10;
+
+/**
+ * Adds to the run's stalls the times in which only its own app stood still. On a busy host
+ * even keys of unaffected shards were not acknowledged, while the observer's own writes to all
+ * these shards were. So the app's pods got no CPU, which no sample shows. A user's app may itself
+ * be at fault, so for that nothing is excused.
+ */
+export function withClientStalls(
+  run: RunIndex,
+  { targets }: IndexedFault,
+  { fromUs, toUs }: Span,
+): readonly HostStall[] {
+  if (!usesLedger(run) || run.load === null) return run.stalls;
+  const hit = masteredShards(targets);
+  const starved: HostStall[] = [];
+  const everyUs = (1e6 * run.keys.length) / run.plan.load.rate;
+  const silentUs = Math.max(leastSilentUs, leastRequests * everyUs);
+  for (const key of run.keys) {
+    if (!run.slotOf.has(key) || hit.some((shard) => run.covers(shard, key))) continue;
+    const span = { fromUs, toUs, startUs: run.load.fromUs };
+    // The end of the span closes the last gap.
+    eachGap([run.acknowledgedUs(key), Float64Array.of(toUs)], span, (previousUs, endUs) => {
+      const gap = { fromUs: previousUs, toUs: endUs };
+      if (endUs - previousUs < silentUs) return;
+      if (isUnderCpuPressure(run, gap) && takesWrites(run, hit, gap))
+        starved.push({ ...gap, share: 1 });
+    });
+  }
+  return starved.length === 0 ? run.stalls : merged([...run.stalls, ...starved]);
+}
+
+/**
+ * Whether each shard that the fault did not affect acknowledged the observer's writes all the time.
+ */
+function takesWrites(
+  { events, topology }: RunIndex,
+  hit: readonly string[],
+  { fromUs, toUs }: Pick<HostStall, 'fromUs' | 'toUs'>,
+): boolean {
+  const before = new Map<string, boolean>();
+  let refused = false;
+  for (const { atUs, key, slot, ok } of ofKind(events, 'probe')) {
+    if (atUs > toUs || hit.some((shard) => topology.covers(shard, key, slot))) continue;
+    if (atUs <= fromUs) before.set(key, ok);
+    else refused ||= !ok;
+  }
+  return !refused && before.size > 0 && [...before.values()].every((ok) => ok);
+}

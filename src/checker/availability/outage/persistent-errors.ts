@@ -1,0 +1,151 @@
+import { formatMs, type Span } from '../../../model/duration.ts';
+import type { Finding } from '../../../model/finding.ts';
+import { isTimeout, notSent, rateLimited, serviceUnavailable } from '../../../model/operation.ts';
+import type { Symptom } from '../../../model/symptom.ts';
+import { firstFrom } from '../../counter/ascending.ts';
+import { isUnderCpuPressure, stalledMs, stallText } from '../../guards/host-stalls.ts';
+import { type History, isAcknowledged } from '../../history.ts';
+import type { IndexedFault, RunIndex } from '../../run-index.ts';
+import type { Recovery } from '../../structure/convergence.ts';
+
+/** A smaller share of failures is only an occasional error. */
+const leastShare = 0.1;
+/** The same for refusals that there were hardly any of before: a connection or pod of many is enough. */
+const leastNewShare = 0.02;
+/** So many times fewer before the first fault are hardly any. */
+const muchFewer = 4;
+/** This many failures in each half of the time are no coincidence. */
+const leastFailures = 10;
+/** The largest share of the time for which the machine may have stood still. */
+const mostStill = 0.1;
+
+/**
+ * Makes `outage-within-budget` fail when all servers are as before and some visitors are served, but
+ * others are refused or get no answer from beginning to end. No key is then without acknowledged
+ * writes, so no gap shows it. What a busy machine may explain is undecided. Other findings stay as
+ * they are.
+ */
+export function withPersistentErrors(
+  run: RunIndex,
+  fault: IndexedFault,
+  { greenUs }: Pick<Recovery, 'greenUs'>,
+  finding: Finding | null,
+): Finding | null {
+  if (finding?.verdict === 'fail' || greenUs === null || run.load === null) return finding;
+  const { history, load } = run;
+  const toUs = Math.min(fault.endUs, load.toUs);
+  const middleUs = (greenUs + toUs) / 2;
+  const before = visitsIn(history, load.fromUs, run.faults[0]?.beginUs ?? fault.beginUs);
+  const usual = oftenFailed(before);
+  const visits = (fromUs: number, untilUs: number) =>
+    withoutLimits(visitsIn(history, fromUs, untilUs), usual);
+  const halves = [visits(greenUs, middleUs), visits(middleUs, toUs)];
+  const end = visits((middleUs + toUs) / 2, toUs);
+  const lasts = (counts: (error: string) => boolean, share: number) =>
+    halves.every((half) => failures(half, counts) >= Math.max(leastFailures, share * half.asked)) &&
+    failures(end, counts) >= Math.max(leastFailures / 2, share * end.asked);
+  const refuses = (error: string) => !isTimeout(error);
+  const share = (some: Visits) => failures(some, refuses) / Math.max(1, some.asked);
+  const isNew = share(before) * muchFewer < Math.min(...halves.map(share));
+  const isRefused = lasts(refuses, isNew ? leastNewShare : leastShare);
+  if (!isRefused && !lasts(() => true, leastShare)) return finding;
+  // Where everybody is served first and nobody at the end, that is an outage, which has a length.
+  const served = [...halves, end].map((some) => some.asked - failures(some, () => true));
+  if (served.at(-1) === 0 && served.some((count) => count > 0)) return finding;
+
+  const counts = isRefused ? refuses : () => true;
+  const sum = (of: (half: Visits) => number) => halves.reduce((all, half) => all + of(half), 0);
+  const errors = [...new Set(halves.flatMap((half) => [...half.errors.keys()]))].filter(counts);
+  const forMs = (toUs - greenUs) / 1000;
+  const what = isRefused ? 'refused' : 'not served';
+  const observed = `${sum((half) => failures(half, counts))} of ${sum(({ asked }) => asked)} requests were ${what} (${errors.join(', ')}) in the ${formatMs(forMs)} after everything was green`;
+  const turnedAway = {
+    id: 'outage-within-budget',
+    expected: finding?.expected ?? 'visitors are served again once everything is green',
+    evidence: halves.map(
+      (half, place) =>
+        `${place === 0 ? 'first' : 'second'} half of it: ${failures(half, counts)} of ${half.asked} ${what}`,
+    ),
+    faultId: fault.id,
+  } as const;
+  const isUsual = (error: string) =>
+    (error === unavailable || isTimeout(error)) && usual.has(error);
+  const isLimited =
+    errors.some(isUsual) && !lasts((error) => counts(error) && !isUsual(error), leastNewShare);
+  // An app whose own requests to Redis are late now and then may answer with an error page.
+  const isPlain = isRefused && (errors.includes('READONLY') || lasts(refuses, leastShare));
+  // The machine comes first: one that starves all the time looks like a limit on visitors too.
+  const slow = slowText(run, { fromUs: greenUs, toUs }, isPlain);
+  if (slow !== null) {
+    return {
+      ...turnedAway,
+      verdict: 'inconclusive',
+      observed: `${observed}; ${slow}`,
+      starved: true,
+    };
+  }
+  const limit = 'and before the first fault too, as by a limit on visitors: a lower --rate tells';
+  return isLimited
+    ? { ...turnedAway, verdict: 'inconclusive', observed: `${observed}, ${limit}` }
+    : { ...turnedAway, verdict: 'fail', observed, symptoms: [signOf(errors)] };
+}
+
+/**
+ * How a busy machine may explain failures: it makes requests late, and an app may answer that its
+ * own were. Null when it does not.
+ */
+function slowText(run: RunIndex, span: Span, isPlain: boolean): string | null {
+  const stillMs = stalledMs(run, span.fromUs, span.toUs);
+  if (stillMs > (mostStill * (span.toUs - span.fromUs)) / 1000) return stallText(stillMs);
+  return !isPlain && isUnderCpuPressure(run, span)
+    ? 'programs on this machine waited for a CPU all the time, and so may the app have done'
+    : null;
+}
+
+function signOf(errors: readonly string[]): Symptom {
+  const how = errors.every(isTimeout) ? 'silence' : errors.includes('READONLY') ? 'replica' : null;
+  return how === null ? { kind: 'turned-away' } : { kind: 'turned-away', by: how };
+}
+
+/** Both an outage and a limit on visitors are answered with it. */
+const unavailable = 'http-503';
+
+interface Visits {
+  readonly asked: number;
+  /** How often each error was the answer. */
+  readonly errors: ReadonlyMap<string, number>;
+}
+
+function failures({ errors }: Visits, counts: (error: string) => boolean): number {
+  return [...errors].reduce((sum, [error, count]) => sum + (counts(error) ? count : 0), 0);
+}
+
+function visitsIn(history: History, fromUs: number, toUs: number): Visits {
+  const errors = new Map<string, number>();
+  let asked = 0;
+  for (let index = firstFrom(history.startUs, fromUs); index < history.size; index++) {
+    if ((history.startUs[index] ?? 0) >= toUs) break;
+    const error = history.errors[history.error[index] ?? 0] ?? 'refused';
+    if (error === notSent) continue;
+    asked++;
+    if (!isAcknowledged(history, index)) errors.set(error, (errors.get(error) ?? 0) + 1);
+  }
+  return { asked, errors };
+}
+
+function oftenFailed({ asked, errors }: Visits): ReadonlySet<string> {
+  const often = [...errors].filter(
+    ([, count]) => count >= leastFailures && count >= leastShare * asked,
+  );
+  return new Set(often.map(([error]) => error));
+}
+
+/**
+ * A limit on visitors is the app's own wish, and says nothing about Redis. It tells them to come
+ * back later, with 429 or, where it did so before the first fault too, with 503.
+ */
+function withoutLimits(visits: Visits, usual: ReadonlySet<string>): Visits {
+  const isLimit = (error: string) =>
+    error === rateLimited || (error === serviceUnavailable && usual.has(error));
+  return { ...visits, errors: new Map([...visits.errors].filter(([error]) => !isLimit(error))) };
+}

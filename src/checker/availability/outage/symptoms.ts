@@ -1,0 +1,69 @@
+import type { Span } from '../../../model/duration.ts';
+import type { Symptom } from '../../../model/symptom.ts';
+import { budgetSlackMs } from '../../../rules/outage-budget.ts';
+import { stalledMs } from '../../guards/host-stalls.ts';
+import { type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
+import { isGraceful } from '../stop-modes.ts';
+import { mastersStay } from './budget.ts';
+import type { Gap } from './longest-gaps.ts';
+import { servedAgainMs } from './served-again.ts';
+import { refusesWithoutReplicas, type VictimDowntime } from './victim-downtime.ts';
+
+/** The longest outage of a fault, which lasted longer than its budget. */
+interface LongOutage {
+  readonly run: RunIndex;
+  readonly fault: IndexedFault;
+  readonly moments: VictimDowntime;
+  readonly budgetMs: number;
+  readonly worst: Gap;
+  /** When the victim stayed away although its replica had taken over. */
+  readonly away: Span | null;
+}
+
+/** What the outage itself tells about its cause. */
+export function outageSymptomOf(outage: LongOutage): Symptom | null {
+  const { run, fault, moments, worst } = outage;
+  if (isOfHook(outage)) return { kind: 'silent-before-exit' };
+  const keys = worst.key ? [worst.key] : run.keys;
+  if (waitedForVictim(outage)) return { kind: 'silent-until-return' };
+  if (mastersStay(run, fault) && refusesWithoutReplicas(run, keys, worst))
+    return { kind: 'silent-alone' };
+  return neverAgain(run, worst, moments) ? { kind: 'silent-after-return' } : null;
+}
+
+/**
+ * Whether the app served nobody until the victim was back, although it had the time to find the new
+ * master. A healthy client learns of it only when the Sentinels name it, a second or so after the
+ * promotion, so a victim that was released sooner than that shows nothing about the client.
+ */
+function waitedForVictim({ run, moments, worst, away }: LongOutage): boolean {
+  if (away === null || worst.toUs === run.load?.toUs) return false;
+  if (worst.fromUs > away.fromUs || worst.toUs < away.toUs) return false;
+  const knownUs = Math.max(away.fromUs, moments.switchedUs ?? away.fromUs);
+  return (away.toUs - knownUs) / 1000 - stalledMs(run, knownUs, away.toUs) >= budgetSlackMs;
+}
+
+/** A server without a hook stops taking writes at most this long before it exits, µs. */
+const farewellUs = 2_000_000;
+
+/** Whether the outage began in a preStop hook, and what came after the exit was within the budget. */
+function isOfHook({
+  run,
+  fault,
+  moments: { stoppedUs = null },
+  worst,
+  budgetMs,
+}: LongOutage): boolean {
+  if (stoppedUs === null || ofKind(run.events, 'pre-stop').length === 0) return false;
+  if (!isGraceful(fault)) return false;
+  const inHookUs = Math.min(stoppedUs, worst.toUs) - Math.max(worst.fromUs, fault.beginUs);
+  return inHookUs > farewellUs && worst.toUs - stoppedUs <= budgetMs * 1000;
+}
+
+/**
+ * Whether a key was not served again until the load ended, although the observer's own writes had
+ * worked for long.
+ */
+function neverAgain({ load }: RunIndex, { toUs }: Gap, { firstAckUs }: VictimDowntime): boolean {
+  return toUs === load?.toUs && firstAckUs !== null && toUs - firstAckUs >= servedAgainMs * 1000;
+}

@@ -1,0 +1,241 @@
+import type { Span } from '../../model/duration.ts';
+import type { RunEvent } from '../../model/event.ts';
+import { isLasting, podUidOf } from '../../topology/state.ts';
+
+/**
+ * The periods for which nothing proves that anybody looked. A view of a server or pod stays valid
+ * only while somebody goes on looking, and the evidence has a line that proves this every second
+ * (PollCoverageEvent, ListedEvent).
+ */
+export interface Coverage {
+  /**
+   * By uid, from the first view of a server on: no look at it was completed, or a view is missing.
+   */
+  readonly servers: ReadonlyMap<string, readonly Span[]>;
+  /** Nobody listed the Redis pods, or an event about one is missing. */
+  readonly pods: readonly Span[];
+  /** No look at any server was completed. */
+  readonly observer: readonly Span[];
+}
+
+/**
+ * The reason given for evidence of an old version, which kept no proof although somebody must have
+ * looked.
+ */
+export const noCoverage =
+  'nothing proves that anybody looked all the time, because the evidence comes from an older version';
+
+/**
+ * How long after one look the next may end, µs. A look may take 2 s before the server counts as
+ * unreachable, and the next begins 0.1 s later; the rest allows for a busy machine.
+ */
+const lookPatienceUs = 2_500_000;
+/**
+ * Kubernetes is listed five times a second, but an API server on a busy machine may be slow, µs.
+ */
+const listPatienceUs = 5_000_000;
+
+/**
+ * The periods without proof up to `endUs`; null for evidence of an old version without such lines.
+ * The events must be sorted by time.
+ */
+export function coverageOf(events: readonly RunEvent[], endUs: number): Coverage | null {
+  const keeps = events.some(
+    (event) =>
+      event.kind === 'looks' ||
+      event.kind === 'listed' ||
+      (event.kind === 'view' && event.turn !== undefined),
+  );
+  if (!keeps) return null;
+  return {
+    servers: unseenServers(events, endUs),
+    pods: unlisted(events, endUs),
+    observer: unobserved(events, endUs),
+  };
+}
+
+/** The period that contains a moment; null when there is none. */
+export function spanAt(spans: readonly Span[], atUs: number): Span | null {
+  return spans.find(({ fromUs, toUs }) => fromUs <= atUs && atUs < toUs) ?? null;
+}
+
+/** The periods that overlap [fromUs, toUs]. */
+export function spansWithin(spans: readonly Span[], fromUs: number, toUs: number): readonly Span[] {
+  return spans.filter((span) => span.toUs > fromUs && span.fromUs < toUs);
+}
+
+/** A moment at which a server was as the view with this number says. */
+interface Sighting {
+  readonly atUs: number;
+  readonly turn: number;
+}
+
+function unseenServers(
+  events: readonly RunEvent[],
+  endUs: number,
+): ReadonlyMap<string, readonly Span[]> {
+  const told = new Map<string, Set<number>>();
+  const sightings = new Map<string, Sighting[]>();
+  const saw = (uid: string, sighting: Sighting) => {
+    const known = sightings.get(uid);
+    if (known) known.push(sighting);
+    else sightings.set(uid, [sighting]);
+  };
+  for (const event of events) {
+    if (event.kind !== 'view' || event.turn === undefined) continue;
+    const { uid } = event.view;
+    told.set(uid, (told.get(uid) ?? new Set()).add(event.turn));
+    saw(uid, { atUs: event.atUs, turn: event.turn });
+  }
+  for (const event of events) {
+    if (event.kind !== 'looks') continue;
+    for (const { uid, turn, agoUs } of event.looks) {
+      // A look that confirms a missing view confirms nothing.
+      if (told.get(uid)?.has(turn)) saw(uid, { atUs: event.atUs - agoUs, turn });
+    }
+  }
+  // A view without a number was not written by the same version as the others.
+  for (const event of events) {
+    if (event.kind === 'view' && !sightings.has(event.view.uid)) sightings.set(event.view.uid, []);
+  }
+  const left = leavings(events);
+  return new Map(
+    [...sightings].map(([uid, of]) => {
+      const leftUs = Math.min(left.get(podUidOf(uid)) ?? endUs, endUs);
+      return [uid, betweenSightings(sorted(of), leftUs, endUs)] as const;
+    }),
+  );
+}
+
+/** When each pod began to terminate or was gone, by uid. From then on nobody has to look at it. */
+function leavings(events: readonly RunEvent[]): ReadonlyMap<string, number> {
+  const left = new Map<string, number>();
+  for (const event of events) {
+    if (event.kind === 'pod-gone') left.set(event.uid, left.get(event.uid) ?? event.atUs);
+    if (event.kind !== 'pod') continue;
+    const { uid } = event.pod;
+    if (isLasting(event.pod)) left.delete(uid);
+    else if (!left.has(uid)) left.set(uid, event.atUs);
+  }
+  return left;
+}
+
+/** `leftUs` is the time until which looks are required. */
+function betweenSightings(
+  sightings: readonly Sighting[],
+  leftUs: number,
+  endUs: number,
+): readonly Span[] {
+  const [first] = sightings;
+  if (!first) return [{ fromUs: 0, toUs: endUs }];
+  const spans: Span[] = [];
+  let last = first;
+  for (const next of sightings) {
+    const missing = next.turn > last.turn + 1;
+    if (missing || next.atUs - last.atUs > lookPatienceUs) {
+      spans.push({ fromUs: last.atUs, toUs: next.atUs });
+    }
+    last = next;
+  }
+  if (leftUs - last.atUs > lookPatienceUs) spans.push({ fromUs: last.atUs, toUs: endUs + 1 });
+  return spans;
+}
+
+/** Two clocks may differ by some µs, so at the same moment the lower number comes first. */
+function sorted(sightings: readonly Sighting[]): readonly Sighting[] {
+  return [...sightings].sort((a, b) => a.atUs - b.atUs || a.turn - b.turn);
+}
+
+function unlisted(events: readonly RunEvent[], endUs: number): readonly Span[] {
+  const turns = new Map<string, number>();
+  const spans: Span[] = [];
+  let provenUs = 0;
+  let missing = false;
+  for (const event of events) {
+    if (event.kind === 'pod' && event.part === 'redis') {
+      const { uid } = event.pod;
+      missing ||= event.turn !== (turns.get(uid) ?? 0) + 1;
+      turns.set(uid, event.turn ?? 0);
+    } else if (event.kind === 'pod-gone') {
+      turns.delete(event.uid);
+    } else if (event.kind === 'listed') {
+      const asTold =
+        event.pods.length === turns.size &&
+        event.pods.every(({ uid, turn }) => turns.get(uid) === turn);
+      if (!asTold) {
+        missing = true;
+        continue;
+      }
+      if (missing || event.atUs - provenUs > listPatienceUs) {
+        spans.push({ fromUs: provenUs, toUs: event.atUs });
+      }
+      provenUs = event.atUs;
+      missing = false;
+    }
+  }
+  if (missing || endUs - provenUs > listPatienceUs) {
+    spans.push({ fromUs: provenUs, toUs: endUs + 1 });
+  }
+  return spans;
+}
+
+function unobserved(events: readonly RunEvent[], endUs: number): readonly Span[] {
+  const spans: Span[] = [];
+  const deserted = desertedTimes(events, endUs);
+  const watchedUs = (fromUs: number, toUs: number) =>
+    spansWithin(deserted, fromUs, toUs).reduce(
+      (us, span) => us - Math.min(span.toUs, toUs) + Math.max(span.fromUs, fromUs),
+      toUs - fromUs,
+    );
+  let lastUs: number | null = null;
+  let atOnce = 0;
+  for (const event of events) {
+    if (event.kind !== 'looks' || event.looks.length === 0) continue;
+    atOnce = Math.max(atOnce, event.looks.length);
+    // A look at a server that is gone takes 2 s. If there is only one server left, the next look
+    // may therefore come twice as late.
+    const patienceUs = atOnce === 1 ? 2 * lookPatienceUs : lookPatienceUs;
+    const newestUs = event.atUs - Math.min(...event.looks.map(({ agoUs }) => agoUs));
+    if (lastUs !== null && watchedUs(lastUs, newestUs) > patienceUs) {
+      spans.push({ fromUs: lastUs, toUs: newestUs });
+    }
+    lastUs = Math.max(lastUs ?? newestUs, newestUs);
+  }
+  const sinceUs = lastUs ?? 0;
+  if (watchedUs(sinceUs, endUs) > lookPatienceUs) {
+    spans.push({ fromUs: sinceUs, toUs: endUs + 1 });
+  }
+  return spans;
+}
+
+/**
+ * The times in which there was nobody to look at: all Redis pods were terminating or gone, and no
+ * new one was ready or seen yet.
+ */
+function desertedTimes(events: readonly RunEvent[], endUs: number): readonly Span[] {
+  const spans: Span[] = [];
+  const lasting = new Set<string>();
+  const there = new Set<string>();
+  let emptyUs: number | null = null;
+  for (const event of events) {
+    const before = there.size;
+    if (event.kind === 'pod' && event.part === 'redis') {
+      const { uid, ready } = event.pod;
+      if (isLasting(event.pod)) lasting.add(uid);
+      else lasting.delete(uid);
+      if (!lasting.has(uid)) there.delete(uid);
+      else if (ready) there.add(uid);
+    } else if (event.kind === 'pod-gone') {
+      lasting.delete(event.uid);
+      there.delete(event.uid);
+    } else if (event.kind === 'view') {
+      const uid = podUidOf(event.view.uid);
+      if (lasting.has(uid)) there.add(uid);
+    }
+    if (before > 0 && there.size === 0) emptyUs = event.atUs;
+    if (emptyUs === null || there.size === 0) continue;
+    spans.push({ fromUs: emptyUs, toUs: event.atUs });
+    emptyUs = null;
+  }
+  return emptyUs === null ? spans : [...spans, { fromUs: emptyUs, toUs: endUs }];
+}

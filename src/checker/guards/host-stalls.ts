@@ -1,0 +1,48 @@
+import { formatMs, type Span } from '../../model/duration.ts';
+import { stalledUs } from '../../rules/host-stall.ts';
+import { ofKind, type RunIndex } from '../run-index.ts';
+
+/** The part of a story that tells about stalls. */
+export type StallEvidence = Pick<RunIndex, 'stalls'>;
+
+/** How long the machine stood still within a period, ms. */
+export function stalledMs({ stalls }: StallEvidence, fromUs: number, toUs: number): number {
+  return stalledUs(stalls, fromUs, toUs) / 1000;
+}
+
+/**
+ * Explains that a standstill leaves something undecided, and what to do about it, as the end of a
+ * sentence. `period` is what it is a part of, where the sentence has not just told that.
+ */
+export function stallText(ms: number, period = 'it'): string {
+  return `the generator or the host stood still for ${formatMs(ms)} of ${period}; give the machine more CPU, a longer --node-timeout or a lower --rate`;
+}
+
+/** If the machine stood still for a fifth of a period, that explains what was slow in it. */
+const slowShare = 0.2;
+
+/**
+ * Whether the machine stood still for so much of a period that this may explain whatever was slow.
+ */
+export function stalledDuring(
+  run: StallEvidence,
+  fromUs: number,
+  toUs: number,
+  share = slowShare,
+): boolean {
+  return toUs > fromUs && stalledUs(run.stalls, fromUs, toUs) >= share * (toUs - fromUs);
+}
+
+/** Share of the time in which some process on the host waited for a CPU (PSI `some`). */
+const pressedShare = 0.9;
+
+/** Whether programs on this machine waited for a CPU nearly all of a time. */
+export function isUnderCpuPressure(
+  { events }: Pick<RunIndex, 'events'>,
+  { fromUs, toUs }: Span,
+): boolean {
+  // A sample describes the second before it.
+  const samples = ofKind(events, 'host').filter(({ atUs }) => atUs > fromUs && atUs <= toUs + 1e6);
+  const sum = samples.reduce((all, { cpuPressure }) => all + (cpuPressure ?? 0), 0);
+  return samples.length > 0 && sum >= pressedShare * samples.length;
+}

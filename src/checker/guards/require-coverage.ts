@@ -1,0 +1,177 @@
+import { traitsOf } from '../../fault/catalogue.ts';
+import type { CheckId, Finding } from '../../model/finding.ts';
+import { livePods, type WorldState } from '../../topology/state.ts';
+import { shortened } from '../evidence.ts';
+import { type IndexedFault, ofKind, type RunIndex, worldAt } from '../run-index.ts';
+import { missingRefusals } from '../structure/auth.ts';
+import { missingMetrics } from '../structure/metrics.ts';
+import { spanAt } from './coverage.ts';
+
+/**
+ * For one check: which of the servers, shards and keys that it speaks of nobody looked at, in a few
+ * words each. A check of a single fault gets that fault.
+ */
+type Missing = (run: RunIndex, fault: IndexedFault | null) => readonly string[];
+
+/** For checks whose green result already proves that somebody looked. */
+const nothing: Missing = () => [];
+const before: Missing = (run, fault) => (fault ? unknownBefore(run, fault) : []);
+
+/** One line for each check, so that a new check has to say what it depends on. */
+const missing: Readonly<Record<CheckId, Missing>> = {
+  'topology-formed': nothing, // judged over every live pod and every slot
+  'fault-landed': (_, fault) => (fault ? unconfirmed(fault) : []),
+  'load-sufficient': shardsWithoutLoad,
+  promotion: nothing, // somebody said it
+  'ip-rewrite': (run, fault) =>
+    fault
+      ? [
+          ...unknownBefore(run, fault),
+          ...run.topology.missingEvidence('ip-rewrite', fault, ofKind(run.events, 'snapshot')),
+        ]
+      : [],
+  'identity-kept': before,
+  'topology-converged': before,
+  'slots-covered': before,
+  'replication-restored': before,
+  'one-owner': unreadKeys,
+  'counter-continuity': uncounted,
+  'no-duplicates': uncounted,
+  linearizable: uncounted,
+  'outage-within-budget': nothing, // judged by the load, which load-sufficient counts for each shard
+  'data-kept': unplanted,
+  'auth-enforced': missingRefusals,
+  'single-master': nothing,
+  'sentinels-agree': nothing,
+  'no-ghosts': nothing,
+  'endpoint-follows-master': nothing,
+  metrics: missingMetrics,
+  'expected-failure': nothing, // judged by the reds themselves
+};
+
+/**
+ * Makes a green finding inconclusive when not everything was looked at, because the rest might
+ * fail.
+ */
+export function requireCoverage(run: RunIndex, finding: Finding): Finding {
+  if (finding.verdict !== 'pass') return finding;
+  const fault = run.faults.find(({ id }) => id === finding.faultId) ?? null;
+  const gaps = missing[finding.id](run, fault);
+  const { note: _, ...rest } = finding;
+  if (run.eventsIncomplete !== null) {
+    return { ...rest, verdict: 'inconclusive', observed: run.eventsIncomplete };
+  }
+  if (gaps.length === 0) return finding;
+  return {
+    ...rest,
+    verdict: 'inconclusive',
+    observed: `nobody looked at ${gaps[0]}${gaps.length > 1 ? ` (and ${gaps.length - 1} more)` : ''}`,
+    evidence: shortened([...gaps.map((gap) => `not looked at: ${gap}`), ...finding.evidence]),
+  };
+}
+
+/**
+ * Servers that were not known right before the fault. Nothing about them can then be "as before".
+ */
+function unknownBefore({ coverage: proof }: RunIndex, fault: IndexedFault): readonly string[] {
+  const known = fault.expectation.ids;
+  const hidden = livePods(fault.before).filter(
+    ({ name, uid }) =>
+      !known.has(name) || spanAt(proof?.servers.get(uid) ?? [], fault.beginUs) !== null,
+  );
+  const shards = fault.expectation.shards.length === 0 ? ['a shard before the fault'] : [];
+  return [...hidden.map(({ name }) => `${name} right before the fault`), ...shards];
+}
+
+/** A fault that does something must be confirmed by its targets. */
+function unconfirmed(fault: IndexedFault): readonly string[] {
+  if (traitsOf(fault.name).harmless) return [];
+  if (fault.targets.length === 0) return ['a target of the fault'];
+  return fault.targets
+    .filter(({ uid }) => !fault.confirmed.has(uid))
+    .map(({ pod }) => `whether it hit ${pod}`);
+}
+
+function shardsOf(run: RunIndex): readonly string[] {
+  return run.faults[0]?.expectation.shards.map(({ name }) => name) ?? [];
+}
+
+/**
+ * The shards without load. A user's app counts under a single key, wherever that is; our own app
+ * has one for each shard.
+ */
+function shardsWithoutLoad(run: RunIndex): readonly string[] {
+  if (!ownApp(run)) return run.keys.length > 0 ? [] : ['a key under load'];
+  const keys = run.keys.filter((key) => run.slotOf.has(key));
+  return shardsOf(run)
+    .filter((shard) => !keys.some((key) => run.covers(shard, key)))
+    .map((shard) => `a key of ${shard} under load`);
+}
+
+function ownApp(run: RunIndex): boolean {
+  return ofKind(run.events, 'app').every(({ own }) => own);
+}
+
+/** The pods that must be asked at the end; null when nobody can tell. */
+function podsAtTheEnd(run: RunIndex): readonly string[] | null {
+  if (run.coverage && spanAt(run.coverage.pods, run.endUs) !== null) return null;
+  const world: WorldState = worldAt(run.events, run.endUs);
+  return run.topology.seeds(world).map(({ name }) => name);
+}
+
+/** Keys that were not read through every pod after the load. */
+function unreadThroughPods(run: RunIndex, keys: readonly string[]): readonly string[] {
+  const pods = podsAtTheEnd(run);
+  if (pods === null) return ['the pods at the end'];
+  const answered = new Set(
+    ofKind(run.events, 'canary')
+      .filter(({ stage, error }) => stage === 'after' && error === null)
+      .map(({ key, seed }) => `${key} ${seed}`),
+  );
+  return keys.flatMap((key) =>
+    pods.filter((pod) => !answered.has(`${key} ${pod}`)).map((pod) => `${key} through ${pod}`),
+  );
+}
+
+function unreadKeys(run: RunIndex): readonly string[] {
+  const canaries = canaryKeys(run);
+  if (canaries.length === 0) return ['a canary'];
+  return unreadThroughPods(run, [...run.keys, ...canaries]);
+}
+
+function canaryKeys(run: RunIndex): readonly string[] {
+  const reads = ofKind(run.events, 'canary').filter(({ purpose }) => purpose === 'canary');
+  return [...new Set(reads.map(({ key }) => key))];
+}
+
+/** Canaries that nobody saw before the fault, and shards without one. */
+function unplanted(run: RunIndex): readonly string[] {
+  const keys = canaryKeys(run);
+  const planted = new Set(
+    ofKind(run.events, 'canary')
+      .filter(({ purpose, stage }) => purpose === 'canary' && stage === 'before')
+      .filter(({ value, expected }) => value !== null && value === expected)
+      .map(({ key }) => key),
+  );
+  const bare = shardsOf(run).filter((shard) => ![...planted].some((key) => run.covers(shard, key)));
+  return [
+    ...keys.filter((key) => !planted.has(key)).map((key) => `${key} before the fault`),
+    ...bare.map((shard) => `a canary of ${shard}`),
+  ];
+}
+
+/** Keys of the load for which the first value, the last value or the ledger was not read. */
+function uncounted(run: RunIndex): readonly string[] {
+  const begun = new Set(ofKind(run.events, 'initial').map(({ key }) => key));
+  const read = new Set(
+    ofKind(run.events, 'counter-read')
+      .filter(({ stage, value }) => stage === 'after' && value !== null)
+      .map(({ key }) => key),
+  );
+  const ours = ownApp(run);
+  return run.keys.flatMap((key) => [
+    ...(begun.has(key) ? [] : [`${key} before the load`]),
+    ...(read.has(key) ? [] : [`${key} after the load`]),
+    ...(ours && run.ledgers.entriesOf(key) === null ? [`the whole ledger of ${key}`] : []),
+  ]);
+}

@@ -1,0 +1,107 @@
+import type { RunEvent } from '../model/event.ts';
+import type { Plan } from '../model/plan.ts';
+import { hostStalls } from '../rules/host-stall.ts';
+import { topologyOf } from '../topology/catalogue.ts';
+import type { WorldState } from '../topology/state.ts';
+import type { Settings, Topology } from '../topology/topology.ts';
+import { acknowledgedTimes } from './acknowledged.ts';
+import { takeovers } from './availability/takeovers.ts';
+import { type Ledgers, openLedgers } from './counter/ledgers.ts';
+import { coverageOf } from './guards/coverage.ts';
+import { missingEvents } from './guards/whole-events.ts';
+import { missingRequests } from './guards/whole-history.ts';
+import { type History, historyOf } from './history.ts';
+import { indexFaults } from './index-faults.ts';
+import { phaseUs } from './phases.ts';
+import { type Evidence, inOrder, ofKind, type RunIndex, worldAt } from './run-index.ts';
+
+/** Sorts the evidence by time and derives from it what the checks need. */
+export function indexEvidence(evidence: Evidence): RunIndex {
+  const events = inOrder(evidence.events);
+  const history = isHistory(evidence.operations)
+    ? evidence.operations
+    : historyOf(evidence.operations);
+  const initial = ofKind(events, 'initial');
+  // A run that only looks ends after its look; its logs come later.
+  const lookedUs = evidence.plan.faults.assertOnly ? phaseUs(events, 'window', 'end') : null;
+  const endUs = lookedUs ?? lastLook(events);
+  const topology = topologyOf(evidence.topology);
+  const faults = indexFaults(topology, events, endUs, evidence.plan.faults);
+  const settings = settingsOf(topology, evidence.plan, events, faults[0]?.before);
+  const page = ofKind(events, 'app').at(-1)?.page;
+  const home = page?.master === undefined ? undefined : page;
+  const slotOf = new Map(initial.map(({ key, slot }) => [key, slot]));
+  const load = loadPeriod(events, history);
+  return {
+    plan: evidence.plan,
+    topology,
+    topologyName: evidence.topology,
+    notApplicable: evidence.notApplicable ?? [],
+    events,
+    history,
+    ledgers: evidence.ledgers ?? ledgersOf(history, events),
+    faults,
+    timing: topology.timing(settings),
+    timingKnown: settings.known,
+    slotOf,
+    covers: (shard, key) =>
+      (home !== undefined && home.key === key ? home.master === shard : true) &&
+      topology.covers(shard, key, slotOf.get(key)),
+    keys: [...new Set([...initial.map(({ key }) => key), ...history.keys])].sort(),
+    acknowledgedUs: acknowledgedTimes(history),
+    load,
+    endUs,
+    allowance: ofKind(events, 'allowance')[0] ?? { podMs: 0, allMs: 0, ordered: false },
+    stalls: hostStalls(events),
+    coverage: coverageOf(events, endUs),
+    eventsIncomplete: missingEvents(events),
+    historyIncomplete: missingRequests({ events, history, plan: evidence.plan }),
+    takeovers: takeovers({ events, faults, topology, load }),
+  };
+}
+
+/**
+ * When the report or the tear-down began. What happens later is not the set-up's doing, and a
+ * stored run must end at the same moment as when it was first judged.
+ */
+function lastLook(events: readonly RunEvent[]): number {
+  const end = events.findIndex(
+    (event) =>
+      event.kind === 'phase' &&
+      event.edge === 'begin' &&
+      (event.name === 'report' || event.name === 'dispose'),
+  );
+  return (end < 0 ? events.at(-1) : events[end - 1])?.atUs ?? 0;
+}
+
+/** The settings that the servers told, or those of the shipped manifests, or else a guess. */
+function settingsOf(
+  topology: Topology,
+  plan: Plan,
+  events: readonly RunEvent[],
+  before: WorldState | undefined,
+): Settings {
+  const world = before ?? worldAt(events, Number.POSITIVE_INFINITY);
+  const told = topology.readSettings(events, world);
+  if (told !== null) return told;
+  const planned = plan.setup.nodeTimeoutMs;
+  return planned === null ? topology.defaults : { silenceMs: planned, known: true };
+}
+
+function loadPeriod(events: readonly RunEvent[], { startUs }: History): RunIndex['load'] {
+  const firstUs = startUs.at(0);
+  const lastUs = startUs.at(-1);
+  if (firstUs === undefined || lastUs === undefined) return null;
+  const drainUs = phaseUs(events, 'drain', 'begin');
+  return { fromUs: firstUs, toUs: Math.max(drainUs ?? lastUs, firstUs) };
+}
+
+function isHistory(operations: Evidence['operations']): operations is History {
+  return 'ids' in operations;
+}
+
+function ledgersOf(history: History, events: readonly RunEvent[]): Ledgers {
+  const ledgers = openLedgers(history);
+  for (const event of events) if (event.kind === 'ledger') ledgers.add(event);
+  return ledgers;
+}

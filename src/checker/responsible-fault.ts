@@ -1,0 +1,39 @@
+import type { CheckId, Finding } from '../model/finding.ts';
+import type { FaultAccount } from './availability/fault-account.ts';
+import type { KeyAccount } from './counter/accounting.ts';
+import { faultsCausingRollback } from './counter/rollback-faults.ts';
+import { isClaimed } from './expectations.ts';
+import type { RunIndex } from './run-index.ts';
+
+/** Checks of the whole run that tell what is gone or too much. */
+const ofData: ReadonlySet<CheckId> = new Set([
+  'counter-continuity',
+  'no-duplicates',
+  'linearizable',
+  'data-kept',
+]);
+
+/**
+ * Finds the fault that answers for a finding, which decides what the plan's claims excuse. For one
+ * about the whole run's data, a fault that the plan claims to survive is never excused by another
+ * one: neither for a loss, nor because nobody could count any more. Undefined when nothing was
+ * broken.
+ */
+export function responsibleFault(
+  run: RunIndex,
+  perFault: readonly FaultAccount[],
+  accounts: readonly KeyAccount[],
+): (finding: Finding) => FaultAccount | undefined {
+  const { claims } = run.plan.faults;
+  const mustHold = ({ fault }: FaultAccount) => isClaimed(fault.name, claims);
+  const last = perFault.at(-1);
+  const guilty = faultsCausingRollback(run, accounts);
+  const takers = perFault.filter(({ fault }) => guilty.has(fault));
+  const taker = takers.find(mustHold) ?? takers.at(-1) ?? last;
+  const claimed = perFault.find(mustHold) ?? last;
+  return ({ id, verdict, faultId }) => {
+    const own = perFault.find(({ fault }) => fault.id === faultId);
+    if (own || !ofData.has(id)) return own ?? last;
+    return verdict === 'fail' ? taker : claimed;
+  };
+}

@@ -1,0 +1,98 @@
+import type { TopologyName } from '../plan.ts';
+import type { Violation } from '../violation.ts';
+
+/** How the run itself went, and what ended it. */
+export type LifecycleEvent =
+  | PhaseEvent
+  | TopologyEvent
+  | FormedEvent
+  | NoteEvent
+  | UncountableEvent
+  | BrokenEvent
+  | InfrastructureEvent
+  | LeftoverEvent;
+
+export type PhaseName =
+  | 'provision'
+  | 'steps'
+  | 'deploy'
+  | 'ready'
+  | 'connect'
+  | 'form'
+  | 'settle'
+  | 'page'
+  | 'load-before'
+  | 'snapshot'
+  | 'inject'
+  | 'observe'
+  | 'heal'
+  | 'recover'
+  | 'load-after'
+  | 'window'
+  | 'drain'
+  | 'audit'
+  | 'report'
+  | 'dispose';
+
+interface PhaseEvent {
+  readonly kind: 'phase';
+  readonly name: PhaseName;
+  readonly edge: 'begin' | 'end';
+  readonly faultId?: string;
+}
+
+/** What the servers are according to themselves, when the plan does not say it. */
+interface TopologyEvent {
+  readonly kind: 'topology';
+  readonly name: TopologyName;
+}
+
+/** The set-up has formed: by whom, and how. */
+interface FormedEvent {
+  readonly kind: 'formed';
+  readonly ok: boolean;
+  readonly by: 'tool' | 'self' | 'already';
+  /** Set when no node met another and forming was left to an operator: its resource, `KIND/NAME`. */
+  readonly owner?: string;
+  readonly detail: string;
+}
+
+/** A remark for people that is kept with the evidence. */
+interface NoteEvent {
+  readonly kind: 'note';
+  readonly text: string;
+}
+
+/**
+ * No page with a counter ever appeared, so the run ended as inconclusive before it broke anything.
+ */
+interface UncountableEvent {
+  readonly kind: 'uncountable';
+  readonly message: string;
+}
+
+/**
+ * The set-up did not become ready, form or settle by its deadline, so the run could not go on. This
+ * is a finding (`topology-formed`) and not an error.
+ */
+interface BrokenEvent {
+  readonly kind: 'broken';
+  readonly message: string;
+  /** The last violations; left out when the run gave up for another reason, and by old versions. */
+  readonly wrong?: readonly Violation[];
+}
+
+/** The cluster, an image, the disk or the tool itself ended the run, so the verdict is `error`. */
+interface InfrastructureEvent {
+  readonly kind: 'infrastructure';
+  readonly message: string;
+}
+
+/**
+ * Something that the run had created could not be removed. The run cannot pass then, but a failure
+ * is not hidden either.
+ */
+interface LeftoverEvent {
+  readonly kind: 'leftover';
+  readonly message: string;
+}

@@ -1,0 +1,117 @@
+import type { WritesRefusedEvent } from './event/counter.ts';
+import type { Violation } from './violation.ts';
+
+/** Why a start failed, according to the run and the kubelet. */
+export type StartSymptom =
+  /**
+   * How the container ended: `ended` without an error; `stopped` by the kubelet; `memory`, above
+   * its limit; `failed` on its own.
+   */
+  | { readonly kind: 'crash-loop'; readonly how: 'ended' | 'stopped' | 'memory' | 'failed' }
+  /** A server refuses to start because its cluster bus has no TLS. */
+  | { readonly kind: 'bus-protected' }
+  /** A container that did not start runs this script, which has CRLF line ends. */
+  | { readonly kind: 'crlf-script'; readonly script: string }
+  | { readonly kind: 'no-replicas' }
+  | { readonly kind: 'too-few-servers' }
+  | { readonly kind: 'sentinels-unformed' }
+  /** A command that every client needs does not exist. */
+  | { readonly kind: 'command-missing' }
+  /** A server announces more than one word as its address. */
+  | { readonly kind: 'blank-in-address' }
+  /** The nodes know each other, and none has slots. */
+  | { readonly kind: 'no-slots-given' }
+  /** No node met another, and an operator owns the pods; `owner` is its resource, `KIND/NAME`. */
+  | { readonly kind: 'operator-did-not-form'; readonly owner: string }
+  | { readonly kind: 'writes-refused'; readonly error: WritesRefusedEvent['error'] }
+  | { readonly kind: 'unformed' };
+
+/** What the requests and reads of a key tell. */
+export type CounterSymptom =
+  /** Two owners or two values at once. */
+  | { readonly kind: 'split' }
+  /**
+   * A key no longer exists; `owner` is the id of the server that should have it. `moved`: before the
+   * fault that server belonged to another shard.
+   */
+  | { readonly kind: 'vanished'; readonly owner: string | null; readonly moved?: true }
+  /** A master evicted keys that the one before it had room for. */
+  | { readonly kind: 'evicted' }
+  /** Sampled keys without a TTL are missing, and no client removed them. */
+  | { readonly kind: 'sample-missing' }
+  /** The counter grows by more than one for a request all through the load. */
+  | { readonly kind: 'counted-repeatedly' }
+  /** Two visitors got the same number. */
+  | { readonly kind: 'given-twice' }
+  /** A server that never stopped gave a smaller number than before. */
+  | { readonly kind: 'forgotten' }
+  /**
+   * A counter lost its last visits, and went on from there. `uncounted`: the app gave such numbers
+   * while the key had no master.
+   */
+  | { readonly kind: 'set-back'; readonly uncounted?: true }
+  /** The numbers do not fit a single counter for another reason. */
+  | { readonly kind: 'miscounted' }
+  /**
+   * An acknowledged write is missing. `copied`: a replica had it. `replaced`: its master was
+   * replaced while it ran, although no fault aimed at it. `followed`: a later write of the same
+   * server is there.
+   */
+  | {
+      readonly kind: 'lost';
+      readonly copied: boolean;
+      readonly replaced?: true;
+      readonly followed?: true;
+    }
+  /**
+   * The counter is higher than the acknowledged requests and those with an unknown outcome explain.
+   */
+  | { readonly kind: 'beyond-requests'; readonly unknown: number }
+  | { readonly kind: 'too-few-before'; readonly acknowledged: number }
+  /** After the promotion, no write was accepted while the victim was away. */
+  | { readonly kind: 'silent-while-away' }
+  /** A replica had taken over, and the app was not served before the victim was back. */
+  | { readonly kind: 'silent-until-return' }
+  /** The outage was too long by the time in which the victim, with a preStop hook, still ran. */
+  | { readonly kind: 'silent-before-exit' }
+  /** The master was never touched, and accepted no write while its replica was away. */
+  | { readonly kind: 'silent-alone' }
+  /** After the master was back, no write of the app succeeded, although the master took others. */
+  | { readonly kind: 'silent-after-return' }
+  /**
+   * A share of the visitors is refused for good while others are served. `silence`: they get no
+   * answer; `replica`: one that takes no writes refuses them; left out for any other error.
+   */
+  | { readonly kind: 'turned-away'; readonly by?: 'silence' | 'replica' };
+
+/** An exporter contradicts its server; `up` is its `redis_up`, null when it reported none. */
+export interface ExporterSymptom {
+  readonly kind: 'exporter-wrong';
+  readonly up: boolean | null;
+}
+
+/** What plain clients of an address met; `stays`: one that stayed connected, else new ones. */
+export interface ClientSymptom {
+  /**
+   * `written-astray`: a replaced master acknowledged their writes. `led-astray`: they reach a
+   * server that is not the master.
+   */
+  readonly kind: 'written-astray' | 'led-astray';
+  readonly stays: boolean;
+}
+
+/** Servers that the fault did not aim at were ended from outside, as by their liveness probe. */
+export interface KilledSymptom {
+  readonly kind: 'others-killed';
+}
+
+/**
+ * What a finding saw, as data. Causes (`why`) are recognised from this and never from its words.
+ */
+export type Symptom =
+  | Violation
+  | StartSymptom
+  | CounterSymptom
+  | ExporterSymptom
+  | ClientSymptom
+  | KilledSymptom;

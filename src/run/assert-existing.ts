@@ -1,0 +1,110 @@
+import { DeadlineError } from '../model/errors.ts';
+import type { NodeView } from '../model/view.ts';
+import { assertOnlyWindowMs, steadyMs } from '../rules/observation-windows.ts';
+import { livePods } from '../topology/state.ts';
+import {
+  type ObservedContext,
+  type RunContext,
+  SetupBroken,
+  type TopologyContext,
+} from './context.ts';
+import { probeUnauthenticated } from './fault/auth-probe.ts';
+import { probeOtherPorts, refuseProxies } from './find/ask-servers.ts';
+import { refuseCrowdedPods } from './find/crowded-pods.ts';
+import { discoveredServersText } from './find/found-text.ts';
+import { refuseUnjoinedSetups } from './find/multiple-setups.ts';
+import { phase } from './phase.ts';
+import { missingPods } from './setup/servers/wanted-pods.ts';
+import type { Watching } from './setup/start/deploy.ts';
+import { detectTopology } from './setup/start/detect-topology.ts';
+import { awaitHealthy, awaitSteadyPods } from './setup/start/settle.ts';
+import { refusedLogin, whyUnobservable } from './setup/start/unobservable.ts';
+import { dialAnnounced } from './watch/announced.ts';
+import { waitExcludingStalls } from './watch/stall-aware-wait.ts';
+import { sentinelServers } from './watch/world.ts';
+
+/** How long a running server may take to answer. The checks report those that do not. */
+const answerMs = 5000;
+/** How long the observer may take to ask every server once. */
+const askedMs = 30_000;
+
+/**
+ * Watches an existing set-up for some seconds and changes nothing. The set-up has had its time to
+ * start, so the run does not wait for anything to become right: each check judges what it sees.
+ */
+export async function assertExisting(context: RunContext, watching: Watching): Promise<void> {
+  const observed = await phase(context, 'connect', async () => {
+    const seen = await watching.connectObserver();
+    await everybodyAsked(seen);
+    await refuseProxies(seen);
+    await refuseCrowdedPods(seen)();
+    refuseUnjoinedSetups(seen);
+    const topology = await detectTopology(seen);
+    seen.progress.say(discoveredServersText(seen, topology));
+    return { ...seen, topology };
+  });
+  using _dialling = dialAnnounced(observed);
+  await phase(context, 'window', async () => {
+    await Promise.all([watched(observed), probeUnauthenticated(observed, 'before', null)]);
+    for (const message of missingPods(context.setup, context.recorder.world)) {
+      context.recorder.record({ kind: 'broken', message });
+    }
+  });
+}
+
+/** Watches until everything was right for long enough, or until that time has passed. */
+async function watched(context: TopologyContext): Promise<void> {
+  const expectation = context.topology.expect(context.recorder.world);
+  await awaitHealthy(
+    context,
+    expectation,
+    assertOnlyWindowMs + marginMs,
+    assertOnlyWindowMs + marginMs,
+  );
+  await awaitSteadyPods(context, steadyMs).catch((error: unknown) => {
+    if (!(error instanceof SetupBroken)) throw error; // which pod is not ready, the checks say
+  });
+}
+
+/** Allows for the last event being slightly older than now. */
+const marginMs = 500;
+
+/**
+ * Waits until every server has answered or has had enough time to.
+ * @throws UsageError or InfrastructureError naming the missing login, when all servers refuse ours;
+ * SetupBroken when none answers
+ */
+async function everybodyAsked(context: ObservedContext): Promise<void> {
+  const { recorder } = context;
+  const silent = (isSilent: (view: NodeView | undefined) => boolean) => {
+    const { views, sentinels } = recorder.world;
+    return [
+      ...livePods(recorder.world).filter(
+        ({ uid, ips }) => ips.length > 0 && isSilent(views.get(uid)),
+      ),
+      ...sentinelServers(context).filter(({ uid }) => isSilent(sentinels.get(uid))),
+    ];
+  };
+  // An observer that gets no CPU yet says nothing about the servers.
+  const first = { what: 'the observer to ask every Redis server', timeoutMs: askedMs, everyMs: 20 };
+  await waitExcludingStalls(context, first, () =>
+    recorder.world.pods.size > 0 && silent((view) => view === undefined).length === 0
+      ? { done: true, value: undefined }
+      : { done: false, seen: `${silent((view) => view === undefined).length} not asked yet` },
+  );
+  const elsewhere = probeOtherPorts(context);
+  const wait = { what: 'the Redis servers to answer', timeoutMs: answerMs, everyMs: 20 };
+  await waitExcludingStalls(context, wait, async () => {
+    await elsewhere();
+    const left = silent((view) => view?.status !== 'ok');
+    return left.length === 0
+      ? { done: true, value: undefined }
+      : { done: false, seen: `${left.length} do not` };
+  }).catch(async (error: unknown) => {
+    if (!(error instanceof DeadlineError)) throw error;
+    const refused = refusedLogin(context);
+    if (refused !== null) throw refused;
+    const answers = [...recorder.world.views.values()].some(({ server }) => server !== null);
+    if (!answers) throw await whyUnobservable(context, error);
+  });
+}

@@ -1,0 +1,98 @@
+import type { HistoryBuilder } from '../checker/history.ts';
+import type { WriteError } from '../model/errors.ts';
+import type { Plan } from '../model/plan.ts';
+import type { Violation } from '../model/violation.ts';
+import type { Clock } from '../platform/clock.ts';
+import type { Provider } from '../provider/provider.ts';
+import type { Topology } from '../topology/topology.ts';
+import type { Redact } from './evidence/redact.ts';
+import type { ReportFolder } from './evidence/report-folder.ts';
+import type { Setup } from './setup/setup.ts';
+import type { ObserverClient } from './watch/observer-client.ts';
+import type { Progress } from './watch/progress.ts';
+import type { Recorder } from './watch/recorder.ts';
+
+/** What every step of the story works with. */
+export interface RunContext {
+  readonly plan: Plan;
+  readonly runId: string;
+  readonly setup: Setup;
+  readonly provider: Provider;
+  readonly recorder: Recorder;
+  readonly folder: ReportFolder;
+  readonly progress: Progress;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  /**
+   * Hides secrets in text from others that goes into the report's files. Events are redacted when
+   * they are recorded.
+   */
+  readonly redact: Redact;
+  /** Ends the run because a file of the report can no longer be written. */
+  readonly onWriteFailure: (error: WriteError) => void;
+  /** The requests so far, in the order in which they ended. */
+  readonly history: Pick<HistoryBuilder, 'add'>;
+}
+
+/** A stage whose pods run and are observed. */
+export interface ObservedContext extends RunContext {
+  readonly observer: ObserverClient;
+}
+
+/** A stage whose topology is known too. */
+export interface TopologyContext extends ObservedContext {
+  readonly topology: Topology;
+}
+
+/**
+ * The user's app never showed a page with a counter, so nothing can be said about the fault. This
+ * is neither a finding nor an error, but too little evidence.
+ */
+export class NoCounterFound extends Error {
+  override readonly name = 'NothingToCount';
+}
+
+/**
+ * The set-up under test is broken, so the story cannot go on. This is a finding and not an error:
+ * the evidence is in the events, and the checker names the cause.
+ */
+export class SetupBroken extends Error {
+  override readonly name = 'SetupBroken';
+  /**
+   * The last violations that were seen; empty when the set-up never ran well enough to have any.
+   */
+  readonly violations: readonly Violation[];
+
+  constructor(
+    message: string,
+    {
+      violations: wrong = [],
+      ...options
+    }: ErrorOptions & { readonly violations?: readonly Violation[] } = {},
+  ) {
+    super(message, options);
+    this.violations = wrong;
+  }
+}
+
+/**
+ * No further fault can be injected: its target does not exist, or too few servers would be left.
+ */
+export class NoFaultTarget extends Error {
+  override readonly name = 'NothingToBreak';
+  /** How many faults were in force when it was refused; it would have overlapped them. */
+  readonly done: number;
+
+  constructor(message: string, { done = 0, ...options }: ErrorOptions & { done?: number } = {}) {
+    super(message, options);
+    this.done = done;
+  }
+}
+
+/**
+ * The story cannot go on because there is too little evidence, which is nobody's fault. The run
+ * ends as inconclusive, and nothing was broken.
+ */
+export class InsufficientLoad extends Error {
+  override readonly name = 'TooLittleLoad';
+}

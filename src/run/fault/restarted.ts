@@ -1,0 +1,20 @@
+import type { TopologyContext } from '../context.ts';
+import { incarnationOf } from './incarnation.ts';
+import type { InjectedFault } from './injected.ts';
+
+/**
+ * Whether somebody ended the fault by restarting a victim's container, as a kubelet does when a
+ * paused server does not answer its liveness probe. `index` is the victim's position among the
+ * targets.
+ */
+export function isRestarted(
+  { recorder }: Pick<TopologyContext, 'recorder'>,
+  { fault, runIds, targets }: Pick<InjectedFault, 'fault' | 'runIds' | 'targets'>,
+  index: number,
+): boolean {
+  const target = targets[index];
+  if (!target || !fault.endsWithRestart) return false;
+  const before = runIds.get(target.uid);
+  const now = incarnationOf(recorder.world, target) ?? before;
+  return before !== undefined && now !== before;
+}

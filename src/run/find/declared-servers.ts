@@ -1,0 +1,210 @@
+import { podTemplatePath } from '../../kube/pod-template.ts';
+import { asList, asMap, changeAt, valueAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube-object.ts';
+import {
+  type ContainerSpec,
+  redisContainer,
+  redisPort,
+  selectedContainer,
+  sentinelContainer,
+  sentinelPort,
+  withVariables,
+} from '../setup/servers/server-container.ts';
+import {
+  containersOf,
+  isScript,
+  isSentinelConfig,
+  textsOf,
+  withoutComments,
+} from './config-texts.ts';
+
+/** A server as the manifests describe it: in which container it runs and on which port. */
+export interface DeclaredServer {
+  readonly name: string;
+  readonly port: number;
+  /** A script makes its port as it runs (`--port $((7000 + n))`): the one here is a guess. */
+  readonly isMade?: true;
+}
+
+const madePort = /(?:^|["'\s]|--)port[ \t=]+["']?\$/m;
+
+/**
+ * Matches a server that is started on its own line or by a shell's `exec`, and not one that is only
+ * mentioned.
+ */
+const startsServer =
+  /^(?!\s*#)(?=.*(?:^\s*|\bexec\s+|[;&|]\s*|\/)(?:redis|valkey|keydb|redis-stack)-server\b)(?!.*sentinel).*$/m;
+/**
+ * The same for a Sentinel, which has its own program name or is a server with the `--sentinel`
+ * option.
+ */
+const startsSentinel =
+  /^(?!\s*#)(?=.*(?:^\s*|\bexec\s+|[;&|]\s*|\/)(?:redis|valkey)-(?:sentinel\b|server\b.*--sentinel\b)).*$/m;
+
+/** The containers of a workload that start a server through a mounted script. */
+export function scriptedServers(
+  objects: readonly KubeObject[],
+  workload: KubeObject,
+): ReadonlySet<string> {
+  const found = containersOf(workload).filter((container) => {
+    const name = String(container.name);
+    if (!runs(objects, workload, name, startsServer)) return false;
+    return !(isCalledSentinel(container) && runs(objects, workload, name, startsSentinel));
+  });
+  return new Set(found.map(({ name }) => String(name)));
+}
+
+/**
+ * Where one script starts either, as its environment says (the `run.sh` of Kubernetes' own old
+ * example), the container's name and ports tell which.
+ */
+function isCalledSentinel({ name, ports }: Readonly<Record<string, unknown>>): boolean {
+  const declared = asList(ports).map((port) => Number(asMap(port).containerPort));
+  if (declared.includes(redisPort)) return false;
+  return declared.includes(sentinelPort) || /sentinel/.test(String(name));
+}
+
+/** What a script may become a server by, without naming one that this page knows. */
+const mayServe = /-server\b|entrypoint|\$@|\$\*|\brun\.sh\b/;
+
+/**
+ * Whether a workload only asks servers, although its image is a server's: a page or a watcher that is a shell script
+ * around `redis-cli`.
+ */
+export function scriptedClient(objects: readonly KubeObject[], workload: KubeObject): boolean {
+  const containers = containersOf(workload);
+  return (
+    containers.length > 0 &&
+    containers.every((container) => {
+      const { command, files } = textsOf(objects, workload, String(container.name));
+      const serves =
+        asList(container.ports).some((port) =>
+          [redisPort, sentinelPort].includes(Number(asMap(port).containerPort)),
+        ) || [command, ...files].some((text) => mayServe.test(text) || startsSentinel.test(text));
+      return !serves && files.some((text) => /\b(redis|valkey)-cli\b/.test(text));
+    })
+  );
+}
+
+/** The same for Sentinels. */
+function scriptedSentinels(
+  objects: readonly KubeObject[],
+  workload: KubeObject,
+): ReadonlySet<string> {
+  const servers = scriptedServers(objects, workload);
+  return new Set(
+    namesOf(workload).filter(
+      (name) => !servers.has(name) && runs(objects, workload, name, startsSentinel),
+    ),
+  );
+}
+
+function namesOf(workload: KubeObject): readonly string[] {
+  return containersOf(workload).map(({ name }) => String(name));
+}
+
+function runs(
+  objects: readonly KubeObject[],
+  workload: KubeObject,
+  container: string,
+  line: RegExp,
+): boolean {
+  const { files } = textsOf(objects, workload, container);
+  return files.some((text) => isScript(text) && line.test(text));
+}
+
+/** The workload's pod with only those containers that `keep` accepts. */
+function podWith(workload: KubeObject, keep: (container: string) => boolean): KubeObject {
+  const pod = valueAt(workload, podTemplatePath(workload) ?? []) as KubeObject;
+  return changeAt(pod, ['spec', 'containers'], (containers) =>
+    asList(containers).filter((one) => keep(String(asMap(one).name))),
+  ) as KubeObject;
+}
+
+/**
+ * The data server in a workload's pods; null when nothing shows that there is one. `selected` means
+ * that the plan's selector says so.
+ */
+export function declaredServer(
+  objects: readonly KubeObject[],
+  workload: KubeObject,
+  selected: boolean,
+): DeclaredServer | null {
+  const sentinels = scriptedSentinels(objects, workload);
+  const pod = podWith(workload, (name) => !sentinels.has(name));
+  const found =
+    redisContainer(pod, scriptedServers(objects, workload)) ??
+    (selected ? selectedContainer(pod) : null);
+  return found && withWrittenPort(objects, workload, found, 'data');
+}
+
+/** The data server in the container of that name; null when the workload has none. */
+export function declaredServerIn(
+  objects: readonly KubeObject[],
+  workload: KubeObject,
+  container: string,
+): DeclaredServer | null {
+  const found = selectedContainer(podWith(workload, (name) => name === container));
+  return found && withWrittenPort(objects, workload, found, 'data');
+}
+
+/** The same for a Sentinel. */
+export function declaredSentinel(
+  objects: readonly KubeObject[],
+  workload: KubeObject,
+): DeclaredServer | null {
+  const [scripted] = scriptedSentinels(objects, workload);
+  const found =
+    sentinelContainer(podWith(workload, () => true)) ??
+    (scripted === undefined ? null : { name: scripted, port: sentinelPort });
+  return found && withWrittenPort(objects, workload, found, 'sentinel');
+}
+
+/**
+ * Redis takes its port from its arguments or else from its file (redis.conf: `port`, and `tls-port`
+ * when that is 0). For a script that writes the file, the port counts if the script names only one.
+ * Ports declared in the manifest are not binding.
+ */
+function withWrittenPort(
+  objects: readonly KubeObject[],
+  workload: KubeObject,
+  found: DeclaredServer,
+  kind: 'data' | 'sentinel',
+): DeclaredServer {
+  const texts = textsOf(objects, workload, found.name);
+  const container = containersOf(workload).find(({ name }) => name === found.name);
+  const filled = (text: string) => withVariables(text, container?.env as ContainerSpec['env']);
+  const command = filled(texts.command);
+  const files = texts.files.map(filled);
+  if (/(?:^|\s)--port[ =]+\d+(?:\s|$)/.test(command)) return found; // redisContainer has read that
+  const own = files.filter((text) => isSentinelConfig.test(text) === (kind === 'sentinel'));
+  const port =
+    plainPort(own.filter((text) => !isScript(text))) ??
+    onlyPort([command, ...own.filter((text) => isScript(text))], kind);
+  if (port !== null) return { ...found, port };
+  return [command, ...own].some((text) => madePort.test(text)) ? { ...found, isMade: true } : found;
+}
+
+function plainPort(files: readonly string[]): number | null {
+  const last = (name: string) =>
+    files
+      .flatMap((text) => [...text.matchAll(new RegExp(`^[ \\t]*${name}[ \\t]+(\\d+)\\s*$`, 'gim'))])
+      .map(([, port]) => Number(port))
+      .at(-1) ?? null;
+  const port = last('port');
+  return port === 0 ? (last('tls-port') ?? null) : port;
+}
+
+/**
+ * The only port that the scripts give a server; null when they name none or several, or configure
+ * both kinds of server.
+ */
+function onlyPort(scripts: readonly string[], kind: 'data' | 'sentinel'): number | null {
+  const ports = scripts
+    .map(withoutComments)
+    .filter((text) => kind === 'sentinel' || !/sentinel/i.test(text))
+    .flatMap((text) => [...text.matchAll(/(?:^|["'\s]|--)port[ \t=]+["']?(\d{2,5})\b/gm)])
+    .map(([, port]) => Number(port));
+  const [only, ...others] = new Set(ports);
+  return only === undefined || others.length > 0 ? null : only;
+}

@@ -1,0 +1,109 @@
+import { DeadlineError, UsageError } from '../../model/errors.ts';
+import type { PodState } from '../../model/pod.ts';
+import { startAllowance } from '../../rules/start-allowance.ts';
+import type { WorldState } from '../../topology/state.ts';
+import type { ObservedContext, RunContext } from '../context.ts';
+import { formsItself, workloadsOf } from '../setup/servers/wanted-pods.ts';
+import { watchRefusals } from '../setup/start/unobservable.ts';
+import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
+import { type ServerGroup, serverGroupsOf } from './server-groups.ts';
+
+/** How long a running server may take to tell about the servers that it was configured with. */
+const meetMs = 15_000;
+
+/**
+ * Refuses several separate Redis set-ups when none was named, because what is true of one is not
+ * true of the other. Servers that have just started know nobody yet (a Sentinel that is not up, a
+ * replica without its link), so they get the time that their manifests give them to start.
+ * @throws UsageError listing the set-ups, each with a selector to copy; or naming the missing
+ * login, where the servers refuse ours
+ */
+export async function refuseMultipleSetups(context: ObservedContext): Promise<void> {
+  if (severalOf(context).length < 2) return;
+  const { podMs } = startAllowance(workloadsOf(context.setup));
+  const wait = {
+    what: 'servers that do not know each other to meet',
+    timeoutMs: meetMs + podMs,
+    everyMs: 200,
+  };
+  // Sentinels that refuse our login do not tell whom they know.
+  const throwRefused = watchRefusals(context);
+  await waitExcludingStalls(context, wait, () => {
+    throwRefused();
+    const { length } = severalOf(context);
+    return length < 2
+      ? { done: true, value: undefined }
+      : { done: false, seen: `${length} separate set-ups` };
+  }).catch((error: unknown) => {
+    if (!(error instanceof DeadlineError)) throw error;
+    refuseUnjoinedSetups(context);
+  });
+}
+
+/** Like refuseMultipleSetups, for servers that have had their time. */
+export function refuseUnjoinedSetups(
+  context: Pick<RunContext, 'plan' | 'setup' | 'recorder'>,
+): void {
+  const found = severalOf(context);
+  if (found.length < 2) return;
+  throw new UsageError(
+    `there are ${found.length} separate Redis set-ups, and a run tests one; name it by its selector:\n${multipleSetupsText(found, context.recorder.world)}`,
+  );
+}
+
+/** The separate set-ups that were found; empty when the plan names one. */
+function severalOf({
+  plan,
+  setup,
+  recorder,
+}: Pick<RunContext, 'plan' | 'setup' | 'recorder'>): readonly ServerGroup[] {
+  if (setup.shipped || plan.setup.selector !== null) return [];
+  return serverGroupsOf(setup.objects, recorder.world, formsItself(setup));
+}
+
+/** One line for each: the selector to copy, what it is, and its pods. */
+export function multipleSetupsText(found: readonly ServerGroup[], world: WorldState): string {
+  return found
+    .map((one) => {
+      const others = found.filter((other) => other !== one).flat();
+      const names = one.map(({ name }) => name);
+      const some = names.slice(0, 6).join(', ') + (names.length > 6 ? ', …' : '');
+      return `  ${selectorText(one, others)}: ${whatText(one, world)} (${some})`;
+    })
+    .join('\n');
+}
+
+/** Labels that usually tell applications apart, the most common ones first. */
+const usual = ['app', 'app.kubernetes.io/instance', 'app.kubernetes.io/name', 'release', 'name'];
+/** Labels that belong to a single pod or one revision of its template, and our own. */
+const passing =
+  /^(statefulset\.kubernetes\.io\/pod-name|apps\.kubernetes\.io\/pod-index|controller-revision-hash|pod-template-hash|redis-k8s-chaos\/.*)$/;
+
+/** A `--selector KEY=VALUE` that matches all of these pods and none of the others. */
+export function selectorText(own: readonly PodState[], others: readonly PodState[]): string {
+  const [first] = own;
+  const common = Object.entries(first?.labels ?? {}).filter(
+    ([key, value]) => !passing.test(key) && own.every(({ labels }) => labels[key] === value),
+  );
+  const rank = (key: string) => (usual.includes(key) ? usual.indexOf(key) : usual.length);
+  const text = ([key, value]: readonly [string, string]) => `${key}=${value}`;
+  const single = common
+    .filter(([key, value]) => others.every(({ labels }) => labels[key] !== value))
+    .toSorted(([a], [b]) => rank(a) - rank(b))[0];
+  if (single) return `--selector ${text(single)}`;
+  const all = others.every(({ labels }) => common.some(([key, value]) => labels[key] !== value));
+  return common.length > 0 && all
+    ? `--selector ${common.map(text).join(',')}`
+    : 'it has no label of its own, so give its pods one';
+}
+
+function whatText(pods: ServerGroup, world: WorldState): string {
+  const servers = pods.flatMap(({ uid }) => world.views.get(uid)?.server ?? []);
+  const sentinels = [...world.sentinels.keys()].filter((id) =>
+    pods.some(({ uid }) => id.startsWith(`${uid}/`)),
+  ).length;
+  const mode = servers.some(({ clusterEnabled }) => clusterEnabled) ? ' in cluster mode' : '';
+  const masters = servers.filter(({ replication }) => replication.role === 'master').length;
+  const roles = mode === '' ? `, ${masters} of them master` : '';
+  return `${servers.length} ${servers.length === 1 ? 'server' : 'servers'}${mode}${roles}${sentinels > 0 ? `, ${sentinels} Sentinels` : ''}`;
+}

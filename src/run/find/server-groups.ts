@@ -1,0 +1,201 @@
+import { asMap } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube-object.ts';
+import { type PodState, workloadOf } from '../../model/pod.ts';
+import type { NodeView } from '../../model/view.ts';
+import { liveServerPods, podUidOf, type WorldState } from '../../topology/state.ts';
+import { mentions, textOf } from './mentions.ts';
+import { owningResource } from './operators.ts';
+
+/** The pods of Redis servers that belong together, sorted by name. */
+export type ServerGroup = readonly PodState[];
+
+/** A cluster has at least three masters (redis-cli --cluster create refuses fewer). */
+const leastCluster = 3;
+
+/**
+ * Groups the servers that belong together: a Service selects both; or one names the other in its
+ * answers, arguments, environment or a file; or a Job names both; or one custom resource owns both.
+ * The nodes of a cluster that has not formed yet know nobody. They count as one set-up, unless
+ * several groups could each be a whole cluster.
+ */
+export function serverGroupsOf(
+  objects: readonly KubeObject[],
+  world: WorldState,
+  formsItself: boolean,
+): readonly ServerGroup[] {
+  const byWorkload = new Map<string, PodState[]>();
+  for (const pod of liveServerPods(world)) {
+    const name = workloadOf(pod);
+    byWorkload.set(name, [...(byWorkload.get(name) ?? []), pod]);
+  }
+  const all = [...byWorkload].map(([name, pods]) => ({ name, pods }));
+  const names = new Map(all.map(({ name, pods }) => [name, hostNames(objects, name, pods)]));
+  const jobs = objects.filter(({ kind }) => kind === 'Job').map((job) => textOf(objects, job));
+  const groups: Group[] = [];
+  for (const own of all) {
+    const text = textOf(objects, objects.find(isWorkload(own.name)));
+    const related = groups.filter(({ members }) =>
+      members.some((other) => {
+        const theirs = names.get(other.name) ?? [];
+        const ours = names.get(own.name) ?? [];
+        return (
+          shareService(objects, own.pods, other.pods) ||
+          says(world, own.pods, other.pods, theirs) ||
+          says(world, other.pods, own.pods, ours) ||
+          mentions(text, theirs) ||
+          mentions(textOf(objects, objects.find(isWorkload(other.name))), ours) ||
+          jobs.some((job) => mentions(job, ours) && mentions(job, theirs))
+        );
+      }),
+    );
+    const merged = { members: [...related.flatMap(({ members }) => members), own] };
+    groups.splice(0, groups.length, ...groups.filter((one) => !related.includes(one)), merged);
+  }
+  return joined(byOwner(groups, objects, world), world, formsItself).map(({ members }) =>
+    members
+      .flatMap(({ pods }) => pods)
+      .toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
+  );
+}
+
+interface Member {
+  readonly name: string;
+  readonly pods: readonly PodState[];
+}
+interface Group {
+  readonly members: readonly Member[];
+}
+
+/**
+ * Merges the groups that one custom resource owns: its operator has yet to join them, or failed to.
+ * They stay apart when each is formed, because one resource may ask for several set-ups.
+ */
+function byOwner(
+  groups: readonly Group[],
+  objects: readonly KubeObject[],
+  world: WorldState,
+): readonly Group[] {
+  const podsOf = ({ members }: Group) => members.flatMap(({ pods }) => pods);
+  const isFormed = (group: Group) =>
+    podsOf(group).some(({ uid }) => {
+      const server = world.views.get(uid)?.server;
+      if (server?.clusterEnabled) return server.clusterState === 'ok';
+      return (server?.replication.connectedReplicas.length ?? 0) > 0;
+    });
+  const ownerOf = (group: Group) =>
+    podsOf(group).flatMap((pod) => owningResource(objects, pod) ?? [])[0];
+  return [...Map.groupBy(groups, (group) => ownerOf(group) ?? group).values()].flatMap((owned) =>
+    owned.every(isFormed) ? owned : [merge(owned)],
+  );
+}
+
+/**
+ * Adds to the others what is no set-up on its own: replicas without a master, Sentinels, and single
+ * nodes.
+ */
+function joined(
+  groups: readonly Group[],
+  world: WorldState,
+  formsItself: boolean,
+): readonly Group[] {
+  const viewsOf = ({ members }: Group) =>
+    members.flatMap(({ pods }) => pods.flatMap(({ uid }) => world.views.get(uid)?.server ?? []));
+  const isAlone = (group: Group) => {
+    const views = viewsOf(group);
+    return (
+      views.length > 0 &&
+      views.every(({ clusterEnabled, nodes }) => clusterEnabled && nodes.length <= 1)
+    );
+  };
+  const alone = groups.filter(isAlone);
+  const whole = alone.filter(
+    ({ members }) => members.flatMap(({ pods }) => pods).length >= leastCluster,
+  );
+  const oneCluster = formsItself || whole.length < 2;
+  const rest = groups.filter((group) => !oneCluster || !alone.includes(group));
+  const together = oneCluster && alone.length > 0 ? [merge(alone)] : [];
+  const complete = [...rest, ...together];
+  const isPart = (group: Group) =>
+    viewsOf(group).every(({ replication }) => replication.role !== 'master');
+  const parts = complete.filter(isPart);
+  const [first, ...others] = complete.filter((group) => !parts.includes(group));
+  return first === undefined ? [merge(complete)] : [merge([first, ...parts]), ...others];
+}
+
+function merge(groups: readonly Group[]): Group {
+  return { members: groups.flatMap(({ members }) => members) };
+}
+
+function isWorkload(name: string): (object: KubeObject) => boolean {
+  return ({ kind, metadata }) =>
+    metadata.name === name && ['StatefulSet', 'Deployment', 'ReplicaSet', 'Pod'].includes(kind);
+}
+
+function selectsPod({ kind, spec }: KubeObject, { labels }: PodState): boolean {
+  const wanted = Object.entries(asMap(asMap(spec).selector));
+  return (
+    kind === 'Service' && wanted.length > 0 && wanted.every(([key, value]) => labels[key] === value)
+  );
+}
+
+function shareService(
+  objects: readonly KubeObject[],
+  own: readonly PodState[],
+  others: readonly PodState[],
+): boolean {
+  return objects.some(
+    (object) =>
+      own.some((pod) => selectsPod(object, pod)) && others.some((pod) => selectsPod(object, pod)),
+  );
+}
+
+/**
+ * The host names by which others may refer to the servers: their workload, their pods, and Services
+ * that select them.
+ */
+function hostNames(
+  objects: readonly KubeObject[],
+  workload: string,
+  pods: readonly PodState[],
+): readonly string[] {
+  const services = objects.filter((object) => pods.some((pod) => selectsPod(object, pod)));
+  return [
+    ...new Set([
+      workload,
+      ...pods.map(({ name }) => name),
+      ...services.map(({ metadata }) => metadata.name),
+    ]),
+  ];
+}
+
+/** Whether a server in `own` mentioned an address or host name of the others. */
+function says(
+  world: WorldState,
+  own: readonly PodState[],
+  others: readonly PodState[],
+  names: readonly string[],
+): boolean {
+  const addresses = new Set(others.flatMap(({ ips }) => ips));
+  const uids = new Set(own.map(({ uid }) => uid));
+  const views = [
+    ...[...world.views].filter(([uid]) => uids.has(uid)),
+    ...[...world.sentinels].filter(([uid]) => uids.has(podUidOf(uid))),
+  ];
+  return views
+    .flatMap(([, view]) => hostsIn(view))
+    .some((host) => addresses.has(host) || names.includes(host.split('.')[0] ?? ''));
+}
+
+function hostsIn({ server, sentinel }: NodeView): readonly string[] {
+  const { nodes = [], replication } = server ?? {};
+  const { masterHost = null, connectedReplicas = [] } = replication ?? {};
+  return [
+    ...nodes.map(({ ip }) => ip),
+    ...(masterHost === null ? [] : [masterHost]),
+    ...connectedReplicas.map(({ ip }) => ip),
+    ...(sentinel?.masters ?? []).flatMap(({ ip, replicas, sentinels }) => [
+      ip,
+      ...[...replicas, ...sentinels].map((one) => one.ip),
+    ]),
+  ];
+}

@@ -1,0 +1,128 @@
+import type { PhaseName } from '../model/event/lifecycle.ts';
+import { faultId as faultIdOf, overlapping } from '../model/fault-step.ts';
+import type { Expectation } from '../topology/topology.ts';
+import { assertExisting } from './assert-existing.ts';
+import { watchOnly } from './assert-only.ts';
+import { type RunContext, SetupBroken, type TopologyContext } from './context.ts';
+import { recordServers } from './evidence/around-fault.ts';
+import { audit } from './evidence/audit.ts';
+import { keepLogsBeforeFault } from './evidence/collect-logs.ts';
+import { campaign } from './fault/campaign.ts';
+import { recoveryTimeoutMs } from './fault/fault-timing.ts';
+import { followFault } from './fault/follow-fault.ts';
+import { awaitLivenessProbes } from './fault/liveness-probes.ts';
+import { ownProxy, refuseForeignSentinels } from './find/foreign-servers.ts';
+import { refuseUnjoinedSetups } from './find/multiple-setups.ts';
+import { appPage } from './load/app-page.ts';
+import { chooseKeys, type RunKeys } from './load/keys.ts';
+import { awaitAcknowledgedLoad } from './load/load.ts';
+import { removeOwnKeys } from './load/own-keys.ts';
+import { plainClients } from './load/plain-clients.ts';
+import type { Load } from './load/recorded-load.ts';
+import { steadyLoad } from './load/steady-load.ts';
+import { phase } from './phase.ts';
+import { connect } from './setup/start/connect.ts';
+import { deploy, watchAndObserve } from './setup/start/deploy.ts';
+import { form } from './setup/start/form.ts';
+import { throwIfInfrastructureFailed } from './setup/start/infrastructure-failure.ts';
+import { awaitRedisPods } from './setup/start/ready.ts';
+import { awaitHealthy, awaitSettled, awaitSteadyPods } from './setup/start/settle.ts';
+import { dialAnnounced } from './watch/announced.ts';
+
+/**
+ * The whole job, from an empty cluster to the evidence. Each step is recorded as a phase. A step
+ * that finds the set-up broken ends the story early, and what was seen until then is judged.
+ */
+export async function runScenario(context: RunContext): Promise<void> {
+  await phase(context, 'deploy', () => deploy(context));
+  await using watching = await watchAndObserve(context);
+  if (context.plan.setup.existing && context.plan.faults.assertOnly) {
+    await assertExisting(context, watching);
+    return;
+  }
+
+  await phase(context, 'ready', () => awaitRedisPods(context));
+  const observed = await phase(context, 'connect', () => connect(watching));
+  using _dialling = dialAnnounced(observed);
+  const blameSelector = (error: unknown): never => {
+    if (error instanceof SetupBroken) refuseForeignSentinels(observed);
+    throw error;
+  };
+  const formedBy = await phase(context, 'form', () => form(observed)).catch((error: unknown) => {
+    // A set-up that forms itself shows only now whether it is several.
+    if (error instanceof SetupBroken) refuseUnjoinedSetups(observed);
+    return blameSelector(error);
+  });
+  const expectation = await phase(context, 'settle', () => awaitSettled(observed)).catch(
+    blameSelector,
+  );
+  if (context.plan.faults.assertOnly) {
+    await phase(context, 'window', () => watchOnly(observed, expectation));
+    return;
+  }
+  const proxy = await ownProxy(observed);
+  const page = await phase(context, 'page', () => appPage(observed, formedBy === 'tool'));
+  const { topology, recorder, setup, runId } = observed;
+  const given = { own: setup.app.own, key: page.key };
+  const keys = {
+    ...chooseKeys({ topology, world: recorder.world }, runId, setup.shipped, given),
+    clients: plainClients(observed, expectation, proxy),
+  };
+
+  try {
+    // It is drained before the keys are removed: what is still under way would make them again.
+    await using load = await phase(context, 'load-before', () => steadyLoad(observed, keys, page));
+    await campaign(observed, {
+      failover: (number) => failover(observed, keys, load, expectation, number),
+      contradiction: load.contradiction,
+    });
+    await phase(context, 'drain', () => load.drain());
+    await phase(context, 'audit', () => audit(observed, keys, load.acknowledged));
+  } finally {
+    await removeOwnKeys(observed, keys);
+  }
+}
+
+/**
+ * One fault from beginning to end, with those that overlap it: snapshot, inject, watch, release the
+ * holds, wait until all is green again, and see that it stays green.
+ */
+async function failover(
+  context: TopologyContext,
+  keys: RunKeys,
+  load: Load,
+  expectation: Expectation,
+  number: number,
+): Promise<void> {
+  const faultId = faultIdOf(number);
+  const step = <T>(name: PhaseName, deed: () => Promise<T>) => phase(context, name, deed, faultId);
+  const record = async (when: 'before' | 'after', numbers: readonly number[]) => {
+    for (const one of numbers) {
+      const id = faultIdOf(one);
+      await phase(context, 'snapshot', () => recordServers(context, when, id), id);
+    }
+  };
+
+  await awaitLivenessProbes(context, faultId);
+  if (number === 1) await awaitSteadyPods(context); // a probe may have had a server killed meanwhile
+  const numbers = [number, ...overlapping(context.plan.faults, number)];
+  using _logs = await keepLogsBeforeFault(context, faultId);
+  await record('before', numbers);
+  const { faults, refused } = await followFault(context, { keys, load, expectation }, number);
+  const targets = faults.flatMap((fault) => fault.targets);
+  const [{ timing }] = faults;
+  const deadlineMs = recoveryTimeoutMs(context, { timing, targets });
+  if (await step('recover', () => awaitHealthy(context, expectation, 0, deadlineMs))) {
+    const [stayed] = await step('window', () =>
+      Promise.all([
+        awaitHealthy(context, expectation, timing.stableMs, deadlineMs),
+        awaitAcknowledgedLoad(context, load),
+      ]),
+    );
+    if (!stayed) await throwIfInfrastructureFailed(context);
+    const victims = targets.map(({ uid }) => uid);
+    await awaitLivenessProbes(context, faultId, victims);
+  } else await throwIfInfrastructureFailed(context);
+  await record('after', numbers.slice(0, faults.length));
+  if (refused) throw refused;
+}

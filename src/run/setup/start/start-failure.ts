@@ -1,0 +1,125 @@
+import type { ProviderName } from '../../../model/plan.ts';
+import type { ContainerState, PodState } from '../../../model/pod.ts';
+import { kubeletRetryMs, pullFailure, unschedulableMs } from '../../../rules/start-timeouts.ts';
+
+/** Why a pod does not start, and who is to blame. */
+export interface StartFailure {
+  readonly kind: 'infrastructure' | 'configuration' | 'crash';
+  readonly text: string;
+  /**
+   * What the user can do about it, as the rest of the sentence; empty when the text already says
+   * it.
+   */
+  readonly next: string;
+  /** How long it must last before it counts, ms. */
+  readonly lastsMs: number;
+  /** Set for a failed pull whose retry may be under way and may succeed. */
+  readonly transientPull?: boolean;
+}
+
+/** A wrong configuration: a ConfigMap, Secret or command that the manifests name does not exist. */
+const configFailures: ReadonlySet<string> = new Set([
+  'CreateContainerConfigError',
+  'CreateContainerError',
+  'RunContainerError',
+]);
+/** Two restarts are a crash loop; a single crash at the start is not. */
+const crashLoopRestarts = 2;
+/**
+ * How long an unbound claim may last, ms. The scheduler reports only its last attempt and does not
+ * try again while it waits for volumes. So a pod that was created before its claim still shows
+ * `persistentvolumeclaim not found` while the provisioner works, which takes 10 s and more on a new
+ * or busy cluster (kube-scheduler, plugins/volumebinding: the condition is written only when an
+ * attempt fails).
+ */
+const claimMs = 90_000;
+const claimWords = /persistentvolume|\bvolumes?\b/i;
+
+/** What keeps a pod from starting according to its status; null when nothing does. */
+export function startFailureOf(pod: PodState, provider: ProviderName): StartFailure | null {
+  for (const container of pod.containers) {
+    const trouble = containerTrouble(container, provider);
+    if (trouble) return trouble;
+  }
+  if (pod.nodeName !== null || pod.reason === null) return null;
+  return claimWords.test(pod.reason)
+    ? {
+        kind: 'infrastructure',
+        text: pod.reason,
+        next: '; check that its claim exists and that its storage class has a provisioner',
+        lastsMs: Math.max(claimMs, unschedulableMs(provider)),
+      }
+    : {
+        kind: 'infrastructure',
+        text: pod.reason,
+        next: '; give the cluster more room',
+        lastsMs: unschedulableMs(provider),
+      };
+}
+
+function waitingText({ name, reason, message }: ContainerState): string {
+  return `${name}: ${reason ?? ''} ${message ?? ''}`.trim();
+}
+
+/** That a container's image does not arrive; null when nothing says so. */
+export function cannotPull(container: ContainerState, provider: ProviderName): StartFailure | null {
+  const failure = pullFailure(container, provider);
+  if (failure === null) return null;
+  return {
+    kind: 'infrastructure',
+    text: `image ${container.image} cannot be pulled (${waitingText(container)})`,
+    next: '; check its name, load it into the nodes, or map it to another with --image',
+    lastsMs: failure.lastsMs,
+    transientPull: failure.transient,
+  };
+}
+
+function containerTrouble(container: ContainerState, provider: ProviderName): StartFailure | null {
+  const pull = cannotPull(container, provider);
+  if (pull) return pull;
+  if (container.reason !== null && configFailures.has(container.reason)) {
+    return {
+      kind: 'configuration',
+      text: waitingText(container),
+      next: '',
+      lastsMs: kubeletRetryMs,
+    };
+  }
+  if (container.restarts >= crashLoopRestarts && !container.ready) {
+    const crashed = `${container.name} crashed: ${exitText(container)}`;
+    return { kind: 'crash', text: crashed, next: '', lastsMs: 0 };
+  }
+  return null;
+}
+
+/**
+ * Whether a container crashed in an instance that started after its pod was first seen so. An app
+ * may crash until the servers that it needs are there, and nobody is to blame for that: only what
+ * it does afterwards counts, and the kubelet may wait long before it lets it try again.
+ */
+export function crashedSince(first: PodState, now: PodState): boolean {
+  return now.containers.some(({ name, restarts, state, ready }) => {
+    const before = first.containers.find((container) => container.name === name)?.restarts ?? 0;
+    if (before === 0) return !ready && restarts >= crashLoopRestarts;
+    return !ready && restarts - before >= (state === 'running' ? 2 : 1);
+  });
+}
+
+/**
+ * Says which server in a pod that was ready is down now, and why; null when all run. A server that
+ * was restarted and runs again is not to blame for what failed meanwhile.
+ */
+export function endedServer(pod: PodState): string | null {
+  const ended = pod.containers.find(
+    // An init container that did its work has ended too.
+    ({ state, exitCode, restarts }) =>
+      state === 'waiting' || (state === 'terminated' && (exitCode !== 0 || restarts > 0)),
+  );
+  return ended ? `${ended.name} crashed after it had been ready: ${exitText(ended)}` : null;
+}
+
+function exitText(container: ContainerState): string {
+  const { lastExit } = container;
+  const reason = lastExit?.reason ?? container.reason ?? 'unknown';
+  return `${reason}, exit code ${lastExit?.exitCode ?? container.exitCode ?? 'unknown'}, ${container.restarts} restarts`;
+}

@@ -1,0 +1,62 @@
+import { asGiven, existingKinds } from '../../../kube/existing-objects.ts';
+import { podState } from '../../../kube/pod-state.ts';
+import { DeadlineError } from '../../../model/errors.ts';
+import type { KubeObject } from '../../../model/kube-object.ts';
+import { isLasting } from '../../../topology/state.ts';
+import { type RunContext, SetupBroken } from '../../context.ts';
+import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
+import { partOf } from '../servers/part.ts';
+import { watchStuckPods } from './stuck-pods.ts';
+
+/**
+ * The kinds to read besides the workloads: roles, which reveal an operator, and objects that may
+ * contain passwords.
+ */
+const kinds = [
+  ...existingKinds,
+  ...['Secret', 'Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding', 'NetworkPolicy'],
+];
+
+/**
+ * How long the number of pods must stay the same, ms, because an operator may create one pod after
+ * the other and wait for each to be ready.
+ */
+const unchangedMs = 10_000;
+const madeTimeoutMs = 300_000;
+
+/**
+ * Waits until there are Redis pods, all of them ready, and no more appear. Returns the objects that
+ * run then.
+ * @throws SetupBroken when none appear, because whoever should create them did not
+ */
+export async function awaitOperatorPods(
+  context: Pick<RunContext, 'provider' | 'recorder' | 'progress' | 'clock' | 'signal'>,
+): Promise<readonly KubeObject[]> {
+  const { provider, recorder, progress, signal } = context;
+  let known = '';
+  let sinceUs = recorder.nowUs();
+  const throwStuck = watchStuckPods(context);
+  const wait = { what: 'Redis pods to be made', timeoutMs: madeTimeoutMs, everyMs: 300 };
+  await waitExcludingStalls(context, wait, async () => {
+    const pods = (await provider.list('Pod', null, signal))
+      .filter((pod) => ['redis', 'sentinel'].includes(partOf(pod, null)))
+      .map(podState)
+      .filter(isLasting);
+    const ready = pods.filter((pod) => pod.ready).length;
+    if (ready === 0 || ready < pods.length) await throwStuck();
+    const now = pods.map(({ uid, ready: is }) => `${uid} ${is}`).join();
+    if (now !== known) sinceUs = recorder.nowUs();
+    known = now;
+    const seen = `${ready} of ${pods.length} Redis pods are ready`;
+    progress.status(seen);
+    const isRest = (recorder.nowUs() - sinceUs) / 1000 >= unchangedMs;
+    return pods.length > 0 && ready === pods.length && isRest
+      ? { done: true, value: undefined }
+      : { done: false, seen };
+  }).catch((error: unknown) => {
+    if (!(error instanceof DeadlineError)) throw error;
+    throw new SetupBroken(error.message, { cause: error });
+  });
+  const lists = await Promise.all(kinds.map((kind) => provider.list(kind, null, signal)));
+  return asGiven(lists.flat());
+}

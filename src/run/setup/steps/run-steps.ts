@@ -1,0 +1,90 @@
+import { DeadlineError, InfrastructureError } from '../../../model/errors.ts';
+import { asList, asMap } from '../../../model/json-value.ts';
+import type { KubeObject } from '../../../model/kube-object.ts';
+import type { AwaitedObject } from '../../../model/plan.ts';
+import { runProcess } from '../../../platform/process.ts';
+import { type RunContext, SetupBroken } from '../../context.ts';
+import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
+import type { PreparedStep } from './prepare-steps.ts';
+import { throwStepTrouble, watchStuckPods } from './stuck-pods.ts';
+
+/**
+ * How long to wait for a step, ms; on a real cluster an operator's image may have to be pulled
+ * first.
+ */
+const waitTimeoutMs = 300_000;
+const commandTimeoutMs = 600_000;
+
+type StepStage = Pick<
+  RunContext,
+  'provider' | 'recorder' | 'progress' | 'clock' | 'signal' | 'setup' | 'redact'
+>;
+
+/**
+ * Carries out the steps one after the other and waits for each before the next.
+ * @throws SetupBroken when something that a step created does not come up; InfrastructureError when
+ * a command fails
+ */
+export async function runSteps(context: StepStage, steps: readonly PreparedStep[]): Promise<void> {
+  for (const step of steps) {
+    context.progress.status(step.called);
+    if (step.command !== null) await runCommand(context, step, step.command);
+    if (step.objects.length > 0) await context.provider.apply(step.objects, context.signal);
+    for (const object of step.waitFor) await untilTrue(context, step, object);
+  }
+}
+
+/** Runs the user's command in a shell, for which it was written. */
+async function runCommand(
+  { provider, setup, signal, progress, redact }: StepStage,
+  { called }: PreparedStep,
+  command: string,
+): Promise<void> {
+  const { kubeconfig } = provider;
+  if (!kubeconfig) {
+    throw new InfrastructureError(
+      `${called}: the ${provider.name} provider has no API server for a command to use; run with --provider kind`,
+    );
+  }
+  const { exitCode, stdout, stderr } = await runProcess('sh', ['-ec', command], {
+    timeoutMs: commandTimeoutMs,
+    signal,
+    env: { ...process.env, KUBECONFIG: kubeconfig, NAMESPACE: setup.namespace },
+  });
+  if (exitCode === 0) return progress.status(`${called}: done`);
+  const said = redact((stderr.length > 0 ? stderr : stdout).toString('utf8').trim().slice(-500));
+  throw new InfrastructureError(`${called} ended with exit code ${exitCode}: ${said}`);
+}
+
+async function untilTrue(
+  context: StepStage,
+  { called }: PreparedStep,
+  { kind, name, condition }: AwaitedObject,
+): Promise<void> {
+  const { provider, signal } = context;
+  const what = `${kind} ${name} to be ${condition}`;
+  const throwStuck = watchStuckPods(context);
+  await waitExcludingStalls(context, { what, timeoutMs: waitTimeoutMs, everyMs: 200 }, async () => {
+    const found = (await provider.list(kind, null, signal)).find(
+      ({ metadata }) => metadata.name === name,
+    );
+    const seen = found ? conditionOf(found, condition) : 'there is none';
+    if (seen === 'True') return { done: true, value: undefined };
+    await throwStuck();
+    return { done: false, seen };
+  }).catch(async (error: unknown) => {
+    if (!(error instanceof DeadlineError)) throw error;
+    await throwStepTrouble(context);
+    throw new SetupBroken(`${called}: ${error.message}`, { cause: error });
+  });
+}
+
+/** `True`, or the reason why the condition does not hold. */
+function conditionOf({ status }: KubeObject, type: string): string {
+  const found = asList(asMap(status).conditions)
+    .map(asMap)
+    .find((condition) => condition.type === type);
+  if (found === undefined) return `its status has no condition ${type}`;
+  const said = [found.status, found.reason, found.message].filter(Boolean).join(', ');
+  return found.status === 'True' ? 'True' : `${type} is ${said}`;
+}
