@@ -170,7 +170,7 @@ function appUnderLoad(
 function noServers(setup: Plan['setup'], namespace: string | null): UsageError {
   const where =
     namespace === null
-      ? (setup.manifests ?? setup.chart ?? setup.topology)
+      ? (setup.manifests?.replaceAll('\n', ', ') ?? setup.chart ?? setup.topology)
       : `namespace ${namespace}`;
   const wanted = setup.selector === null ? '' : ` whose pods match ${setup.selector}`;
   const otherwise =
