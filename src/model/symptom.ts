@@ -18,9 +18,9 @@ export type StartSymptom =
   /** A command that every client needs does not exist. */
   | { readonly kind: 'command-missing' }
   /** A server announces more than one word as its address. */
-  | { readonly kind: 'blank-in-address' }
+  | { readonly kind: 'space-in-address' }
   /** The nodes know each other, and none has slots. */
-  | { readonly kind: 'no-slots-given' }
+  | { readonly kind: 'no-slots-assigned' }
   /** No node met another, and an operator owns the pods; `owner` is its resource, `KIND/NAME`. */
   | { readonly kind: 'operator-did-not-form'; readonly owner: string }
   | { readonly kind: 'writes-refused'; readonly error: WritesRefusedEvent['error'] }
@@ -29,12 +29,12 @@ export type StartSymptom =
 /** What the requests and reads of a key tell. */
 export type CounterSymptom =
   /** Two owners or two values at once. */
-  | { readonly kind: 'split' }
+  | { readonly kind: 'split-brain' }
   /**
    * A key no longer exists; `owner` is the id of the server that should have it. `moved`: before the
    * fault that server belonged to another shard.
    */
-  | { readonly kind: 'vanished'; readonly owner: string | null; readonly moved?: true }
+  | { readonly kind: 'key-missing'; readonly owner: string | null; readonly moved?: true }
   /** A master evicted keys that the one before it had room for. */
   | { readonly kind: 'evicted' }
   /** Sampled keys without a TTL are missing, and no client removed them. */
@@ -42,16 +42,16 @@ export type CounterSymptom =
   /** The counter grows by more than one for a request all through the load. */
   | { readonly kind: 'counted-repeatedly' }
   /** Two visitors got the same number. */
-  | { readonly kind: 'given-twice' }
+  | { readonly kind: 'duplicate-value' }
   /** A server that never stopped gave a smaller number than before. */
-  | { readonly kind: 'forgotten' }
+  | { readonly kind: 'decreased-without-restart' }
   /**
    * A counter lost its last visits, and went on from there. `uncounted`: the app gave such numbers
    * while the key had no master.
    */
-  | { readonly kind: 'set-back'; readonly uncounted?: true }
+  | { readonly kind: 'rolled-back'; readonly uncounted?: true }
   /** The numbers do not fit a single counter for another reason. */
-  | { readonly kind: 'miscounted' }
+  | { readonly kind: 'inconsistent-values' }
   /**
    * An acknowledged write is missing. `copied`: a replica had it. `replaced`: its master was
    * replaced while it ran, although no fault aimed at it. `followed`: a later write of the same
@@ -66,23 +66,23 @@ export type CounterSymptom =
   /**
    * The counter is higher than the acknowledged requests and those with an unknown outcome explain.
    */
-  | { readonly kind: 'beyond-requests'; readonly unknown: number }
+  | { readonly kind: 'excess-increments'; readonly unknown: number }
   | { readonly kind: 'too-few-before'; readonly acknowledged: number }
   /** After the promotion, no write was accepted while the victim was away. */
-  | { readonly kind: 'silent-while-away' }
+  | { readonly kind: 'no-writes-while-degraded' }
   /** A replica had taken over, and the app was not served before the victim was back. */
-  | { readonly kind: 'silent-until-return' }
+  | { readonly kind: 'outage-until-return' }
   /** The outage was too long by the time in which the victim, with a preStop hook, still ran. */
-  | { readonly kind: 'silent-before-exit' }
+  | { readonly kind: 'outage-before-exit' }
   /** The master was never touched, and accepted no write while its replica was away. */
-  | { readonly kind: 'silent-alone' }
+  | { readonly kind: 'no-writes-without-replica' }
   /** After the master was back, no write of the app succeeded, although the master took others. */
-  | { readonly kind: 'silent-after-return' }
+  | { readonly kind: 'outage-after-return' }
   /**
    * A share of the visitors is refused for good while others are served. `silence`: they get no
    * answer; `replica`: one that takes no writes refuses them; left out for any other error.
    */
-  | { readonly kind: 'turned-away'; readonly by?: 'silence' | 'replica' };
+  | { readonly kind: 'persistent-errors'; readonly by?: 'silence' | 'replica' };
 
 /** An exporter contradicts its server; `up` is its `redis_up`, null when it reported none. */
 export interface ExporterSymptom {
@@ -96,7 +96,7 @@ export interface ClientSymptom {
    * `written-astray`: a replaced master acknowledged their writes. `led-astray`: they reach a
    * server that is not the master.
    */
-  readonly kind: 'written-astray' | 'led-astray';
+  readonly kind: 'wrote-to-old-master' | 'routed-to-non-master';
   readonly stays: boolean;
 }
 

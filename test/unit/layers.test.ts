@@ -194,8 +194,8 @@ test('nobody reads what people are told: causes go by signs', () => {
   expect(readers.sort()).toEqual([
     'checker/counter/one-owner.ts',
     'checker/counter/stalled-read.ts',
-    'checker/explain/addresses.ts',
-    'checker/explain/full-servers.ts',
+    'checker/causes/addresses.ts',
+    'checker/causes/full-servers.ts',
     'checker/structure/start-symptoms.ts',
   ]);
 });

@@ -15,7 +15,7 @@ export function behindTotals(
   dataKept: Finding | null,
 ): Finding {
   const isEmptied =
-    dataKept?.verdict === 'fail' && dataKept.symptoms?.some(({ kind }) => kind === 'vanished');
+    dataKept?.verdict === 'fail' && dataKept.symptoms?.some(({ kind }) => kind === 'key-missing');
   const unknown = accounts.reduce((sum, { counts }) => sum + counts.indeterminate, 0);
   if (finding.verdict !== 'pass' || usesLedger(run) || !isEmptied || unknown === 0) {
     return finding;

@@ -82,7 +82,7 @@ export function boundsProblems(run: RunIndex, accounts: readonly KeyAccount[]): 
           strangers.push(`${key} grew by ${more} more than the load explains: ${others.text}`);
         } else if (isExclusive || resent === 'sure' || (more > others.most && resent === 'maybe')) {
           const atLeast = Math.max(1, more - others.most);
-          duplicates.push({ text, symptom: { kind: 'beyond-requests', unknown }, atLeast });
+          duplicates.push({ text, symptom: { kind: 'excess-increments', unknown }, atLeast });
         } else {
           unexplained.push(`${text}; some were applied twice, or somebody else requested the page`);
         }

@@ -88,7 +88,7 @@ function sinceBegunAnew(
   return [...drops, ...bounds].map((red) => ({ ...red, severity: 'sure' }));
 }
 
-const miscounted = { kind: 'miscounted' } as const;
+const miscounted = { kind: 'inconsistent-values' } as const;
 
 /** Everything that a counter which kept all acknowledged increments could not show, by kind. */
 function redsOf(run: RunIndex, accounts: readonly KeyAccount[], losses: Losses) {
@@ -127,7 +127,7 @@ function redsOf(run: RunIndex, accounts: readonly KeyAccount[], losses: Losses) 
   // A page that reads from a late replica gives a number twice and loses nothing. Without a ledger
   // the total alone can tell: if it holds, the order of the numbers is for `linearizable`.
   const onlyRepeated = ({ symptom }: Anomaly) =>
-    symptom.kind === 'given-twice' && !mayFork && !usesLedger(run) && totals.length === 0;
+    symptom.kind === 'duplicate-value' && !mayFork && !usesLedger(run) && totals.length === 0;
   const wentBack = accounts.some(
     ({ ledger, stale }) => ledger !== null && stale.deepest(1, explained).length > 0,
   );
@@ -247,7 +247,7 @@ function dropLines(
       // The number of a lost write is free again, and nobody was answered without being counted.
       const isFree = account.lost.includes(drop.earlier);
       if (depth(drop) === 0) {
-        return { text, symptom: isFree ? miscounted : { kind: 'given-twice' }, severity };
+        return { text, symptom: isFree ? miscounted : { kind: 'duplicate-value' }, severity };
       }
       // A page may come from a cache, so the counter itself must have gone back.
       const isOld =
@@ -258,14 +258,18 @@ function dropLines(
         : miscounted;
       return pod === null
         ? { text, symptom, severity }
-        : { text: `${text}; ${pod} had kept running`, symptom: { kind: 'forgotten' }, severity };
+        : {
+            text: `${text}; ${pod} had kept running`,
+            symptom: { kind: 'decreased-without-restart' },
+            severity,
+          };
     });
 }
 
 function setBackSign(run: RunIndex, account: KeyAccount, drop: Stale): Anomaly['symptom'] {
   return isUncounted(run, account, drop)
-    ? { kind: 'set-back', uncounted: true }
-    : { kind: 'set-back' };
+    ? { kind: 'rolled-back', uncounted: true }
+    : { kind: 'rolled-back' };
 }
 
 function resetLine({ key, initial, ledger }: KeyAccount): string {

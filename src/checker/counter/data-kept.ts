@@ -50,7 +50,7 @@ export function dataKeptFinding(run: RunIndex): Finding {
       const node = nodeOf(owner);
       const had = nodeOf(planted.find((read) => read.key === key)?.owner ?? null);
       const moved = areOfTwoShards(run, had, node) ? ({ moved: true } as const) : {};
-      return [{ kind: 'vanished', owner: node || null, ...moved }];
+      return [{ kind: 'key-missing', owner: node || null, ...moved }];
     });
     return {
       ...result('fail', readText(lost[0]), lost.map(readText)),

@@ -8,7 +8,7 @@ import { externalRequestBound } from './external-requests.ts';
 import { readDuringStall } from './stalled-read.ts';
 
 /** The symptom of values or owners that depend on which server is asked. */
-const splitSigns: readonly Symptom[] = [{ kind: 'split' }];
+const splitSigns: readonly Symptom[] = [{ kind: 'split-brain' }];
 
 /** Errors that Redis itself returns, which prove that a server was there and refused. */
 const redisErrors = /CLUSTERDOWN|MOVED|ASK|READONLY|LOADING|MASTERDOWN|TRYAGAIN|NOAUTH|WRONGPASS/;

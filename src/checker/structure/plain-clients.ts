@@ -117,7 +117,7 @@ function lookAt(run: RunIndex, fault: IndexedFault, greenUs: number | null, way:
     const text = `${who} at ${address}: ${lost.text} after ${reign.pod} had taken over; such writes are lost`;
     const id = stays ? 'single-master' : 'endpoint-follows-master';
     if (!lost.sure) return look(id, 'inconclusive', text);
-    return look(id, 'fail', text, [{ kind: 'written-astray', stays }]);
+    return look(id, 'fail', text, [{ kind: 'wrote-to-old-master', stays }]);
   }
   const id = 'endpoint-follows-master';
   if (greenUs === null) return look(id, 'pass', `${address} was not asked after a recovery`);
@@ -131,7 +131,7 @@ function lookAt(run: RunIndex, fault: IndexedFault, greenUs: number | null, way:
     const pod = reign.pods.get(first.server ?? '') ?? first.server;
     const who = first.stays ? 'a client that stayed connected to' : 'new connections to';
     const text = `${who} ${address} reached ${pod} ${astray} times after the recovery (${first.error ?? 'acknowledged'}), and ${reign.pod} is the master`;
-    return look(id, 'fail', text, [{ kind: 'led-astray', stays: first.stays }]);
+    return look(id, 'fail', text, [{ kind: 'routed-to-non-master', stays: first.stays }]);
   }
   const served = after.filter(({ error }) => error === null || !way.tookWrites);
   const reached = countOf(served.filter(({ stays, server }) => !stays && server === reign.now));

@@ -37,8 +37,8 @@ const told: readonly (readonly [words: RegExp, symptom: StartSymptom])[] = [
   [/restarts|CrashLoopBackOff|crashed/, { kind: 'crash-loop', how: 'failed' }],
   [/unknown command '?(cluster|info|ping|role)\b/i, { kind: 'command-missing' }],
   [/needs at least 3 masters/, { kind: 'too-few-servers' }],
-  [/CLUSTER NODES line .* in '\w{40} [^ @]* [^@']*@/, { kind: 'blank-in-address' }],
-  [/\b0 slots served; \S+ knows (?!1\b)/, { kind: 'no-slots-given' }],
+  [/CLUSTER NODES line .* in '\w{40} [^ @]* [^@']*@/, { kind: 'space-in-address' }],
+  [/\b0 slots served; \S+ knows (?!1\b)/, { kind: 'no-slots-assigned' }],
   [/sentinel/i, { kind: 'sentinels-unformed' }],
   [/form|slots to have a master/i, { kind: 'unformed' }],
 ];

@@ -1,4 +1,4 @@
-import { hopeless } from '../../checker/explain/votes.ts';
+import { hopeless } from '../../checker/causes/votes.ts';
 import { findFault, promotionAfter } from '../../fault/catalogue.ts';
 import { randomOfFault } from '../../fault/draw.ts';
 import type { FaultName, FaultTarget } from '../../model/fault.ts';

@@ -105,7 +105,7 @@ function silentAllAlong(outage: Outage): Finding | null {
   if (!hadTime && !(lastedMs >= budgetSlackMs && refusesWithoutReplicas(run, silent, away)))
     return null;
   const text = `no write of ${silent.join(', ')} was acknowledged in the ${formatMs(lastedMs)} that the victim stayed away after the promotion, not even the observer's own`;
-  const symptoms = [{ kind: 'silent-while-away' }] as const;
+  const symptoms = [{ kind: 'no-writes-while-degraded' }] as const;
   return { ...finding(outage, 'fail', text, gaps.map(gapText)), symptoms };
 }
 

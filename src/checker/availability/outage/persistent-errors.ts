@@ -104,7 +104,7 @@ function slowText(run: RunIndex, span: Span, isPlain: boolean): string | null {
 
 function signOf(errors: readonly string[]): Symptom {
   const how = errors.every(isTimeout) ? 'silence' : errors.includes('READONLY') ? 'replica' : null;
-  return how === null ? { kind: 'turned-away' } : { kind: 'turned-away', by: how };
+  return how === null ? { kind: 'persistent-errors' } : { kind: 'persistent-errors', by: how };
 }
 
 /** Both an outage and a limit on visitors are answered with it. */

@@ -39,7 +39,7 @@ export function servedAgain(
       expected,
       observed: `no write of ${never.join(', ')} was acknowledged in the ${formatMs(forMs)} after the master took the observer's again`,
       evidence: [`${momentText(firstAckUs)} the observer's own write was acknowledged again`],
-      symptoms: [{ kind: 'silent-after-return' }],
+      symptoms: [{ kind: 'outage-after-return' }],
     };
   }
   if (served.length === 0) return null;

@@ -23,12 +23,12 @@ interface LongOutage {
 /** What the outage itself tells about its cause. */
 export function outageSymptomOf(outage: LongOutage): Symptom | null {
   const { run, fault, moments, worst } = outage;
-  if (isOfHook(outage)) return { kind: 'silent-before-exit' };
+  if (isOfHook(outage)) return { kind: 'outage-before-exit' };
   const keys = worst.key ? [worst.key] : run.keys;
-  if (waitedForVictim(outage)) return { kind: 'silent-until-return' };
+  if (waitedForVictim(outage)) return { kind: 'outage-until-return' };
   if (mastersStay(run, fault) && refusesWithoutReplicas(run, keys, worst))
-    return { kind: 'silent-alone' };
-  return neverAgain(run, worst, moments) ? { kind: 'silent-after-return' } : null;
+    return { kind: 'no-writes-without-replica' };
+  return neverAgain(run, worst, moments) ? { kind: 'outage-after-return' } : null;
 }
 
 /**

@@ -39,7 +39,9 @@ export function checkBranch(
   const impossible = placed.find(({ place }) => !(place >= 0));
   if (impossible) {
     // Such a number went to a visitor before the load began.
-    const symptom = Number.isNaN(impossible.place) ? undefined : ({ kind: 'given-twice' } as const);
+    const symptom = Number.isNaN(impossible.place)
+      ? undefined
+      : ({ kind: 'duplicate-value' } as const);
     return result(
       [`${describe(history, impossible.index)}, but the counter was ${base} before`],
       symptom,
@@ -53,7 +55,7 @@ export function checkBranch(
         `${describe(history, index)} and ${describe(history, next.index)} got the same number`,
         'both are missing from the final counter, and one fork of it gives a number once',
       ],
-      { kind: 'given-twice' },
+      { kind: 'duplicate-value' },
     );
   }
   const contradiction = outOfOrder(history, placed);

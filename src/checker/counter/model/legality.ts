@@ -15,7 +15,7 @@ export const legal: Legality = { legal: true };
 /** Without `symptom`, the numbers do not fit a single counter. */
 export function illegal(
   counterexample: readonly string[],
-  symptom: Symptom = { kind: 'miscounted' },
+  symptom: Symptom = { kind: 'inconsistent-values' },
 ): Legality {
   return { legal: false, counterexample, symptom };
 }

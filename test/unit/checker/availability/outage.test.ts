@@ -163,7 +163,7 @@ describe('outage-within-budget', () => {
     ).toMatchObject({
       verdict: 'fail',
       observed: 'longest: 10.0s of hits from 20.0 s on (answers: NOREPLICAS 9)',
-      symptoms: [{ kind: 'silent-alone' }],
+      symptoms: [{ kind: 'no-writes-without-replica' }],
     });
   });
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { outageFinding } from '../../../../src/checker/availability/outage/outage.ts';
-import { withWhy } from '../../../../src/checker/explain/why.ts';
+import { withWhy } from '../../../../src/checker/causes/why.ts';
 import { at, faultStory, initial, noMoments, request, storyOf } from '../small-story.ts';
 
 /**
@@ -62,7 +62,7 @@ describe('after a master came back that nobody replaces', () => {
     const judgedStory = { ...run, faults: [fault] };
     expect(outageFinding(judgedStory, fault, moments)).toMatchObject({
       verdict: 'fail',
-      symptoms: [{ kind: 'silent-after-return' }],
+      symptoms: [{ kind: 'outage-after-return' }],
     });
     const late = { ...moments, firstAckUs: 50e6 };
     expect(outageFinding(judgedStory, fault, late)).not.toHaveProperty('symptoms');

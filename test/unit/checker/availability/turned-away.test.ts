@@ -57,9 +57,9 @@ test('a limit on visitors that answers 503 is told by the time before the first 
 });
 test('silence is red too, or an error page that looks like any other', () => {
   const symptoms = (error: string) => judged((index) => index % 2 === 0, error)?.symptoms;
-  expect(symptoms('timeout')).toEqual([{ kind: 'turned-away', by: 'silence' }]);
-  expect(symptoms('READONLY')).toEqual([{ kind: 'turned-away', by: 'replica' }]);
-  expect(symptoms('no-number')).toEqual([{ kind: 'turned-away' }]);
+  expect(symptoms('timeout')).toEqual([{ kind: 'persistent-errors', by: 'silence' }]);
+  expect(symptoms('READONLY')).toEqual([{ kind: 'persistent-errors', by: 'replica' }]);
+  expect(symptoms('no-number')).toEqual([{ kind: 'persistent-errors' }]);
 });
 test('one connection of twelve is enough where there was no refusal before, but no silence', () => {
   const since = (index: number) => index >= 100 && index % 8 === 0;

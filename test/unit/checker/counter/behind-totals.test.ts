@@ -10,7 +10,7 @@ const green: Finding = {
 };
 const gone: Finding = {
   ...{ id: 'data-kept', verdict: 'fail', expected: '', observed: '', evidence: [] },
-  symptoms: [{ kind: 'vanished', owner: null }],
+  symptoms: [{ kind: 'key-missing', owner: null }],
 };
 /** The verdict on a page of the user's with one request that has an answer, and one that has none. */
 const judged = (

@@ -60,7 +60,7 @@ describe('one-owner', () => {
     expect(judged({}, { seed: 'redis-1', value: null })).toEqual({
       verdict: 'fail',
       observed: 'c0 has 2 values, depending on the pod that is asked',
-      symptoms: [{ kind: 'split' }],
+      symptoms: [{ kind: 'split-brain' }],
       evidence: [
         'c0 has 2 values, depending on the pod that is asked',
         'c0 through redis-0: v, from n@1.1.1.1:6379',
@@ -212,7 +212,7 @@ describe('data-kept', () => {
   test('it is gone, though one pod still has it', () => {
     expect(judged(before, {}, { seed: 'redis-1', value: null, owner: null })).toEqual({
       verdict: 'fail',
-      symptoms: [{ kind: 'vanished', owner: null }],
+      symptoms: [{ kind: 'key-missing', owner: null }],
       observed: 'c0 through redis-1: nothing, expected v, from nobody known',
       evidence: ['c0 through redis-1: nothing, expected v, from nobody known'],
       contradiction: 'sure',
@@ -236,9 +236,9 @@ describe('data-kept', () => {
       );
       return dataKeptFinding({ ...run, faults: [faultStory({ expectation })] }).symptoms;
     };
-    expect(symptoms('a@1.1.1.1:6379')).toEqual([{ kind: 'vanished', owner: 'a' }]);
-    expect(symptoms('b@1.1.1.2:6379')).toEqual([{ kind: 'vanished', owner: 'b', moved: true }]);
-    expect(symptoms('new@1.1.1.3:6379')).toEqual([{ kind: 'vanished', owner: 'new' }]);
+    expect(symptoms('a@1.1.1.1:6379')).toEqual([{ kind: 'key-missing', owner: 'a' }]);
+    expect(symptoms('b@1.1.1.2:6379')).toEqual([{ kind: 'key-missing', owner: 'b', moved: true }]);
+    expect(symptoms('new@1.1.1.3:6379')).toEqual([{ kind: 'key-missing', owner: 'new' }]);
   });
   test('it; what answers for another key does not count could not be read', () => {
     const other = { key: 'c1' };

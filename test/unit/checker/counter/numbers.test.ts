@@ -132,12 +132,12 @@ describe('with a ledger', () => {
       drop('b (2.000-2.001 s) got 2'),
       drop('d (4.000-4.001 s) got 4'),
     ]);
-    const miscounted = { kind: 'miscounted' };
+    const miscounted = { kind: 'inconsistent-values' };
     const lost = { kind: 'lost', copied: false };
     expect(continuity.symptoms).toEqual([miscounted, lost, miscounted, miscounted]);
     const same = [op('a', 1, 9), op('b', 2, 9)];
     const twice = judged(same, [begun, ledger(['a', 'b']), value(2)]);
-    expect(twice.continuity.symptoms).toEqual([{ kind: 'given-twice' }]);
+    expect(twice.continuity.symptoms).toEqual([{ kind: 'duplicate-value' }]);
     const again = judged([op('a', 1, 1), op('b', 2, 1)], [begun, ledger(['b']), value(1)]);
     expect(again.continuity.symptoms).toEqual([miscounted, { ...lost, followed: true }]);
     expect(continuity.observed).toBe(
@@ -314,13 +314,13 @@ describe('without a ledger', () => {
   });
   test('a number from before the load was given twice too', () => {
     const stale = [op('a', 1, 0), op('b', 2, 2)];
-    expect(final(2, stale).linearizable.symptoms?.[0]).toEqual({ kind: 'given-twice' });
+    expect(final(2, stale).linearizable.symptoms?.[0]).toEqual({ kind: 'duplicate-value' });
   });
   test('numbers that fit no line are red, or undecided where a fault may fork', () => {
     const twice = [op('a', 1, 1), op('b', 2, 1)];
     const line = 'hits: a (1.000-1.001 s) got 1 and b (2.000-2.001 s) got 1 got the same number';
     expect(final(2, twice).linearizable).toEqual(said('fail', line));
-    expect(final(2, twice).linearizable.symptoms?.[0]).toEqual({ kind: 'given-twice' });
+    expect(final(2, twice).linearizable.symptoms?.[0]).toEqual({ kind: 'duplicate-value' });
     expect(final(2, twice, [window]).linearizable).toEqual(said('inconclusive', line));
     // A number that was given twice is no lost write as long as the total holds.
     const drop = 'hits went back: b (2.000-2.001 s) got 1, after a (1.000-1.001 s) got 1';

@@ -114,7 +114,7 @@ describe('increments that somebody else made', () => {
     expect(during(1.5e6, 39).verdict).toBe('inconclusive');
     expect(during(1.5e6, 40)).toMatchObject({
       verdict: 'fail',
-      symptoms: [{ kind: 'beyond-requests', unknown: 0 }],
+      symptoms: [{ kind: 'excess-increments', unknown: 0 }],
     });
     // when nothing fails any more, nothing is sent again
     expect(during(-2e6, 39).verdict).toBe('pass');

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import {
   type Circumstances,
   circumstancesOf,
-} from '../../../../src/checker/explain/circumstances.ts';
-import { withWhy } from '../../../../src/checker/explain/why.ts';
+} from '../../../../src/checker/causes/circumstances.ts';
+import { withWhy } from '../../../../src/checker/causes/why.ts';
 import { worldAt } from '../../../../src/checker/run-index.ts';
 import type { CheckId, Finding } from '../../../../src/model/finding.ts';
 import type { Symptom } from '../../../../src/model/symptom.ts';
@@ -77,7 +77,7 @@ const service = (...addresses: string[]): Symptom => ({
   ips: [],
 });
 const exporter = (up: boolean | null): Symptom => ({ kind: 'exporter-wrong', up });
-const beyond = (unknown: number): Symptom => ({ kind: 'beyond-requests', unknown });
+const beyond = (unknown: number): Symptom => ({ kind: 'excess-increments', unknown });
 const lost = { kind: 'lost', copied: false } as const;
 const twice: Violation = {
   kind: 'listed-twice',
@@ -121,9 +121,15 @@ test.each<
   ['metrics', 'cannot log in', exporter(false), exporter(null)],
   ['metrics', 'reports another server', exporter(true), exporter(null)],
   ['no-duplicates', 'nobody repeated one', beyond(0), beyond(1)],
-  ['counter-continuity', 'lost its last visits', { kind: 'set-back' }, lost],
+  ['counter-continuity', 'lost its last visits', { kind: 'rolled-back' }, lost],
   ['counter-continuity', 'never copied', lost, { ...lost, followed: true }],
-  ['counter-continuity', 'two servers said', { kind: 'miscounted' }, lost, { twoMasters: true }],
+  [
+    'counter-continuity',
+    'two servers said',
+    { kind: 'inconsistent-values' },
+    lost,
+    { twoMasters: true },
+  ],
   [
     'replication-restored',
     'take it for two',
@@ -174,10 +180,10 @@ test.each<[shards: string[][], words: string]>([
 test.each<[words: string, symptom: Symptom]>([
   [
     'one of the app’s pods, or some of its connections, wait',
-    { kind: 'turned-away', by: 'silence' },
+    { kind: 'persistent-errors', by: 'silence' },
   ],
-  ['some of the app’s connections lead to a replica', { kind: 'turned-away', by: 'replica' }],
-  ['one of the app’s pods did not come through', { kind: 'turned-away' }],
+  ['some of the app’s connections lead to a replica', { kind: 'persistent-errors', by: 'replica' }],
+  ['one of the app’s pods did not come through', { kind: 'persistent-errors' }],
 ])('visitors are turned away: %s', (words, symptom) => {
   expect(why('outage-within-budget', [symptom])).toContain(`all the same: ${words}`);
 });
@@ -210,8 +216,8 @@ describe('cluster-replica-no-failover', () => {
 });
 
 test.each<[Symptom, string]>([
-  [{ kind: 'forgotten' }, 'deleted or overwrote the key'],
-  [{ kind: 'given-twice' }, 'Two visitors got the same number'],
+  [{ kind: 'decreased-without-restart' }, 'deleted or overwrote the key'],
+  [{ kind: 'duplicate-value' }, 'Two visitors got the same number'],
 ])('%j is put down to replicas that take writes only where one does', (symptom, otherwise) => {
   expect(why('linearizable', [symptom], { writableReplica: true })).toContain(
     'replica-read-only no',
@@ -220,7 +226,10 @@ test.each<[Symptom, string]>([
 });
 
 test('no key vanishes because a replica takes writes', () => {
-  const symptoms: Symptom[] = [{ kind: 'forgotten' }, { kind: 'vanished', owner: null }];
+  const symptoms: Symptom[] = [
+    { kind: 'decreased-without-restart' },
+    { kind: 'key-missing', owner: null },
+  ];
   expect(why('data-kept', symptoms, { writableReplica: true })).toContain('deleted or overwrote');
 });
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { circumstancesOf } from '../../../../src/checker/explain/circumstances.ts';
-import { crashesSince } from '../../../../src/checker/explain/start.ts';
+import { circumstancesOf } from '../../../../src/checker/causes/circumstances.ts';
+import { crashesSince } from '../../../../src/checker/causes/start.ts';
 import { worldAt } from '../../../../src/checker/run-index.ts';
 import type { ContainerState } from '../../../../src/model/pod.ts';
 import { podState } from '../script-cluster.ts';

@@ -4,7 +4,7 @@ import {
   appTrouble,
   killedAfterGrace,
   withRestartNote,
-} from '../../../../src/checker/explain/ends.ts';
+} from '../../../../src/checker/causes/ends.ts';
 import { worldAt } from '../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hadNoRoom } from '../../../../src/checker/explain/full-servers.ts';
+import { hadNoRoom } from '../../../../src/checker/causes/full-servers.ts';
 import { at, storyOf } from '../small-story.ts';
 
 test('a server without room for another client says so to whoever reads at the end', () => {

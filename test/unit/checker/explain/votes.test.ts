@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hopeless, tooFewMasters, tooFewVotes } from '../../../../src/checker/explain/votes.ts';
+import { hopeless, tooFewMasters, tooFewVotes } from '../../../../src/checker/causes/votes.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';
 import type { SentinelMaster } from '../../../../src/model/view.ts';
 import { sentinelView, worldOf } from '../../topology/replication-world.ts';

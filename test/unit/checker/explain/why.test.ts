@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import {
   type Circumstances,
   circumstancesOf,
-} from '../../../../src/checker/explain/circumstances.ts';
-import { withWhy } from '../../../../src/checker/explain/why.ts';
+} from '../../../../src/checker/causes/circumstances.ts';
+import { withWhy } from '../../../../src/checker/causes/why.ts';
 import type { IndexedFault } from '../../../../src/checker/run-index.ts';
 import {
   crashSymptom,
@@ -108,7 +108,7 @@ function vanished(
   words: string,
 ): [name: string, finding: Finding, change: Partial<Circumstances>, words: string] {
   const { owners = [1, 2], also = [], fault = faultStory() } = change;
-  const gone = owners.map((owner): Symptom => ({ kind: 'vanished', owner: idOf(owner) }));
+  const gone = owners.map((owner): Symptom => ({ kind: 'key-missing', owner: idOf(owner) }));
   const kept = red('data-kept', ...gone);
   const finding = id === 'data-kept' ? kept : red(id, lost);
   return [`${id}: ${name}`, finding, { wiped: true, fault, findings: [kept, ...also] }, words];
@@ -174,13 +174,13 @@ describe('what a red means is told by its signature', () => {
       ],
       [
         'two words for an address',
-        red('topology-formed', { kind: 'blank-in-address' }),
+        red('topology-formed', { kind: 'space-in-address' }),
         {},
         'Announce the first word alone',
       ],
       [
         'nodes that met and got no slots',
-        red('topology-formed', { kind: 'no-slots-given' }),
+        red('topology-formed', { kind: 'no-slots-assigned' }),
         {},
         'none got slots',
       ],
@@ -228,7 +228,7 @@ describe('what a red means is told by its signature', () => {
       ],
       [
         'written to the old master, which came back as one',
-        red('counter-continuity', { kind: 'miscounted' }),
+        red('counter-continuity', { kind: 'inconsistent-values' }),
         { twoMasters: true },
         'until it was made a replica was thrown away',
       ],
@@ -258,14 +258,14 @@ describe('what a red means is told by its signature', () => {
       ],
       [
         'copies of an app that count on their own',
-        red('counter-continuity', { kind: 'miscounted' }),
-        { findings: [red('linearizable', { kind: 'given-twice' })] },
+        red('counter-continuity', { kind: 'inconsistent-values' }),
+        { findings: [red('linearizable', { kind: 'duplicate-value' })] },
         'each copy of the app counts on its own',
       ],
       [
         'a lost write whose number was given again',
-        red('counter-continuity', { kind: 'miscounted' }, lost),
-        { findings: [red('linearizable', { kind: 'given-twice' })] },
+        red('counter-continuity', { kind: 'inconsistent-values' }, lost),
+        { findings: [red('linearizable', { kind: 'duplicate-value' })] },
         'before its replica has it',
       ],
       [
@@ -313,13 +313,13 @@ describe('what a red means is told by its signature', () => {
         {
           wiped: true,
           promoted: true,
-          findings: [red('data-kept', { kind: 'vanished', owner: idOf(1), moved: true })],
+          findings: [red('data-kept', { kind: 'key-missing', owner: idOf(1), moved: true })],
         },
         'given to a master of another shard',
       ],
       [
         'an app that servers without room for another client turn away',
-        red('outage-within-budget', { kind: 'silent-after-return' }),
+        red('outage-within-budget', { kind: 'outage-after-return' }),
         { crowded: true },
         'The servers are full',
       ],
@@ -407,14 +407,16 @@ describe('what a red means is told by its signature', () => {
       ],
       [
         'numbers given again, by a master that outlived its failover',
-        red('linearizable', { kind: 'given-twice' }),
+        red('linearizable', { kind: 'duplicate-value' }),
         { handedOver: true },
         'while the old master was still running',
       ],
       [
         'numbers given again, by a master beside the one that was promoted',
-        red('counter-continuity', { kind: 'given-twice' }),
-        { findings: [red('endpoint-follows-master', { kind: 'written-astray', stays: false })] },
+        red('counter-continuity', { kind: 'duplicate-value' }),
+        {
+          findings: [red('endpoint-follows-master', { kind: 'wrote-to-old-master', stays: false })],
+        },
         'Two masters took writes',
       ],
       [
@@ -433,7 +435,7 @@ describe('what a red means is told by its signature', () => {
       ['a Sentinel that disagrees', red('sentinels-agree'), {}, 'depends on the Sentinel'],
       [
         'no write while it was away',
-        red('outage-within-budget', { kind: 'silent-while-away' }),
+        red('outage-within-budget', { kind: 'no-writes-while-degraded' }),
         {},
         'NOREPLICAS',
       ],
@@ -616,7 +618,7 @@ describe('what a red means is told by its signature', () => {
         { wrong: [newNode, { kind: 'node-count', pod: 'redis-1', knows: 7, expected: 6 }] },
         'CLUSTER FORGET',
       ],
-      ['two values', red('one-owner', { kind: 'split' }), {}, 'Split brain'],
+      ['two values', red('one-owner', { kind: 'split-brain' }), {}, 'Split brain'],
       ['nowhere', red('one-owner'), {}, 'gets nowhere'],
       ['came back empty', red('data-kept'), { wiped: true }, 'The master came back empty'],
       ['promoted empty', red('data-kept'), { wiped: true, promoted: true }, 'had never copied'],
@@ -631,35 +633,35 @@ describe('what a red means is told by its signature', () => {
       ['emptied', red('counter-continuity', lost), { wiped: true }, 'The master came back empty'],
       [
         'given twice',
-        red('counter-continuity', { kind: 'given-twice' }, lost),
+        red('counter-continuity', { kind: 'duplicate-value' }, lost),
         {},
         'Two visitors got the same number',
       ],
-      ['a lower one', red('counter-continuity', { kind: 'miscounted' }), {}, null],
+      ['a lower one', red('counter-continuity', { kind: 'inconsistent-values' }), {}, null],
       [
         'the tail',
-        red('counter-continuity', { kind: 'miscounted' }, lost),
+        red('counter-continuity', { kind: 'inconsistent-values' }, lost),
         {},
         'before its replica has it',
       ],
       ['emptied', red('linearizable', lost), { wiped: true }, 'The master came back empty'],
       ['the tail', red('linearizable', lost), {}, 'before its replica has it'],
-      ['the order', red('linearizable', { kind: 'miscounted' }, lost), {}, null],
+      ['the order', red('linearizable', { kind: 'inconsistent-values' }, lost), {}, null],
       [
         'the same number to two at a time',
-        red('linearizable', { kind: 'given-twice' }),
+        red('linearizable', { kind: 'duplicate-value' }),
         {},
         'Two visitors got the same number',
       ],
       [
         'nobody repeated',
-        red('no-duplicates', { kind: 'beyond-requests', unknown: 0 }),
+        red('no-duplicates', { kind: 'excess-increments', unknown: 0 }),
         {},
         'nobody repeated one',
       ],
       [
         'somebody repeats',
-        red('no-duplicates', { kind: 'beyond-requests', unknown: 1 }),
+        red('no-duplicates', { kind: 'excess-increments', unknown: 1 }),
         {},
         'repeats requests whose answer is late',
       ],
@@ -765,12 +767,12 @@ describe('a start that failed', () => {
     ['waited 1m5s for the slots to have a master', { kind: 'unformed' }],
     [
       'forming (by self) did not succeed: waited 1m41s; last seen: 0 slots served; redis-0 knows 6, redis-1 knows 6',
-      { kind: 'no-slots-given' },
+      { kind: 'no-slots-assigned' },
     ],
     ['waited to be formed; last seen: 0 slots served; redis-0 knows 1', { kind: 'unformed' }],
     [
       `redis-0: CLUSTER NODES line 1: expected a master id or - in '${idOf(0)} 10.0.0.1 :6379@16379 myself,master - 0 0 0 connected'`,
-      { kind: 'blank-in-address' },
+      { kind: 'space-in-address' },
     ],
     [`CLUSTER NODES line 1: cut off in '${idOf(0)} 10.0.0.1:6379@16379 myself,master'`],
     ['hm'],

@@ -142,7 +142,7 @@ describe('an address that leads to the new master late', () => {
 
 test('only a failure has symptoms', () => {
   expect(judged([...well, answers(60, 2)])?.symptoms).toEqual([
-    { kind: 'led-astray', stays: false },
+    { kind: 'routed-to-non-master', stays: false },
   ]);
   expect(judged(well)?.symptoms).toBeUndefined();
   expect(

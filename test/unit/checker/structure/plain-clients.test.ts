@@ -129,7 +129,7 @@ describe('new connections', () => {
     const { endpoint } = judged(split);
     expect(endpoint?.verdict).toBe('fail');
     expect(endpoint?.observed).toContain('redis-0 acknowledged writes for 9');
-    expect(endpoint?.symptoms).toEqual([{ kind: 'written-astray', stays: false }]);
+    expect(endpoint?.symptoms).toEqual([{ kind: 'wrote-to-old-master', stays: false }]);
     // as long as a fence may let it, or as short as what was under way
     expect(judged(split, { fencedAfterMs: 10_000 }).endpoint?.verdict).toBe('pass');
     expect(judged([...well, { from: 16, to: 17, server: 0 }]).endpoint?.verdict).toBe('pass');
@@ -156,7 +156,7 @@ describe('new connections', () => {
   test('that end up at a replica after the recovery are red', () => {
     const { endpoint } = judged([...well, { from: 34, to: 50, server: 2, error: 'READONLY' }]);
     expect(endpoint?.observed).toMatch(/reached redis-2 \d+ times after the recovery \(READONLY\)/);
-    expect(endpoint?.symptoms).toEqual([{ kind: 'led-astray', stays: false }]);
+    expect(endpoint?.symptoms).toEqual([{ kind: 'routed-to-non-master', stays: false }]);
   });
   test('to whoever was the master until another took over late are right', () => {
     const late = [
@@ -216,7 +216,7 @@ test('a client that stays with a master that was replaced writes what is lost: r
   const { single, endpoint } = judged(kept);
   expect(single?.verdict).toBe('fail');
   expect(single?.observed).toContain('a client that stayed connected at redis-proxy:6379');
-  expect(single?.symptoms).toEqual([{ kind: 'written-astray', stays: true }]);
+  expect(single?.symptoms).toEqual([{ kind: 'wrote-to-old-master', stays: true }]);
   expect(endpoint?.verdict).toBe('pass');
   expect(judged(kept, { fencedAfterMs: 12_000 }).single?.verdict).toBe('pass');
 });

@@ -150,7 +150,7 @@ describe('the cause of a red outage', () => {
     ['was over before the exit', 12, 23, 40],
   ])('is the preStop hook when it %s', (_, from, to, exit) => {
     expect(causes(loadOf(silent('hits', from, to), hook), {}, { stoppedUs: us(exit) })).toEqual([
-      'silent-before-exit',
+      'outage-before-exit',
     ]);
   });
 
@@ -169,7 +169,7 @@ describe('the cause of a red outage', () => {
       'the wait for the victim when it lasts from promotion to release',
       20,
       35,
-      ['silent-until-return'],
+      ['outage-until-return'],
     ],
     ['no such wait when it begins later', 20.001, 35, []],
     ['no such wait when it ends earlier', 20, 34.999, []],
@@ -180,7 +180,7 @@ describe('the cause of a red outage', () => {
 
   test.each([
     ['not the client when the victim is released 1 s after a late promotion', 41, {}, [], []],
-    ['the client when it had 3 s to find the new master', 43, {}, [], ['silent-until-return']],
+    ['the client when it had 3 s to find the new master', 43, {}, [], ['outage-until-return']],
     ['not the client when the Sentinels named the master late', 43, { switchedUs: 41e6 }, [], []],
     ['not the client when the host stalled in that time', 43, {}, [still(41, 42)], []],
   ])('is %s', (_, release, moments, stalls, wanted) => {
@@ -197,7 +197,7 @@ describe('the cause of a red outage', () => {
   test('is the missing replica only when a master that stayed answers NOREPLICAS', () => {
     const gap = silent('hits', 10, 30);
     expect(causes(loadOf([...gap, ...noReplicas]), { targets: [replica] })).toEqual([
-      'silent-alone',
+      'no-writes-without-replica',
     ]);
     expect(causes(loadOf([...gap, ...noReplicas]))).toEqual([]);
     expect(causes(loadOf(gap), { targets: [replica] })).toEqual([]);
@@ -205,7 +205,7 @@ describe('the cause of a red outage', () => {
 
   test('is the app when only the observer was served in the last 15 s of the load', () => {
     const run = loadOf(silent('hits', 10, 61));
-    expect(causes(run, {}, { firstAckUs: 45e6 })).toEqual(['silent-after-return']);
+    expect(causes(run, {}, { firstAckUs: 45e6 })).toEqual(['outage-after-return']);
     expect(causes(run, {}, { firstAckUs: 45e6 + 1 })).toEqual([]);
   });
 });

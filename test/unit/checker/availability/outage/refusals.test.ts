@@ -102,6 +102,6 @@ test('a standstill explains refusals when it took more than a tenth of the time'
 
 test('a replica’s refusal among timeouts points to the replica', () => {
   expect(judged(all({ ok: 10, timeout: 10, READONLY: 1 }))?.symptoms).toEqual([
-    { kind: 'turned-away', by: 'replica' },
+    { kind: 'persistent-errors', by: 'replica' },
   ]);
 });

@@ -87,7 +87,10 @@ describe('evictions', () => {
 
   test('names the eviction first when it took the canary too', () => {
     const { verdict, symptoms } = judged({ promoted: evicting, canary: null });
-    expect([verdict, symptoms?.map(({ kind }) => kind)]).toEqual(['fail', ['evicted', 'vanished']]);
+    expect([verdict, symptoms?.map(({ kind }) => kind)]).toEqual([
+      'fail',
+      ['evicted', 'key-missing'],
+    ]);
   });
 
   test('excuses a canary that a full cache evicted, unless the cache was emptied or restarted', () => {

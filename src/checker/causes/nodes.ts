@@ -101,7 +101,7 @@ export const nodeCauses: Causes = {
     rewritesEveryone,
     newNode,
     removedNode,
-    any(['split'], 'Split brain: which value a client gets depends on the pod it asks first'),
+    any(['split-brain'], 'Split brain: which value a client gets depends on the pod it asks first'),
     () => 'A client that happens to start at this pod gets nowhere',
   ],
 };

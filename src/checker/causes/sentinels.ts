@@ -10,7 +10,7 @@ export const blockedSentinels =
 export const sentinelCauses: Causes = {
   'single-master': [
     any(
-      ['written-astray'],
+      ['wrote-to-old-master'],
       'Nothing stops a replaced master that does not know it yet, because min-replicas-to-write is not set. Clients that stay connected to it write data that will be thrown away',
     ),
     any(
@@ -52,11 +52,11 @@ export const sentinelCauses: Causes = {
   ],
   'endpoint-follows-master': [
     any(
-      ['written-astray'],
+      ['wrote-to-old-master'],
       'Clients are led to the master by something that asks only the servers. A replaced master that does not know it yet still calls itself master; the Sentinels know better',
     ),
     any(
-      ['led-astray'],
+      ['routed-to-non-master'],
       'Clients are led to a server that is not the master, although all servers and Sentinels agree on the master',
     ),
     (symptoms) =>

@@ -40,11 +40,11 @@ export const outageCauses: Causes = {
         : null,
     full,
     any(
-      ['silent-while-away'],
+      ['no-writes-while-degraded'],
       'The new master takes no write while one of its shard is missing (min-replicas-to-write answers NOREPLICAS, a quorum is not met): the shard is down for as long as the pod is, however soon a replica takes over',
     ),
     any(
-      ['silent-alone'],
+      ['no-writes-without-replica'],
       'The master was there, and takes no write while a replica of its shard is missing (min-replicas-to-write answers NOREPLICAS): the shard is down for as long as the replica is',
     ),
     (_, { fault }) =>
@@ -56,17 +56,17 @@ export const outageCauses: Causes = {
         ? 'Nothing was promoted, so the writes waited for the pod to come back'
         : null,
     any(
-      ['silent-before-exit'],
+      ['outage-before-exit'],
       'The writes stopped long before the old master did: its preStop hook pauses or refuses the clients and waits, which makes the outage longer than a crash would (--beside process-kill compares the two)',
     ),
     turnedAway,
     (_, { app }) => (app ? appText(app) : null),
     any(
-      ['silent-until-return'],
+      ['outage-until-return'],
       'A replica took over and took writes, and the app served nobody until the lost server was back: its client knows that server alone (one pod’s own name), does not ask who the master is now, or too seldom (go-redis 9.24 by default: every 60 s), or wants each write on a replica too (WAIT)',
     ),
     any(
-      ['silent-after-return'],
+      ['outage-after-return'],
       'There was a master that took writes, and the app did not find it again: it stays connected to a replica that refuses its writes (READONLY), goes on dialling an address that it learnt once (one pod’s own name, the master of before), asks for the present one too seldom (go-redis 9.24 by default: every 60 s), calls a script that only the old master had loaded (EVALSHA), or gave up connecting',
     ),
     () =>
@@ -76,7 +76,7 @@ export const outageCauses: Causes = {
 
 /** Why a part of the visitors is not served although the servers are whole. */
 function turnedAway(symptoms: readonly Symptom[]): string | null {
-  const [symptom] = ofKind(symptoms, 'turned-away');
+  const [symptom] = ofKind(symptoms, 'persistent-errors');
   if (!symptom) return null;
   const all = 'The servers are whole, and a part of the visitors is turned away all the same: ';
   if (symptom.by === 'silence') {

@@ -14,7 +14,7 @@ const removed: Cause = (_, { fault, findings }) => {
   const red = (id: Finding['id']) =>
     findings.find((finding) => finding.id === id && finding.verdict === 'fail');
   if (red('topology-converged') || red('one-owner')) return null;
-  const owners = ofKind(red('data-kept')?.symptoms ?? [], 'vanished').flatMap(
+  const owners = ofKind(red('data-kept')?.symptoms ?? [], 'key-missing').flatMap(
     ({ owner }) => owner ?? [],
   );
   return new Set(owners).size > 1
@@ -41,15 +41,15 @@ const onReplicas =
  */
 const forgotten: Cause = (_, { findings, writableReplica }) => {
   const all = findings.flatMap(({ symptoms = [] }) => symptoms);
-  if (ofKind(all, 'forgotten').length === 0) return null;
-  return writableReplica && ofKind(all, 'vanished').length === 0
+  if (ofKind(all, 'decreased-without-restart').length === 0) return null;
+  return writableReplica && ofKind(all, 'key-missing').length === 0
     ? onReplicas
     : 'The server that had acknowledged the higher number kept running and then gave a lower one. The fault does not explain that: something else deleted or overwrote the key (FLUSHALL, DEL or SET, an expiry time, maxmemory with an eviction policy)';
 };
 
 /** Recognises slots that were assigned to a server of another shard without their keys. */
 const givenAway: Cause = (_, { findings }) =>
-  findings.some(({ symptoms = [] }) => ofKind(symptoms, 'vanished').some(({ moved }) => moved))
+  findings.some(({ symptoms = [] }) => ofKind(symptoms, 'key-missing').some(({ moved }) => moved))
     ? 'The slots of the lost master were given to a master of another shard, which never had their keys, instead of waiting for the replica that did. Redis never does that by itself: something repairs the cluster (redis-cli --cluster fix, CLUSTER ADDSLOTS or SETSLOT in a sidecar, a job or an operator)'
     : null;
 
@@ -87,7 +87,7 @@ const handedOver: Cause = (_, circumstances) =>
 const writtenAstray: Cause = (_, { findings }) =>
   findings.some(
     ({ verdict, symptoms = [] }) =>
-      verdict === 'fail' && ofKind(symptoms, 'written-astray').length > 0,
+      verdict === 'fail' && ofKind(symptoms, 'wrote-to-old-master').length > 0,
   )
     ? 'Two masters took writes: clients were still led to one that had been replaced, or that called itself master again when it came back. What it took is lost'
     : null;
@@ -101,8 +101,8 @@ const givenTwice: Cause = (symptoms, { findings, writableReplica }) => {
   const order = findings.find(({ id }) => id === 'linearizable')?.symptoms ?? [];
   const hasLost = [...symptoms, ...order].some(({ kind }) => kind === 'lost');
   const isTwice =
-    first?.kind === 'given-twice' ||
-    (first?.kind === 'miscounted' && order[0]?.kind === 'given-twice' && !hasLost);
+    first?.kind === 'duplicate-value' ||
+    (first?.kind === 'inconsistent-values' && order[0]?.kind === 'duplicate-value' && !hasLost);
   if (!isTwice) return null;
   return writableReplica
     ? onReplicas
@@ -114,11 +114,11 @@ const toTheOldMaster =
 
 /** Recognises writes of an app without a ledger that went to the master of before. */
 const thrownAway: Cause = (symptoms, { twoMasters }) =>
-  twoMasters && symptoms.some(({ kind }) => kind === 'miscounted') ? toTheOldMaster : null;
+  twoMasters && symptoms.some(({ kind }) => kind === 'inconsistent-values') ? toTheOldMaster : null;
 
 /** Recognises that such an app's counter lost its end, whatever numbers were then given again. */
 const setBack: Cause = (_, { twoMasters, findings }) => {
-  const drops = findings.flatMap(({ symptoms = [] }) => ofKind(symptoms, 'set-back'));
+  const drops = findings.flatMap(({ symptoms = [] }) => ofKind(symptoms, 'rolled-back'));
   if (drops.length === 0) return null;
   if (twoMasters) return toTheOldMaster;
   return drops.some(({ uncounted }) => uncounted)
@@ -187,7 +187,7 @@ export const counterCauses: Causes = {
         ? 'With or without a fault, something counts a visit more than once: the app increments in two places, its handler runs twice, or a proxy mirrors requests'
         : null,
     (symptoms) =>
-      ofKind(symptoms, 'beyond-requests').some(({ unknown }) => unknown === 0)
+      ofKind(symptoms, 'excess-increments').some(({ unknown }) => unknown === 0)
         ? 'Every request got an answer, so nobody repeated one: something counts a visit more than once, or others request the page too (a probe, a crawler)'
         : null,
     () =>

@@ -143,11 +143,11 @@ export const startCauses: Causes = {
       'The Sentinels and the servers never agreed on a master: the Sentinels watch an address where nobody is or use a wrong password, or each server believes that it is the master',
     ),
     any(
-      ['blank-in-address'],
+      ['space-in-address'],
       'The address that the servers announce (cluster-announce-ip) has a blank in it, and nobody can dial that: hostname -I ends with one, and lists every address of the pod. Announce the first word alone, or status.podIP',
     ),
     any(
-      ['no-slots-given'],
+      ['no-slots-assigned'],
       'The nodes know each other, and none got slots: something introduced them (CLUSTER MEET) before or instead of redis-cli --cluster create, which refuses nodes that know others already. Let it wait for the cluster, or give out the slots itself (CLUSTER ADDSLOTSRANGE)',
     ),
     any(
