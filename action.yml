@@ -210,6 +210,10 @@ inputs:
   baseline:
     description: 'report folder, or a folder of several, to compare this run with; the step fails if it got worse'
     required: false
+  fail-on:
+    description: 'with warning, the step also fails when the report has warnings: failure, warning'
+    required: false
+    default: 'failure'
   fail-on-inconclusive:
     description: 'fail the step when there was not enough evidence'
     required: false

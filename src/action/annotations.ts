@@ -1,6 +1,8 @@
 import { isAbsolute, relative } from 'node:path';
 import type { Position, UsageError } from '../model/errors.ts';
 import type { Finding } from '../model/finding.ts';
+import type { Warning } from '../model/warning.ts';
+import { adjustmentLines } from '../report/warning-text.ts';
 import type { PlaceOf } from './manifest-place.ts';
 import { logAnnotation } from './step-log.ts';
 
@@ -22,19 +24,21 @@ const messageLimit = 4096;
 
 /**
  * One annotation for each check that is not green: an error for a failure, a warning for too little
- * evidence, a notice for a failure that the plan's claims do not cover. Those above the limit are
- * only counted.
+ * evidence, a notice for a failure that the plan's claims do not cover. The report's warnings
+ * follow. Those above the limit are only counted.
  */
 export function annotationsOf(
   checks: readonly Finding[],
   placeOf: PlaceOf = () => null,
+  warnings: readonly Warning[] = [],
 ): readonly Annotation[] {
-  const all = checks
+  const ofChecks = checks
     .filter(({ verdict }) => verdict !== 'pass')
     .map((check) => {
       const position = placeOf(check);
       return { ...annotationOf(check), ...(position ? { position } : {}) };
     });
+  const all = [...ofChecks, ...warnings.map(warningAnnotation)];
   return (['error', 'warning', 'notice'] as const).flatMap((level) =>
     limited(all.filter((annotation) => annotation.level === level)),
   );
@@ -67,6 +71,7 @@ function annotationOf(check: Finding): Annotation {
     `expected: ${check.expected}`,
     `observed: ${check.observed}`,
     ...(check.why === undefined ? [] : [`why: ${check.why}`]),
+    ...adjustmentLines(check),
     ...check.evidence.map((line) => `- ${line}`),
   ];
   return {
@@ -74,6 +79,11 @@ function annotationOf(check: Finding): Annotation {
     title: `${check.id}${of}${check.expectedRed ? `: red, as ${check.asPlanned ? 'the plan says' : 'this fault makes it'}` : ''}`,
     message: cut(parts.join('\n')),
   };
+}
+
+function warningAnnotation({ id, message, evidence }: Warning): Annotation {
+  const lines = [message, ...evidence.map((line) => `- ${line}`)];
+  return { level: 'warning', title: id, message: cut(lines.join('\n')) };
 }
 
 function limited(annotations: readonly Annotation[]): readonly Annotation[] {

@@ -57,5 +57,10 @@ export const actionInputs: readonly ActionInput[] = [
     'baseline',
     'report folder, or a folder of several, to compare this run with; the step fails if it got worse',
   ),
+  own(
+    'fail-on',
+    'with warning, the step also fails when the report has warnings: failure, warning',
+    'failure',
+  ),
   own('fail-on-inconclusive', 'fail the step when there was not enough evidence', 'true'),
 ];

@@ -1,5 +1,6 @@
 import * as core from '@actions/core';
 import { UsageError } from '../model/errors.ts';
+import { type FailOn, parseFailOn } from '../model/warning.ts';
 import { parseBoolean } from '../plan/boolean.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from '../plan/plan-source.ts';
 import { actionInputs } from './input-table.ts';
@@ -10,6 +11,7 @@ export interface ActionInputs {
   /** A report folder, or a folder of several, to compare this run with. */
   readonly baseline: string | null;
   readonly source: PlanSource;
+  readonly failOn: FailOn;
   readonly failOnInconclusive: boolean;
 }
 
@@ -31,6 +33,7 @@ export function readInputs(): ActionInputs {
     planPath: given('plan'),
     baseline: given('baseline'),
     source: readPlanOptions(options),
+    failOn: parseFailOn('input fail-on', given('fail-on') ?? 'failure'),
     failOnInconclusive: switchInput('fail-on-inconclusive', given('fail-on-inconclusive'), true),
   };
 }

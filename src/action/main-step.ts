@@ -47,7 +47,7 @@ export async function mainStep(signal: AbortSignal): Promise<'success' | 'failur
 
 async function run(
   plan: Plan,
-  { failOnInconclusive, baseline }: Pick<ActionInputs, 'failOnInconclusive' | 'baseline'>,
+  { failOn, failOnInconclusive, baseline }: ActionInputs,
   signal: AbortSignal,
 ): Promise<'success' | 'failure'> {
   const startUs = systemClock.nowUs();
@@ -71,11 +71,12 @@ async function run(
     setOutputs({ ...reportOutputs(report, reportDir, summaryFile), verdict });
     logText(summaryText(report, plan.reportDir, lastTime));
     await publishSummary(summaryFile);
-    annotate(annotationsOf(report.checks, await placesIn(plan, report)));
+    annotate(annotationsOf(report.checks, await placesIn(plan, report), report.warnings));
     if (failure !== null) throw failure;
     const concluded = conclude(report, failOnInconclusive);
     const held = baseline === null || (await heldAgainst(baseline, reportDir));
-    return held ? concluded : 'failure';
+    const tolerated = failOn !== 'warning' || hasNoWarnings(report);
+    return held && tolerated ? concluded : 'failure';
   } finally {
     progress.end();
   }
@@ -93,6 +94,16 @@ function conclude(report: Report, failOnInconclusive: boolean): 'success' | 'fai
   }
   logAnnotation('error', line, { title });
   return 'failure';
+}
+
+/** Says in one line which warnings fail the step. */
+function hasNoWarnings({ warnings = [] }: Report): boolean {
+  if (warnings.length === 0) return true;
+  const ids = warnings.map(({ id }) => id).join(', ');
+  logAnnotation('error', `fail-on is warning, and the report has warnings: ${ids}`, {
+    title: 'redis-k8s-chaos: warnings',
+  });
+  return false;
 }
 
 /**

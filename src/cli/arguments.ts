@@ -1,6 +1,7 @@
 import { UsageError } from '../model/errors.ts';
 import type { TopologyName } from '../model/plan.ts';
 import { didYouMean } from '../model/suggestion.ts';
+import { type FailOn, parseFailOn } from '../model/warning.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from '../plan/plan-source.ts';
 import {
   type CommandName,
@@ -21,8 +22,9 @@ type Invocation =
       readonly command: 'run' | 'plan';
       readonly planPath: string | null;
       readonly flags: PlanSource;
+      readonly failOn: FailOn;
     } & Output)
-  | ({ readonly command: 'check'; readonly reportDir: string } & Output)
+  | ({ readonly command: 'check'; readonly reportDir: string; readonly failOn: FailOn } & Output)
   | ({
       readonly command: 'compare';
       readonly base: string;
@@ -34,6 +36,7 @@ type Invocation =
       readonly command: 'merge';
       readonly reportDirs: readonly string[];
       readonly reportDir: string;
+      readonly failOn: FailOn;
     } & Output)
   | ({ readonly command: 'clean' | 'doctor' } & Output)
   | { readonly command: 'manifests'; readonly topology: TopologyName }
@@ -146,6 +149,7 @@ function checkOperands(command: CommandName, spec: CommandSpec, operands: readon
 function invocation(command: CommandName, { operands, flags }: Words): Invocation {
   const [first = '', second = ''] = operands;
   const output = { json: switchOf(flags, 'json'), quiet: switchOf(flags, 'quiet') };
+  const failOn = parseFailOn('--fail-on', onceOf(flags, 'fail-on', 'failure'));
   switch (command) {
     case 'run':
     case 'plan':
@@ -153,10 +157,11 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
         command,
         planPath: operands[0] ?? null,
         flags: planSource(command, flags),
+        failOn,
         ...output,
       };
     case 'check':
-      return { command, reportDir: first, ...output };
+      return { command, reportDir: first, failOn, ...output };
     case 'compare':
       return {
         command,
@@ -171,6 +176,7 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
         command,
         reportDirs: operands,
         reportDir: onceOf(flags, 'report-dir', 'merged'),
+        failOn,
         ...output,
       };
     case 'clean':

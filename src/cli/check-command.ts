@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { printable, printableJson } from '../model/printable.ts';
 import type { Report } from '../model/report.ts';
-import { exitCodes } from '../model/verdict.ts';
+import { exitCodeFor } from '../model/verdict.ts';
+import type { FailOn } from '../model/warning.ts';
 import { reportFiles, summaryText } from '../report/summary-text.ts';
 import { readStoredReport } from '../run/evidence/stored-reports.ts';
 import { judgeAgain } from '../run/stored/judge-stored.ts';
@@ -16,6 +17,7 @@ import { judgeAgain } from '../run/stored/judge-stored.ts';
 export function checkCommand(invocation: {
   readonly reportDir: string;
   readonly json: boolean;
+  readonly failOn?: FailOn;
 }): number {
   const { reportDir } = invocation;
   const report = judgeStored(reportDir);
@@ -25,7 +27,7 @@ export function checkCommand(invocation: {
       ? printableJson(report)
       : printable(summaryText(report, reportDir, undefined, files)),
   );
-  return exitCodes[report.verdict];
+  return exitCodeFor(report, invocation.failOn);
 }
 
 /** The stored report, with everything that follows from the evidence computed again. */

@@ -1,4 +1,5 @@
 import { topologyNames } from '../model/plan.ts';
+import { failOnLevels } from '../model/warning.ts';
 import { planField, planFieldIds } from '../plan/fields.ts';
 import type { PlanFieldId } from '../plan/plan-values.ts';
 
@@ -78,6 +79,14 @@ const mergedDir: FlagSpec = {
   choices: null,
   plan: null,
 };
+const failOn: FlagSpec = {
+  name: 'fail-on',
+  placeholder: 'LEVEL',
+  description: 'with warning, a run that passed with warnings exits with 1',
+  defaultText: 'failure',
+  choices: failOnLevels,
+  plan: null,
+};
 const threshold: FlagSpec = {
   name: 'threshold',
   placeholder: 'PERCENT',
@@ -98,12 +107,12 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
   run: {
     summary: 'set up, load, break, observe, and judge',
     operands: [planFile],
-    flags: [...planFlags, json, quiet],
+    flags: [...planFlags, failOn, json, quiet],
   },
   check: {
     summary: 'judge a stored report again, offline; the same verdict and exit code',
     operands: [operand('REPORT_DIR')],
-    flags: [json, quiet],
+    flags: [failOn, json, quiet],
   },
   compare: {
     summary:
@@ -114,12 +123,12 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
   merge: {
     summary: 'combine the reports of a matrix into one verdict and one set of statistics',
     operands: [{ name: 'REPORT_DIR', optional: false, choices: null, repeated: true }],
-    flags: [mergedDir, json, quiet],
+    flags: [mergedDir, failOn, json, quiet],
   },
   plan: {
     summary: 'print what would be done, with the seed, and change nothing',
     operands: [planFile],
-    flags: [...planFlags, json, quiet],
+    flags: [...planFlags, failOn, json, quiet],
   },
   clean: {
     summary: 'heal and remove what an interrupted run left behind',

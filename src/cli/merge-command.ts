@@ -1,11 +1,13 @@
 import { resolve, sep } from 'node:path';
 import { describeError, UsageError } from '../model/errors.ts';
 import { printable, printableJson } from '../model/printable.ts';
-import { exitCodes } from '../model/verdict.ts';
+import { exitCodeFor, exitCodes } from '../model/verdict.ts';
+import type { FailOn } from '../model/warning.ts';
 import { type MergedReport, mergeReports } from '../report/merge/merge.ts';
 import { countsText, mergedMarkdown } from '../report/merge/merged-markdown.ts';
 import { mergedPage } from '../report/merge/merged-page.ts';
 import { provenLines } from '../report/statistics-lines.ts';
+import { warningLines } from '../report/warning-text.ts';
 import { openReportFolder } from '../run/evidence/report-folder.ts';
 import { reportsBelow } from '../run/evidence/stored-reports.ts';
 
@@ -19,13 +21,14 @@ export function mergeCommand(invocation: {
   readonly reportDirs: readonly string[];
   readonly reportDir: string;
   readonly json: boolean;
+  readonly failOn?: FailOn;
 }): number {
   const { reportDirs, reportDir, json } = invocation;
   refuseInputs(reportDirs, reportDir);
   const merged = mergeReports(reportDirs.flatMap((folder) => reportsBelow(folder)));
   const written = writeMerged(merged, reportDir);
   process.stdout.write(json ? printableJson(merged) : printable(mergedText(merged, reportDir)));
-  if (written === null) return exitCodes[merged.verdict];
+  if (written === null) return exitCodeFor(merged, invocation.failOn);
   process.stderr.write(`redis-k8s-chaos: ${written}\n`);
   return exitCodes.error;
 }
@@ -61,6 +64,7 @@ function mergedText(merged: MergedReport, reportDir: string): string {
     `${verdict.toUpperCase()}  ${countsText(merged)}`,
     ...reasons.slice(0, 20).map((reason) => `  ${reason}`),
     ...(statistics === null ? [] : provenLines(statistics).map((line) => `  ${line}`)),
+    ...warningLines(merged.warnings),
     '',
     `report: ${reportDir}/report.html, merged.json, summary.md`,
   ];

@@ -2,7 +2,8 @@ import { join } from 'node:path';
 import { InterruptedError, WriteError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
 import { printable, printableJson } from '../model/printable.ts';
-import { exitCodes } from '../model/verdict.ts';
+import { exitCodeFor, exitCodes } from '../model/verdict.ts';
+import type { FailOn } from '../model/warning.ts';
 import { systemClock } from '../platform/clock.ts';
 import { stateDir } from '../platform/state-dir.ts';
 import { summaryText } from '../report/summary-text.ts';
@@ -13,6 +14,7 @@ import { openProgress } from './progress.ts';
 export interface RunOutput {
   readonly json: boolean;
   readonly quiet: boolean;
+  readonly failOn: FailOn;
 }
 
 /** `run`: the exit codes are those of docs/design/contract.md. */
@@ -45,5 +47,5 @@ export async function runCommand(
     process.stderr.write(`redis-k8s-chaos: ${result.failure.message}\n`);
   }
   if (result.failure instanceof InterruptedError) return exitCodes.interrupted;
-  return exitCodes[result.report.verdict];
+  return exitCodeFor(result.report, output.failOn);
 }

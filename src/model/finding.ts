@@ -1,5 +1,6 @@
 import type { Symptom } from './symptom.ts';
 import type { CheckVerdict } from './verdict.ts';
+import type { Risk } from './warning.ts';
 
 /** The checks of docs/design/contract.md, in the order of the report. */
 export const checkIds = [
@@ -37,6 +38,24 @@ export type CheckId = (typeof checkIds)[number];
  */
 export type Contradiction = 'sure' | 'possible';
 
+/** The steps that may change what a check returned, in the order in which they apply. */
+export const verdictStepIds = [
+  'host-stall',
+  'missing-evidence',
+  'claims',
+  'earlier-damage',
+  'expected-failure',
+] as const;
+
+export type VerdictStepId = (typeof verdictStepIds)[number];
+
+/** A change that a verdict step made. An `excused` finding keeps its verdict but decides nothing. */
+export interface Adjustment {
+  readonly step: VerdictStepId;
+  readonly from: CheckVerdict | 'excused';
+  readonly to: CheckVerdict | 'excused';
+}
+
 /**
  * The result of one check. `evidence` has short lines that a person can verify, the newest or worst
  * first.
@@ -58,6 +77,10 @@ export interface Finding {
   readonly why?: string;
   /** Something worth knowing although the check passed. It becomes one of the report's reasons. */
   readonly note?: string;
+  /** What the check noticed on the side. Reports list these as warnings, not here. */
+  readonly risks?: readonly Risk[];
+  /** The verdict steps that changed what the check returned, in order. */
+  readonly adjustments?: readonly Adjustment[];
   /** Set when a failure is worse than unavailability. */
   readonly contradiction?: Contradiction;
   /**

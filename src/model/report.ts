@@ -2,6 +2,7 @@ import type { FaultName, FaultRecord, RecoveryMode } from './fault.ts';
 import type { CheckId, Finding } from './finding.ts';
 import type { Plan, ProviderName, TopologyName } from './plan.ts';
 import type { Verdict } from './verdict.ts';
+import type { Warning } from './warning.ts';
 
 /** The content of report.json, as docs/design/contract.md describes it. */
 export interface Report {
@@ -27,6 +28,8 @@ export interface Report {
   /** The reasons for the verdict, the worst first; empty when the run passed without a remark. */
   readonly reasons: readonly string[];
   readonly checks: readonly Finding[];
+  /** Risks that the run saw but did not provoke. Old versions left it out. */
+  readonly warnings?: readonly Warning[];
   /** Set on reading: the checks that were added after the version that wrote the report. */
   readonly notApplicable?: readonly CheckId[];
   readonly faults: readonly FaultRecord[];

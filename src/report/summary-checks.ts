@@ -1,5 +1,6 @@
 import type { Finding } from '../model/finding.ts';
 import { escapedCell as cell, folded } from './markdown.ts';
+import { adjustmentLines } from './warning-text.ts';
 
 export const marks = { pass: '✅ pass', fail: '❌ fail', inconclusive: '❔ undecided' } as const;
 
@@ -15,7 +16,8 @@ export function checksMarkdown(findings: readonly Finding[]): string {
   const rows = others.map((finding) => {
     const { id, faultId, observed, expected } = finding;
     const name = several && faultId ? `${id} (${faultId})` : id;
-    return `| ${markOf(finding)} | ${cell(name)} | ${cell(observed)} | ${cell(expected)} |`;
+    const text = [observed, ...adjustmentLines(finding)].map(cell).join('<br>');
+    return `| ${markOf(finding)} | ${cell(name)} | ${text} | ${cell(expected)} |`;
   });
   const evidence = others.flatMap(({ id, evidence }) =>
     evidence.length === 0

@@ -16,6 +16,7 @@ import { checksMarkdown, marks } from './summary-checks.ts';
 import { duplicateTally, lostTally, tallyText } from './tally.ts';
 import { timeText } from './time-text.ts';
 import { signedText, sinceText, timelineRows } from './timeline-rows.ts';
+import { warningsMarkdown } from './warning-text.ts';
 
 const maxLines = 40;
 
@@ -39,6 +40,7 @@ export function summaryMarkdown(
     `## ${verdictMarks[report.verdict]}: ${cell(headline(report))}`,
     answersMarkdown(answers(report, lastTime)),
     causes(report),
+    warningsMarkdown(report.warnings),
     ...drawn(report),
     rates === null ? '' : rateChart(rates),
     failovers(report),

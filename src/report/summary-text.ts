@@ -10,6 +10,7 @@ import type { Comparison } from './compare/compare.ts';
 import { replayOf } from './replay.ts';
 import { statisticsLines } from './statistics-lines.ts';
 import { duplicateTally, lostTally, tallyText } from './tally.ts';
+import { adjustmentLines, warningLines } from './warning-text.ts';
 
 /** The files of a report folder that the last line names. */
 export const reportFiles: readonly string[] = [
@@ -54,6 +55,7 @@ function verdictLines(report: Report, lastTime?: Comparison | null): string[] {
   return [
     `${report.verdict.toUpperCase()}  ${headline(report)}`,
     ...causeLines(report),
+    ...warningLines(report.warnings),
     '',
     ...answerLines(report, lastTime),
   ];
@@ -167,6 +169,7 @@ function checkLines(check: Finding): string[] {
   return [
     line,
     `        expected: ${check.expected}`,
+    ...adjustmentLines(check).map((text) => `        ${text}`),
     ...check.evidence
       .filter((text) => text !== check.observed)
       .slice(0, 3)

@@ -1,4 +1,5 @@
 import type { Finding } from '../../model/finding.ts';
+import { adjustmentLines } from '../warning-text.ts';
 import { html, type Markup, nothing } from './markup.ts';
 
 const marks = { pass: 'ok', fail: 'FAIL', inconclusive: 'undecided' } as const;
@@ -83,7 +84,10 @@ function row(finding: Finding, anchor: string, fault: string | null): Markup {
   const mark = expectedRed ? (asPlanned ? 'red, as planned' : 'red, not claimed') : marks[verdict];
   const lines = evidence.map((line) => html`${line}\n`);
   const open = verdict === 'fail' && !expectedRed ? ' open' : '';
-  const said = html`${observed}${why ? html`<br><b>${why}</b>` : nothing}${note ? html`<br>${note}` : nothing}`;
+  const changes = adjustmentLines(finding).map(
+    (line) => html`<br><span class="dim">${line}</span>`,
+  );
+  const said = html`${observed}${why ? html`<br><b>${why}</b>` : nothing}${note ? html`<br>${note}` : nothing}${changes}`;
   const told =
     lines.length > 0
       ? html`<details${{ markup: open }}><summary>${said}</summary><pre>${lines}</pre></details>`

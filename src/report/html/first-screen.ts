@@ -16,6 +16,7 @@ import { anchorOf } from './fault-section.ts';
 import { html, type Markup, nothing } from './markup.ts';
 import { recoveryBar, wholeMs } from './recovery-bar.ts';
 import { table } from './table.ts';
+import { warningList } from './warning-list.ts';
 
 /** How many causes are shown at once; the others unfold below them. */
 const fewCauses = 3;
@@ -37,6 +38,7 @@ export function firstScreen(report: Report, lastTime: Comparison | null, drawn: 
 <h1><span class="verdict ${verdict}">${verdict.toUpperCase()}</span> ${headline(report)}</h1>
 ${causes(report)}
 ${answerCards(answers(report, lastTime))}
+${warningList(report.warnings)}
 ${recoveries(report, drawn)}
 <p class="dim">${e.topology} on ${e.provider}, Redis ${e.redis}, Kubernetes ${e.kubernetes}; run ${run.id}, seed ${run.seed}, ${wallClockText(run.startedAt)}, took ${formatMs(run.wallMs)}</p>
 <details><summary>The verdict as text, to paste into an issue</summary><pre class="whole">${pastedText(report, lastTime)}</pre></details>

@@ -1,7 +1,9 @@
 import { failoverStatistics } from '../../checker/availability/failover-statistics.ts';
+import { shortened } from '../../checker/evidence.ts';
 import { faultsText } from '../../model/fault-step.ts';
 import type { FailoverStatistics, OperationTotals, Report } from '../../model/report.ts';
 import type { Verdict } from '../../model/verdict.ts';
+import type { Warning } from '../../model/warning.ts';
 import { causesOf } from '../causes.ts';
 import { worst } from '../compare/compare.ts';
 import { lostWrites } from '../compare/figures.ts';
@@ -13,6 +15,8 @@ export interface MergedReport {
   readonly verdict: Verdict;
   /** Why runs did not pass: each cause once, with its runs, the worst first. */
   readonly reasons: readonly string[];
+  /** Each warning once; its evidence names the runs that raised it. */
+  readonly warnings: readonly Warning[];
   readonly runs: readonly MergedRun[];
   readonly counts: Readonly<Record<Verdict, number>>;
   /** How often each fault was injected, over all runs. */
@@ -73,6 +77,7 @@ export function mergeReports(reports: readonly Report[]): MergedReport {
     schemaVersion: 1,
     verdict: worst(sorted.map(({ verdict }) => verdict)),
     reasons: reasonsOf(sorted.filter(({ verdict }) => verdict !== 'pass')),
+    warnings: mergeWarnings(sorted),
     runs: sorted.map(runOf),
     counts: {
       pass: count('pass'),
@@ -95,6 +100,20 @@ export function mergeReports(reports: readonly Report[]): MergedReport {
     },
     statistics: failoverStatistics(sorted.flatMap(({ trials }) => trials ?? [])),
   };
+}
+
+function mergeWarnings(reports: readonly Report[]): readonly Warning[] {
+  const raised = reports.flatMap(({ run, warnings = [] }) =>
+    warnings.map(({ id, message }) => ({ id, message, run })),
+  );
+  return [...Map.groupBy(raised, ({ id }) => id)].map(([id, all]) => {
+    const message = all[0]?.message ?? '';
+    const lines = all.map(
+      (one) =>
+        `seed ${one.run.seed} (${one.run.id})${one.message === message ? '' : `: ${one.message}`}`,
+    );
+    return { id, message, evidence: shortened(lines) };
+  });
 }
 
 /** A fault with several victims counts once. */

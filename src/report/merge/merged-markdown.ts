@@ -3,6 +3,7 @@ import { answersMarkdown } from '../answers.ts';
 import { escapedCell, folded, withinLimit } from '../markdown.ts';
 import { provenLines, stageLines } from '../statistics-lines.ts';
 import { tallyText } from '../tally.ts';
+import { warningsMarkdown } from '../warning-text.ts';
 import type { MergedReport } from './merge.ts';
 import { mergedAnswers } from './merged-answers.ts';
 
@@ -31,6 +32,7 @@ export function mergedMarkdown(merged: MergedReport): string {
     `## ${marks[verdict]} ${countsText(merged)}`,
     answersMarkdown(mergedAnswers(merged)),
     why.length > 0 ? ['### Why', '', ...why].join('\n') : '',
+    warningsMarkdown(merged.warnings),
     statistics === null
       ? ''
       : [

@@ -3,6 +3,7 @@ import { answerCards } from '../html/answer-cards.ts';
 import { documentOf } from '../html/document.ts';
 import { html, nothing } from '../html/markup.ts';
 import { table } from '../html/table.ts';
+import { warningList } from '../html/warning-list.ts';
 import { provenLines, stageLines } from '../statistics-lines.ts';
 import type { MergedReport } from './merge.ts';
 import { mergedAnswers } from './merged-answers.ts';
@@ -30,6 +31,7 @@ export function mergedPage(merged: MergedReport): string {
 <h1><span class="verdict ${verdict}">${verdict.toUpperCase()}</span> ${countsText(merged)}</h1>
 ${why.length > 0 ? html`<div class="why ${verdict}"><h2>Why</h2><ul class="plain">${why}</ul></div>` : nothing}
 ${answerCards(mergedAnswers(merged))}
+${warningList(merged.warnings)}
 ${statistics === null ? nothing : html`<ul class="plain">${provenLines(statistics).map(item)}</ul>${stages.length === 0 ? nothing : html`<details><summary>How long each stage took</summary><ul class="plain">${stages}</ul></details>`}`}
 </header>
 <section><h2>Runs</h2>${table(null, heads, rows)}</section>`;

@@ -1,5 +1,5 @@
 import { faultNames } from '../../model/fault.ts';
-import { checkIds } from '../../model/finding.ts';
+import { checkIds, verdictStepIds } from '../../model/finding.ts';
 import { providerNames, topologyNames } from '../../model/plan.ts';
 import { beside, statistics, trials } from './failovers.ts';
 import {
@@ -52,6 +52,20 @@ const target = object('The victim, as it was right before the fault', {
   ),
 });
 
+const standings = ['pass', 'fail', 'inconclusive', 'excused'];
+
+const adjustment = object('A change that one step made', {
+  step: oneOf(verdictStepIds, 'Verdict step'),
+  from: oneOf(standings, 'Result before the step'),
+  to: oneOf(standings, 'Result after the step; excused: reported, but decides nothing'),
+});
+
+const warning = object('A risk that the run saw but did not provoke', {
+  id: text('Stable id of the warning'),
+  message: text('What was seen, and why it is a risk'),
+  evidence: list(text('A line that a person can verify'), 'Evidence'),
+});
+
 const check = object(
   'What one check found',
   {
@@ -63,6 +77,7 @@ const check = object(
     faultId: text('The fault that the check is about; left out for the whole run'),
     why: text('For a red check: the known cause that it matches'),
     note: text('Something worth knowing although the check holds'),
+    adjustments: list(adjustment, 'The verdict steps that changed what the check saw, in order'),
     contradiction: oneOf(
       ['sure', 'possible'],
       'A contradiction, which no claim excuses; possible: unless the storage was lost with the fault',
@@ -74,7 +89,17 @@ const check = object(
     ),
     asPlanned: flag('Red because the plan asks for it, or together with such a check'),
   },
-  ['faultId', 'why', 'note', 'contradiction', 'unanswered', 'starved', 'expectedRed', 'asPlanned'],
+  [
+    'faultId',
+    'why',
+    'note',
+    'adjustments',
+    'contradiction',
+    'unanswered',
+    'starved',
+    'expectedRed',
+    'asPlanned',
+  ],
 );
 
 const draw = object('A choice that the seed made', {
@@ -151,7 +176,7 @@ const environment = object('What it ran on', {
   clockErrorMs: orNull(number('Largest possible error between the observer’s clock and ours, ms')),
 });
 
-/** The parts that comparing and merging need. Every version writes them. */
+/** The parts that comparing and merging need. Every version writes them, except `warnings`. */
 const compared = {
   tool: object(
     'The program that wrote the report',
@@ -176,14 +201,19 @@ const compared = {
     'The faults in order, with an entry for each victim; victims of the same fault have the same id',
   ),
   operations,
+  warnings: list(warning, 'Risks; they change the exit code only with --fail-on warning'),
 };
-export const comparedSchema: SchemaNode = object('The parts of a report that are compared', {
-  ...compared,
-  plan: object('What was asked', {
-    faults: object('Faults', { name: text('Fault') }),
-    load: object('Load', { rate: number('Requests a second') }),
-  }),
-});
+export const comparedSchema: SchemaNode = object(
+  'The parts of a report that are compared',
+  {
+    ...compared,
+    plan: object('What was asked', {
+      faults: object('Faults', { name: text('Fault') }),
+      load: object('Load', { rate: number('Requests a second') }),
+    }),
+  },
+  ['warnings'],
+);
 
 /** JSON Schema (2020-12) of report.json. */
 export const reportSchema: SchemaNode = {
@@ -228,6 +258,6 @@ export const reportSchema: SchemaNode = {
         toolMs: number('The rest, which the tool itself needed, ms'),
       }),
     },
-    ['trials', 'beside', 'notApplicable'],
+    ['warnings', 'trials', 'beside', 'notApplicable'],
   ),
 };

@@ -1,0 +1,40 @@
+import { UsageError } from './errors.ts';
+
+/** A risk that the run saw but did not provoke. It never changes the verdict. */
+export interface Warning {
+  /** Stable; `checker/warnings/catalogue.ts` lists them. */
+  readonly id: string;
+  readonly message: string;
+  readonly evidence: readonly string[];
+}
+
+/**
+ * A risk that a check noticed while it judged something else. A warning that follows from the
+ * events alone needs no id here, only its entry in the catalogue.
+ */
+export interface Risk {
+  readonly id:
+    | 'stale-announced-address'
+    | 'stale-sentinel-replicas'
+    | 'sentinel-reset'
+    | 'stale-reads'
+    | 'slow-endpoint-switch'
+    | 'hanging-connection'
+    | 'unrelated-disruption'
+    | 'liveness-probe-failing';
+  readonly message: string;
+}
+
+/** The values of `--fail-on`: the least severe result that fails the command. */
+export const failOnLevels = ['failure', 'warning'] as const;
+
+export type FailOn = (typeof failOnLevels)[number];
+
+/** @throws UsageError naming `label`, the flag or input that had the value */
+export function parseFailOn(label: string, text: string): FailOn {
+  const level = failOnLevels.find((name) => name === text);
+  if (level) return level;
+  throw new UsageError(
+    `${label}: expected ${failOnLevels.join(' or ')}, got ${JSON.stringify(text)}`,
+  );
+}

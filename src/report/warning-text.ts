@@ -1,0 +1,29 @@
+import type { Finding } from '../model/finding.ts';
+import type { Warning } from '../model/warning.ts';
+import { escapedCell } from './markdown.ts';
+
+/** The terminal and the summary show this many evidence lines of a warning; report.json has all. */
+const maxEvidenceLines = 3;
+
+/** The warnings for a terminal, after an empty line. */
+export function warningLines(warnings: readonly Warning[] = []): string[] {
+  const lines = warnings.flatMap(({ id, message, evidence }) => [
+    `  WARN  ${id}: ${message}`,
+    ...evidence.slice(0, maxEvidenceLines).map((line) => `        - ${line}`),
+  ]);
+  return lines.length === 0 ? [] : ['', ...lines];
+}
+
+/** The warnings as a section of a summary; empty without any. */
+export function warningsMarkdown(warnings: readonly Warning[] = []): string {
+  const lines = warnings.flatMap(({ id, message, evidence }) => [
+    `- ⚠️ **${escapedCell(id)}**: ${escapedCell(message)}`,
+    ...evidence.slice(0, maxEvidenceLines).map((line) => `  - ${escapedCell(line)}`),
+  ]);
+  return lines.length === 0 ? '' : ['### Warnings', '', ...lines].join('\n');
+}
+
+/** One line for each verdict step that changed a finding. */
+export function adjustmentLines({ adjustments = [] }: Finding): string[] {
+  return adjustments.map(({ step, from, to }) => `changed by ${step}: ${from} → ${to}`);
+}
