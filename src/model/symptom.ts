@@ -26,8 +26,13 @@ export type StartSymptom =
   | { readonly kind: 'writes-refused'; readonly error: WritesRefusedEvent['error'] }
   | { readonly kind: 'unformed' };
 
-/** What the requests and reads of a key tell. */
-export type CounterSymptom =
+/**
+ * What the requests and reads of a key show. `atUs` is when the affected write was acknowledged, µs
+ * since run start; a cause that depends on timing is not named without it.
+ */
+export type CounterSymptom = KeySymptom & { readonly atUs?: number };
+
+type KeySymptom =
   /** Two owners or two values at once. */
   | { readonly kind: 'split-brain' }
   /**
@@ -39,14 +44,14 @@ export type CounterSymptom =
   | { readonly kind: 'evicted' }
   /** Sampled keys without a TTL are missing, and no client removed them. */
   | { readonly kind: 'sample-missing' }
-  /** The counter grows by more than one for a request all through the load. */
+  /** The counter grows by more than one for a request throughout the load. */
   | { readonly kind: 'counted-repeatedly' }
-  /** Two visitors got the same number. */
+  /** Two requests got the same value. */
   | { readonly kind: 'duplicate-value' }
-  /** A server that never stopped gave a smaller number than before. */
+  /** A server that never stopped returned a lower value than before. */
   | { readonly kind: 'decreased-without-restart' }
   /**
-   * A counter lost its last visits, and went on from there. `uncounted`: the app gave such numbers
+   * A counter lost its last increments and continued from there. `uncounted`: the app returned them
    * while the key had no master.
    */
   | { readonly kind: 'rolled-back'; readonly uncounted?: true }
@@ -79,8 +84,8 @@ export type CounterSymptom =
   /** After the master was back, no write of the app succeeded, although the master took others. */
   | { readonly kind: 'outage-after-return' }
   /**
-   * A share of the visitors is refused for good while others are served. `silence`: they get no
-   * answer; `replica`: one that takes no writes refuses them; left out for any other error.
+   * A share of the requests keeps failing while others succeed. `silence`: they get no
+   * answer; `replica`: a read-only replica rejects them; left out for any other error.
    */
   | { readonly kind: 'persistent-errors'; readonly by?: 'silence' | 'replica' };
 
@@ -93,20 +98,20 @@ export interface ExporterSymptom {
 /** What plain clients of an address met; `stays`: one that stayed connected, else new ones. */
 export interface ClientSymptom {
   /**
-   * `written-astray`: a replaced master acknowledged their writes. `led-astray`: they reach a
+   * `wrote-to-old-master`: a replaced master acknowledged their writes. `routed-to-non-master`: they reach a
    * server that is not the master.
    */
   readonly kind: 'wrote-to-old-master' | 'routed-to-non-master';
   readonly stays: boolean;
 }
 
-/** Servers that the fault did not aim at were ended from outside, as by their liveness probe. */
+/** Servers that the fault did not aim at were stopped from outside, for example by the kubelet. */
 export interface KilledSymptom {
   readonly kind: 'others-killed';
 }
 
 /**
- * What a finding saw, as data. Causes (`why`) are recognised from this and never from its words.
+ * What a finding saw, as data. Causes are matched on this, never on its text.
  */
 export type Symptom =
   | Violation
