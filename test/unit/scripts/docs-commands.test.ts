@@ -55,7 +55,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   'npm run test:known-bad -- --jobs 4': ['test/integration/known-bad.test.ts', 'testKnownBad'],
   'npm run test:known-bad -- --provider kind --jobs 2 --one-cluster': [
     'test/integration/known-bad.test.ts',
-    'startSuite',
+    'testKnownBad',
   ],
   'npm run test:known-bad': ['test/integration/known-bad.test.ts', 'testKnownBad'],
   'npm run soak -- --runs N': ['test/integration/default-run.test.ts', 'run'],
