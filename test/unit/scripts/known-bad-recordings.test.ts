@@ -1,0 +1,57 @@
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { type ControlName, controls, entries } from '../../../scripts/known-bad/entries.ts';
+import {
+  controlMismatch,
+  entryMismatch,
+  failedChecks,
+} from '../../../scripts/known-bad/expectations.ts';
+import { controlRunName, recordingsFolder, replay } from '../../../scripts/known-bad/recordings.ts';
+import type { Report } from '../../../src/model/report.ts';
+
+/**
+ * Today's checker judges the recorded evidence of every known-bad set-up and control.
+ * To record one again: `npm run test:known-bad -- --record --only NAME`.
+ */
+const controlNames = Object.keys(controls) as ControlName[];
+
+/** The report of today's checker, which must have the verdict and the failed checks of the run. */
+function judgedAgain(name: string): Report {
+  const { recorded, judged } = replay(name);
+  expect(judged.reasons.join('\n')).not.toContain('the evidence was changed');
+  expect(judged.verdict, judged.reasons.join('\n')).toBe(recorded.verdict);
+  expect(failedChecks(judged).toSorted()).toEqual(failedChecks(recorded).toSorted());
+  return judged;
+}
+
+const isRecorded = (name: string) => readdirSync(recordingsFolder).includes(`${name}.json.br`);
+
+test.each(
+  entries.filter(({ name }) => isRecorded(name)),
+)('$name fails $failingCheck for its own reason', (entry) => {
+  expect(entryMismatch(entry, judgedAgain(entry.name))).toBeNull();
+});
+
+test.each(
+  controlNames.filter((name) => isRecorded(controlRunName(name))),
+)('the control "%s" passes', (name) => {
+  expect(controlMismatch(name, judgedAgain(controlRunName(name)))).toBeNull();
+});
+
+test('a passed run, another cause and a failed control are mismatches', () => {
+  const entry = entries.find(({ name }) => name === 'no-rewrite');
+  if (!entry) throw new Error('there is no entry no-rewrite');
+  const [bad, healthy] = [replay(entry.name).judged, replay(controlRunName('held')).judged];
+  expect(entryMismatch(entry, healthy)).toContain('ip-rewrite did not fail');
+  expect(entryMismatch(entry, replay('three-octets').judged)).toContain('for another reason');
+  expect(controlMismatch('held', bad)).toContain('verdict fail');
+});
+
+test('every recording belongs to an entry or a control, and together they stay below 6 MB', () => {
+  const names = [...entries.map(({ name }) => name), ...controlNames.map(controlRunName)];
+  const files = readdirSync(recordingsFolder);
+  expect(files.filter((file) => !names.includes(file.replace('.json.br', '')))).toEqual([]);
+  const bytes = files.reduce((sum, file) => sum + statSync(join(recordingsFolder, file)).size, 0);
+  expect(bytes).toBeLessThan(6e6);
+});
