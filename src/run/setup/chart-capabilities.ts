@@ -25,7 +25,7 @@ export async function chartCapabilities(
     : { kubeVersion: null, unknown: 'no --node-image has the version in its tag' };
 }
 
-/** `plan` works without a cluster, and a run reports the same trouble when it connects. */
+/** Tolerates an unreachable cluster: `plan` needs none, and a run reports it when it connects. */
 async function askCluster(provider: Plan['provider'], signal: AbortSignal): Promise<Capabilities> {
   const { allowedContext } = await import('../../provider/kubeconfig/kubeconfig.ts');
   const { connectKube } = await import('../../kube/client/connection.ts');

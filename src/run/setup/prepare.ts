@@ -43,39 +43,45 @@ export async function prepareSetup(
   const shipped = isShipped(setup);
   const existing = where.existing !== undefined;
   const source = await objectsOf(plan, where, search);
-  const { objects: theirs, remarks } = shipped
+  const { objects: userObjects, remarks } = shipped
     ? shippedExposure(source.objects, plan.provider)
     : source;
-  const namespace = plan.provider.namespace ?? namespaceOf(theirs) ?? where.namespace;
-  const app = appUnderLoad(plan, theirs);
-  const operators = operatorsIn(theirs, plan.faults.operator ?? null);
-  const servers = serverWorkloads(theirs, setup.selector, operators, setup);
+  const namespace = plan.provider.namespace ?? namespaceOf(userObjects) ?? where.namespace;
+  const app = appUnderLoad(plan, userObjects);
+  const operators = operatorsIn(userObjects, plan.faults.operator ?? null);
+  const servers = serverWorkloads(userObjects, setup.selector, operators, setup);
   const { redis, sentinels, partIn } = servers;
-  if (redis.length === 0) throw noServers(setup, existing ? namespace : null);
-  withoutUnsupportedHolds(plan, redis); // what cannot be is said before anything is made
-  if (!shipped) requireAccess(theirs, redis, setup);
-  const credentials = await credentialsOf(withMountedCa(setup, theirs, redis), theirs);
-  const besideServers =
-    app.own && !plan.faults.assertOnly // nobody asks for its page
-      ? await ownAppObjects({ ...plan.load, theirs, redis, sentinels, topology: setup.topology })
+  if (redis.length === 0) throw noServersError(setup, existing ? namespace : null);
+  withoutUnsupportedHolds(plan, redis); // rejects an impossible plan before anything is created
+  if (!shipped) requireAccess(userObjects, redis, setup);
+  const credentials = await credentialsOf(withMountedCa(setup, userObjects, redis), userObjects);
+  const appObjects =
+    app.own && !plan.faults.assertOnly // no load is sent
+      ? await ownAppObjects({
+          ...plan.load,
+          theirs: userObjects,
+          redis,
+          sentinels,
+          topology: setup.topology,
+        })
       : app.entry;
   const forwarded = plan.provider.name === 'kubeconfig';
-  const access = newAccess(runId, shipped, theirs);
-  const ours = withLoadBalancerSettings(
-    await harnessObjects(besideServers, credentials, access, { alone: forwarded }),
+  const access = newAccess(runId, shipped, userObjects);
+  const harness = withLoadBalancerSettings(
+    await harnessObjects(appObjects, credentials, access, { alone: forwarded }),
     plan.provider,
   );
   // From here on labels tell the parts apart, because a replaced image no longer shows what it is.
-  const told = theirs.flatMap((object) => {
+  const labelled = userObjects.flatMap((object) => {
     const part = partIn(object);
     return part === null ? object : marked([object], part);
   });
-  const doors = existing && forwarded ? [] : harnessNetworkPolicies(theirs, app.admitted);
+  const policies = existing && forwarded ? [] : harnessNetworkPolicies(userObjects, app.admitted);
   // An existing set-up stays as it is, and its objects may have the same names as ours.
   const { objects, used } = mapImages(
     existing
-      ? [...renamedForExisting(ours, app.entry[0] ?? null, runId), ...doors]
-      : [...told, ...ours, ...doors],
+      ? [...renamedForExisting(harness, app.entry[0] ?? null, runId), ...policies]
+      : [...labelled, ...harness, ...policies],
     setup.images,
   );
   refuseUnsuitableFault(plan, asMapped(redis, objects), operators);
@@ -90,9 +96,9 @@ export async function prepareSetup(
     topology: setup.topology,
     shipped,
     namespace,
-    objects: existing ? [...told, ...applied] : applied,
+    objects: existing ? [...labelled, ...applied] : applied,
     applied,
-    existing: existing ? partsByName(theirs, partIn) : null,
+    existing: existing ? partsByName(userObjects, partIn) : null,
     app: {
       service: app.own ? runName(defaultAppService) : app.service,
       own: app.own,
@@ -112,17 +118,17 @@ export async function prepareSetup(
       ...remarks,
       ...used.map(({ image, to }) => `image ${image} runs as ${to}`),
       ...app.remarks,
-      ...cronJobRemarks(theirs),
+      ...cronJobRemarks(userObjects),
     ],
   };
 }
 
-/** What runs now and then may break what a run of a minute finds healthy. */
-function cronJobRemarks(theirs: readonly KubeObject[]): readonly string[] {
-  return theirs.flatMap(({ kind, metadata: { name }, spec }) => {
+/** A CronJob may break the set-up outside the minute that a run observes. */
+function cronJobRemarks(userObjects: readonly KubeObject[]): readonly string[] {
+  return userObjects.flatMap(({ kind, metadata: { name }, spec }) => {
     if (kind !== 'CronJob') return [];
     const { schedule } = asMap(spec);
-    return `CronJob ${name} (${schedule}): what it does was seen only if it was due during the run`;
+    return `CronJob ${name} (${schedule}): its effects were tested only if it ran during the run`;
   });
 }
 
@@ -140,26 +146,26 @@ interface AppUnderLoad {
 
 function appUnderLoad(
   { load, faults, provider }: Plan,
-  theirs: readonly KubeObject[],
+  userObjects: readonly KubeObject[],
 ): AppUnderLoad {
   const service = load.service ?? defaultAppService;
-  const theirApp = userAppService(theirs, service, load);
-  if (theirApp !== null && (load.through ?? load.waitReplicas ?? load.pods) !== undefined) {
+  const userApp = userAppService(userObjects, service, load);
+  if (userApp !== null && (load.through ?? load.waitReplicas ?? load.pods) !== undefined) {
     throw new UsageError(
-      `--through, --wait-replicas and --load-pods are about our own app, and the load goes to yours (Service ${service}); set it there`,
+      `--through, --wait-replicas and --load-pods apply to the built-in app, but the load goes to yours (Service ${service}); set it there`,
     );
   }
-  const asItIs = { own: theirApp === null, service, entry: [], admitted: null, remarks: [] };
-  if (theirApp === null || faults.assertOnly) return asItIs;
-  const entry = loadEntry(theirApp);
+  const unchanged = { own: userApp === null, service, entry: [], admitted: null, remarks: [] };
+  if (userApp === null || faults.assertOnly) return unchanged;
+  const entry = loadEntry(userApp);
   if (!mayExpose(provider, 'app')) {
-    if (entry === null) return asItIs;
+    if (entry === null) return unchanged;
     const remark = `Service ${service} is not a LoadBalancer, so the load reaches its pods by port-forward: latencies include the API server, and the Service's own routing is not tested; --expose app adds a LoadBalancer`;
-    return { ...asItIs, remarks: [remark] };
+    return { ...unchanged, remarks: [remark] };
   }
   if (entry === null) {
-    const selectsPods = Object.keys(asMap(asMap(theirApp.spec).selector)).length > 0;
-    return { ...asItIs, admitted: selectsPods ? theirApp : null };
+    const selectsPods = Object.keys(asMap(asMap(userApp.spec).selector)).length > 0;
+    return { ...unchanged, admitted: selectsPods ? userApp : null };
   }
   const { name } = entry.metadata;
   const remark = `Service ${service} is not a LoadBalancer, so the load goes through ${name}, which leads to the same pods`;
@@ -167,18 +173,18 @@ function appUnderLoad(
 }
 
 /** `namespace` is where an existing set-up was looked for; null for manifests. */
-function noServers(setup: Plan['setup'], namespace: string | null): UsageError {
+function noServersError(setup: Plan['setup'], namespace: string | null): UsageError {
   const where =
     namespace === null
       ? (setup.manifests?.replaceAll('\n', ', ') ?? setup.chart ?? setup.topology)
       : `namespace ${namespace}`;
   const wanted = setup.selector === null ? '' : ` whose pods match ${setup.selector}`;
-  const otherwise =
+  const hint =
     namespace === null
       ? '; if an operator creates the pods, a plan file can install it first (setup.steps)'
       : '';
   return new UsageError(
-    `${where}: no workload${wanted} runs a Redis server (a container with port 6379, an image named redis or valkey, or a command or script that starts one)${otherwise}`,
+    `${where}: no workload${wanted} runs a Redis server (a container with port 6379, an image named redis or valkey, or a command or script that starts one)${hint}`,
   );
 }
 
@@ -196,11 +202,11 @@ function asMapped(
 }
 
 function partsByName(
-  theirs: readonly KubeObject[],
+  userObjects: readonly KubeObject[],
   partIn: (object: KubeObject) => PodEvent['part'] | null,
 ): ReadonlyMap<string, PodEvent['part']> {
   return new Map(
-    theirs.flatMap((object) => {
+    userObjects.flatMap((object) => {
       const part = partIn(object);
       return part === null ? [] : [[object.metadata.name, part] as const];
     }),

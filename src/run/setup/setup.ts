@@ -5,7 +5,7 @@ import type { ServerChoice } from './servers/part.ts';
 
 /** What is deployed, and how its parts are told apart. Prepared before anything is touched. */
 export interface Setup {
-  /** Null until the servers' answers tell. */
+  /** Null until it is detected from the servers' replies. */
   readonly topology: TopologyName | null;
   /** True for the shipped manifests, where we choose the keys and names. */
   readonly shipped: boolean;
@@ -27,7 +27,7 @@ export interface Setup {
   readonly before?: readonly KubeObject[];
   /** The Service that the load goes to, and whether the app behind it is ours. */
   readonly app: { readonly service: string; readonly own: boolean; readonly pattern: RegExp };
-  /** What our observer and our hit-counter demand of each request; never sent to a user's app. */
+  /** Required on every request to the observer and the built-in app; never sent to a user's app. */
   readonly token: string;
   readonly observerService: string;
   /**

@@ -10,7 +10,7 @@ import { passwordOf } from './harness/password.ts';
 /** Where the objects go if neither the plan nor the manifests name a namespace. */
 export interface Where {
   readonly namespace: string;
-  /** `allow` when the whole cluster is ours, `refuse` when it is somebody's. */
+  /** `allow` when the run owns the whole cluster, `refuse` on the user's cluster. */
   readonly clusterScoped: 'allow' | 'refuse';
   /** The objects that already run there, if the plan is about an existing set-up. */
   readonly existing?: readonly KubeObject[];

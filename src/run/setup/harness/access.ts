@@ -3,7 +3,7 @@ import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { withSecret } from './secret.ts';
 
-/** What limits who may use our observer and our hit-counter, and for what. */
+/** Access control for the observer and the built-in app. */
 export interface Access {
   readonly token: string;
   readonly runId: string;
@@ -13,8 +13,12 @@ export interface Access {
   readonly services: readonly string[];
 }
 
-export function newAccess(runId: string, shipped: boolean, theirs: readonly KubeObject[]): Access {
-  const services = theirs
+export function newAccess(
+  runId: string,
+  shipped: boolean,
+  userObjects: readonly KubeObject[],
+): Access {
+  const services = userObjects
     .filter(({ kind, spec }) => kind === 'Service' && asMap(spec).type !== 'ExternalName')
     .map(({ metadata }) => metadata.name);
   // Not derived from the seed or the run's id, because those are printed.

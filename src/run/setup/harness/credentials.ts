@@ -17,24 +17,24 @@ export interface Credentials extends Passwords {
  */
 export async function credentialsOf(
   setup: SetupPlan,
-  theirs: readonly KubeObject[],
+  userObjects: readonly KubeObject[],
 ): Promise<Credentials> {
   const shipped = isShipped(setup);
   const topology = setup.topology ?? 'cluster';
   const auth = setup.auth ?? (shipped ? shippedSecret(topology) : null);
-  const password = passwordOf(auth, theirs, process.env);
+  const password = passwordOf(auth, userObjects, process.env);
   if (shipped && (setup.tls ?? null) !== null) {
     throw new UsageError(
-      '--tls is for manifests of your own; the shipped cluster that speaks TLS, with certificates made for the run, is --topology cluster-tls',
+      '--tls is for manifests of your own; for the shipped cluster with TLS and generated certificates, use --topology cluster-tls',
     );
   }
-  const tls = await tlsFilesOf(shipped ? shippedTls(topology) : setup, theirs);
-  const ofSentinels = setup.sentinelAuth ?? null;
-  if (shipped && ofSentinels !== null) {
+  const tls = await tlsFilesOf(shipped ? shippedTls(topology) : setup, userObjects);
+  const sentinelAuth = setup.sentinelAuth ?? null;
+  if (shipped && sentinelAuth !== null) {
     throw new UsageError(
       '--sentinel-auth is for manifests of your own; the shipped Sentinels have the password of their servers (--auth)',
     );
   }
-  const sentinelPassword = passwordOf(ofSentinels, theirs, process.env, '--sentinel-auth');
+  const sentinelPassword = passwordOf(sentinelAuth, userObjects, process.env, '--sentinel-auth');
   return { user: setup.authUser ?? null, password, sentinelPassword, tls };
 }

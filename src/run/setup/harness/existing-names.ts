@@ -3,9 +3,8 @@ import { asMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 
 /**
- * Makes our objects fit into somebody's namespace. They are named after the run, so that they
- * replace nothing, and have labels of their own, so that no Service of ours selects the user's pods
- * or the other way round.
+ * Prepares our objects for the user's namespace. Names and labels get the run id, so that they
+ * replace nothing and no Service selects the other side's pods.
  */
 function withRunNames(objects: readonly KubeObject[], runId: string): KubeObject[] {
   const names = new Set(
@@ -39,14 +38,14 @@ export function standalonePod(object: KubeObject): readonly KubeObject[] {
   if (path === null || path.length === 0) return [object];
   const { metadata, spec } = asMap(valueAt(object, path));
   const { name } = object.metadata;
-  // An observer that ends takes our keys along, and one that started anew would call them lost.
+  // An exiting observer deletes our keys, so a restarted one would report them as lost.
   const once = { ...asMap(spec), restartPolicy: 'Never' };
   return [{ apiVersion: 'v1', kind: 'Pod', metadata: { ...asMap(metadata), name }, spec: once }];
 }
 
 /**
- * Renames our objects and keeps the way to the user's app: that Service is named after theirs and
- * must go on selecting their pods.
+ * Renames our objects, except the Service for the user's app, whose selector must keep matching
+ * their pods.
  */
 export function renamedForExisting(
   ours: readonly KubeObject[],

@@ -10,11 +10,11 @@ import { portsToTry } from '../../load/service-ports.ts';
  * @throws UsageError when the plan names a Service or port that is not in the manifests
  */
 export function userAppService(
-  theirs: readonly KubeObject[],
+  userObjects: readonly KubeObject[],
   name: string,
   load: Plan['load'],
 ): KubeObject | null {
-  const services = theirs.filter(({ kind }) => kind === 'Service');
+  const services = userObjects.filter(({ kind }) => kind === 'Service');
   const service = services.find(({ metadata }) => metadata.name === name);
   if (!service) {
     if (load.service === null) return null;
@@ -28,12 +28,12 @@ export function userAppService(
 }
 
 /** Names of Services are DNS labels. */
-const longestName = 63;
-const ending = '-rkc-load';
+const maxNameLength = 63;
+const suffix = '-rkc-load';
 
 /**
- * The load comes from outside through a LoadBalancer. An app that people reach in another way (an
- * Ingress, a gateway, a node port) gets such a Service of ours, which leads to the same pods.
+ * The load enters through a LoadBalancer. For an app that is exposed in another way (an Ingress, a
+ * gateway, a node port), this builds one that selects the same pods.
  * @returns null when the app's Service is a LoadBalancer itself
  * @throws UsageError for a Service that leads to no pods or has no ports
  */
@@ -46,17 +46,17 @@ export function loadEntry(service: KubeObject): KubeObject | null {
       `Service ${name} selects no pods, so it does not lead to the app; name the Service that does: --service NAME`,
     );
   }
-  // A headless Service may do without.
+  // A headless Service may omit its ports.
   if (!Array.isArray(ports) || ports.length === 0) {
     throw new UsageError(
-      `Service ${name} lists no ports, so nothing tells where the page is: add its port, or name another Service: --service NAME`,
+      `Service ${name} lists no ports, so the app's port is unknown: add its port, or name another Service: --service NAME`,
     );
   }
   return {
     apiVersion: 'v1',
     kind: 'Service',
     metadata: {
-      name: `${name.slice(0, longestName - ending.length)}${ending}`,
+      name: `${name.slice(0, maxNameLength - suffix.length)}${suffix}`,
       ...(labels === undefined ? {} : { labels }),
     },
     spec: {

@@ -9,18 +9,17 @@ const ourPods = {
 };
 
 /**
- * A user's NetworkPolicy admits their own clients, but not our observer, nor our app, which stands
- * for such a client. Policies only add up, so ours admit these two to the same pods and change
- * nothing for anybody else.
+ * A user's NetworkPolicy admits their clients, but not the observer or the built-in app. Policies
+ * are additive, so these admit the two to the same pods and change nothing for other traffic.
  * @param app the LoadBalancer of the user's app, when the load has to be admitted to its pods too
  */
 export function harnessNetworkPolicies(
-  theirs: readonly KubeObject[],
+  userObjects: readonly KubeObject[],
   app: KubeObject | null = null,
 ): KubeObject[] {
-  const policies = theirs.filter((object) => object.kind === kind);
+  const policies = userObjects.filter((object) => object.kind === kind);
   if (policies.length === 0) return [];
-  const doors = policies.flatMap(({ metadata, spec }, index): KubeObject[] => {
+  const ingressPolicies = policies.flatMap(({ metadata, spec }, index): KubeObject[] => {
     const { podSelector = {}, policyTypes = ['Ingress'] } = asMap(spec);
     if (!(policyTypes as readonly string[]).includes('Ingress')) return [];
     const ingress = [{ from: [{ podSelector: ourPods }] }];
@@ -28,7 +27,7 @@ export function harnessNetworkPolicies(
       {
         apiVersion,
         kind,
-        metadata: { ...withoutName(metadata), name: `rkc-door-${index}` },
+        metadata: { ...namespaceOnly(metadata), name: `rkc-door-${index}` },
         spec: { podSelector, policyTypes: ['Ingress'], ingress },
       },
       ...(app === null
@@ -37,7 +36,7 @@ export function harnessNetworkPolicies(
             {
               apiVersion,
               kind,
-              metadata: { ...withoutName(metadata), name: `rkc-load-${index}` },
+              metadata: { ...namespaceOnly(metadata), name: `rkc-load-${index}` },
               spec: admittingLoad(podSelector, app),
             },
           ]),
@@ -49,7 +48,7 @@ export function harnessNetworkPolicies(
     metadata: { name: 'rkc-own' },
     spec: { podSelector: ourPods, policyTypes: ['Ingress', 'Egress'], ingress: [{}], egress: [{}] },
   };
-  return [...doors, own];
+  return [...ingressPolicies, own];
 }
 
 /**
@@ -78,7 +77,7 @@ function admittingLoad(isolated: unknown, app: KubeObject) {
 }
 
 /** The policy's own namespace, where it names one. */
-function withoutName({
+function namespaceOnly({
   namespace,
 }: KubeObject['metadata']): Pick<KubeObject['metadata'], 'namespace'> {
   return namespace === undefined ? {} : { namespace };

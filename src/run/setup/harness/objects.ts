@@ -19,8 +19,8 @@ export async function harnessObjects(
   access: Access,
   { alone }: { readonly alone: boolean },
 ): Promise<KubeObject[]> {
-  const watching = withoutDuplicates(await observerManifests(), app);
-  const observer = alone ? watching.flatMap(standalonePod).map(withoutNodeAffinity) : watching;
+  const manifests = withoutDuplicates(await observerManifests(), app);
+  const observer = alone ? manifests.flatMap(standalonePod).map(withoutNodeAffinity) : manifests;
   const ours = withAccess([...marked(app, 'app'), ...marked(observer, 'observer')], access);
   return withTls(withPassword(ours, credentials), credentials.tls).map(withoutSidecars);
 }

@@ -12,7 +12,7 @@ import {
 } from '../servers/redis-service.ts';
 
 /** What our hit-counter should connect to, from the manifests. */
-interface Theirs extends Pick<LoadPlan, 'through' | 'waitReplicas' | 'pods'> {
+interface OwnAppInput extends Pick<LoadPlan, 'through' | 'waitReplicas' | 'pods'> {
   readonly theirs: readonly KubeObject[];
   /** The workloads of the data servers. */
   readonly redis: readonly KubeObject[];
@@ -22,16 +22,15 @@ interface Theirs extends Pick<LoadPlan, 'through' | 'waitReplicas' | 'pods'> {
 }
 
 /**
- * Our hit-counter, connected to the user's Redis as an app would be: through the Service that the plan
- * names, through the proxy where the topology has one,
- * through the Sentinels where there are some, or else through a Service that
- * selects the servers' pods.
+ * The built-in hit-counter, connected to the user's Redis as an app would be: through the Service
+ * that the plan names, else the topology's proxy, else the Sentinels, else a Service that selects
+ * the servers' pods.
  * @throws UsageError when there is no such Service
  */
-export async function ownAppObjects(given: Theirs): Promise<KubeObject[]> {
-  const { waitReplicas, pods } = given;
+export async function ownAppObjects(input: OwnAppInput): Promise<KubeObject[]> {
+  const { waitReplicas, pods } = input;
   const variables = {
-    ...connection(given),
+    ...connectionSettings(input),
     ...(waitReplicas && { WAIT_REPLICAS: String(waitReplicas) }),
   };
   return (await hitCounterManifests()).map((object) => {
@@ -53,12 +52,12 @@ interface Container {
   readonly env?: readonly { readonly name: string }[];
 }
 
-function connection(given: Theirs): Readonly<Record<string, string>> {
-  const { theirs, redis, sentinels, topology } = given;
-  if (given.through !== undefined) return direct(given, namedService(given, given.through));
+function connectionSettings(input: OwnAppInput): Readonly<Record<string, string>> {
+  const { theirs, redis, sentinels, topology } = input;
+  if (input.through !== undefined) return seedSettings(input, namedService(input, input.through));
   if (topology === 'sentinel-proxy') {
     const proxy = proxyService(theirs, [...redis, ...sentinels]);
-    if (proxy !== null) return single(proxy);
+    if (proxy !== null) return standaloneSettings(proxy);
     throw new UsageError(
       `topology ${topology}: no Service with port 6379 leads to a workload other than the servers, so there is no proxy for the hit-counter to use; add one, or leave --topology out`,
     );
@@ -81,35 +80,36 @@ function connection(given: Theirs): Readonly<Record<string, string>> {
       'no Service selects the Redis pods, so the hit-counter could not find them; add one (or an app of your own behind a Service named hit-counter-lb)',
     );
   }
-  return direct(given, host);
+  return seedSettings(input, host);
 }
 
-function namedService({ theirs, redis, sentinels }: Theirs, name: string): ServicePort {
+function namedService({ theirs, redis, sentinels }: OwnAppInput, name: string): ServicePort {
   const services = theirs.filter(({ kind }) => kind === 'Service');
   const others = theirs.filter(({ kind }) => kind !== 'Service');
-  const leading = services.flatMap((service) => {
+  const candidates = services.flatMap((service) => {
     const port =
       dataPort(service, redis, theirs) ??
       proxyService([service, ...others], [...redis, ...sentinels])?.port;
     return port === undefined ? [] : [{ name: service.metadata.name, port }];
   });
-  const found = leading.find((service) => service.name === name);
+  const found = candidates.find((service) => service.name === name);
   if (found) return found;
   throw new UsageError(
-    `--through ${name}: expected a Service that leads to the servers or to a proxy; there are: ${leading.map((service) => service.name).join(', ') || 'none'}`,
+    `--through ${name}: expected a Service that leads to the servers or to a proxy; there are: ${candidates.map((service) => service.name).join(', ') || 'none'}`,
   );
 }
 
 /** The settings of a client that starts from one address, and follows a cluster's redirects. */
-function direct(
-  { sentinels, topology }: Theirs,
+function seedSettings(
+  { sentinels, topology }: OwnAppInput,
   host: ServicePort,
 ): Readonly<Record<string, string>> {
-  if (sentinels.length > 0 || topology?.startsWith('cluster') === false) return single(host);
-  return { ...single(host), REDIS_MODE: topology === null ? 'auto' : 'cluster' };
+  if (sentinels.length > 0 || topology?.startsWith('cluster') === false)
+    return standaloneSettings(host);
+  return { ...standaloneSettings(host), REDIS_MODE: topology === null ? 'auto' : 'cluster' };
 }
 
 /** The settings of a plain client with one address. */
-function single({ name, port }: ServicePort): Readonly<Record<string, string>> {
+function standaloneSettings({ name, port }: ServicePort): Readonly<Record<string, string>> {
   return { REDIS_MODE: 'single', REDIS_HOST: name, REDIS_PORT: String(port) };
 }

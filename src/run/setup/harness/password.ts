@@ -1,7 +1,7 @@
 import { UsageError } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { SetupPlan } from '../../../model/plan.ts';
-import { heldSecret, withSecret } from './secret.ts';
+import { secretValueOf, withSecret } from './secret.ts';
 
 /** Our own Secret that gives the app and the observer the servers' password. */
 const secretName = 'rkc-redis-auth';
@@ -26,7 +26,7 @@ export function passwordOf(
       `${flag} env:${auth.variable}: the environment variable is empty or not set`,
     );
   }
-  return heldSecret(objects, auth, flag);
+  return secretValueOf(objects, auth, flag);
 }
 
 /** The user and password for the servers, and the Sentinels' password where it differs. */

@@ -7,7 +7,7 @@ import type { KubeObject } from '../../../model/kube-object.ts';
  * The value under a key of one of the manifests' Secrets, as text.
  * @throws UsageError naming the flag that asks for it, when it is not there
  */
-export function heldSecret(
+export function secretValueOf(
   objects: readonly KubeObject[],
   { name, key }: { readonly name: string; readonly key: string },
   flag: string,

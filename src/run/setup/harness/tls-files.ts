@@ -3,7 +3,7 @@ import type { KubeObject } from '../../../model/kube-object.ts';
 import type { SetupPlan } from '../../../model/plan.ts';
 import { readTextOrNull } from '../../../platform/files.ts';
 import { type KeyPair, tlsIdentity } from '../../../redis/tls.ts';
-import { heldSecret, withSecret } from './secret.ts';
+import { secretValueOf, withSecret } from './secret.ts';
 
 /** Our own Secret that gives the app and the observer the CA and a client certificate. */
 const secretName = 'rkc-redis-tls';
@@ -27,14 +27,14 @@ export async function tlsFilesOf(
   if (tls === null) return null;
   if (tls.kind === 'auto') {
     throw new UsageError(
-      '--tls: found no ca.crt in a Secret of the manifests that the servers mount (on a running set-up only Secrets that you name are read); say where the CA is: --tls secret:NAME/KEY or --tls file:PATH',
+      '--tls: found no ca.crt in a Secret of the manifests that the servers mount (on a running set-up only Secrets that you name are read); pass the CA certificate with --tls secret:NAME/KEY or --tls file:PATH',
     );
   }
   const ca =
-    tls.kind === 'secret' ? heldSecret(objects, tls, '--tls') : await read(tls.path, '--tls');
+    tls.kind === 'secret' ? secretValueOf(objects, tls, '--tls') : await read(tls.path, '--tls');
   const part = async (which: 'certificate' | 'key', source: NonNullable<typeof tlsClient>) =>
     source.kind === 'secret'
-      ? heldSecret(objects, { name: source.name, key: source[which] }, '--tls-client')
+      ? secretValueOf(objects, { name: source.name, key: source[which] }, '--tls-client')
       : read(source[which], '--tls-client');
   const client =
     tlsClient === null

@@ -2,7 +2,7 @@ import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { asList, asMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 
-/** Sources of volumes that are made anew with each pod (core/v1 VolumeSource). */
+/** Volume sources that are recreated with each pod (core/v1 VolumeSource). */
 const perPod = ['emptyDir', 'ephemeral', 'configMap', 'secret', 'downwardAPI', 'projected'];
 
 /**

@@ -7,14 +7,14 @@ import { runsServer } from './server-container.ts';
 
 /** The workloads with a data server that are not among `servers`. */
 export function neighboursOf(
-  theirs: readonly KubeObject[],
+  objects: readonly KubeObject[],
   servers: readonly KubeObject[],
 ): KubeObject[] {
-  return theirs.filter(
+  return objects.filter(
     (object) =>
       podTemplatePath(object) !== null &&
       !servers.includes(object) &&
-      (runsServer(podOf(object)) || scriptedServers(theirs, object).size > 0),
+      (runsServer(podOf(object)) || scriptedServers(objects, object).size > 0),
   );
 }
 
@@ -23,17 +23,17 @@ export function neighboursOf(
  * other data servers, and with none of `servers`.
  */
 export function servesNeighbours(
-  theirs: readonly KubeObject[],
+  objects: readonly KubeObject[],
   workload: KubeObject,
   servers: readonly KubeObject[],
 ): boolean {
-  const text = textOf(theirs, workload);
+  const text = textOf(objects, workload);
   const isNamed = (server: KubeObject) => {
-    const hosts = [server, ...theirs.filter((service) => maySelect(theirs, service, server))];
+    const hosts = [server, ...objects.filter((service) => maySelect(objects, service, server))];
     return mentions(
       text,
       hosts.map(({ metadata }) => metadata.name),
     );
   };
-  return neighboursOf(theirs, [...servers, workload]).some(isNamed) && !servers.some(isNamed);
+  return neighboursOf(objects, [...servers, workload]).some(isNamed) && !servers.some(isNamed);
 }

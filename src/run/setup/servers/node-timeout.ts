@@ -14,10 +14,10 @@ export function nodeTimeoutElsewhere(
   configFile: string | null,
 ): number | null {
   const commands = workloadsOf(setup).flatMap(commandsOf).join('\n');
-  const said = nodeTimeoutOfCommand(commands);
-  if (said !== null) return said;
-  const read = configFile === null ? null : nodeTimeoutOfFile(configFile);
-  if (read !== null) return read;
+  const fromArguments = nodeTimeoutOfCommand(commands);
+  if (fromArguments !== null) return fromArguments;
+  const fromFile = configFile === null ? null : nodeTimeoutOfFile(configFile);
+  if (fromFile !== null) return fromFile;
   const texts = setup.objects
     .filter(({ kind }) => kind === 'ConfigMap')
     .flatMap(({ data }) => Object.values((data ?? {}) as Readonly<Record<string, string>>));

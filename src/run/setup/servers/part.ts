@@ -25,15 +25,14 @@ export type ServerChoice = LabelSelector | 'named' | null;
 const parts: readonly PodEvent['part'][] = ['app', 'observer', 'redis', 'sentinel', 'other'];
 
 /**
- * The part that a pod belongs to: by our label, or else (when an operator made it) by the plan's
- * selector or its own looks. The pods of a Job end by themselves, so they are never servers,
- * whatever their image.
+ * The part that a pod belongs to: by our label, or else (when an operator created it) by the plan's
+ * selector or its containers. A Job's pods are never servers, whatever their image.
  */
 export function partOf(pod: KubeObject, selector: ServerChoice): PodEvent['part'] {
   const labels = pod.metadata?.labels ?? {};
   const ours = labels[partLabel];
-  const told = parts.find((part) => part === ours);
-  if (told !== undefined) return told;
+  const labelled = parts.find((part) => part === ours);
+  if (labelled !== undefined) return labelled;
   const ofJob = pod.metadata?.ownerReferences?.some(({ kind }) => kind === 'Job') ?? false;
   if (ofJob) return 'other';
   const isRedis =

@@ -9,17 +9,17 @@ import { redisPort } from './server-container.ts';
  * the servers.
  */
 export function proxyService(
-  theirs: readonly KubeObject[],
+  objects: readonly KubeObject[],
   servers: readonly KubeObject[],
 ): ServicePort | null {
-  const neighbours = neighboursOf(theirs, servers);
-  const others = theirs.filter(
+  const neighbours = neighboursOf(objects, servers);
+  const others = objects.filter(
     (object) =>
       podTemplatePath(object) !== null &&
       ![...servers, ...neighbours].includes(object) &&
-      !servesNeighbours(theirs, object, servers),
+      !servesNeighbours(objects, object, servers),
   );
-  const onPort = theirs.filter((object) => portsOf(object).some(({ port }) => port === redisPort));
+  const onPort = objects.filter((object) => portsOf(object).some(({ port }) => port === redisPort));
   const found = serviceOf(onPort, others, { usual: redisPort, server: proxyPort });
   return found?.leads && found.port === redisPort ? { name: found.name, port: found.port } : null;
 }

@@ -16,15 +16,15 @@ import { redisPort, sentinelPort } from './server-container.ts';
  * the cluster bus or for the replicas.
  */
 export function redisService(
-  theirs: readonly KubeObject[],
+  objects: readonly KubeObject[],
   redis: readonly KubeObject[],
 ): ServicePort | null {
-  const masters = theirs.filter(({ metadata }) => isCalledMasters(metadata.name));
-  const wanted = dataServers(theirs);
+  const masters = objects.filter(({ metadata }) => isCalledMasters(metadata.name));
+  const wanted = dataServers(objects);
   const own = serviceOf(masters, redis, wanted);
   const found = own?.leads
     ? own
-    : (byRole(masters, redis, theirs) ?? serviceOf(theirs, redis, wanted));
+    : (byRole(masters, redis, objects) ?? serviceOf(objects, redis, wanted));
   return found && { name: found.name, port: found.port };
 }
 
@@ -32,30 +32,27 @@ export function redisService(
 function byRole(
   candidates: readonly KubeObject[],
   redis: readonly KubeObject[],
-  theirs: readonly KubeObject[],
+  objects: readonly KubeObject[],
 ): ServicePort | null {
-  const workloads = theirs.filter((object) => podTemplatePath(object) !== null);
+  const workloads = objects.filter((object) => podTemplatePath(object) !== null);
   for (const service of candidates) {
     if (service.kind !== 'Service' || workloads.some((one) => selects(service, one))) continue;
-    const port = dataPort(service, redis, theirs);
+    const port = dataPort(service, redis, objects);
     if (port !== null) return { name: service.metadata.name, port };
   }
   return null;
 }
 
-/** The same for the Sentinels. Without such a Service nobody can ask them. */
+/** The Service that leads to the Sentinels; null when they have none. */
 export function sentinelService(
-  theirs: readonly KubeObject[],
+  objects: readonly KubeObject[],
   sentinels: readonly KubeObject[],
 ): ServicePort | null {
-  const found = serviceOf(theirs, sentinels, sentinelsOf(theirs));
+  const found = serviceOf(objects, sentinels, sentinelsOf(objects));
   return found?.leads ? { name: found.name, port: found.port } : null;
 }
 
-/**
- * The workloads that create the servers' pods, and pods that somebody else created, as the set-up
- * was prepared.
- */
+/** The servers' workloads in a prepared set-up, and server pods that an operator created. */
 export function serversIn(objects: readonly KubeObject[]): readonly KubeObject[] {
   return objects.filter((object) => markedPart(object) === 'redis');
 }
@@ -75,30 +72,33 @@ export function markedPart(object: KubeObject): string | null {
 export function leadsToServers(
   service: KubeObject,
   redis: readonly KubeObject[],
-  theirs: readonly KubeObject[],
+  objects: readonly KubeObject[],
 ): boolean {
-  return serviceOf([service], redis, dataServers(theirs))?.leads ?? false;
+  return serviceOf([service], redis, dataServers(objects))?.leads ?? false;
 }
 
 /**
  * The port at which a Service leads to a server's data port; null when it does not. Its selector
- * may ask for more labels than the pod template has, because somebody may add the server's role
- * while it runs.
+ * may have more labels than the pod template, because a role label may be added at run time.
  */
 export function dataPort(
   service: KubeObject,
   redis: readonly KubeObject[],
-  theirs: readonly KubeObject[],
+  objects: readonly KubeObject[],
 ): number | null {
   const ports = redis.flatMap((workload) => {
-    const found = serviceOf([byTemplate(service, workload)], [workload], dataServers(theirs));
+    const found = serviceOf(
+      [withTemplateSelector(service, workload)],
+      [workload],
+      dataServers(objects),
+    );
     return found?.leads ? [found.port] : [];
   });
   return ports[0] ?? null;
 }
 
 /** The Service without those labels in its selector that the workload's pods may only get later. */
-function byTemplate(service: KubeObject, workload: KubeObject): KubeObject {
+function withTemplateSelector(service: KubeObject, workload: KubeObject): KubeObject {
   const given = podOf(workload).metadata?.labels ?? {};
   const asked = Object.entries((service.spec as ServiceSpec).selector ?? {});
   const selector = Object.fromEntries(asked.filter(([label]) => label in given));
@@ -107,21 +107,21 @@ function byTemplate(service: KubeObject, workload: KubeObject): KubeObject {
 
 /** Like `selects`, also for a Service that asks for a role or for a single pod's name. */
 export function maySelect(
-  theirs: readonly KubeObject[],
+  objects: readonly KubeObject[],
   service: KubeObject,
   workload: KubeObject,
 ): boolean {
   if (service.kind !== 'Service') return false;
-  const isPlain = theirs.some((one) => podTemplatePath(one) !== null && selects(service, one));
-  return selects(isPlain ? service : byTemplate(service, workload), workload);
+  const isPlain = objects.some((one) => podTemplatePath(one) !== null && selects(service, one));
+  return selects(isPlain ? service : withTemplateSelector(service, workload), workload);
 }
 
-function dataServers(theirs: readonly KubeObject[]): Wanted {
-  return { usual: redisPort, server: (workload) => declaredServer(theirs, workload, true) };
+function dataServers(objects: readonly KubeObject[]): ServerKind {
+  return { usual: redisPort, server: (workload) => declaredServer(objects, workload, true) };
 }
 
-function sentinelsOf(theirs: readonly KubeObject[]): Wanted {
-  return { usual: sentinelPort, server: (workload) => declaredSentinel(theirs, workload) };
+function sentinelsOf(objects: readonly KubeObject[]): ServerKind {
+  return { usual: sentinelPort, server: (workload) => declaredSentinel(objects, workload) };
 }
 
 export interface ServicePort {
@@ -131,18 +131,18 @@ export interface ServicePort {
 
 type Server = Pick<DeclaredServer, 'port' | 'isMade'>;
 
-interface Wanted {
+interface ServerKind {
   readonly usual: number;
   readonly server: (workload: KubeObject) => Server | null;
 }
 
 /** The Service that best leads to the wanted server in these workloads; `leads`: it surely does. */
 export function serviceOf(
-  theirs: readonly KubeObject[],
+  objects: readonly KubeObject[],
   redis: readonly KubeObject[],
-  wanted: Wanted,
+  wanted: ServerKind,
 ): (ServicePort & { readonly leads: boolean }) | null {
-  const found = theirs.flatMap((object) => {
+  const found = objects.flatMap((object) => {
     const selected = redis.filter((workload) => selects(object, workload));
     return portsOf(object)
       .toSorted((a, b) => Number(b.port === wanted.usual) - Number(a.port === wanted.usual))
@@ -152,26 +152,28 @@ export function serviceOf(
         return selected.length > 0 ? [{ name, port: entry.port, leads }] : [];
       });
   });
-  return found.find(({ leads }) => leads) ?? straight(theirs, redis, wanted) ?? found[0] ?? null;
+  return (
+    found.find(({ leads }) => leads) ?? headlessService(objects, redis, wanted) ?? found[0] ?? null
+  );
 }
 
 /**
  * Clients use a headless Service as a name for the pods and connect to the servers' own port,
  * whether the Service lists it or not.
  */
-function straight(
-  theirs: readonly KubeObject[],
+function headlessService(
+  objects: readonly KubeObject[],
   redis: readonly KubeObject[],
-  wanted: Wanted,
+  wanted: ServerKind,
 ): (ServicePort & { readonly leads: boolean }) | null {
-  for (const object of theirs) {
+  for (const object of objects) {
     if (!isHeadless(object)) continue;
     const server = redis
       .filter((workload) => selects(object, workload))
       .map((workload) => wanted.server(workload))
       .find((one) => one !== null);
     if (server) {
-      const port = straightPort(object, server);
+      const port = headlessPort(object, server);
       return { name: object.metadata.name, port, leads: true };
     }
   }
@@ -181,7 +183,7 @@ function straight(
 /**
  * The server's own port. If a script computes that port, the Service may still list the result.
  */
-function straightPort(service: KubeObject, { port, isMade }: Server): number {
+function headlessPort(service: KubeObject, { port, isMade }: Server): number {
   const listed = portsOf(service).map((entry) => entry.port);
   return isMade && !listed.includes(port) ? (listed[0] ?? port) : port;
 }
@@ -222,7 +224,7 @@ function leadsToServer(
   service: KubeObject,
   { port, targetPort = port }: ServiceEntry,
   workload: KubeObject,
-  wanted: Wanted,
+  wanted: ServerKind,
 ): boolean {
   const pod = podOf(workload);
   const server = wanted.server(workload);

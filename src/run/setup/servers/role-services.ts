@@ -11,7 +11,7 @@ const podNameLabel = 'statefulset.kubernetes.io/pod-name';
  * Labels that Kubernetes itself adds to a workload's pods. They say which pod it is and not what it
  * does.
  */
-const ofKubernetes: ReadonlySet<string> = new Set([
+const builtInLabels: ReadonlySet<string> = new Set([
   podNameLabel,
   'apps.kubernetes.io/pod-index',
   'controller-revision-hash',
@@ -48,9 +48,13 @@ export function roleServices(
         };
         const wanted = Object.entries(selector);
         const byRole = templates.some(({ labels }) => {
-          const given = wanted.filter(([key, value]) => labels[key] === value);
-          const put = wanted.filter(([key]) => !(key in labels) && !ofKubernetes.has(key));
-          return put.length > 0 && given.length > 0 && given.length + put.length === wanted.length;
+          const fromTemplate = wanted.filter(([key, value]) => labels[key] === value);
+          const addedLater = wanted.filter(([key]) => !(key in labels) && !builtInLabels.has(key));
+          return (
+            addedLater.length > 0 &&
+            fromTemplate.length > 0 &&
+            fromTemplate.length + addedLater.length === wanted.length
+          );
         });
         // A headless Service gives the pods of a StatefulSet their names, whatever it is called.
         if (byRole || clusterIP === 'None' || !isCalledMasters(metadata.name)) return byRole;
@@ -91,7 +95,7 @@ export function servicesByRuntimeLabel(
     if (kind !== 'Service') return false;
     const wanted = Object.entries(asMap(asMap(spec).selector));
     // With such a label the Service is bound to one pod or revision, whatever its role.
-    if (wanted.some(([key]) => ofKubernetes.has(key))) return false;
+    if (wanted.some(([key]) => builtInLabels.has(key))) return false;
     return pods
       .filter(({ labels }) => wanted.every(([key, value]) => labels[key] === value))
       .some((pod) => wanted.some(([key]) => isRoleLabel(key, pod, pods, objects)));

@@ -51,14 +51,14 @@ export function requireAccess(
     if (tlsOnly && ca === null) {
       throw refusal(
         tlsOnly,
-        `the Redis servers only accept TLS (port 0, tls-port ${tlsOnly.value}); say where the CA of their certificates is: ${tlsFlag(objects, server)}`,
+        `the Redis servers only accept TLS (port 0, tls-port ${tlsOnly.value}); pass their CA certificate with ${tlsFlag(objects, server)}`,
       );
     }
-    const asks = last('tls-auth-clients')?.value ?? 'yes';
-    if (tlsOnly && asks === 'yes' && tlsClient === null) {
+    const clientAuth = last('tls-auth-clients')?.value ?? 'yes';
+    if (tlsOnly && clientAuth === 'yes' && tlsClient === null) {
       throw refusal(
         last('tls-auth-clients') ?? tlsOnly,
-        'the Redis servers ask for a client certificate (tls-auth-clients, by default yes), and the run has none; say where it is: --tls-client secret:NAME or --tls-client file:CERTIFICATE,KEY',
+        'the Redis servers ask for a client certificate (tls-auth-clients, by default yes), and the run has none; pass it with --tls-client secret:NAME or --tls-client file:CERTIFICATE,KEY',
       );
     }
     const off = directives.find(
@@ -67,14 +67,14 @@ export function requireAccess(
     if (off && authUser === null) {
       throw refusal(
         off,
-        'the ACL disables the default user; name the user to log in as, --auth-user NAME, and where the password is, --auth env:VARIABLE or --auth secret:NAME/KEY',
+        'the ACL disables the default user; pass a user with --auth-user NAME, and its password with --auth env:VARIABLE or --auth secret:NAME/KEY',
       );
     }
     const password = directives.filter((one) => !isReplaced(one, directives)).find(isPassword);
     if (password && auth === null) {
       throw refusal(
         password,
-        `the Redis servers ask for a password (${password.name}); say where it is: ${authFlag(objects, server)}`,
+        `the Redis servers ask for a password (${password.name}); pass it with ${authFlag(objects, server)}`,
       );
     }
   }
@@ -137,10 +137,10 @@ function authFlag(objects: readonly KubeObject[], server: KubeObject): string {
     for (const entry of asList(container.env)) {
       const { name, valueFrom } = asMap(entry);
       const { name: secret, key } = asMap(asMap(valueFrom).secretKeyRef);
-      const there = objects.some(
+      const exists = objects.some(
         ({ kind, metadata }) => kind === 'Secret' && metadata.name === secret,
       );
-      if (there && new RegExp(words, 'i').test(String(name)))
+      if (exists && new RegExp(words, 'i').test(String(name)))
         return `--auth secret:${secret}/${key}`;
     }
   }

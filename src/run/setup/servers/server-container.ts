@@ -19,16 +19,16 @@ export interface ContainerSpec {
 /**
  * The container of a pod that runs the Redis server, with its port; null when none looks like one.
  * Image and program decide, or else the declared port (6379), because a server that crashes cannot
- * be asked. `said` are the containers that a mounted file shows to be servers.
+ * be asked. `scripted` are the containers whose mounted script starts a server.
  */
 export function redisContainer(
   pod: KubeObject,
-  said: ReadonlySet<string> = new Set(),
+  scripted: ReadonlySet<string> = new Set(),
 ): { readonly name: string; readonly port: number } | null {
   const containers = containersOf(pod);
   const declares = (container: ContainerSpec) =>
     container.ports?.some((port) => port.containerPort === redisPort) ?? false;
-  const named = containers.filter((one) => namesServer(one) || said.has(one.name));
+  const named = containers.filter((one) => namesServer(one) || scripted.has(one.name));
   const found = named.find(declares) ?? named[0] ?? containers.find(declares);
   return found ? { name: found.name, port: portOf(found) } : null;
 }
@@ -43,10 +43,10 @@ export function runsServer(pod: KubeObject): boolean {
 }
 
 function namesServer(container: ContainerSpec): boolean {
-  const words = wordsOf(container);
-  if (sentinelWords.test(words) || declaresSentinel(container)) return false;
+  const commandLine = commandLineOf(container);
+  if (sentinelCommand.test(commandLine) || declaresSentinel(container)) return false;
   const byImage = serverImage.test(container.image ?? '') && !runsClient(container);
-  return byImage || serverProgram.test(words);
+  return byImage || serverProgram.test(commandLine);
 }
 
 /**
@@ -57,7 +57,9 @@ function namesServer(container: ContainerSpec): boolean {
 function portOf(container: ContainerSpec): number {
   const declared = container.ports ?? [];
   const numbers = declared.map(({ containerPort }) => containerPort);
-  const argument = Number(/(?:^|\s)--port[ =]+(\d+)(?:\s|$)/.exec(wordsOf(container))?.[1] ?? 0);
+  const argument = Number(
+    /(?:^|\s)--port[ =]+(\d+)(?:\s|$)/.exec(commandLineOf(container))?.[1] ?? 0,
+  );
   if (argument > 0) return argument;
   if (numbers.includes(redisPort)) return redisPort;
   const named = declared.find(({ name }) => name === 'redis' || name === 'client');
@@ -65,7 +67,7 @@ function portOf(container: ContainerSpec): number {
   return named?.containerPort ?? numbers.find((port) => !isBus(port)) ?? redisPort;
 }
 
-function wordsOf({ command, args, env }: ContainerSpec): string {
+function commandLineOf({ command, args, env }: ContainerSpec): string {
   return withVariables([...(command ?? []), ...(args ?? [])].join(' '), env);
 }
 
@@ -83,7 +85,7 @@ export function withVariables(text: string, env: ContainerSpec['env'] = []): str
 }
 
 /** How a server is started as a Sentinel; not a host of that name, after `-h` or in an address. */
-const sentinelWords =
+const sentinelCommand =
   /(?<!(?:\s-h\s+|=)["']?|[-.@]|\/\/)\b(redis|valkey)-sentinel\b(?!:|-[\d$])|--sentinel(?![\w.-])/;
 const sentinelImage = /(^|\/)(redis|valkey)-sentinel(:|@|$)/;
 
@@ -103,11 +105,11 @@ export function sentinelContainer(
   const found = containersOf(pod).find(
     (container) =>
       declaresSentinel(container) ||
-      sentinelWords.test(wordsOf(container)) ||
+      sentinelCommand.test(commandLineOf(container)) ||
       (sentinelImage.test(container.image ?? '') && !runsClient(container)),
   );
   if (!found) return null;
-  const argument = Number(/(?:^|\s)--port[ =]+(\d+)(?:\s|$)/.exec(wordsOf(found))?.[1] ?? 0);
+  const argument = Number(/(?:^|\s)--port[ =]+(\d+)(?:\s|$)/.exec(commandLineOf(found))?.[1] ?? 0);
   const named = found.ports?.find(({ name }) => name !== undefined && /sentinel/.test(name));
   const [only, ...more] = found.ports ?? [];
   const single = only !== undefined && more.length === 0 ? only.containerPort : sentinelPort;
@@ -131,15 +133,15 @@ export function selectedContainer(
 }
 
 /**
- * Clients often use the server's image: a command with `redis-cli` and no server is a client, and so is a pod that
- * only waits for somebody to log in (`sleep infinity`).
+ * Clients often use the server's image: a command with `redis-cli` and no server is a client, and
+ * so is an idle debug pod (`sleep infinity`).
  */
 function runsClient(container: ContainerSpec): boolean {
-  const words = wordsOf(container);
+  const commandLine = commandLineOf(container);
   return (
     /\b(redis|valkey)-(cli|benchmark)\b|^(\S*sh -\w*c )?(exec )?(\S*\/)?(sleep|tail) [^;&|]*$/.test(
-      words,
-    ) && !/\b(redis|valkey|keydb|redis-stack)-server\b/.test(words)
+      commandLine,
+    ) && !/\b(redis|valkey|keydb|redis-stack)-server\b/.test(commandLine)
   );
 }
 

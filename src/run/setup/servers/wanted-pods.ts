@@ -29,22 +29,22 @@ export function workloadsOf(
 }
 
 /** The commands that form a cluster, in one string or as a list of arguments. */
-const formingWords = /cluster[\s"',]+(create|meet|addslots(range)?|replicate)\b/i;
+const formingCommands = /cluster[\s"',]+(create|meet|addslots(range)?|replicate)\b/i;
 
 /**
  * Whether a postStart hook in a Redis container, or a Job, forms the cluster. Its own command or a
  * ConfigMap that may hold its script must say so; other hooks and Jobs do not count.
  */
 export function formsItself({ objects, selector }: Deployed): boolean {
-  const doers = objects.flatMap((object) =>
+  const hooksAndJobs = objects.flatMap((object) =>
     object.kind === 'Job' ? [object.spec] : startHooks(object, selector),
   );
-  if (doers.length === 0) return false;
+  if (hooksAndJobs.length === 0) return false;
   const scripts = objects.filter(({ kind }) => kind === 'ConfigMap');
-  const code = JSON.stringify([...doers, ...scripts], (_, value: unknown) =>
+  const code = JSON.stringify([...hooksAndJobs, ...scripts], (_, value: unknown) =>
     typeof value === 'string' ? withoutComments(value) : value,
   );
-  return formingWords.test(code);
+  return formingCommands.test(code);
 }
 
 function startHooks(object: KubeObject, selector: ServerChoice): unknown[] {
@@ -65,9 +65,7 @@ export function missingPods(
     const isServer = ['redis', 'sentinel'].includes(existing?.get(name) ?? 'other');
     if (!isServer || !['StatefulSet', 'Deployment', 'ReplicaSet'].includes(kind)) return [];
     const wanted = (spec as { replicas?: number }).replicas ?? 1;
-    const there = liveServerPods(world).filter((pod) => workloadOf(pod) === name).length;
-    return there >= wanted
-      ? []
-      : [`${kind} ${name} asks for ${wanted} pods, but there are ${there}`];
+    const live = liveServerPods(world).filter((pod) => workloadOf(pod) === name).length;
+    return live >= wanted ? [] : [`${kind} ${name} asks for ${wanted} pods, but there are ${live}`];
   });
 }

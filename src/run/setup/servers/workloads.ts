@@ -28,8 +28,8 @@ interface ServerWorkloads {
   partIn(object: KubeObject): PodEvent['part'] | null;
 }
 
-/** What the plan says of the servers in their pods; null or left out: to be found. */
-type Named = Pick<Plan['setup'], 'container' | 'port'>;
+/** The server's container and port from the plan; detected when null or omitted. */
+type ServerOverrides = Pick<Plan['setup'], 'container' | 'port'>;
 
 /**
  * Finds the workloads that run servers. `operators` are left out, because an operator may mount the
@@ -40,7 +40,7 @@ export function serverWorkloads(
   objects: readonly KubeObject[],
   labels: string | null,
   operators: readonly KubeObject[] = [],
-  named: Named = {},
+  named: ServerOverrides = {},
 ): ServerWorkloads {
   const selector = labels === null ? choiceOf(objects) : parseSelector(labels);
   const redisIn = (object: KubeObject) =>
@@ -77,7 +77,7 @@ function redisServerOf(
   objects: readonly KubeObject[],
   object: KubeObject,
   selector: ServerChoice,
-  { container = null, port = null }: Named,
+  { container = null, port = null }: ServerOverrides,
 ): DeclaredServer | null {
   const found =
     container === null
@@ -112,8 +112,8 @@ function foundServer(
     partOf(pod, selector) === 'redis' || (!selected && scriptedServers(objects, object).size > 0);
   if (!isRedis) return null;
   // A selector may match the Sentinels' pods too.
-  const isWritten = declaredServer(objects, object, false) !== null;
-  return isWritten || declaredSentinel(objects, object) === null
+  const isDeclared = declaredServer(objects, object, false) !== null;
+  return isDeclared || declaredSentinel(objects, object) === null
     ? declaredServer(objects, object, selected)
     : null;
 }
@@ -123,11 +123,11 @@ function foundServer(
  * is no server.
  */
 function choiceOf(objects: readonly KubeObject[]): ServerChoice {
-  const says = objects.some((object) => {
+  const isNamed = objects.some((object) => {
     const pod = podOf(object);
     return pod !== null && (runsServer(pod) || scriptedServers(objects, object).size > 0);
   });
-  return says ? 'named' : null;
+  return isNamed ? 'named' : null;
 }
 
 function portsOf(

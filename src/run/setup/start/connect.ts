@@ -6,13 +6,13 @@ import type { Watching } from './deploy.ts';
 import { detectTopology } from './detect-topology.ts';
 import { awaitFirstPolls } from './form.ts';
 
-/** Connects to the observer and finds out from the servers' answers what the set-up is. */
+/** Connects to the observer and detects the topology from the servers' replies. */
 export async function connect(watching: Watching): Promise<TopologyContext> {
-  const seen = await watching.connectObserver();
-  await awaitFirstPolls(seen);
-  await refuseProxies(seen);
-  await refuseMultipleSetups(seen);
-  const topology = await detectTopology(seen);
-  seen.progress.say(discoveredServersText(seen, topology));
-  return { ...seen, topology };
+  const observed = await watching.connectObserver();
+  await awaitFirstPolls(observed);
+  await refuseProxies(observed);
+  await refuseMultipleSetups(observed);
+  const topology = await detectTopology(observed);
+  observed.progress.say(discoveredServersText(observed, topology));
+  return { ...observed, topology };
 }

@@ -36,9 +36,7 @@ export async function deploy(context: RunContext): Promise<void> {
 /** The port of the observer's container (manifests/observer.yaml). */
 const observerPort = 8080;
 
-/**
- * The two sources of evidence: Kubernetes tells about the pods, and the observer about the servers.
- */
+/** The two sources of evidence: Kubernetes for the pods, the observer for the servers. */
 export interface Watching extends AsyncDisposable {
   /** Connects to the observer once its pod answers, and keeps its list of servers up to date. */
   connectObserver(): Promise<ObservedContext>;
@@ -52,7 +50,7 @@ export async function watchAndObserve(context: RunContext): Promise<Watching> {
     async connectObserver() {
       await observerStarted(context);
       const client = await openObserver({
-        origin: `http://${authorityOf(await observerAt(context))}`,
+        origin: `http://${authorityOf(await observerAddress(context))}`,
         token: context.setup.token,
         clock: context.clock,
         zeroUs: context.clock.nowUs() - context.recorder.nowUs(),
@@ -72,7 +70,7 @@ export async function watchAndObserve(context: RunContext): Promise<Watching> {
 }
 
 /** The observer's address: its Service, or the API server's proxy where it has none. */
-function observerAt({ provider, setup, signal }: RunContext) {
+function observerAddress({ provider, setup, signal }: RunContext) {
   const { observerPod, observerService } = setup;
   return observerPod !== null && provider.forward
     ? provider.forward(observerPod, observerPort, signal)
@@ -80,9 +78,8 @@ function observerAt({ provider, setup, signal }: RunContext) {
 }
 
 /**
- * Tells the observer about every Redis pod as soon as it has an address, and removes those that are
- * gone; repeated until the observer has accepted it. A pod that is held down stays on the list,
- * because its silence is evidence.
+ * Keeps the observer's targets in step with the Redis pods that have an address, retrying until the
+ * observer accepts them. A pod that is held down stays a target, because its silence is evidence.
  */
 export function followPods(
   context: Pick<RunContext, 'recorder' | 'setup' | 'clock' | 'signal'>,
@@ -90,33 +87,34 @@ export function followPods(
 ): () => void {
   const closing = new AbortController();
   const until = AbortSignal.any([context.signal, closing.signal]);
-  let taken = '';
-  let telling = false;
-  const tell = async () => {
-    if (telling) return;
-    telling = true;
-    let pauseMs = leastPauseMs;
+  let accepted = '';
+  let isSyncing = false;
+  const syncTargets = async () => {
+    if (isSyncing) return;
+    isSyncing = true;
+    let pauseMs = minPauseMs;
     while (!until.aborted) {
       const targets = targetsOf(context);
       const text = JSON.stringify(targets);
-      if (text === taken) break;
+      if (text === accepted) break;
       try {
         await observer.setTargets(targets);
-        taken = text;
-        pauseMs = leastPauseMs;
+        accepted = text;
+        pauseMs = minPauseMs;
       } catch {
-        // Nothing proves that the unlisted servers were looked at meanwhile; the checker takes that
-        // into account.
+        // Until the retry succeeds, the new servers have a coverage gap that the checker accounts
+        // for.
         await context.clock.sleep(pauseMs, until).catch(() => {});
-        pauseMs = Math.min(2 * pauseMs, mostPauseMs);
+        pauseMs = Math.min(2 * pauseMs, maxPauseMs);
       }
     }
-    telling = false;
+    isSyncing = false;
   };
-  void tell();
+  void syncTargets();
   const unsubscribe = context.recorder.subscribe((event) => {
     // A note may say that a server was found on another port.
-    if (event.kind === 'pod' || event.kind === 'pod-gone' || event.kind === 'note') void tell();
+    if (event.kind === 'pod' || event.kind === 'pod-gone' || event.kind === 'note')
+      void syncTargets();
   });
   return () => {
     unsubscribe();
@@ -124,9 +122,9 @@ export function followPods(
   };
 }
 
-/** The first pause before the observer is told again, ms; it doubles each time. */
-const leastPauseMs = 100;
-const mostPauseMs = 2000;
+/** The first backoff before the targets are sent again; it doubles each time. */
+const minPauseMs = 100;
+const maxPauseMs = 2000;
 
 function targetsOf(context: Pick<RunContext, 'recorder' | 'setup'>): Target[] {
   const { world } = context.recorder;

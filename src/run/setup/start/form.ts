@@ -13,7 +13,7 @@ import { untilAnswered } from '../../watch/until-answered.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../../watch/world.ts';
 import { formsItself, workloadsOf } from '../servers/wanted-pods.ts';
 import { throwIfInfrastructureFailed } from './infrastructure-failure.ts';
-import { recordLogs, throwSentinelTrouble, watchStarts } from './ready.ts';
+import { recordLogs, throwIfSentinelFailed, watchStarts } from './ready.ts';
 import { endedServer } from './start-failure.ts';
 import { watchRefusals, whyUnobservable } from './unobservable.ts';
 
@@ -21,40 +21,52 @@ import { watchRefusals, whyUnobservable } from './unobservable.ts';
  * Nodes that know only themselves for this long will not form a cluster on their own
  * (docs/design/contract.md).
  */
-const aloneMs = 15_000;
-/** How long a running server may take to answer. After that, whatever prevents it will last. */
-const answerMs = 30_000;
-/** How long a Service may take to lead to a pod that runs already. */
-const routedMs = 10_000;
+const selfFormTimeoutMs = 15_000;
+/** How long a running server may take to answer before the problem counts as permanent. */
+const answerTimeoutMs = 30_000;
+/** How long a Service may take to route to a running pod. */
+const routingTimeoutMs = 10_000;
 
 type FormedBy = 'tool' | 'self' | 'already';
 
 /**
- * Makes sure that the set-up is formed: it already is, the manifests do it, or we do, as `--form`
- * says. Pods that an operator owns are left to it, unless `--form tool` says otherwise.
+ * Ensures that the set-up is formed, by its manifests or by this tool, as `--form` says. Pods that
+ * an operator owns are left to it, except with `--form tool`.
  * @returns who did it
  * @throws SetupBroken when it has not formed by its deadline
  */
 export async function form(context: TopologyContext): Promise<FormedBy> {
   const former = formerOf(context.topology);
-  const by = await whoForms(context, former);
-  context.progress.status(by === 'tool' ? 'forming' : `formed by ${by}`);
+  const by = await chooseFormer(context, former);
+  context.progress.status(
+    by === 'tool'
+      ? 'creating the cluster'
+      : by === 'self'
+        ? 'waiting for the set-up to form itself'
+        : 'already formed',
+  );
   const result =
     by === 'tool' && former !== null
-      ? await formOurselves(context, former)
+      ? await createCluster(context, former)
       : { ok: true, detail: `formed by ${by}` };
   if (result.ok) {
-    await hasFormed(context).catch(async (error: unknown) => {
+    await awaitFormed(context).catch(async (error: unknown) => {
       if (!(error instanceof DeadlineError)) throw error;
       await throwIfInfrastructureFailed(context);
-      await throwSentinelTrouble(context);
+      await throwIfSentinelFailed(context);
       const { world } = context.recorder;
       const owner =
         by === 'self' && former?.met(world) === false ? operatorResource(context) : null;
-      const left = owner === null ? {} : { owner };
-      context.recorder.record({ kind: 'formed', ok: false, by, detail: error.message, ...left });
-      const wrong = context.topology.violations(world, context.topology.expect(world));
-      const ofServers = wrong.filter(isOfServers).map((violation) => violation.wrong);
+      const ownerField = owner === null ? {} : { owner };
+      context.recorder.record({
+        kind: 'formed',
+        ok: false,
+        by,
+        detail: error.message,
+        ...ownerField,
+      });
+      const violations = context.topology.violations(world, context.topology.expect(world));
+      const ofServers = violations.filter(isOfServers).map((violation) => violation.wrong);
       throw new SetupBroken(error.message, { cause: error, violations: ofServers });
     });
   }
@@ -63,14 +75,14 @@ export async function form(context: TopologyContext): Promise<FormedBy> {
   return by;
 }
 
-async function whoForms(context: TopologyContext, former: Former | null): Promise<FormedBy> {
-  const { form: wish } = context.plan.setup;
+async function chooseFormer(context: TopologyContext, former: Former | null): Promise<FormedBy> {
+  const { form: mode } = context.plan.setup;
   if (context.topology.formed(context.recorder.world).done) return 'already';
-  if (former === null || wish === 'self' || (wish === 'auto' && formsItself(context.setup)))
+  if (former === null || mode === 'self' || (mode === 'auto' && formsItself(context.setup)))
     return 'self';
-  if (wish === 'tool' || context.setup.shipped) return 'tool';
+  if (mode === 'tool' || context.setup.shipped) return 'tool';
   if (operatorResource(context) !== null) return 'self';
-  return (await staysAlone(context, former)) ? 'tool' : 'self';
+  return (await staysUnjoined(context, former)) ? 'tool' : 'self';
 }
 
 /** The custom resource that owns Redis pods, as `KIND/NAME`; null when there is none. */
@@ -79,16 +91,16 @@ function operatorResource({ setup, recorder }: ObservedContext): string | null {
   return pods.flatMap((pod) => owningResource(setup.objects, pod) ?? [])[0] ?? null;
 }
 
-async function formOurselves(context: TopologyContext, former: Former) {
+async function createCluster(context: TopologyContext, former: Former) {
   const members = [...redisServers(context)].sort((a, b) =>
     a.pod.localeCompare(b.pod, 'en', { numeric: true }),
   );
-  const met = await meetingPlaceOf(context, former, members[0]);
+  const meetAddress = await meetAddressOf(context, former, members[0]);
   const formed = former.form({
     provider: context.provider,
     members: members.map(({ pod, container, ip, port }, index) =>
-      index === 0 && met !== null
-        ? { pod, container, ip: met.host, port: met.port }
+      index === 0 && meetAddress !== null
+        ? { pod, container, ip: meetAddress.host, port: meetAddress.port }
         : { pod, container, ip, port },
     ),
     tls: await tlsArguments(context, members[0]),
@@ -98,20 +110,20 @@ async function formOurselves(context: TopologyContext, former: Former) {
     signal: context.signal,
   });
   return formed.catch(async (error: unknown) => {
-    if (error instanceof InfrastructureError) await blameServers(context, error);
+    if (error instanceof InfrastructureError) await throwIfServerExited(context, error);
     throw error;
   });
 }
 
-/** Where the others are told to meet the first server; null when nothing is known of it. */
-async function meetingPlaceOf(
+/** The address that the other nodes use to MEET the first one; null while it has no view. */
+async function meetAddressOf(
   { clock, signal, observer, recorder }: TopologyContext,
   former: Former,
   first: RedisServer | undefined,
 ): Promise<Address | null> {
   const server = first && recorder.world.views.get(first.uid)?.server;
   if (!first || !server) return null;
-  const untilUs = clock.nowUs() + routedMs * 1000;
+  const untilUs = clock.nowUs() + routingTimeoutMs * 1000;
   return former.meetingPlace({ host: first.ip, port: first.port }, server, async (at, argv) => {
     const { reply } = await untilAnswered({ clock, signal, untilUs }, async () => {
       const answer = await observer.ask(authorityOf(at), argv);
@@ -137,7 +149,7 @@ async function tlsArguments(
  * @throws SetupBroken when a server has ended meanwhile, because that explains why no command could
  * run in its pod
  */
-async function blameServers(context: ObservedContext, cause: Error): Promise<void> {
+async function throwIfServerExited(context: ObservedContext, cause: Error): Promise<void> {
   for (const pod of livePods(context.recorder.world)) {
     const ended = endedServer(pod);
     if (ended === null) continue;
@@ -146,37 +158,37 @@ async function blameServers(context: ObservedContext, cause: Error): Promise<voi
   }
 }
 
-/** Waits until the observer has looked at every Redis pod once. */
+/** Waits until the observer has polled every Redis pod once. */
 export async function awaitFirstPolls(context: ObservedContext): Promise<void> {
   const { recorder } = context;
   const starting = watchStarts(context, 'redis');
   const throwRefused = watchRefusals(context);
-  const elsewhere = probeOtherPorts(context);
+  const tryOtherPorts = probeOtherPorts(context);
   await waitExcludingStalls(
     context,
     {
       what: 'the observer to reach every Redis pod',
-      timeoutMs: answerMs + podMs(context),
+      timeoutMs: answerTimeoutMs + podMs(context),
       everyMs: 20,
     },
     async () => {
       await starting.throwTrouble();
-      await elsewhere();
+      await tryOtherPorts();
       const refused = throwRefused();
       const pods = livePods(recorder.world);
-      const unseen = pods.filter(
+      const unanswered = pods.filter(
         (pod) =>
           recorder.world.views.get(pod.uid)?.server === undefined ||
           recorder.world.views.get(pod.uid)?.server === null,
       );
       const waiting = [
-        ...unseen.map(
+        ...unanswered.map(
           ({ name, uid }) => `${name}: ${recorder.world.views.get(uid)?.error ?? 'no answer yet'}`,
         ),
-        // Sentinels need not answer here: that they exist is enough to tell what the set-up is.
+        // Sentinels need not answer yet: their presence is enough to detect the topology.
         ...sentinelServers(context)
           .filter(({ uid }) => !recorder.world.sentinels.has(uid))
-          .map(({ pod, container }) => `${pod}/${container}: not looked at yet`),
+          .map(({ pod, container }) => `${pod}/${container}: not polled yet`),
         ...(refused === null ? [] : [refused.message]),
       ];
       return waiting.length === 0
@@ -195,7 +207,7 @@ export async function awaitFirstPolls(context: ObservedContext): Promise<void> {
   });
 }
 
-async function hasFormed(context: TopologyContext): Promise<void> {
+async function awaitFormed(context: TopologyContext): Promise<void> {
   const { recorder, topology } = context;
   const wait = {
     what: `the ${topology.displayName} to be formed`,
@@ -211,26 +223,26 @@ async function hasFormed(context: TopologyContext): Promise<void> {
 }
 
 /**
- * Whether all nodes still know only themselves some time after all pods are ready, or after they
- * should be according to their manifests; then they may be waiting for us to form the cluster.
- * False as soon as one node has met another.
+ * Whether no node has met another some time after all pods are ready (or are due to be, by their
+ * probes). Such nodes are waiting for this tool to create the cluster.
  */
-async function staysAlone(context: TopologyContext, former: Former): Promise<boolean> {
+async function staysUnjoined(context: TopologyContext, former: Former): Promise<boolean> {
   const { clock, recorder } = context;
   const startUs = clock.nowUs();
   const readyMs = podMs(context);
   let sinceUs: number | null = null;
-  const timeoutMs = readyMs + aloneMs + 5000;
+  const timeoutMs = readyMs + selfFormTimeoutMs + 5000;
   return waitExcludingStalls(
     context,
-    { what: 'the nodes to meet or to stay alone', timeoutMs, everyMs: 100 },
+    { what: 'the nodes to form a cluster on their own', timeoutMs, everyMs: 100 },
     () => {
       const pods = livePods(recorder.world);
       if (former.met(recorder.world)) return { done: true, value: false };
       const nowUs = clock.nowUs();
       const due = pods.every(({ ready }) => ready) || nowUs - startUs >= readyMs * 1000;
       if (due) sinceUs ??= nowUs;
-      if (sinceUs !== null && nowUs - sinceUs >= aloneMs * 1000) return { done: true, value: true };
+      if (sinceUs !== null && nowUs - sinceUs >= selfFormTimeoutMs * 1000)
+        return { done: true, value: true };
       return { done: false, seen: 'every node knows only itself' };
     },
   );

@@ -9,15 +9,15 @@ import { imageBeingPulled, type KubeEvent, listEvents } from './kube-events.ts';
 import { throwRefusedPods } from './refused-pods.ts';
 import { cannotPull } from './start-failure.ts';
 
-/** A scheduler places a pod or says why not within a second; a new volume may take this long, ms. */
-const placedMs = 30_000;
+/** The scheduler decides within a second, but provisioning a new volume may take this long. */
+const schedulingTimeoutMs = 30_000;
 
 /**
- * To be called when a wait for the pods has failed, before the set-up is blamed for it.
- * @throws InfrastructureError when it is the cluster that keeps a pod away: its API server is gone,
- * it refuses the pod, an image cannot be pulled or is still being pulled, a volume or node is on its
- * way, or the pod got neither a node nor a refusal. The scheduler says nothing while it waits for a
- * provisioner (kube-scheduler, plugins/volumebinding).
+ * Call after a wait for pods has failed, before the set-up is blamed.
+ * @throws InfrastructureError when Kubernetes is the cause: the API server is down or refuses the
+ * pod, an image pull fails or is still running, a volume or node is pending, or the pod is neither
+ * scheduled nor rejected. The scheduler is silent while it waits for a provisioner (kube-scheduler,
+ * plugins/volumebinding).
  */
 export async function throwIfInfrastructureFailed(
   context: Pick<RunContext, 'provider' | 'recorder' | 'signal' | 'setup'>,
@@ -41,13 +41,13 @@ export async function throwIfInfrastructureFailed(
         `pod ${pod.name} has not started after ${formatMs(ageMs(pod))}: ${delay}`,
       );
     }
-    if (pod.nodeName !== null || pod.reason !== null || ageMs(pod) < placedMs) continue;
+    if (pod.nodeName !== null || pod.reason !== null || ageMs(pod) < schedulingTimeoutMs) continue;
     throw new InfrastructureError(
       `pod ${pod.name} cannot start: for ${formatMs(ageMs(pod))} the scheduler has neither given it a node nor refused it; check the provisioner of its claim's storage class, and the scheduler (kubectl describe pod ${pod.name})`,
     );
   }
   await throwRefusedPods(context, workloads).catch((error: unknown) => {
-    // What the manifests cause is left to the caller's verdict.
+    // Refusals caused by the manifests are left to the caller's verdict.
     if (!(error instanceof SetupBroken)) throw error;
   });
 }
@@ -78,6 +78,6 @@ export function clusterDelay(pod: PodState, events: readonly KubeEvent[] | null)
 
 function isBeingCreated({ containers }: PodState): boolean {
   const reasons = ['ContainerCreating', 'PodInitializing'];
-  const left = containers.filter(({ exitCode }) => exitCode !== 0);
-  return left.length > 0 && left.every(({ reason }) => reasons.includes(reason ?? ''));
+  const unfinished = containers.filter(({ exitCode }) => exitCode !== 0);
+  return unfinished.length > 0 && unfinished.every(({ reason }) => reasons.includes(reason ?? ''));
 }

@@ -18,11 +18,8 @@ import { crashedSince, type StartFailure, startFailureOf } from './start-failure
 type Part = 'redis' | 'others' | 'observer';
 const partNames = { redis: 'Redis', others: 'app', observer: 'observer' } as const;
 
-/**
- * How much longer a program may need than its probes say, ms; on a real cluster images may have to
- * be pulled first.
- */
-function programMs(context: RunContext): number {
+/** Start-up time granted beyond what the probes allow; a real cluster may have to pull images. */
+function startupMarginMs(context: RunContext): number {
   return context.provider.name === 'embedded' ? 90_000 : 300_000;
 }
 
@@ -41,12 +38,12 @@ export async function awaitRedisPods(context: RunContext): Promise<void> {
       ({ name, state }) => name === server?.container && state === 'running',
     );
   };
-  await podsThat(context, 'redis', 'started', (pod) => pod.ready || runs(pod));
+  await awaitPods(context, 'redis', 'started', (pod) => pod.ready || runs(pod));
 }
 
 /** Waits until the app and the observer are ready. They may need a formed cluster first. */
 export async function awaitOtherPods(context: RunContext): Promise<void> {
-  await podsThat(context, 'others', 'ready', (pod) => pod.ready);
+  await awaitPods(context, 'others', 'ready', (pod) => pod.ready);
 }
 
 /**
@@ -55,43 +52,43 @@ export async function awaitOtherPods(context: RunContext): Promise<void> {
  */
 export async function observerStarted(context: RunContext): Promise<void> {
   const runs = (pod: PodState) => pod.containers.some(({ state }) => state === 'running');
-  await podsThat(context, 'observer', 'started', runs).catch((cause: unknown) => {
+  await awaitPods(context, 'observer', 'started', runs).catch((cause: unknown) => {
     if (!(cause instanceof SetupBroken)) throw cause;
-    throw new InfrastructureError(`our observer does not start: ${cause.message}`, { cause });
+    throw new InfrastructureError(`the observer pod does not start: ${cause.message}`, { cause });
   });
 }
 
-async function podsThat(
+async function awaitPods(
   context: RunContext,
   part: Part,
   state: 'started' | 'ready',
-  isThere: (pod: PodState) => boolean,
+  isUp: (pod: PodState) => boolean,
 ): Promise<void> {
   const { objects, applied, selector } = context.setup;
   const deployed = { objects: part === 'redis' ? objects : applied, selector };
   const wanted = part === 'observer' ? 1 : wantedPods(deployed, part);
   const starting = watchStarts(context, part);
-  const look = async (): Promise<Look<undefined>> => {
+  const poll = async (): Promise<Look<undefined>> => {
     const pods = startingPods(context, part);
-    const there = pods.filter(isThere).length;
+    const up = pods.filter(isUp).length;
     const delayed = pods
       .map((pod) => startFailureOf(pod, context.provider.name))
-      .find((trouble) => trouble?.kind === 'infrastructure');
-    context.progress.status(`${there} of ${wanted} ${state}${delayed ? `; ${delayed.text}` : ''}`);
-    if (pods.length >= wanted && there === pods.length) return { done: true, value: undefined };
+      .find((failure) => failure?.kind === 'infrastructure');
+    context.progress.status(`${up} of ${wanted} ${state}${delayed ? `; ${delayed.text}` : ''}`);
+    if (pods.length >= wanted && up === pods.length) return { done: true, value: undefined };
     await starting.throwTrouble();
-    return { done: false, seen: `${there} of ${wanted} ${state}; ${describe(pods)}` };
+    return { done: false, seen: `${up} of ${wanted} ${state}; ${describe(pods)}` };
   };
   try {
     const { timeoutMs, moreMs } = starting;
     const what = `${wanted} ${partNames[part]} ${wanted === 1 ? 'pod' : 'pods'} to be ${state}`;
     const { signal, clock } = context;
-    await waitFor({ what, timeoutMs, everyMs: 50, signal, clock, moreMs }, look);
+    await waitFor({ what, timeoutMs, everyMs: 50, signal, clock, moreMs }, poll);
   } catch (error) {
     if (!(error instanceof DeadlineError)) throw error;
     for (const pod of podsIn(context, part)) {
-      const trouble = startFailureOf(pod, context.provider.name);
-      if (trouble?.kind === 'infrastructure') throw cannotStart(pod, trouble, error);
+      const failure = startFailureOf(pod, context.provider.name);
+      if (failure?.kind === 'infrastructure') throw cannotStart(pod, failure, error);
       if (!pod.ready) await recordLogs(context, pod);
     }
     await throwIfInfrastructureFailed(
@@ -124,10 +121,10 @@ function workloadsIn({ setup }: RunContext, part: Part): readonly KubeObject[] {
 }
 
 /**
- * The longest loading time that is granted, ms. A startup probe that allows ten minutes is only
- * being patient, and nobody should wait that long for a failure.
+ * Caps the time granted for loading data. A startup probe may allow ten minutes, which is too long
+ * to wait for a failure.
  */
-const mostLoadMs = 120_000;
+const maxLoadMs = 120_000;
 
 /** How long a retried pull runs before its Events are read again. */
 const pullRecheckMs = 5000;
@@ -139,89 +136,86 @@ interface StartWatch {
    * program.
    */
   readonly timeoutMs: number;
-  /**
-   * How much later the deadline is by now, ms. Every step forward restarts it, and a standstill of
-   * the machine delays it.
-   */
+  /** The deadline's extension so far: progress restarts the deadline, and host stalls delay it. */
   readonly moreMs: () => number;
-  /** Throws when a pod is known never to start, however long one waits. */
+  /** Throws when a pod is known never to start. */
   throwTrouble(): Promise<void>;
 }
 
 export function watchStarts(context: RunContext, part: Part): StartWatch {
   const workloads = workloadsIn(context, part);
   const throwRefused = watchRefusedPods(context, workloads);
-  const loadMs = Math.min(loadAllowanceMs(workloads), mostLoadMs);
-  const timeoutMs = programMs(context) + startAllowance(workloads).podMs + loadMs;
+  const loadMs = Math.min(loadAllowanceMs(workloads), maxLoadMs);
+  const timeoutMs = startupMarginMs(context) + startAllowance(workloads).podMs + loadMs;
   const startMs = context.recorder.nowUs() / 1000;
-  const stillMs = stallExtension(context, timeoutMs);
+  const stalledMs = stallExtension(context, timeoutMs);
   const stuckSinceMs = new Map<string, number>();
-  // The servers and the observer wait for nobody.
+  // Only apps may have crashed earlier for lack of servers; those crashes are ignored.
   const seen = part !== 'others' ? [] : startingPods(context, part);
   const first = new Map(seen.map((pod) => [pod.uid, pod]));
   const steps = new Set<string>();
   let lastStepMs = startMs;
   return {
     timeoutMs,
-    moreMs: () => stillMs() + lastStepMs - startMs,
+    moreMs: () => stalledMs() + lastStepMs - startMs,
     async throwTrouble() {
       await throwRefused();
       const now = context.recorder.nowUs() / 1000;
       for (const pod of startingPods(context, part)) {
-        const made = steps.size;
-        for (const step of stepsOf(pod)) steps.add(step);
-        if (steps.size > made) {
+        const stepsBefore = steps.size;
+        for (const step of milestonesOf(pod)) steps.add(step);
+        if (steps.size > stepsBefore) {
           lastStepMs = now;
           stuckSinceMs.delete(pod.uid); // the wait for a node does not count against the pull
         }
-        const trouble = startFailureOf(pod, context.provider.name);
+        const failure = startFailureOf(pod, context.provider.name);
         const before = first.get(pod.uid);
-        const isEarlier = trouble?.kind === 'crash' && before && !crashedSince(before, pod);
-        if (trouble === null || isEarlier) {
+        const isEarlier = failure?.kind === 'crash' && before && !crashedSince(before, pod);
+        if (failure === null || isEarlier) {
           stuckSinceMs.delete(pod.uid);
           continue;
         }
         const since = stuckSinceMs.get(pod.uid) ?? now;
         stuckSinceMs.set(pod.uid, since);
-        if (now - since < trouble.lastsMs) continue;
-        if (trouble.transientPull && (await isPullErrorStale(context, pod))) {
-          stuckSinceMs.set(pod.uid, now - trouble.lastsMs + pullRecheckMs);
+        if (now - since < failure.lastsMs) continue;
+        if (failure.transientPull && (await isPullErrorStale(context, pod))) {
+          stuckSinceMs.set(pod.uid, now - failure.lastsMs + pullRecheckMs);
           continue;
         }
-        if (trouble.kind === 'infrastructure') throw cannotStart(pod, trouble);
+        if (failure.kind === 'infrastructure') throw cannotStart(pod, failure);
         const lines = await recordLogs(context, pod);
-        const lacking =
-          trouble.kind === 'crash' ? missingPackage(lines, context.provider.name) : null;
-        if (lacking !== null) throw new InfrastructureError(`pod ${pod.name}: ${lacking}`);
-        throw new SetupBroken(`pod ${pod.name}: ${trouble.text}`);
+        const packageError =
+          failure.kind === 'crash' ? missingPackage(lines, context.provider.name) : null;
+        if (packageError !== null)
+          throw new InfrastructureError(`pod ${pod.name}: ${packageError}`);
+        throw new SetupBroken(`pod ${pod.name}: ${failure.text}`);
       }
     },
   };
 }
 
 /**
- * Throws what keeps a Sentinel in a pod of its own from running. Call it only after a wait has
- * failed: Sentinels that start together with their master crash until its name can be resolved,
- * which is normal.
+ * Throws when a standalone Sentinel pod cannot start. Call it only after a wait has failed:
+ * Sentinels that start with their master normally crash until its name resolves.
  */
-export async function throwSentinelTrouble(context: RunContext): Promise<void> {
+export async function throwIfSentinelFailed(context: RunContext): Promise<void> {
   for (const { part, pod } of context.recorder.world.pods.values()) {
-    const trouble =
+    const failure =
       part !== 'sentinel' || pod.terminating ? null : startFailureOf(pod, context.provider.name);
-    if (trouble === null) continue;
-    if (trouble.kind === 'infrastructure') throw cannotStart(pod, trouble);
+    if (failure === null) continue;
+    if (failure.kind === 'infrastructure') throw cannotStart(pod, failure);
     await recordLogs(context, pod);
-    throw new SetupBroken(`pod ${pod.name}: ${trouble.text}`);
+    throw new SetupBroken(`pod ${pod.name}: ${failure.text}`);
   }
 }
 
 /**
- * The steps that a pod has made so far. Each counts once, so that a pod in a loop cannot delay the
+ * The milestones that a pod has reached. Each counts once, so that a crash loop cannot extend the
  * deadline for ever.
  */
-function stepsOf(pod: PodState): readonly string[] {
+function milestonesOf(pod: PodState): readonly string[] {
   return [
-    `${pod.uid} made`,
+    `${pod.uid} created`,
     ...(pod.nodeName === null ? [] : [`${pod.uid} scheduled`]),
     ...(pod.phase === 'Running' ? [`${pod.uid} running`] : []),
     ...(pod.ready ? [`${pod.uid} ready`] : []),
@@ -232,7 +226,7 @@ function cannotStart(pod: PodState, { text, next }: StartFailure, cause?: Error)
   return new InfrastructureError(`pod ${pod.name} cannot start: ${text}${next}`, { cause });
 }
 
-/** The last lines that failing containers wrote, for the report too: they usually say why. */
+/** Records and returns the last log lines of failing containers, which usually show the cause. */
 export async function recordLogs(context: RunContext, pod: PodState): Promise<readonly string[]> {
   const all: string[] = [];
   for (const container of pod.containers) {
@@ -259,19 +253,19 @@ async function lastLines(
   pod: PodState,
   container: ContainerState,
 ): Promise<readonly string[]> {
-  const startedAnew = container.state === 'running' && container.restarts > 0;
-  let trouble = '';
-  for (const previous of [startedAnew, !startedAnew]) {
+  const wasRestarted = container.state === 'running' && container.restarts > 0;
+  let failure = '';
+  for (const previous of [wasRestarted, !wasRestarted]) {
     const text = await provider
       .logs(pod.name, container.name, { previous }, signal)
       .catch((error: unknown) => {
-        trouble = `(no log: ${describeError(error)})`;
+        failure = `(no log: ${describeError(error)})`;
         return '';
       });
     const lines = text.trimEnd().split('\n').slice(-10);
     if (text.trim() !== '' && !removedInstance.test(text)) return lines;
   }
-  return [trouble || '(it wrote nothing)'];
+  return [failure || '(empty log)'];
 }
 
 function describe(pods: readonly PodState[]): string {

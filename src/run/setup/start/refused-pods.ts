@@ -13,9 +13,9 @@ interface Refusal {
   readonly message: string;
 }
 
-const lookEveryMs = 3000;
+const pollIntervalMs = 3000;
 /** Controllers retry, and a new quota or ServiceAccount takes some seconds to work. */
-const refusedMs = 20_000;
+const refusalGraceMs = 20_000;
 /** A webhook that was installed just now may still be starting; the wait's own deadline decides. */
 const webhookDown = /failed calling webhook/;
 /** Refusals that the manifests cause on every cluster. */
@@ -24,26 +24,26 @@ const manifestFault = /" is invalid: |serviceaccount "[^"]*" not found/;
 /**
  * Watches for pods that are never created. A quota, Pod Security or a webhook refuses the pods and
  * not their workload, so the apply succeeds.
- * @returns a function that looks once, and throws as `throwRefusedPods` when a refusal has lasted
+ * @returns a function that polls once, and throws as `throwRefusedPods` when a refusal has lasted
  */
 export function watchRefusedPods(
   context: Cluster & Pick<RunContext, 'recorder'>,
   workloads: readonly KubeObject[],
 ): () => Promise<void> {
   const nowMs = () => context.recorder.nowUs() / 1000;
-  let lookedMs = nowMs();
+  let polledMs = nowMs();
   let sinceMs = new Map<string, number>();
   return async () => {
-    if (nowMs() - lookedMs < lookEveryMs) return;
-    lookedMs = nowMs();
+    if (nowMs() - polledMs < pollIntervalMs) return;
+    polledMs = nowMs();
     const found = (await refusals(context, workloads)).filter(
       ({ message }) => !webhookDown.test(message),
     );
-    sinceMs = new Map(found.map(({ workload }) => [workload, sinceMs.get(workload) ?? lookedMs]));
-    const lasting = found.find(
-      ({ workload }) => lookedMs - (sinceMs.get(workload) ?? lookedMs) >= refusedMs,
+    sinceMs = new Map(found.map(({ workload }) => [workload, sinceMs.get(workload) ?? polledMs]));
+    const persistent = found.find(
+      ({ workload }) => polledMs - (sinceMs.get(workload) ?? polledMs) >= refusalGraceMs,
     );
-    if (lasting) throw errorOf(lasting);
+    if (persistent) throw errorOf(persistent);
   };
 }
 

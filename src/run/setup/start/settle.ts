@@ -15,9 +15,9 @@ import { stallExtension, waitExcludingStalls } from '../../watch/stall-aware-wai
 import { podsOf } from '../../watch/world.ts';
 import { workloadsOf } from '../servers/wanted-pods.ts';
 import { throwIfInfrastructureFailed } from './infrastructure-failure.ts';
-import { recordLogs, throwSentinelTrouble, watchStarts } from './ready.ts';
+import { recordLogs, throwIfSentinelFailed, watchStarts } from './ready.ts';
 
-/** If the nodes of a formed cluster name no replica for this long, the cluster has none, ms. */
+/** A formed cluster that lists no replica for this long has none. */
 const noReplicaMs = 10_000;
 
 /**
@@ -30,31 +30,33 @@ export async function awaitSettled(context: TopologyContext): Promise<Expectatio
   const starting = watchStarts(context, 'redis');
   const refuseCrowded = refuseCrowdedPods(context);
   const allowance = startAllowance(workloadsOf(setup));
-  let lastWrong: readonly Violation[] = [];
+  let lastViolations: readonly Violation[] = [];
   let noReplicaSince: { readonly us: number; readonly stillMs: () => number } | null = null;
   try {
     return await waitExcludingStalls(
       context,
       {
-        what: 'every replica in sync, every view right and every pod ready',
+        what: 'every replica in sync, the topology consistent and every pod ready',
         timeoutMs: formedWithinMs(plan.assert, allowance),
         everyMs: 20,
       },
       async () => {
         await starting.throwTrouble();
         const expectation = topology.expect(recorder.world);
-        const wrong = topology.violations(recorder.world, expectation).filter(isOfServers);
-        const lacking = topology.unmetPreconditions(recorder.world);
-        if (wrong.length === 0 && lacking.length === 0) {
+        const violations = topology.violations(recorder.world, expectation).filter(isOfServers);
+        const unmet = topology.unmetPreconditions(recorder.world);
+        if (violations.length === 0 && unmet.length === 0) {
           return { done: true, value: expectation };
         }
         await refuseCrowded();
-        lastWrong = wrong.length > 0 ? wrong.map((violation) => violation.wrong) : lacking;
-        const seen = wrong.length > 0 ? summarise(wrong) : lacking.map(violationText).join('; ');
+        lastViolations =
+          violations.length > 0 ? violations.map((violation) => violation.wrong) : unmet;
+        const seen =
+          violations.length > 0 ? summarise(violations) : unmet.map(violationText).join('; ');
         context.progress.status(seen);
         const us = clock.nowUs();
         noReplicaSince =
-          topology.hasReplicas(recorder.world) || lacking.length === 0
+          topology.hasReplicas(recorder.world) || unmet.length === 0
             ? null
             : (noReplicaSince ?? { us, stillMs: stallExtension(context, noReplicaMs) });
         if (
@@ -71,11 +73,11 @@ export async function awaitSettled(context: TopologyContext): Promise<Expectatio
   } catch (error) {
     if (!(error instanceof DeadlineError)) throw error;
     await throwIfInfrastructureFailed(context);
-    await throwSentinelTrouble(context);
+    await throwIfSentinelFailed(context);
     for (const pod of podsOf(recorder.world, 'redis')) {
       if (!pod.ready) await recordLogs(context, pod);
     }
-    throw new SetupBroken(error.message, { cause: error, violations: lastWrong });
+    throw new SetupBroken(error.message, { cause: error, violations: lastViolations });
   }
 }
 
@@ -102,9 +104,9 @@ export async function awaitSteadyPods(context: TopologyContext, timeoutMs = 60_0
 }
 
 /**
- * Waits until everything is green and then stays so for `forMs`, with proof that somebody looked
- * all the time. While the API server is away, for example, nobody knows about the pods.
- * @returns false when the deadline passed first; what was wrong is in the events
+ * Waits until all invariants hold, and keep holding for `forMs` without a coverage gap (such as an
+ * API server outage, during which the pods' state is unknown).
+ * @returns false when the deadline passed first; the violations are in the events
  */
 export async function awaitHealthy(
   context: TopologyContext,
@@ -115,92 +117,86 @@ export async function awaitHealthy(
   const { recorder } = context;
   const startUs = recorder.nowUs();
   const stillMs = stallExtension(context, timeoutMs);
-  using judge = judgeEveryEvent(context, expectation);
-  let provenUs = startUs;
+  using health = trackHealth(context, expectation);
+  let coveredFromUs = startUs;
   return await waitExcludingStalls(
     context,
-    { what: 'all green', timeoutMs: timeoutMs + forMs + 1000, everyMs: 20 },
+    { what: 'the set-up to be healthy', timeoutMs: timeoutMs + forMs + 1000, everyMs: 20 },
     () => {
-      const { wrong, greenSinceUs } = judge;
+      const { violations, healthySinceUs } = health;
       const nowUs = recorder.nowUs();
-      let greenForMs =
-        greenSinceUs === null ? 0 : (nowUs - Math.max(greenSinceUs, provenUs)) / 1000;
-      if (greenSinceUs !== null && forMs > 0 && greenForMs >= forMs) {
-        const holeUs = lastHoleUs(recorder, Math.max(greenSinceUs, provenUs), nowUs);
-        if (holeUs !== null && (holeUs - startUs) / 1000 < timeoutMs) {
-          provenUs = holeUs;
-          greenForMs = (nowUs - holeUs) / 1000;
+      let healthyForMs =
+        healthySinceUs === null ? 0 : (nowUs - Math.max(healthySinceUs, coveredFromUs)) / 1000;
+      if (healthySinceUs !== null && forMs > 0 && healthyForMs >= forMs) {
+        const gapEndUs = lastGapEndUs(recorder, Math.max(healthySinceUs, coveredFromUs), nowUs);
+        if (gapEndUs !== null && (gapEndUs - startUs) / 1000 < timeoutMs) {
+          coveredFromUs = gapEndUs;
+          healthyForMs = (nowUs - gapEndUs) / 1000;
         }
       }
       context.progress.status(
-        wrong.length > 0 ? summarise(wrong) : `green for ${formatMs(greenForMs)}`,
+        violations.length > 0 ? summarise(violations) : `healthy for ${formatMs(healthyForMs)}`,
       );
-      if (greenSinceUs !== null && greenForMs >= forMs) return { done: true, value: true };
-      // If everything was green before the deadline, it may be watched to the end.
+      if (healthySinceUs !== null && healthyForMs >= forMs) return { done: true, value: true };
+      // A set-up that became healthy before the deadline is watched for the whole window.
       const waitedMs = (nowUs - startUs) / 1000;
-      if (greenSinceUs === null && waitedMs >= timeoutMs && waitedMs >= timeoutMs + stillMs()) {
+      if (healthySinceUs === null && waitedMs >= timeoutMs && waitedMs >= timeoutMs + stillMs()) {
         return { done: true, value: false };
       }
-      return { done: false, seen: summarise(wrong) };
+      return { done: false, seen: summarise(violations) };
     },
   );
 }
 
-/**
- * The end of the last period for which nothing proves that anybody looked, judged as the checker
- * does; null when there was none.
- */
-function lastHoleUs(
+/** The end of the last coverage gap, computed as the checker does; null when there was none. */
+function lastGapEndUs(
   { events, world }: TopologyContext['recorder'],
   fromUs: number,
   nowUs: number,
 ): number | null {
-  const proof = coverageOf(
+  const coverage = coverageOf(
     [...events].sort((a, b) => a.atUs - b.atUs),
     nowUs,
   );
-  if (proof === null) return null;
-  const servers = livePods(world).flatMap(({ uid }) => proof.servers.get(uid) ?? []);
-  const ends = spansWithin([...proof.pods, ...servers], fromUs, nowUs).map(({ toUs }) => toUs);
+  if (coverage === null) return null;
+  const servers = livePods(world).flatMap(({ uid }) => coverage.servers.get(uid) ?? []);
+  const ends = spansWithin([...coverage.pods, ...servers], fromUs, nowUs).map(({ toUs }) => toUs);
   return ends.length === 0 ? null : Math.min(nowUs, Math.max(...ends));
 }
 
-/** What is wrong now, and since when nothing has been. */
-interface Judge extends Disposable {
-  readonly wrong: readonly CheckViolation[];
-  readonly greenSinceUs: number | null;
+/** The current violations, and since when there have been none. */
+interface HealthTracker extends Disposable {
+  readonly violations: readonly CheckViolation[];
+  readonly healthySinceUs: number | null;
 }
 
-/**
- * Judges the state after every event, as the checker will, because an occasional look would miss a
- * short disturbance.
- */
-function judgeEveryEvent(
+/** Evaluates the invariants after every event, as the checker will: polling would miss a blip. */
+function trackHealth(
   { recorder, topology }: Pick<TopologyContext, 'recorder' | 'topology'>,
   expectation: Expectation,
-): Judge {
-  let judged = recorder.world;
-  let wrong: readonly CheckViolation[] = topology.violations(judged, expectation);
-  let greenSinceUs = wrong.length > 0 ? null : recorder.nowUs();
+): HealthTracker {
+  let evaluated = recorder.world;
+  let violations: readonly CheckViolation[] = topology.violations(evaluated, expectation);
+  let healthySinceUs = violations.length > 0 ? null : recorder.nowUs();
   const unsubscribe = recorder.subscribe(() => {
-    if (recorder.world === judged) return;
-    judged = recorder.world;
-    wrong = topology.violations(judged, expectation);
-    greenSinceUs = wrong.length > 0 ? null : (greenSinceUs ?? recorder.nowUs());
+    if (recorder.world === evaluated) return;
+    evaluated = recorder.world;
+    violations = topology.violations(evaluated, expectation);
+    healthySinceUs = violations.length > 0 ? null : (healthySinceUs ?? recorder.nowUs());
   });
   return {
-    get wrong() {
-      return wrong;
+    get violations() {
+      return violations;
     },
-    get greenSinceUs() {
-      return greenSinceUs;
+    get healthySinceUs() {
+      return healthySinceUs;
     },
     [Symbol.dispose]: unsubscribe,
   };
 }
 
-function summarise(wrong: readonly CheckViolation[]): string {
-  const [first] = wrong;
-  if (!first) return 'all green';
-  return `${violationText(first.wrong)}${wrong.length > 1 ? ` (and ${wrong.length - 1} more)` : ''}`;
+function summarise(violations: readonly CheckViolation[]): string {
+  const [first] = violations;
+  if (!first) return 'healthy';
+  return `${violationText(first.wrong)}${violations.length > 1 ? ` (and ${violations.length - 1} more)` : ''}`;
 }

@@ -2,14 +2,11 @@ import type { ProviderName } from '../../../model/plan.ts';
 import type { ContainerState, PodState } from '../../../model/pod.ts';
 import { kubeletRetryMs, pullFailure, unschedulableMs } from '../../../rules/start-timeouts.ts';
 
-/** Why a pod does not start, and who is to blame. */
+/** Why a pod does not start. */
 export interface StartFailure {
   readonly kind: 'infrastructure' | 'configuration' | 'crash';
   readonly text: string;
-  /**
-   * What the user can do about it, as the rest of the sentence; empty when the text already says
-   * it.
-   */
+  /** The remedy, as the rest of the sentence; empty when `text` includes it. */
   readonly next: string;
   /** How long it must last before it counts, ms. */
   readonly lastsMs: number;
@@ -32,27 +29,27 @@ const crashLoopRestarts = 2;
  * or busy cluster (kube-scheduler, plugins/volumebinding: the condition is written only when an
  * attempt fails).
  */
-const claimMs = 90_000;
-const claimWords = /persistentvolume|\bvolumes?\b/i;
+const claimTimeoutMs = 90_000;
+const claimPattern = /persistentvolume|\bvolumes?\b/i;
 
 /** What keeps a pod from starting according to its status; null when nothing does. */
 export function startFailureOf(pod: PodState, provider: ProviderName): StartFailure | null {
   for (const container of pod.containers) {
-    const trouble = containerTrouble(container, provider);
-    if (trouble) return trouble;
+    const failure = containerFailure(container, provider);
+    if (failure) return failure;
   }
   if (pod.nodeName !== null || pod.reason === null) return null;
-  return claimWords.test(pod.reason)
+  return claimPattern.test(pod.reason)
     ? {
         kind: 'infrastructure',
         text: pod.reason,
         next: '; check that its claim exists and that its storage class has a provisioner',
-        lastsMs: Math.max(claimMs, unschedulableMs(provider)),
+        lastsMs: Math.max(claimTimeoutMs, unschedulableMs(provider)),
       }
     : {
         kind: 'infrastructure',
         text: pod.reason,
-        next: '; give the cluster more room',
+        next: '; add capacity to the cluster',
         lastsMs: unschedulableMs(provider),
       };
 }
@@ -61,7 +58,7 @@ function waitingText({ name, reason, message }: ContainerState): string {
   return `${name}: ${reason ?? ''} ${message ?? ''}`.trim();
 }
 
-/** That a container's image does not arrive; null when nothing says so. */
+/** The failure to pull a container's image; null when its status shows none. */
 export function cannotPull(container: ContainerState, provider: ProviderName): StartFailure | null {
   const failure = pullFailure(container, provider);
   if (failure === null) return null;
@@ -74,7 +71,7 @@ export function cannotPull(container: ContainerState, provider: ProviderName): S
   };
 }
 
-function containerTrouble(container: ContainerState, provider: ProviderName): StartFailure | null {
+function containerFailure(container: ContainerState, provider: ProviderName): StartFailure | null {
   const pull = cannotPull(container, provider);
   if (pull) return pull;
   if (container.reason !== null && configFailures.has(container.reason)) {
@@ -93,9 +90,9 @@ function containerTrouble(container: ContainerState, provider: ProviderName): St
 }
 
 /**
- * Whether a container crashed in an instance that started after its pod was first seen so. An app
- * may crash until the servers that it needs are there, and nobody is to blame for that: only what
- * it does afterwards counts, and the kubelet may wait long before it lets it try again.
+ * Whether a container has crashed in an instance that started after the state `first`. An app may
+ * crash until its servers are up, so only later attempts count, and the kubelet's backoff may delay
+ * those.
  */
 export function crashedSince(first: PodState, now: PodState): boolean {
   return now.containers.some(({ name, restarts, state, ready }) => {

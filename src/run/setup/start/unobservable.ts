@@ -10,8 +10,8 @@ import { leadsToServers, serversIn } from '../servers/redis-service.ts';
 import { sentinelPort } from '../servers/server-container.ts';
 import { listeningPorts } from './listening.ts';
 
-/** Answers of a server that wants another login, or none. */
-const loginWords = /^(NOAUTH|WRONGPASS|NOPERM)\b/;
+/** Errors with which a server rejects a login. */
+const loginErrors = /^(NOAUTH|WRONGPASS|NOPERM)\b/;
 
 /**
  * What the servers answer when all of them refuse our login; null when one accepts it. If only some
@@ -21,7 +21,7 @@ function loginRefused({ recorder }: Pick<RunContext, 'recorder'>): string | null
   const views = livePods(recorder.world).map((pod) => recorder.world.views.get(pod.uid));
   const [first] = views;
   const all = views.every(
-    (view) => view?.status === 'refused' && loginWords.test(view.error ?? ''),
+    (view) => view?.status === 'refused' && loginErrors.test(view.error ?? ''),
   );
   return views.length > 0 && all ? `${first?.pod} answers ${first?.error}` : null;
 }
@@ -30,26 +30,28 @@ function loginRefused({ recorder }: Pick<RunContext, 'recorder'>): string | null
 function sentinelsRefuse({ recorder }: Pick<RunContext, 'recorder'>): string | null {
   const views = [...recorder.world.sentinels.values()];
   const all = views.every(
-    ({ status, error }) => status === 'refused' && loginWords.test(error ?? ''),
+    ({ status, error }) => status === 'refused' && loginErrors.test(error ?? ''),
   );
   const [first] = views;
   return first && all ? `the one in ${first.pod} answers ${first.error}` : null;
 }
 
-/** The error when no server can agree with us on TLS; waiting would not change any certificate. */
+/**
+ * The error when the TLS handshake fails with every server; waiting would not fix a certificate.
+ */
 function tlsRefused({ recorder, setup }: RunContext): InfrastructureError | null {
   if (!setup.tls) return null;
   const views = livePods(recorder.world).map((pod) => recorder.world.views.get(pod.uid));
-  const said = views.map((view) => (view?.status === 'unreachable' ? (view.error ?? '') : ''));
-  const [first = ''] = said;
-  const trouble = tlsTrouble(first);
-  if (trouble === null || said.some((one) => tlsTrouble(one) === null)) return null;
-  return new InfrastructureError(`${trouble} (${views[0]?.pod}: ${first})`);
+  const lastError = views.map((view) => (view?.status === 'unreachable' ? (view.error ?? '') : ''));
+  const [first = ''] = lastError;
+  const tlsProblem = tlsTrouble(first);
+  if (tlsProblem === null || lastError.some((one) => tlsTrouble(one) === null)) return null;
+  return new InfrastructureError(`${tlsProblem} (${views[0]?.pod}: ${first})`);
 }
 
 function sentinelLoginError(context: RunContext, refusal: string): InfrastructureError {
   return new InfrastructureError(
-    `the Sentinels refuse ${context.setup.sentinelPassword === null ? 'the password of the servers' : 'the password of --sentinel-auth'} (${refusal}); say where theirs is: --sentinel-auth env:VARIABLE or --sentinel-auth secret:NAME/KEY`,
+    `the Sentinels refuse ${context.setup.sentinelPassword === null ? 'the password of the servers' : 'the password of --sentinel-auth'} (${refusal}); pass theirs with --sentinel-auth env:VARIABLE or --sentinel-auth secret:NAME/KEY`,
   );
 }
 
@@ -58,12 +60,12 @@ function loginError(context: RunContext, refusal: string): InfrastructureError {
   const where = '--auth env:VARIABLE or --auth secret:NAME/KEY';
   if (context.setup.password === null && refusal.includes('NOPERM')) {
     return new InfrastructureError(
-      `the default user may not do what the run needs (${refusal}); name one that may: --auth-user NAME, and its password with ${where}`,
+      `the default user lacks permissions that the run needs (${refusal}); pass another user with --auth-user NAME, and its password with ${where}`,
     );
   }
   if (context.setup.password === null) {
     return new InfrastructureError(
-      `the Redis servers ask for a password, and the run has none (${refusal}); say where it is: ${where}`,
+      `the Redis servers ask for a password, and the run has none (${refusal}); pass it with ${where}`,
     );
   }
   return new InfrastructureError(
@@ -85,10 +87,10 @@ export function refusedLogin(context: RunContext): InfrastructureError | null {
 }
 
 /**
- * Why the observer cannot see a server, and who is to blame. A protocol that this version does not
- * speak, a wrongly guessed port and a network that keeps us out are not the set-up's fault.
+ * Explains why the observer cannot reach a server. An unsupported protocol, a wrongly guessed port
+ * and a blocked network are infrastructure errors, not findings about the set-up.
  */
-export async function whyUnobservable(context: ObservedContext, waited: Error): Promise<Error> {
+export async function whyUnobservable(context: ObservedContext, timeout: Error): Promise<Error> {
   const refused = refusedLogin(context);
   if (refused !== null) return refused;
   const { world } = context.recorder;
@@ -105,85 +107,86 @@ export async function whyUnobservable(context: ObservedContext, waited: Error): 
   );
   for (const pod of unreachable) {
     const server = serverOf(pod, context.setup.redisPorts);
-    const reason = server === null ? null : await reasonOf(context, pod, server);
+    const reason = server === null ? null : await diagnose(context, pod, server);
     if (reason !== null) return reason;
   }
-  const wrong = livePods(world).flatMap(({ name, uid, ready }) => {
+  const violations = livePods(world).flatMap(({ name, uid, ready }) => {
     const view = world.views.get(uid);
     const isSilent = view?.status === 'unreachable' || view?.status === 'refused';
     return isSilent ? [unseenViolation(name, view, ready).wrong] : [];
   });
-  return new SetupBroken(waited.message, { cause: waited, violations: wrong });
+  return new SetupBroken(timeout.message, { cause: timeout, violations });
 }
 
-async function reasonOf(
+async function diagnose(
   context: ObservedContext,
   pod: PodState,
   server: RedisServer,
 ): Promise<Error | null> {
-  const said = context.recorder.world.views.get(pod.uid)?.error ?? 'no answer';
+  const lastError = context.recorder.world.views.get(pod.uid)?.error ?? 'no answer';
   const { address, port } = server;
-  const trouble = context.setup.tls ? tlsTrouble(said) : null;
-  if (trouble !== null) return new InfrastructureError(`${trouble} (${pod.name}: ${said})`);
+  const tlsProblem = context.setup.tls ? tlsTrouble(lastError) : null;
+  if (tlsProblem !== null)
+    return new InfrastructureError(`${tlsProblem} (${pod.name}: ${lastError})`);
   const { tls } = await context.observer.greet(address);
   if (tls && !context.setup.tls) {
     return new InfrastructureError(
-      `${pod.name} speaks TLS at ${address}; say where the CA of its certificate is: --tls secret:NAME/KEY or --tls file:PATH`,
+      `${pod.name} requires TLS at ${address}; pass its CA certificate with --tls secret:NAME/KEY or --tls file:PATH`,
     );
   }
-  if (!tls && context.setup.tls && /^(closed|timeout|ECONNRESET)$/.test(said)) {
-    return noTls(pod, address, said);
+  if (!tls && context.setup.tls && /^(closed|timeout|ECONNRESET)$/.test(lastError)) {
+    return noTlsError(pod, address, lastError);
   }
-  // A server that accepts the connection and then says nothing can be reached.
-  if (/^(closed|timeout|ECONNRESET)$/.test(said)) return null;
+  // A server that accepts the connection and then stays silent is reachable.
+  if (/^(closed|timeout|ECONNRESET)$/.test(lastError)) return null;
   const listening = await listeningPorts(context, server);
-  if (listening === null) return keptOut(pod, address, said);
+  if (listening === null) return blockedError(pod, address, lastError);
   if (listening.loopback.includes(port)) {
-    if (!isOffered(context.setup)) return onlyInside(pod, port);
+    if (!hasService(context.setup)) return loopbackOnlyError(pod, port);
     return new SetupBroken(
-      `${pod.name} listens on port ${port} of 127.0.0.1 only, so nobody outside the pod can reach it; check the bind setting of its configuration`,
+      `${pod.name} listens on port ${port} of 127.0.0.1 only, so it is unreachable from outside the pod; check the bind setting of its configuration`,
     );
   }
-  if (context.setup.tls && said === 'connect-timeout' && listening.open.includes(port)) {
-    return noTls(pod, address, said);
+  if (context.setup.tls && lastError === 'connect-timeout' && listening.open.includes(port)) {
+    return noTlsError(pod, address, lastError);
   }
   // Without any server there is no other port to name: it was never started.
   if (listening.open.length === 0) return null;
   if (!listening.open.includes(port)) {
     const others = listening.open.join(', ');
     return new InfrastructureError(
-      `nothing listens on port ${port} of ${pod.name}, where its Redis server was looked for (ports that listen: ${others}); declare the server's port as a containerPort named redis`,
+      `nothing listens on port ${port} of ${pod.name}, where its Redis server was expected (listening ports: ${others}); declare the server's port as a containerPort named redis`,
     );
   }
-  return keptOut(pod, address, said);
+  return blockedError(pod, address, lastError);
 }
 
-/** Whether a Service leads to the servers, so that others than their own pods are to reach them. */
-function isOffered({ objects }: Pick<RunContext['setup'], 'objects'>): boolean {
+/** Whether a Service selects the servers, which shows that other pods are meant to reach them. */
+function hasService({ objects }: Pick<RunContext['setup'], 'objects'>): boolean {
   const redis = serversIn(objects);
   return objects.some((service) => leadsToServers(service, redis, objects));
 }
 
-function onlyInside(pod: PodState, port: number): InfrastructureError {
+function loopbackOnlyError(pod: PodState, port: number): InfrastructureError {
   return new InfrastructureError(
-    `${pod.name} listens on port ${port} of 127.0.0.1 only, and no Service leads there: it serves the other containers of its pod. A run asks it from outside, so let it listen on all addresses for the run (bind 0.0.0.0, protected-mode no)`,
+    `${pod.name} listens on port ${port} of 127.0.0.1 only, and no Service selects it, so it serves only its own pod. The run connects from another pod: make it listen on all addresses for the run (bind 0.0.0.0, protected-mode no)`,
   );
 }
 
-function noTls(pod: PodState, address: string, said: string): InfrastructureError {
+function noTlsError(pod: PodState, address: string, lastError: string): InfrastructureError {
   return new InfrastructureError(
-    `${pod.name} does not speak TLS at ${address} (${said}); leave --tls out, or declare the port that its tls-port names`,
+    `${pod.name} does not use TLS at ${address} (${lastError}); leave --tls out, or declare the port that its tls-port names`,
   );
 }
 
-function keptOut(pod: PodState, address: string, said: string): InfrastructureError {
+function blockedError(pod: PodState, address: string, lastError: string): InfrastructureError {
   return new InfrastructureError(
-    `the observer cannot reach ${pod.name} at ${address} (${said}), although Kubernetes says that it is ready; something blocks the connection, such as a NetworkPolicy: admit the pods with the label redis-k8s-chaos/part`,
+    `the observer cannot reach ${pod.name} at ${address} (${lastError}), although Kubernetes says that it is ready; something blocks the connection, such as a NetworkPolicy: admit the pods with the label redis-k8s-chaos/part`,
   );
 }
 
-/** If all servers refuse us for this long, they are not just still being configured, ms. */
-const refusedMs = 5000;
+/** A refusal by all servers that lasts this long is not just a start-up phase. */
+const refusalGraceMs = 5000;
 
 /**
  * Returns a function that tells whether all servers refuse our login now, with the error that names
@@ -197,7 +200,7 @@ export function watchRefusals(context: ObservedContext): () => Error | null {
   return () => {
     const refused = refusedLogin(context);
     sinceUs = refused === null ? null : (sinceUs ?? clock.nowUs());
-    if (refused !== null && sinceUs !== null && clock.nowUs() - sinceUs > refusedMs * 1000)
+    if (refused !== null && sinceUs !== null && clock.nowUs() - sinceUs > refusalGraceMs * 1000)
       throw refused;
     return refused;
   };

@@ -12,7 +12,7 @@ import { runSteps } from './run-steps.ts';
  * Applies the plan's steps and then the set-up, waits until the servers' pods exist, and continues
  * as with an existing set-up. Only running pods show which of them are servers, and only their
  * controller knows their names.
- * @returns the stage to continue with, whose plan suits the controller of the pods
+ * @returns the context to continue with, whose plan suits the controller of the pods
  */
 export async function afterSteps(
   context: RunContext,

@@ -6,7 +6,7 @@ import { isLasting } from '../../../topology/state.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { partOf } from '../servers/part.ts';
-import { throwStepTrouble, watchStuckPods } from './stuck-pods.ts';
+import { throwIfStepBlocked, watchStuckPods } from './stuck-pods.ts';
 
 /**
  * The kinds to read besides the workloads: roles, which reveal an operator, and objects that may
@@ -55,7 +55,7 @@ export async function awaitOperatorPods(
       : { done: false, seen };
   }).catch(async (error: unknown) => {
     if (!(error instanceof DeadlineError)) throw error;
-    await throwStepTrouble(context);
+    await throwIfStepBlocked(context);
     throw new SetupBroken(error.message, { cause: error });
   });
   const lists = await Promise.all(kinds.map((kind) => provider.list(kind, null, signal)));

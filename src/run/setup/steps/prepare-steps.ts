@@ -13,14 +13,14 @@ import type { Where } from '../source.ts';
 
 /** A step of the plan, ready to be carried out. */
 export interface PreparedStep {
-  /** For people: `step 1 (operator.yaml)`. */
+  /** The name in messages: `step 1 (operator.yaml)`. */
   readonly called: string;
   readonly objects: readonly KubeObject[];
   readonly command: string | null;
   readonly waitFor: readonly AwaitedObject[];
 }
 
-/** Watches until everything was right for long enough, or until that time has passed. */
+/** Loads and renders the plan's steps, with the set-up itself as the last; touches nothing. */
 export async function prepareSteps(
   plan: Plan,
   runId: string,
@@ -37,7 +37,7 @@ export async function prepareSteps(
       called: step === own ? 'the set-up' : `step ${index + 1} (${what})`,
       ...{ objects, remarks, command: step.command ?? null },
       // The set-up itself needs no wait here, because its servers are awaited later.
-      waitFor: step === own ? [] : [...objects.flatMap(awaited), ...(step.waitFor ?? [])],
+      waitFor: step === own ? [] : [...objects.flatMap(readinessWaits), ...(step.waitFor ?? [])],
     });
   }
   const all = loaded.flatMap(({ objects }) => objects);
@@ -50,7 +50,7 @@ export async function prepareSteps(
     return { ...step, objects: addRunLabels(objects, { runId, namespace, clusterScoped }) };
   });
   const objects = steps.flatMap((step) => step.objects);
-  return { steps, setup: toCome(plan, { namespace, objects, remarks: [...remarks] }) };
+  return { steps, setup: pendingSetup(plan, { namespace, objects, remarks: [...remarks] }) };
 
   async function objectsOf(step: SetupStep, inNamespace: string) {
     if (step.chart !== undefined) {
@@ -78,14 +78,14 @@ function definedApis({ kind, spec }: KubeObject): readonly string[] {
 }
 
 /** Objects that others can use only once they are ready. */
-function awaited({ kind, metadata: { name } }: KubeObject): readonly AwaitedObject[] {
+function readinessWaits({ kind, metadata: { name } }: KubeObject): readonly AwaitedObject[] {
   return ['CustomResourceDefinition', 'Deployment'].includes(kind)
     ? [{ kind, name, condition: usualCondition(kind) }]
     : [];
 }
 
 /** What is known of a set-up before its servers exist. */
-function toCome(
+function pendingSetup(
   { setup, load }: Plan,
   { namespace, objects, remarks }: Pick<Setup, 'namespace' | 'objects' | 'remarks'>,
 ): Setup {

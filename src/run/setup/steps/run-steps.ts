@@ -6,7 +6,7 @@ import { runProcess } from '../../../platform/process.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import type { PreparedStep } from './prepare-steps.ts';
-import { throwStepTrouble, watchStuckPods } from './stuck-pods.ts';
+import { throwIfStepBlocked, watchStuckPods } from './stuck-pods.ts';
 
 /**
  * How long to wait for a step, ms; on a real cluster an operator's image may have to be pulled
@@ -15,7 +15,7 @@ import { throwStepTrouble, watchStuckPods } from './stuck-pods.ts';
 const waitTimeoutMs = 300_000;
 const commandTimeoutMs = 600_000;
 
-type StepStage = Pick<
+type StepContext = Pick<
   RunContext,
   'provider' | 'recorder' | 'progress' | 'clock' | 'signal' | 'setup' | 'redact'
 >;
@@ -25,18 +25,21 @@ type StepStage = Pick<
  * @throws SetupBroken when something that a step created does not come up; InfrastructureError when
  * a command fails
  */
-export async function runSteps(context: StepStage, steps: readonly PreparedStep[]): Promise<void> {
+export async function runSteps(
+  context: StepContext,
+  steps: readonly PreparedStep[],
+): Promise<void> {
   for (const step of steps) {
     context.progress.status(step.called);
     if (step.command !== null) await runCommand(context, step, step.command);
     if (step.objects.length > 0) await context.provider.apply(step.objects, context.signal);
-    for (const object of step.waitFor) await untilTrue(context, step, object);
+    for (const object of step.waitFor) await awaitCondition(context, step, object);
   }
 }
 
 /** Runs the user's command in a shell, for which it was written. */
 async function runCommand(
-  { provider, setup, signal, progress, redact }: StepStage,
+  { provider, setup, signal, progress, redact }: StepContext,
   { called }: PreparedStep,
   command: string,
 ): Promise<void> {
@@ -52,12 +55,12 @@ async function runCommand(
     env: { ...process.env, KUBECONFIG: kubeconfig, NAMESPACE: setup.namespace },
   });
   if (exitCode === 0) return progress.status(`${called}: done`);
-  const said = redact((stderr.length > 0 ? stderr : stdout).toString('utf8').trim().slice(-500));
-  throw new InfrastructureError(`${called} ended with exit code ${exitCode}: ${said}`);
+  const output = redact((stderr.length > 0 ? stderr : stdout).toString('utf8').trim().slice(-500));
+  throw new InfrastructureError(`${called} ended with exit code ${exitCode}: ${output}`);
 }
 
-async function untilTrue(
-  context: StepStage,
+async function awaitCondition(
+  context: StepContext,
   { called }: PreparedStep,
   { kind, name, condition }: AwaitedObject,
 ): Promise<void> {
@@ -68,13 +71,13 @@ async function untilTrue(
     const found = (await provider.list(kind, null, signal)).find(
       ({ metadata }) => metadata.name === name,
     );
-    const seen = found ? conditionOf(found, condition) : 'there is none';
+    const seen = found ? conditionOf(found, condition) : 'it does not exist';
     if (seen === 'True') return { done: true, value: undefined };
     await throwStuck();
     return { done: false, seen };
   }).catch(async (error: unknown) => {
     if (!(error instanceof DeadlineError)) throw error;
-    await throwStepTrouble(context);
+    await throwIfStepBlocked(context);
     throw new SetupBroken(`${called}: ${error.message}`, { cause: error });
   });
 }
@@ -85,6 +88,6 @@ function conditionOf({ status }: KubeObject, type: string): string {
     .map(asMap)
     .find((condition) => condition.type === type);
   if (found === undefined) return `its status has no condition ${type}`;
-  const said = [found.status, found.reason, found.message].filter(Boolean).join(', ');
-  return found.status === 'True' ? 'True' : `${type} is ${said}`;
+  const output = [found.status, found.reason, found.message].filter(Boolean).join(', ');
+  return found.status === 'True' ? 'True' : `${type} is ${output}`;
 }

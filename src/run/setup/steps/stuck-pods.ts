@@ -8,10 +8,9 @@ import { throwRefusedPods } from '../start/refused-pods.ts';
 import { startFailureOf } from '../start/start-failure.ts';
 
 /**
- * Watches the pods of the plan's steps while somebody waits for them.
- * @returns a function that looks once. It throws when something has kept a pod from starting for
- * too long: SetupBroken with the last line of its log, or InfrastructureError for an image or node
- * that is missing
+ * Watches the pods of the plan's steps during a wait.
+ * @returns a function that polls once. It throws when a pod has been stuck for too long:
+ * SetupBroken with a line of its log, or InfrastructureError for a missing image or node
  */
 export function watchStuckPods({
   provider,
@@ -22,23 +21,23 @@ export function watchStuckPods({
   return async () => {
     for (const object of await provider.list('Pod', null, signal)) {
       const pod = podState(object);
-      const trouble = pod.terminating ? null : startFailureOf(pod, provider.name);
+      const failure = pod.terminating ? null : startFailureOf(pod, provider.name);
       // Sentinels that start together with their master crash until its name can be resolved.
-      const mayCrash = trouble?.kind === 'crash' && partOf(object, null) === 'sentinel';
-      if (trouble === null || mayCrash) {
+      const mayCrash = failure?.kind === 'crash' && partOf(object, null) === 'sentinel';
+      if (failure === null || mayCrash) {
         since.delete(pod.uid);
         continue;
       }
       const sinceUs = since.get(pod.uid) ?? recorder.nowUs();
       since.set(pod.uid, sinceUs);
-      if ((recorder.nowUs() - sinceUs) / 1000 < trouble.lastsMs) continue;
-      if (trouble.transientPull && (await isPullErrorStale({ provider, signal }, pod))) continue;
-      const text = `pod ${pod.name} cannot start: ${trouble.text}`;
-      if (trouble.kind === 'infrastructure') throw new InfrastructureError(text + trouble.next);
+      if ((recorder.nowUs() - sinceUs) / 1000 < failure.lastsMs) continue;
+      if (failure.transientPull && (await isPullErrorStale({ provider, signal }, pod))) continue;
+      const text = `pod ${pod.name} cannot start: ${failure.text}`;
+      if (failure.kind === 'infrastructure') throw new InfrastructureError(text + failure.next);
       const log = await provider
         .logs(pod.name, pod.containers[0]?.name ?? '', { previous: true }, signal)
         .catch(describeError);
-      throw new SetupBroken(`${text}; it wrote: ${tellingLine(log)}`);
+      throw new SetupBroken(`${text}; log: ${errorLine(log)}`);
     }
   };
 }
@@ -49,14 +48,14 @@ export function watchStuckPods({
  * @throws InfrastructureError when the cluster delays or refuses a pod; SetupBroken when the API
  * server refuses one because of its manifest
  */
-export async function throwStepTrouble(
+export async function throwIfStepBlocked(
   context: Pick<RunContext, 'provider' | 'signal'>,
 ): Promise<void> {
   const { provider, signal } = context;
   const events = await listEvents(context);
   for (const pod of (await provider.list('Pod', null, signal)).map(podState)) {
-    const trouble = pod.terminating ? null : startFailureOf(pod, provider.name);
-    const stuck = trouble?.kind === 'infrastructure' ? trouble.text + trouble.next : null;
+    const failure = pod.terminating ? null : startFailureOf(pod, provider.name);
+    const stuck = failure?.kind === 'infrastructure' ? failure.text + failure.next : null;
     const delay = pod.terminating ? null : (stuck ?? clusterDelay(pod, events));
     if (delay !== null) throw new InfrastructureError(`pod ${pod.name} has not started: ${delay}`);
   }
@@ -68,7 +67,7 @@ export async function throwStepTrouble(
 }
 
 /** The line that names the error, even if a stack trace follows it; otherwise the last line. */
-function tellingLine(log: string): string {
+function errorLine(log: string): string {
   const lines = log.split('\n').filter((line) => line.trim() !== '');
   return (
     lines.find((line) => /error|fatal|panic/i.test(line)) ??

@@ -115,7 +115,7 @@ test('every LoadBalancer that we add has the source ranges and the annotations',
   }
 });
 
-test('the token is random, stands only in a Secret and is redacted', async () => {
+test('the token is random, stored only in a Secret, and redacted', async () => {
   const setup = await shipped();
   expect(setup.token).not.toBe((await shipped()).token);
   const holders = setup.applied.filter((object) => JSON.stringify(object).includes(setup.token));

@@ -16,7 +16,7 @@ test.each([
   `{selector: {app: web}, ${ports}}`,
   `{type: ClusterIP, clusterIP: None, selector: {app: web}, ${ports}}`,
   `{type: NodePort, selector: {app: web}, ${ports}}`,
-])('one of ours to the same pods: %s', (spec) => {
+])('adds a LoadBalancer for the same pods: %s', (spec) => {
   const entry = loadEntry(service(spec));
   expect(entry).toMatchObject({
     metadata: { name: 'web-rkc-load' },
@@ -29,11 +29,11 @@ test.each([
   expect(JSON.stringify(entry)).not.toMatch(/nodePort|clusterIP/);
 });
 
-test('none where the Service is a LoadBalancer', () => {
+test('adds nothing when the Service is a LoadBalancer', () => {
   expect(loadEntry(service(`{type: LoadBalancer, selector: {app: web}, ${ports}}`))).toBeNull();
 });
 
-test('a long name stays one that Kubernetes takes', () => {
+test('shortens a long name to a valid one', () => {
   const entry = loadEntry(service(`{selector: {app: web}, ${ports}}`, 'w'.repeat(63)));
   if (entry) validateObject(entry);
   expect(entry?.metadata.name).toHaveLength(63);

@@ -13,7 +13,9 @@ import {
   sentinelContainer,
 } from '../../../../../src/run/setup/servers/server-container.ts';
 
-/** Goal: our app finds the servers the way an app of that set-up does, and a Sentinel is none of the servers. */
+/**
+ * The built-in app connects as an app of that topology would, and a Sentinel is not a data server.
+ */
 const podOf = ({ spec }: KubeObject) => (spec as { template: KubeObject }).template;
 const isSet = ({ kind }: KubeObject) => kind === 'StatefulSet' || kind === 'Deployment';
 
@@ -34,18 +36,18 @@ async function connectionTo(theirs: readonly KubeObject[], topology: TopologyNam
 }
 const shipped = (topology: TopologyName) => shippedManifests(topology, { nodeTimeoutMs: 5000 });
 
-describe('our app asks', () => {
+describe('the built-in app', () => {
   test.each([
     true,
     false,
-  ])('the Sentinels, for whatever name they know (topology told: %s)', async (told) => {
+  ])('asks the Sentinels for whichever master they monitor (topology given: %s)', async (told) => {
     const theirs = await shipped('sentinel');
     const connection = await connectionTo(theirs, told ? 'sentinel' : null);
     expect(connection).toMatchObject({
       REDIS_MODE: 'sentinel',
       REDIS_SENTINELS: 'redis-nodes:26379',
     });
-    // a script may put it together, or replace it: they know best
+    // A script may compute or replace the master's name, so the Sentinels are asked.
     expect(connection).not.toHaveProperty('REDIS_MASTER_NAME');
   });
   test.each([true, false])('a single server (topology told: %s)', async (told) => {
@@ -62,7 +64,7 @@ describe('our app asks', () => {
       REDIS_HOST: 'redis-cluster',
     });
   });
-  test('the Service of the master, of several that lead to servers', async () => {
+  test('prefers the master’s Service among several', async () => {
     const file = join(
       import.meta.dirname,
       '..',
@@ -80,7 +82,7 @@ describe('our app asks', () => {
       REDIS_HOST: 'redis-master',
     });
   });
-  test('nobody where no Service leads to the Sentinels', async () => {
+  test('is refused when no Service leads to the Sentinels', async () => {
     const theirs = (await shipped('sentinel')).filter(({ kind }) => kind !== 'Service');
     await expect(connectionTo(theirs, 'sentinel')).rejects.toThrow(
       'no Service leads to the Sentinels',
@@ -106,7 +108,7 @@ describe('a Sentinel', () => {
       { name: 's', image: 'x', command: ['redis-sentinel', '/c', '--port', '5000'] },
       5000,
     ],
-  ])('is told %s', (_, container, port) => {
+  ])('is recognised %s', (_, container, port) => {
     expect(sentinelContainer(pod(container))).toEqual({ name: 's', port });
     expect(partOf(pod(container), null)).toBe('sentinel');
     expect(partOf(pod(container), 'named')).toBe('sentinel');
@@ -114,7 +116,7 @@ describe('a Sentinel', () => {
     expect(redisContainer(pod(data, container))?.name).toBe('redis');
     expect(partOf(pod(data, container), null)).toBe('redis');
   });
-  test('is none of a data server, or of a client of one', () => {
+  test('is not a data server or a client', () => {
     expect(sentinelContainer(pod(data))).toBeNull();
     const client = { name: 'c', image: 'redis:8', command: ['redis-cli', '-p', '26379'] };
     expect(partOf(pod(client), 'named')).toBe('other');
@@ -129,7 +131,7 @@ describe('a Service by role', () => {
     ]);
     expect([...roleServices(await shipped('cluster'), null)]).toEqual([]);
   });
-  test('is one that is called the master’s and selects several pods', () => {
+  test('is named after the master and selects several pods', () => {
     const services = (replicas: number, name: string, more = '', port = 6379) =>
       roleServices(
         parseManifests(
@@ -154,16 +156,16 @@ spec:
       );
     expect([...services(3, 'redis-master')]).toEqual(['redis-master']);
     expect([...services(3, 'primary')]).toEqual(['primary']);
-    // one pod is the master, or nobody; names for the pods lead nobody; a mastermind is no master
+    // Not by role: a single pod, a headless Service, and a name such as "mastermind".
     expect([...services(1, 'redis-master')]).toEqual([]);
     expect([...services(3, 'redis-master', ', clusterIP: None')]).toEqual([]);
     expect([...services(3, 'mastermind')]).toEqual([]);
-    // nobody writes through a Sentinel's port or an exporter's
+    // Clients do not write to a Sentinel's or an exporter's port.
     expect([...services(3, 'redis-master-sentinel', '', 26379)]).toEqual([]);
     expect([...services(3, 'redis-master-metrics', '', 9121)]).toEqual([]);
     expect([...services(3, 'redis')]).toEqual([]);
   });
-  test('selects one pod by its name, and is called the master’s: that pod is a replica after the next failover', () => {
+  test('is named after the master but selects one pod, which a failover demotes', () => {
     const pinned = (name: string, labels = 'app: redis, ', replicas = 3) =>
       roleServices(
         parseManifests(

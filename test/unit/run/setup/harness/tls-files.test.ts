@@ -5,7 +5,7 @@ import { issueServingCertificate } from '../../../../../src/platform/certificate
 import { cliTlsArguments } from '../../../../../src/redis/cli-tls.ts';
 import { tlsFilesOf, withTls } from '../../../../../src/run/setup/harness/tls-files.ts';
 
-/** Goal: what the flags name is found or said to be missing; it reaches our pods by a Secret alone. */
+/** The TLS files are read or reported as missing, and reach our pods only through a Secret. */
 const { ca, certificate, key } = issueServingCertificate(['redis'], [], { authority: 'set-up' });
 const secret = {
   ...{ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'kv-tls' } },
@@ -44,19 +44,19 @@ describe('the flags', () => {
     'env:CA',
     'file:',
     'secret:/ca.crt',
-  ])('--tls %s is none', (text) => expect(certificateSource().fromText(text)).toBeUndefined());
+  ])('rejects --tls %s', (text) => expect(certificateSource().fromText(text)).toBeUndefined());
   test.each([
     'file:a.crt',
     'secret:kv-tls/tls.crt',
     'secret:',
     'env:KEY',
-  ])('--tls-client %s is none', (text) => expect(keyPairSource().fromText(text)).toBeUndefined());
+  ])('rejects --tls-client %s', (text) => expect(keyPairSource().fromText(text)).toBeUndefined());
 });
 
 const tls = certificateSource().fromText('secret:kv-tls/ca.crt') ?? null;
 const tlsClient = keyPairSource().fromText('secret:kv-tls') ?? null;
 
-test('what they name is read, and our pods have it from a Secret of ours', async () => {
+test('reads the files and passes them to our pods in a Secret', async () => {
   const files = await tlsFilesOf({ tls, tlsClient }, [secret]);
   expect(files).toEqual({ ca, client: { certificate, key } });
   const [own, changed] = withTls([pod], files);
@@ -86,16 +86,16 @@ test.each([
 
 describe('redis-cli in a server’s container', () => {
   const files = ['tls-cert-file', '/t/crt', 'tls-key-file', '/t/key', 'tls-ca-cert-file', '/t/ca'];
-  test('has the server’s own files', () => {
+  test('uses the server’s certificate files', () => {
     expect(cliTlsArguments(files).join(' ')).toBe(
       '--tls --cacert /t/ca --cert /t/crt --key /t/key',
     );
   });
-  test('has those that the server shows to others, where they differ', () => {
+  test('prefers the server’s client certificate files', () => {
     const both = ['tls-client-cert-file', '/t/c', 'tls-client-key-file', '/t/k', ...files];
     expect(cliTlsArguments(both).join(' ')).toContain('--cert /t/c --key /t/k');
   });
-  test('believes everybody where nobody says whom', () => {
+  test('skips verification when no CA is configured', () => {
     expect(cliTlsArguments(null)).toEqual(['--tls', '--insecure']);
   });
 });

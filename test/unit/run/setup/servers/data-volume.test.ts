@@ -21,14 +21,14 @@ const mounted = (mounts: readonly string[], volumes: readonly object[] = []) => 
   },
 });
 
-describe('whether data is there again after its pod was deleted', () => {
+describe('outlivesPod', () => {
   const at = (workload: ReturnType<typeof mounted>) => outlivesPod(workload, 'redis', '/data');
-  test('on a claim of its StatefulSet, or one that the pod names', () => {
+  test('is true on a claim template or a named claim', () => {
     expect(at(mounted(['/data']))).toBe(true);
     const named = [{ name: 'v0', persistentVolumeClaim: { claimName: 'redis' } }];
     expect(at(mounted(['/data/'], named))).toBe(true);
   });
-  test('not in an emptyDir, nor in the container, nor beside the claim', () => {
+  test('is false in an emptyDir, in the container, or outside the claim', () => {
     expect(at(mounted(['/data'], [{ name: 'v0', emptyDir: {} }]))).toBe(false);
     expect(at(mounted([]))).toBe(false);
     expect(at(mounted(['/database', '/var/lib/redis']))).toBe(false);
@@ -38,7 +38,7 @@ describe('whether data is there again after its pod was deleted', () => {
     expect(outlivesPod(mounted(['/data', '/data/aof'], inner), 'redis', '/data/aof')).toBe(false);
     expect(outlivesPod(mounted(['/data', '/data/aof'], inner), 'redis', '/data')).toBe(true);
   });
-  test('nobody knows of a pod that nothing describes', () => {
+  test('is unknown without a workload', () => {
     expect(outlivesPod(undefined, 'redis', '/data')).toBeNull();
   });
 });

@@ -27,7 +27,7 @@ const found = (objects: readonly KubeObject[], file: string | null = null) =>
 const args = { args: ['/conf/redis.conf', '--cluster-node-timeout', '7000'] };
 const five = 'port 6379\n  cluster-node-timeout 5000\n';
 
-describe('it is', () => {
+describe('nodeTimeoutElsewhere', () => {
   test.each<[string, readonly KubeObject[], string | null, number | null]>([
     ['an argument, which wins over the file', [server(args)], five, 7000],
     [

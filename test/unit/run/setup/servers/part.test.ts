@@ -6,7 +6,7 @@ import {
   runsServer,
 } from '../../../../../src/run/setup/servers/server-container.ts';
 
-/** Goal: a server is taken for one, and what only has the server's image is not. */
+/** Servers are recognised, and clients that only use a server's image are not. */
 
 interface Container {
   readonly image?: string;
@@ -53,7 +53,7 @@ describe('a server', () => {
   });
 });
 
-describe('where it listens', () => {
+describe('the server’s port', () => {
   const declared = (...numbers: number[]) => ({
     image: 'redis:8.0',
     ports: numbers.map((containerPort) => ({ containerPort })),
@@ -82,8 +82,8 @@ describe('where it listens', () => {
   });
 });
 
-describe('where some say that they run a server', () => {
-  test('one that only declares the port is a proxy in front of them', () => {
+describe('when a workload shows a server by image or command', () => {
+  test('a workload that only declares the port is a proxy', () => {
     const proxy = pod({ image: 'node:24', command: ['node', '/app/proxy.js'], ...port });
     expect(runsServer(proxy)).toBe(false);
     expect(partOf(proxy, null)).toBe('redis');

@@ -37,15 +37,15 @@ test.each<[string, KubeObject, number]>([
   ['another port, by its name', service('kv', [{ port: 80, targetPort: 'client' }]), 80],
   ['the second of two', service('kv', [{ port: 9121 }, { port: 16_379 }, { port: 6379 }]), 6379],
   ['the pods themselves', service('kv', [{ port: 6379 }], { clusterIP: 'None' }), 6379],
-])('a Service that leads to the servers, at %s, before others of their pods', (_, kv, port) => {
+])('prefers the Service that leads to the data port, at %s', (_, kv, port) => {
   expect(pointedAt(metrics, bus, kv)).toEqual({ name: 'kv', port });
   expect(pointedAt(kv, metrics)).toEqual({ name: 'kv', port });
 });
 
-test('where none is known to lead there, the first that selects the pods', () => {
+test('falls back to the first Service that selects the pods', () => {
   const own = service('kv', [{ port: 7000 }]);
   expect(pointedAt(own, metrics)).toEqual({ name: 'kv', port: 7000 });
-  // a headless Service leads to its own port, whatever it says of another
+  // A headless Service ignores its targetPort.
   const headless = service('kv-h', [{ port: 80, targetPort: 6379 }], { clusterIP: 'None' });
   expect(pointedAt(headless, service('kv', [{ port: 6379 }]))).toEqual({ name: 'kv', port: 6379 });
 });
@@ -58,7 +58,7 @@ test.each([
   expect(pointedAt(astray, metrics, headless)).toEqual({ name: 'kv-bus', port: 6379 });
 });
 
-test('where a script makes the port, what a headless Service lists', () => {
+test('uses a headless Service’s port when a script computes the server’s', () => {
   const command = ['sh', '-c', 'exec redis-server --port $((7000 + n))'];
   const scripted = object('StatefulSet', 'kv', {
     template: {
@@ -71,7 +71,7 @@ test('where a script makes the port, what a headless Service lists', () => {
   expect(redisService([listed], [servers])).toEqual({ name: 'kv', port: 6379 });
 });
 
-test('nothing where no Service selects them', () => {
+test('is null when no Service selects the servers', () => {
   const other = service('web', [{ port: 6379 }], { selector: { app: 'web' } });
   const none = service('ext', [{ port: 6379 }], { selector: {} });
   const name = service('dns', [{ port: 6379 }], { type: 'ExternalName', externalName: 'a.b' });

@@ -4,8 +4,8 @@ import type { SetupPlan } from '../../../../../src/model/plan.ts';
 import { requireAccess } from '../../../../../src/run/setup/servers/server-access.ts';
 
 /**
- * Goal: what this version cannot talk to, or not without a flag, is said before anything is touched,
- * where the manifests say it for sure; what a script may or may not do is left to the servers' answers.
+ * A missing flag is reported before anything is touched, when the manifests are conclusive. What
+ * depends on a script is left to the servers' replies.
  */
 const configMap = (data: Readonly<Record<string, string>>): KubeObject =>
   ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'conf' }, data }) as KubeObject;
@@ -77,7 +77,7 @@ describe('TLS on the only port', () => {
       '--tls secret:kv-tls/ca.crt',
     );
   });
-  test('with the flag is spoken to, with a certificate where it asks for one', () => {
+  test('is accepted with --tls, and --tls-client where a certificate is required', () => {
     const tls: SetupPlan['tls'] = { kind: 'file', path: 'ca.crt' };
     const tlsClient: SetupPlan['tlsClient'] = { kind: 'file', certificate: 'a', key: 'b' };
     const told = (text: string, more: Partial<SetupPlan>) => () =>
@@ -92,7 +92,7 @@ describe('TLS on the only port', () => {
       expect(told(`${asking}tls-auth-clients ${enough}\n`, {})).not.toThrow();
     }
   });
-  test('is not what a plain port beside it, a comment or an unused file says', () => {
+  test('is not inferred from a second port, a comment or an unused file', () => {
     expect(ofFile('port 6379\ntls-port 6380\n')).toBeNull();
     expect(ofFile('# port 0\n# tls-port 6379\n')).toBeNull();
     expect(
@@ -104,7 +104,7 @@ describe('TLS on the only port', () => {
 });
 
 describe('a password that is not given', () => {
-  test('is asked for with the flag, and its value stays out of the words', () => {
+  test('is refused with the flag to use, without revealing the value', () => {
     const said = ofFile('requirepass hunter22\n');
     expect(said).toContain('--auth env:VARIABLE or --auth secret:NAME/KEY');
     expect(said).not.toContain('hunter22');
@@ -113,7 +113,7 @@ describe('a password that is not given', () => {
     );
     expect(ofFile('user default on >hunter22 ~* +@all\n')).toContain('--auth');
   });
-  test('the Secret that the server takes it from is named, as the flag wants it', () => {
+  test('suggests the Secret that the server reads it from', () => {
     const secret = {
       apiVersion: 'v1',
       kind: 'Secret',
@@ -125,7 +125,7 @@ describe('a password that is not given', () => {
     const server = workload([...run, '--requirepass', '$(REDIS_PASSWORD)'], { env });
     expect(refusalOf(server, [secret])).toContain('--auth secret:kv-auth/pw');
   });
-  test('is no matter where it is given, empty, commented out, or up to a script', () => {
+  test('is accepted when given, empty, commented out, or set by a script', () => {
     expect(ofFile('requirepass hunter22\n', auth)).toBeNull();
     expect(ofFile('requirepass ""\n')).toBeNull();
     expect(ofFile('# requirepass hunter22\n')).toBeNull();
@@ -144,7 +144,7 @@ describe('a password that is not given', () => {
   });
 });
 
-test('an argument that is empty is one, and wins over the file', () => {
+test('an empty argument overrides the file', () => {
   const files = [configMap({ 'redis.conf': 'requirepass foobared\nport 0\ntls-port 6379\n' })];
   const none = ['--requirepass', '', '--port', '6379'];
   expect(refusalOf(workload(['redis-server', ...none]), [])).toBeNull();
@@ -164,9 +164,7 @@ test('a default user that is switched off is refused, password or not', () => {
     'redis.conf': 'aclfile /conf/users.acl\n',
     'users.acl': 'user default off\nuser app on >x ~* +@all\n',
   });
-  expect(refusalOf(workload(run), [acl], auth)).toContain(
-    'disables the default user; name the user',
-  );
+  expect(refusalOf(workload(run), [acl], auth)).toContain('disables the default user; pass a user');
   expect(() =>
     requireAccess([workload(run), acl], [workload(run)], { auth, authUser: 'app' }),
   ).not.toThrow();
@@ -193,7 +191,7 @@ test('the password of a Sentinel beside the server is not that of the server', (
   expect(refusalOf(workload(both), [files])).toBeNull();
 });
 
-test('a password in a template, or one that the including file takes back, is not certain', () => {
+test('a templated or overridden password is not conclusive', () => {
   expect(ofFile(`requirepass \${PASSWORD}\n`)).toBeNull();
   const including = (rest: string) =>
     refusalOf(workload(run), [

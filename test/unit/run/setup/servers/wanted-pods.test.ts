@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { KubeObject } from '../../../../../src/model/kube-object.ts';
 import { formsItself, wantedPods } from '../../../../../src/run/setup/servers/wanted-pods.ts';
 
-/** Goal: who forms the cluster is read from what a hook or Job does, not from its being there. */
+/** A hook or Job forms the cluster only if its commands do. */
 
 function redis(postStart?: unknown): KubeObject {
   const server = { name: 'redis', image: 'redis:8.0', ports: [{ containerPort: 6379 }] };
@@ -63,7 +63,7 @@ test.each([
   expect(formsItself({ objects, selector: null })).toBe(false);
 });
 
-test('pods wanted: the replicas of the Redis workload, and 1 of one that names no number', () => {
+test('sums the replicas of the Redis workloads, 1 by default', () => {
   const app = {
     apiVersion: 'apps/v1',
     kind: 'Deployment',

@@ -105,7 +105,7 @@ test('Sentinels without the selected labels count, unless they run beside other 
   expect(beside(podsOf('queue', server, sentinel))).toEqual([]);
 });
 
-test('a Sentinel in a container called as that of the servers is known only by its workload', () => {
+test('a Sentinel container with the servers’ container name is identified by its workload', () => {
   const both = [podsOf('cache', server), podsOf('watch', { ...sentinel, name: 'redis' })];
   expect([...serverWorkloads(both, null).sentinelPorts.keys()]).toEqual(['watch/redis']);
 });
@@ -124,7 +124,7 @@ test.each([
   ['the master of the others', 'leader:6379', false],
   ['both', 'jobs:6379,cache:6379', true],
   ['nobody', '$MASTER', true],
-])('a Sentinel or a proxy that is told of %s (%s) is ours: %s', (_, host, isOurs) => {
+])('a Sentinel or proxy configured with %s (%s) is ours: %s', (_, host, isOurs) => {
   const env = [{ name: 'TO', value: host }];
   const objects = [
     podsOf('cache', server),

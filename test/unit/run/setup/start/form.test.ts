@@ -99,7 +99,7 @@ describe.each<[string, PodState['owner'], KubeObject[]]>([
     });
   });
 
-  test('a slow one forms it alone', async () => {
+  test('a slow operator is left to form the cluster', async () => {
     const { stage: context, commands } = unformed(owner, objects, { operatorFormsAtMs: 40_000 });
     expect(await form(context)).toBe('self');
     expect(commands).toEqual([]);
@@ -112,7 +112,7 @@ describe.each<[string, PodState['owner'], KubeObject[]]>([
   });
 });
 
-test('the tool forms the nodes of a plain StatefulSet that stay alone', async () => {
+test('the tool forms a plain StatefulSet whose nodes do not join', async () => {
   expect(await form(unformed(statefulSet, [workload(false)]).stage)).toBe('tool');
 });
 

@@ -7,7 +7,7 @@ test.each([
   ["Error: Cannot find module 'express'"],
   ['/bin/bash: line 1: pip: command not found'],
   ['sh: 1: npm: not found'],
-])('%s: the local program has no such package, an image might', (line) => {
+])('%s: an infrastructure error on the embedded provider only', (line) => {
   expect(missingPackage(['…', line], 'embedded')).toContain(`${line}: the embedded provider`);
   expect(missingPackage(['…', line], 'kind')).toBeNull();
 });
@@ -16,7 +16,7 @@ test.each([
   ["WARNING: Retrying … after connection broken by …: /simple/flask/ host='pypi.org'"],
   ['ERROR: Could not find a version that satisfies the requirement flask (from versions: none)'],
   ['npm error request to https://registry.npmjs.org/redis failed, reason: getaddrinfo EAI_AGAIN'],
-])('%s: the network’s fault everywhere', (line) => {
+])('%s: an infrastructure error on every provider', (line) => {
   expect(missingPackage([line, 'exit'], 'kind')).toContain('cannot download them');
 });
 
@@ -24,6 +24,6 @@ test.each([
   ["Error: Cannot find module './routes'"],
   ['sh: 1: redis-sever: not found'],
   ['redis.exceptions.ConnectionError: Error 111 connecting to redis:6379. Connection refused.'],
-])('%s: the set-up’s own', (line) => {
+])('%s: a failure of the set-up', (line) => {
   expect(missingPackage([line], 'embedded')).toBeNull();
 });

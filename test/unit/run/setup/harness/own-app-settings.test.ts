@@ -3,7 +3,7 @@ import { shippedManifests } from '../../../../../src/kube/shipped.ts';
 import type { LoadPlan } from '../../../../../src/model/plan.ts';
 import { ownAppObjects } from '../../../../../src/run/setup/harness/own-app.ts';
 
-/** Goal: our app writes in the way that the plan says. */
+/** The built-in app connects and writes as the plan says. */
 async function appWith(load: Pick<LoadPlan, 'through' | 'waitReplicas' | 'pods'>): Promise<string> {
   const theirs = await shippedManifests('sentinel-proxy', { nodeTimeoutMs: 5000 });
   const redis = theirs.filter(({ kind }) => kind === 'StatefulSet');
@@ -18,7 +18,7 @@ test.each(['redis-master', 'redis-proxy'])('through %s it is a plain client', as
   expect(app).toContain(variable('REDIS_HOST', through));
 });
 
-test('a Service that leads to no server is refused, with those that do', async () => {
+test('refuses a Service that leads to no server, and lists those that do', async () => {
   await expect(appWith({ through: 'redis-metrics' })).rejects.toThrow(
     'there are: redis-nodes, redis-master, redis-replicas, redis-proxy',
   );
@@ -29,7 +29,7 @@ test('it has two pods, or as many as the plan says', async () => {
   expect(await appWith({ pods: 5 })).toContain('"replicas":5');
 });
 
-test('it waits for replicas only when it is told to', async () => {
+test('sends WAIT only with --wait-replicas', async () => {
   expect(await appWith({ waitReplicas: 2 })).toContain(variable('WAIT_REPLICAS', '2'));
   expect(await appWith({})).not.toContain('WAIT_REPLICAS');
 });

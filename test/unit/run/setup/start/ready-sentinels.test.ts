@@ -3,14 +3,11 @@ import type { EventBody } from '../../../../../src/model/event.ts';
 import type { ContainerState } from '../../../../../src/model/pod.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
 import type { RunContext } from '../../../../../src/run/context.ts';
-import { throwSentinelTrouble } from '../../../../../src/run/setup/start/ready.ts';
+import { throwIfSentinelFailed } from '../../../../../src/run/setup/start/ready.ts';
 import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
 import { podOf } from '../../../topology/replication-world.ts';
 
-/**
- * Goal: a Sentinel in a pod of its own that does not start is told by its own reason, and not as somebody who
- * cannot be reached. Method: one pod as the kubelet tells it, after a wait that was in vain.
- */
+/** A Sentinel pod that does not start is reported with its own cause, not as unreachable. */
 const container = (change: Partial<ContainerState>): ContainerState => ({
   ...{ name: 'sentinel', image: 'redis:8', state: 'waiting', reason: null, message: null },
   ...{ exitCode: null, restarts: 0, ready: false, lastExit: null },
@@ -29,7 +26,7 @@ async function told(
   recorder.record({ kind: 'pod', part, pod: podOf(0, { ready: false, containers }) });
   const provider = { logs: (_: string, name: string) => Promise.resolve(`last word of ${name}\n`) };
   const context = { recorder, provider, signal: new AbortController().signal };
-  const error = await throwSentinelTrouble(context as unknown as RunContext).then(
+  const error = await throwIfSentinelFailed(context as unknown as RunContext).then(
     () => undefined,
     (thrown: Error) => thrown,
   );
@@ -42,7 +39,7 @@ const looping = container({
   lastExit: { reason: 'Error', exitCode: 1 },
 });
 
-test('one that crashes breaks the set-up, with its last words and nobody else’s', async () => {
+test('a crashing Sentinel fails the set-up, with only its own log', async () => {
   expect(await told('sentinel', configured, looping)).toEqual([
     'SetupBroken',
     'pod redis-0: sentinel crashed: Error, exit code 1, 4 restarts',
@@ -50,13 +47,13 @@ test('one that crashes breaks the set-up, with its last words and nobody else’
   ]);
 });
 
-test('one whose image does not come says nothing of the set-up', async () => {
+test('a Sentinel whose image cannot be pulled is an infrastructure error', async () => {
   const [name, message] = await told('sentinel', container({ reason: 'ImagePullBackOff' }));
   expect(name).toBe('InfrastructureError');
   expect(message).toContain('image redis:8 cannot be pulled');
 });
 
-test('one that runs, and what is no Sentinel, is no trouble of theirs', async () => {
+test('ignores running Sentinels and other pods', async () => {
   const running = container({ state: 'running', ready: true, restarts: 3 });
   expect(await told('sentinel', configured, running)).toEqual([undefined, undefined]);
   expect(await told('other', looping)).toEqual([undefined, undefined]);

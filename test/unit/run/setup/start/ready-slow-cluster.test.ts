@@ -145,11 +145,14 @@ describe.each([
   });
 });
 
-describe('no room', () => {
-  test('is waited for where an autoscaler may add a node, and a failed pull starts anew', async () => {
+describe('a cluster without capacity', () => {
+  test('is waited for where an autoscaler may add a node; the pull deadline starts afterwards', async () => {
     const pod = { 0: unschedulable, 240: waiting('ErrImagePull', '503'), 260: running };
     expect((await outcome(awaitRedisPods, { pod, provider: 'kubeconfig' })).end).toBe('started');
-    expect(await outcome(awaitRedisPods, { pod })).toEqual({ second: 20, end: error('more room') });
+    expect(await outcome(awaitRedisPods, { pod })).toEqual({
+      second: 20,
+      end: error('add capacity'),
+    });
   });
   test('is an error after five minutes there', async () => {
     const ended = await outcome(awaitRedisPods, {
@@ -216,6 +219,6 @@ describe('the observer', () => {
   });
   test('never fails the set-up', async () => {
     const { end } = await wait({ 0: waiting('RunContainerError') });
-    expect(end).toEqual(error('our observer does not start'));
+    expect(end).toEqual(error('the observer pod does not start'));
   });
 });

@@ -8,8 +8,8 @@ import { emptyWorld } from '../../../../src/topology/state.ts';
 import { plan } from '../../checker/script-plan.ts';
 
 /**
- * Goal: of a set-up that is there already nothing is applied, its pods are known for what they are, and our own
- * objects are nobody else's. Method: lists as an API server gives them, prepared for a look.
+ * Nothing of an existing set-up is applied, its pods are classified, and our objects get unique
+ * names.
  */
 const pod = (name: string, owner: object | null, image = 'redis:8.0'): KubeObject => ({
   apiVersion: 'v1',
@@ -65,7 +65,7 @@ const prepared = (objects = asGiven(listed), selector: string | null = null) =>
     { namespace: 'shop', clusterScoped: 'refuse', existing: objects },
   );
 
-test('what a controller of the list made, and what does a Job, is given by nobody', () => {
+test('leaves out objects that a listed controller or a Job owns', () => {
   expect(asGiven(listed).map(({ metadata }) => metadata.name)).toEqual([
     'cache',
     'start',
@@ -74,7 +74,7 @@ test('what a controller of the list made, and what does a Job, is given by nobod
   expect(asGiven(listed)[0]).not.toHaveProperty('status');
 });
 
-test('applied are a pod of ours, its token and its program, under names of the run', async () => {
+test('applies only our pod, its token and its program, named after the run', async () => {
   const { applied, observerPod } = await prepared();
   expect(applied.map(({ kind, metadata }) => `${kind} ${metadata.name}`)).toEqual([
     'Secret rkc-token-r1',
@@ -97,7 +97,7 @@ test('applied are a pod of ours, its token and its program, under names of the r
   });
 });
 
-test('its pods are told by their workload, whatever they look like, and an operator’s by their looks', async () => {
+test('classifies pods by their workload, and an operator’s pods by their containers', async () => {
   const setup = await prepared();
   const parts = listed
     .filter(({ kind }) => kind === 'Pod')
@@ -112,7 +112,7 @@ test('a workload with fewer pods than it asks for is named', async () => {
   ]);
 });
 
-test('where the selector names one of two set-ups, the Sentinels of the other are none of it', async () => {
+test('excludes the Sentinels of a set-up that the selector leaves out', async () => {
   const set = (name: string): KubeObject => ({
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
@@ -138,18 +138,18 @@ test('where the selector names one of two set-ups, the Sentinels of the other ar
   expect([...setup.sentinelPorts.keys()]).not.toContain('queue/sentinel');
 });
 
-test('what a CronJob does is told to be out of sight', async () => {
+test('remarks that a CronJob may not have been tested', async () => {
   const nightly: KubeObject = {
     ...{ apiVersion: 'batch/v1', kind: 'CronJob', metadata: { name: 'rebalance' } },
     spec: { schedule: '0 3 * * *' },
   };
   const { remarks } = await prepared([...asGiven(listed), nightly]);
   expect(remarks).toContain(
-    'CronJob rebalance (0 3 * * *): what it does was seen only if it was due during the run',
+    'CronJob rebalance (0 3 * * *): its effects were tested only if it ran during the run',
   );
 });
 
-test('the pods of a set-up that the selector leaves out are not missed', async () => {
+test('does not report unselected pods as missing', async () => {
   const existing = new Map([['cache', 'other' as const]]);
   expect(missingPods({ ...(await prepared()), existing }, emptyWorld)).toEqual([]);
 });

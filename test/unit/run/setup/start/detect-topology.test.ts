@@ -7,8 +7,7 @@ import { plan } from '../../../checker/script-plan.ts';
 import { podOf, serverView } from '../../../topology/replication-world.ts';
 
 /**
- * Goal: servers of one workload that have nothing to do with each other are a broken set-up, unless somebody still
- * makes them belong together. Method: a clock that only sleeping moves, and two masters.
+ * Standalone masters in one workload are a broken set-up, unless they start replicating in time.
  */
 async function found(followsAfterMs: number | null, pods = [0, 1]) {
   let nowUs = 0;
@@ -33,16 +32,16 @@ async function found(followsAfterMs: number | null, pods = [0, 1]) {
   return detectTopology(context as unknown as ObservedContext);
 }
 
-test('two masters that nobody tells whom to follow are no set-up', async () => {
+test('fails for two masters that stay standalone', async () => {
   await expect(found(null)).rejects.toMatchObject({
     name: 'SetupBroken',
     message: expect.stringContaining('redis-0 and redis-1 are masters without replicas'),
-    wrong: [{ kind: 'too-many-masters', pods: ['redis-0', 'redis-1'], wanted: 1 }],
+    violations: [{ kind: 'too-many-masters', pods: ['redis-0', 'redis-1'], wanted: 1 }],
   });
 });
-test('a workload of no pods is said to be one', async () => {
+test('refuses a workload with no pods', async () => {
   await expect(found(null, [])).rejects.toThrow('there is no Redis pod');
 });
-test('one that follows the other in the end is its replica', async () => {
+test('detects replication that starts late', async () => {
   expect((await found(5000)).names).toEqual(['standalone']);
 });

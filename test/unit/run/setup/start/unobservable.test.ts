@@ -9,7 +9,7 @@ import { refusedLogin, whyUnobservable } from '../../../../../src/run/setup/star
 import { podState } from '../../../checker/script-cluster.ts';
 import { ipOf } from '../../../checker/script-plan.ts';
 
-/** Goal: what keeps us from the servers is told apart from what is wrong with them. */
+/** An unreachable server is classified as an infrastructure error or a broken set-up. */
 interface Told {
   readonly status?: NodeView['status'];
   readonly error?: string;
@@ -95,11 +95,11 @@ function stageOf(told: Told): TopologyContext {
 }
 const why = (told: Told) => whyUnobservable(stageOf(told), new Error('waited 30000 ms'));
 
-describe('no fault of the set-up’s', () => {
+describe('infrastructure errors', () => {
   test('TLS, whose server closes a plain connection', async () => {
     const error = await why({ error: 'closed', tls: true });
     expect(error).toBeInstanceOf(InfrastructureError);
-    expect(error.message).toMatch(/speaks TLS.*--tls secret:NAME\/KEY or --tls file:PATH/);
+    expect(error.message).toMatch(/requires TLS.*--tls secret:NAME\/KEY or --tls file:PATH/);
   });
   test('a certificate that one side refuses, at once where every server says so', async () => {
     const spoken = true;
@@ -109,12 +109,12 @@ describe('no fault of the set-up’s', () => {
     expect(refusedLogin(stageOf({ ...wrong, other: 'ok' }))).toBeNull();
     expect((await why({ ...wrong, other: 'ok' })).message).toMatch(/not signed by the CA of --tls/);
   });
-  test('TLS that is asked of servers that do not speak it', async () => {
+  test('--tls for servers without TLS', async () => {
     const plain = { spoken: true, tls: false, listens: row(`${everywhere}${at6379}`) };
     for (const error of ['closed', 'connect-timeout']) {
       const said = await why({ ...plain, error });
       expect(said).toBeInstanceOf(InfrastructureError);
-      expect(said.message).toMatch(/does not speak TLS.*leave --tls out/);
+      expect(said.message).toMatch(/does not use TLS.*leave --tls out/);
     }
   });
   test('a password that was not given, or that is not the right one', async () => {
@@ -122,7 +122,7 @@ describe('no fault of the set-up’s', () => {
     expect(none).toBeInstanceOf(InfrastructureError);
     expect(none.message).toContain('--auth env:VARIABLE or --auth secret:NAME/KEY');
     const denied = await why({ status: 'refused', error: "NOPERM no permissions to run 'info'" });
-    expect(denied.message).toMatch(/default user may not.*--auth-user NAME/);
+    expect(denied.message).toMatch(/default user lacks permissions.*--auth-user NAME/);
     const wrong = await why({ status: 'refused', error: 'WRONGPASS invalid', password: 'x' });
     expect(wrong).toBeInstanceOf(InfrastructureError);
     expect(wrong.message).toContain('refuse the login of --auth');
@@ -135,12 +135,12 @@ describe('no fault of the set-up’s', () => {
   test('another port than the guessed one', async () => {
     const error = await why({ listens: row(`${everywhere}:18B3`) });
     expect(error).toBeInstanceOf(InfrastructureError);
-    expect(error.message).toMatch(/nothing listens on port 6379 .*\(ports that listen: 6323\)/);
+    expect(error.message).toMatch(/nothing listens on port 6379 .*\(listening ports: 6323\)/);
   });
-  test('a server for the other containers of its pod, to which no Service leads', async () => {
+  test('a loopback-only server that no Service selects', async () => {
     const error = await why({ listens: row(loopback + at6379), offered: 8000 });
     expect(error).toBeInstanceOf(InfrastructureError);
-    expect(error.message).toMatch(/127.0.0.1 only, and no Service leads there.*bind 0.0.0.0/);
+    expect(error.message).toMatch(/127.0.0.1 only, and no Service selects it.*bind 0.0.0.0/);
   });
   test('a network that drops or refuses what we send', async () => {
     const dropped = await why({ error: 'connect-timeout', listens: row(everywhere + at6379) });
@@ -153,7 +153,7 @@ describe('no fault of the set-up’s', () => {
   });
 });
 
-describe('the set-up’s fault', () => {
+describe('a broken set-up', () => {
   test('a server bound to the pod’s own loopback', async () => {
     const error = await why({ listens: row(loopback + at6379) });
     expect(error).toBeInstanceOf(SetupBroken);
@@ -175,18 +175,18 @@ describe('the set-up’s fault', () => {
   });
 });
 
-test('who refuses connections or answers is told as data, so that the cause can be named', async () => {
+test('reports silent servers as violations, so that the checker can name the cause', async () => {
   const unreachable = { kind: 'unreachable', ready: false, error: 'ECONNREFUSED' };
   expect(await why({ ready: false, other: 'ok' })).toMatchObject({
-    wrong: [{ ...unreachable, server: 'redis-0' }],
+    violations: [{ ...unreachable, server: 'redis-0' }],
   });
   const denied = { status: 'refused', error: 'DENIED protected mode' } as const;
   expect(await why({ ...denied, other: 'ok' })).toMatchObject({
-    wrong: [{ kind: 'no-answer', server: 'redis-0', ...denied }],
+    violations: [{ kind: 'no-answer', server: 'redis-0', ...denied }],
   });
 });
 
-test('only when all refuse is it a matter of the login', () => {
+test('blames the login only when all servers refuse it', () => {
   const refused: Told = { status: 'refused', error: 'NOAUTH x' };
   const refusal = (told: Told) => refusedLogin(stageOf(told))?.message ?? null;
   expect(refusal(refused)).toContain('redis-0 answers NOAUTH x');
@@ -202,7 +202,7 @@ test('only when all refuse is it a matter of the login', () => {
   expect(refusal({ ...ok, sentinels: ['refused', 'ok'] })).toBeNull();
 });
 
-test('what listens is read of both families, and what everybody reaches is no loopback', () => {
+test('parses IPv4 and IPv6 listeners, and separates loopback-only ports', () => {
   const text = [
     '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt',
     row(loopback + at6379),

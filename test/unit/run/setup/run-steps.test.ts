@@ -5,7 +5,7 @@ import type { RunContext } from '../../../../src/run/context.ts';
 import type { PreparedStep } from '../../../../src/run/setup/steps/prepare-steps.ts';
 import { runSteps } from '../../../../src/run/setup/steps/run-steps.ts';
 
-/** Goal: a step waits for what it brings, and one that cannot come up is told by its pod's own words. */
+/** Each step waits for its objects, and a failed step quotes its pod's log. */
 const object = (kind: string, name: string, status?: object): KubeObject => ({
   ...{ apiVersion: 'v1', kind, metadata: { name, uid: name } },
   ...(status && { status }),
@@ -18,7 +18,7 @@ const step = (name: string, change: Partial<PreparedStep> = {}): PreparedStep =>
   ...change,
 });
 
-/** A cluster in which Deployments are available at the third look, and never with a pod that crashes. */
+/** A cluster whose Deployments are available at the third poll, or never when a pod crashes. */
 function stageOf(pods: readonly KubeObject[] = []) {
   const told: string[] = [];
   let looks = 0;
@@ -52,7 +52,7 @@ test('each is awaited before the next', async () => {
   expect(told).toEqual(['applied a', ...looks, 'applied b', ...looks]);
 });
 
-test('an operator that crashes is the set-up’s fault, in its own words', async () => {
+test('a crashing operator fails the set-up, with its log', async () => {
   const state = { waiting: { reason: 'CrashLoopBackOff', message: 'back-off' } };
   const container = { name: 'operator', image: 'node:24', restartCount: 4, ready: false, state };
   const status = { phase: 'Running', containerStatuses: [container] };
@@ -60,7 +60,7 @@ test('an operator that crashes is the set-up’s fault, in its own words', async
     { ...object('Pod', 'operator-x', status), spec: { nodeName: 'n' } },
   ]);
   await expect(runSteps(context, [step('a')])).rejects.toThrow(
-    /pod operator-x cannot start: .*it wrote: cannot find module main.js/,
+    /pod operator-x cannot start: .*log: cannot find module main.js/,
   );
 });
 

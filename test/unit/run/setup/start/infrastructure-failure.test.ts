@@ -8,10 +8,7 @@ import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
 import { podState } from '../../../checker/script-cluster.ts';
 import { ipOf } from '../../../checker/script-plan.ts';
 
-/**
- * Goal: a server that the cluster keeps away is an error and no red, and nothing else is.
- * Method: one pod, first seen some seconds ago.
- */
+/** A pod that Kubernetes keeps from starting is an infrastructure error, not a failed check. */
 function asked(change: Partial<PodState>, seconds = 60, list = async () => []) {
   let nowUs = 0;
   const clock = { nowUs: () => nowUs, wallMs: () => 0, sleep: async () => {} };
@@ -35,7 +32,7 @@ const waiting = (reason: string) => ({
   })),
 });
 
-test('no node and no refusal, an image that does not arrive, an API server that is gone', async () => {
+test('throws for an unscheduled pod, a failed pull, and an unreachable API server', async () => {
   await expect(asked(unplaced, 30)).rejects.toThrow('for 30.0s the scheduler has neither');
   await expect(asked(waiting('ImagePullBackOff'))).rejects.toThrow('cannot be pulled');
   const gone = new InfrastructureError('no answer from the API server');

@@ -6,7 +6,7 @@ import {
   startFailureOf as startTroubleOn,
 } from '../../../../../src/run/setup/start/start-failure.ts';
 
-/** Goal: a trouble that goes by itself is not named, one that stays is, and each with its owner. */
+/** Transient start problems are ignored; lasting ones are classified by their cause. */
 
 const startTrouble = (one: PodState) => startTroubleOn(one, 'kind');
 
@@ -40,7 +40,7 @@ function pod(change: Partial<PodState>, container: Partial<ContainerState> = {})
   };
 }
 
-test('a pod that was just made has no trouble', () => {
+test('a new pod has no start failure', () => {
   expect(startTrouble(pod({}))).toBeNull();
   expect(startTrouble(pod({}, { reason: 'ContainerCreating' }))).toBeNull();
 });
@@ -57,7 +57,7 @@ describe('not scheduled', () => {
     expect(trouble?.next).toContain('storage class');
   });
 
-  test('no room: named within 30 s', () => {
+  test('reports a lack of capacity within 30 s', () => {
     // Kubernetes 1.34, whole: its claims are of devices
     const reason =
       'Unschedulable: 0/1 nodes are available: 1 Insufficient cpu. no new claims to deallocate, preemption: 0/1 nodes are available: 1 Preemption is not helpful for scheduling.';
@@ -65,15 +65,15 @@ describe('not scheduled', () => {
     expect(trouble).toMatchObject({ kind: 'infrastructure' });
     expect(trouble?.lastsMs).toBeGreaterThanOrEqual(10_000);
     expect(trouble?.lastsMs).toBeLessThan(30_000);
-    expect(trouble?.next).toContain('more room');
+    expect(trouble?.next).toContain('add capacity');
   });
 
-  test('what an old look of the scheduler left on a pod that has a node is no trouble', () => {
+  test('ignores a stale scheduler message on a pod that has a node', () => {
     expect(startTrouble(pod({ nodeName: 'node-1', reason: 'Unschedulable: x' }))).toBeNull();
   });
 });
 
-test('an image that cannot be pulled is the cluster’s, a missing ConfigMap the set-up’s', () => {
+test('a failed pull is an infrastructure failure, a missing ConfigMap a configuration failure', () => {
   const pull = startTrouble(pod({ nodeName: 'n' }, { reason: 'ImagePullBackOff', message: 'no' }));
   expect(pull).toMatchObject({ kind: 'infrastructure' });
   expect(pull?.text).toBe('image redis:8.0 cannot be pulled (redis: ImagePullBackOff no)');
@@ -123,11 +123,11 @@ describe('a server that has ended since it was ready', () => {
     expect(endedServer(pod({ nodeName: 'n' }, container))).toContain(words);
   });
 
-  test('none that runs as it began, beside an init container that did its work', () => {
+  test('ignores a running server and a completed init container', () => {
     const init: ContainerState = { ...server, name: 'init', state: 'terminated', exitCode: 0 };
     const running: ContainerState = { ...server, state: 'running', ready: true };
     expect(endedServer(pod({ nodeName: 'n', containers: [init, running] }))).toBeNull();
-    // a hiccup at its first start, and the API server goes while the cluster is formed: not its doing
+    // One restart at the first start does not explain a later API server outage.
     const anew = { ...running, restarts: 1, lastExit };
     expect(endedServer(pod({ nodeName: 'n', containers: [init, anew] }))).toBeNull();
   });

@@ -57,32 +57,32 @@ describe('the first start: 90 s for the program and 25 s for the probe', () => {
   }
   const brokenAt = (second: number) => ({ second, error: expect.any(SetupBroken) });
 
-  test('without progress the wait ends then', async () => {
+  test('times out without progress', async () => {
     expect(await waited({})).toEqual(brokenAt(115));
   });
-  test('each step begins it anew', async () => {
+  test('restarts the deadline at each milestone', async () => {
     expect(await waited({ 100: 0, 200: 1, 300: 2 })).toEqual({ second: 300, error: undefined });
     expect(await waited({ 100: 0, 200: 1 })).toEqual(brokenAt(315));
   });
-  test('a pod that got neither a node nor a refusal is the cluster’s fault', async () => {
+  test('blames the cluster for a pod that is neither scheduled nor rejected', async () => {
     const unplaced = { nodeName: null, phase: 'Pending', ready: false, containers: [] } as const;
     const { error } = await waited({ 1: 0 }, unplaced);
     expect(error).toBeInstanceOf(InfrastructureError);
     expect(String(error)).toContain('the scheduler has neither given it a node nor refused it');
   });
-  test('a step that was made before is none', async () => {
+  test('does not count a repeated milestone', async () => {
     expect(await waited({ 100: 0, 200: 0 })).toEqual(brokenAt(215));
   });
 });
 
-describe('the recovery', () => {
+describe('the recovery deadline', () => {
   const deadlineMs = (silenceMs: number, victims: number) =>
     recoveryTimeoutMs({ plan, setup } as unknown as RunContext, {
       timing: clusterTopology.timing({ silenceMs, known: true }),
       targets: Array.from({ length: victims }, () => victim),
     });
 
-  test('a minute, and the probe’s time for each pod that starts in its turn', () => {
+  test('is a minute plus the probe time of each pod that starts in order', () => {
     expect([deadlineMs(5000, 1), deadlineMs(5000, 3)]).toEqual([85_000, 135_000]);
   });
   test('a long node timeout lengthens it', () => {

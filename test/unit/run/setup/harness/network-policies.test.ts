@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { harnessNetworkPolicies } from '../../../../../src/run/setup/harness/network-policies.ts';
 
-/** Goal: whatever the user's policies keep out, the observer and our app get in, and nobody else does. */
+/** Our NetworkPolicies admit the observer and the built-in app, and nothing else. */
 const policy = (name: string, spec: object) => ({
   apiVersion: 'networking.k8s.io/v1',
   kind: 'NetworkPolicy',
@@ -15,7 +15,7 @@ test('nothing is added where there is no policy', () => {
   ).toEqual([]);
 });
 
-test('ours open the same pods to our own, and only where they were closed', () => {
+test('admits our pods only to pods that a policy isolates', () => {
   const podSelector = { matchLabels: { app: 'redis' } };
   const egressOnly = policy('out', { podSelector: {}, policyTypes: ['Egress'] });
   const added = harnessNetworkPolicies([policy('in', { podSelector, ingress: [] }), egressOnly]);
