@@ -10,18 +10,15 @@ import { type RedisServer, redisServers, sentinelServers } from '../watch/world.
  * loading (server.c, processCommand), so MOVED, CLUSTERDOWN or LOADING come from an open server.
  */
 const tries: readonly (readonly string[])[] = [['DBSIZE'], ['GET', 'hits']];
-/** Whoever may ask for the masters may also reconfigure the set-up (SENTINEL FAILOVER, MONITOR). */
+/** A client that may list the masters may also reconfigure them (SENTINEL FAILOVER, MONITOR). */
 const sentinelTries: typeof tries = [['SENTINEL', 'MASTERS']];
-/** NOPERM: the default user may connect but not do this. DENIED: protected mode lets nobody in. */
+/** NOPERM: the default user may not run the command. DENIED: protected mode rejects the client. */
 const refusals: ReadonlySet<string> = new Set(['NOAUTH', 'NOPERM', 'WRONGPASS', 'DENIED']);
-/**
- * Answers that come before the password is checked: the command was renamed, or there is no room
- * for another client.
- */
-const saysNothing = /unknown command|max number of clients/i;
+/** Errors that precede the password check: a renamed command, or the client limit. */
+const preAuthErrors = /unknown command|max number of clients/i;
 
 const timeoutMs = 5000;
-const againMs = 200;
+const retryMs = 200;
 
 /**
  * Tries to get in without credentials: without a password where one is set, and in plain text where
@@ -33,7 +30,7 @@ export async function probeUnauthenticated(
   faultId: string | null,
 ): Promise<void> {
   const { password, sentinelPassword, tls } = context.setup;
-  const guarded = [
+  const protectedServers = [
     ...(password === null ? [] : redisServers(context).map((server) => ({ ...server, tries }))),
     ...(sentinelPassword === null
       ? []
@@ -49,11 +46,11 @@ export async function probeUnauthenticated(
   const { clock, signal } = context;
   const untilUs = clock.nowUs() + timeoutMs * 1000;
   await Promise.all(
-    guarded.map(async (server) => {
+    protectedServers.map(async (server) => {
       for (;;) {
         const answer = await ('client' in server
-          ? plainAnswerOf(context, server)
-          : answerOf(context, server));
+          ? probeWithoutTls(context, server)
+          : probeWithoutPassword(context, server));
         if (answer !== null) {
           const { pod, uid } = server;
           const client = 'client' in server ? { client: server.client } : {};
@@ -63,7 +60,7 @@ export async function probeUnauthenticated(
         }
         // A server that does not answer is neither open nor closed.
         if (clock.nowUs() >= untilUs) return;
-        await clock.sleep(againMs, signal);
+        await clock.sleep(retryMs, signal);
       }
     }),
   );
@@ -71,7 +68,7 @@ export async function probeUnauthenticated(
 
 type Answer = Pick<RefusalEvent, 'refused' | 'answer'>;
 
-async function answerOf(
+async function probeWithoutPassword(
   context: TopologyContext,
   { address, tries }: Pick<RedisServer, 'address'> & { readonly tries: typeof sentinelTries },
 ): Promise<Answer | null> {
@@ -86,7 +83,7 @@ async function answerOf(
  * afterwards tells which it was. Any answer in plain text, even a refusal, means that the port
  * works without TLS.
  */
-async function plainAnswerOf(
+async function probeWithoutTls(
   { observer }: TopologyContext,
   { address }: Pick<RedisServer, 'address'>,
 ): Promise<Answer | null> {
@@ -107,9 +104,9 @@ export function plaintextProbeResult(
   if (plain.ok) return { refused: false, answer: 'it answered' };
   const { class: name, message } = plain.error;
   if (isServerWord(name)) return { refused: false, answer: message };
-  const there = byTls.ok || isServerWord(byTls.error.class);
+  const isAlive = byTls.ok || isServerWord(byTls.error.class);
   const hungUp = /^(closed|ECONNRESET|EPIPE|unknown)$/.test(name);
-  return there && hungUp ? { refused: true, answer: `${name}, and it speaks TLS` } : null;
+  return isAlive && hungUp ? { refused: true, answer: `${name}, and it speaks TLS` } : null;
 }
 
 /**
@@ -121,7 +118,7 @@ export function authProbeResult(replies: readonly AskReply[]): Answer | null {
     if (reply.ok) return { refused: false, answer: 'it answered' };
     const { class: name, message } = reply.error;
     if (refusals.has(name)) refusal ??= name;
-    else if (isServerWord(name) && !saysNothing.test(message))
+    else if (isServerWord(name) && !preAuthErrors.test(message))
       return { refused: false, answer: message };
   }
   return refusal === null ? null : { refused: true, answer: refusal };

@@ -6,7 +6,7 @@ import { hostStalls, stalledUs } from '../../rules/host-stall.ts';
 import { wantedFaults } from '../../topology/plain-delete.ts';
 import { NoFaultTarget, type TopologyContext } from '../context.ts';
 
-/** What a campaign needs from the stage. */
+/** The part of the run's context that a campaign needs. */
 export interface CampaignContext
   extends Pick<TopologyContext, 'plan' | 'clock' | 'recorder' | 'progress' | 'signal'> {
   readonly topology: Pick<TopologyContext['topology'], 'failovers' | 'defaults' | 'timing'>;
@@ -17,7 +17,7 @@ export interface CampaignContext
 interface Campaign {
   /** Injects the nth fault, counted from 1, with those that overlap it, and follows them to their end. */
   failover(number: number): Promise<void>;
-  /** A contradiction that was already seen, for people; null when there is none. */
+  /** Describes a consistency violation that was already seen; null when there is none. */
   contradiction(): string | null;
 }
 
@@ -33,13 +33,18 @@ export async function campaign(
   const { plan, clock, topology, recorder } = context;
   const { faults } = plan;
   const startUs = clock.nowUs();
-  const least = () => wantedFaults(plan, topology, recorder.events);
+  const minFaults = () => wantedFaults(plan, topology, recorder.events);
   const untilUs = faults.minutes == null ? startUs : startUs + faults.minutes * 60e6;
-  const after = (number: number) => number + 1 + overlapping(faults, number).length;
-  for (let number = 1; number <= least() || clock.nowUs() < untilUs; number = after(number)) {
-    const why = number > 1 && !faults.keepGoing && !mayFork(context) ? contradiction() : null;
-    if (why !== null && !stoodStill(context))
-      return end(context, `no more faults after ${number - 1}: ${why}`);
+  const nextNumber = (number: number) => number + 1 + overlapping(faults, number).length;
+  for (
+    let number = 1;
+    number <= minFaults() || clock.nowUs() < untilUs;
+    number = nextNumber(number)
+  ) {
+    const violation =
+      number > 1 && !faults.keepGoing && !mayLoseWrites(context) ? contradiction() : null;
+    if (violation !== null && !stallExceedsNodeTimeout(context))
+      return end(context, `no more faults after ${number - 1}: ${violation}`);
     await pause(context, number);
     try {
       await failover(number);
@@ -55,24 +60,21 @@ function end({ recorder, progress }: CampaignContext, text: string): void {
   progress.say(text);
 }
 
-/**
- * Whether a fault of the plan may lose acknowledged writes; then a counter may rightly give the
- * same number twice.
- */
-function mayFork({ plan, setup }: CampaignContext): boolean {
+/** Whether a planned fault may lose acknowledged writes, so that a counter may repeat a value. */
+function mayLoseWrites({ plan, setup }: CampaignContext): boolean {
   return (
     !setup.app.own || stepsOf(plan.faults).some(({ fault }) => traitsOf(fault).losses !== 'none')
   );
 }
 
 /**
- * Whether the machine stood still in total for as long as a server may be silent. Then healthy
- * masters may have been replaced, which also makes counters repeat (stallWindows in the checker).
+ * Whether host stalls add up to the node timeout. Healthy masters may then have been replaced,
+ * which also makes counters repeat (stallWindows in the checker).
  */
-function stoodStill({ plan, recorder, topology }: CampaignContext): boolean {
+function stallExceedsNodeTimeout({ plan, recorder, topology }: CampaignContext): boolean {
   const silenceMs = plan.setup.nodeTimeoutMs ?? topology.defaults.silenceMs;
-  const stills = hostStalls(recorder.events);
-  return stalledUs(stills, 0, Number.POSITIVE_INFINITY) >= silenceMs * 1000;
+  const stalls = hostStalls(recorder.events);
+  return stalledUs(stalls, 0, Number.POSITIVE_INFINITY) >= silenceMs * 1000;
 }
 
 /**

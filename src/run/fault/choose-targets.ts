@@ -11,10 +11,9 @@ import { serverIn } from '../watch/world.ts';
 import type { AimedFault } from './injected.ts';
 
 /**
- * Where a fault without a target aims. Several such faults go from shard to shard. They stay with
- * the same master when only one key is counted (the user's own app), because a fault elsewhere
- * would not be noticed, and when it takes several faults in a row to show what a set-up does
- * (Sentinels).
+ * The default target. Successive faults rotate through the shards, except when only one key is
+ * counted (the user's app), where a fault on another shard would go unnoticed, and when the
+ * topology needs several faults in a row (Sentinel).
  */
 export function aimOf(
   { setup, topology }: TopologyContext,
@@ -69,7 +68,7 @@ export function chooseTargets(
   return targets.map((target) => withServer(context, target));
 }
 
-/** Adds the container that runs the server of data, which the topology does not know. */
+/** Adds the data server's container, which the topology does not know. */
 function withServer(context: TopologyContext, target: FaultTarget): FaultTarget {
   const server = target.role === 'sentinel' ? null : serverIn(context, target);
   return server

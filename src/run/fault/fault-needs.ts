@@ -9,7 +9,7 @@ import { capabilitiesOf } from '../../provider/capabilities.ts';
 /**
  * A plan that suits the set-up, with a remark on what was changed for that; null when nothing was.
  */
-interface FittedPlan {
+interface AdjustedPlan {
   readonly plan: Plan;
   readonly remark: string | null;
 }
@@ -18,12 +18,12 @@ interface FittedPlan {
  * Replaces holds by plain deletes where pods cannot be kept down: a ReplicaSet creates another pod
  * as soon as one terminates, held or not (kube-controller-manager, replica_set.go counts active
  * pods).
- * @throws UsageError when the plan asks for a time away, which is impossible then
+ * @throws UsageError when the plan sets --away, which is impossible then
  */
-export function withoutUnsupportedHolds(plan: Plan, servers: readonly KubeObject[]): FittedPlan {
-  const isIdle = ({ fault, hold }: Pick<FaultStep, 'fault' | 'hold'>) =>
+export function withoutUnsupportedHolds(plan: Plan, servers: readonly KubeObject[]): AdjustedPlan {
+  const needsHold = ({ fault, hold }: Pick<FaultStep, 'fault' | 'hold'>) =>
     findFault(fault).needs(hold).includes('hold');
-  const held = stepsOf(plan.faults).filter(isIdle);
+  const held = stepsOf(plan.faults).filter(needsHold);
   const [first] = held;
   const [owner] = servers;
   // For pods that the run did not create, their controller is not known here.
@@ -31,18 +31,18 @@ export function withoutUnsupportedHolds(plan: Plan, servers: readonly KubeObject
     return { plan, remark: null };
   }
   const more = servers.length > 1 ? ` and ${servers.length - 1} more` : '';
-  const those = `${owner.kind} ${owner.metadata.name}${more}`;
+  const workloads = `${owner.kind} ${owner.metadata.name}${more}`;
   const what = `${first.fault} keeps a pod down, which only a StatefulSet waits for`;
-  const maker = owner.metadata.ownerReferences?.find(({ controller }) => controller);
-  if (owner.kind === 'Pod' && maker === undefined) {
+  const controllerRef = owner.metadata.ownerReferences?.find(({ controller }) => controller);
+  if (owner.kind === 'Pod' && controllerRef === undefined) {
     throw new UsageError(
-      `fault ${what}; ${those} have no controller that replaces them: put them into a StatefulSet, or use --hold none to see what breaks without them`,
+      `fault ${what}; ${workloads} have no controller that replaces them: put them into a StatefulSet, or use --hold none to see what breaks without them`,
     );
   }
   const why =
-    maker === undefined
-      ? `${what}; those of ${those} are replaced as soon as they are being deleted`
-      : `${what}; those of ${maker.kind} ${maker.name} are its operator's to make again, at once and maybe under another name (--fault operator-away keeps one down while it is away)`;
+    controllerRef === undefined
+      ? `${what}; the pods of ${workloads} are replaced as soon as they start terminating`
+      : `${what}; the pods of ${controllerRef.kind} ${controllerRef.name} are recreated at once by its operator, possibly under another name (--fault operator-away keeps one down while the operator is stopped)`;
   if (held.some(({ awayMs }) => awayMs !== null)) {
     throw new UsageError(`fault ${why}: leave --away out`);
   }
@@ -54,9 +54,9 @@ export function withoutUnsupportedHolds(plan: Plan, servers: readonly KubeObject
   ) {
     throw new UsageError(`fault ${why}: no other one can overlap it`);
   }
-  const own = isIdle({ fault: faults.name, hold: faults.hold });
+  const own = needsHold({ fault: faults.name, hold: faults.hold });
   const steps = faults.steps?.map((step) =>
-    isIdle(step) ? { ...step, hold: 'none' as const } : step,
+    needsHold(step) ? { ...step, hold: 'none' as const } : step,
   );
   return {
     plan: {
@@ -76,7 +76,7 @@ export function refuseUnsuitableFault(
   servers: readonly KubeObject[],
   operators: readonly KubeObject[],
 ): void {
-  // On somebody's cluster the workloads may not have been read, so their absence proves nothing.
+  // On the user's cluster the workloads may not have been read, so their absence proves nothing.
   if (plan.provider.name === 'kubeconfig') refuseUnsupportedFault(plan, 'kubeconfig');
   for (const { fault } of stepsOf(plan.faults)) {
     if (plan.setup.existing && findFault(fault).changesWorkloads) {
@@ -98,11 +98,8 @@ export function refuseUnsupportedFault(plan: Plan, provider: ProviderName): void
   for (const step of stepsOf(plan.faults)) refuseStep(plan, step, provider);
 }
 
-/**
- * Goes by the topology that the plan names. What a user's set-up is becomes known only when it
- * runs.
- */
-function refuseElsewhere({ setup }: Plan, name: FaultName): void {
+/** Checks the topology that the plan names; that of a user's set-up is known only once it runs. */
+function refuseWrongTopology({ setup }: Plan, name: FaultName): void {
   const only = findFault(name).only;
   const { topology } = setup;
   if (only === undefined || topology === null) return;
@@ -120,14 +117,14 @@ function refuseElsewhere({ setup }: Plan, name: FaultName): void {
 
 function refuseStep(plan: Plan, step: FaultStep, provider: ProviderName): void {
   const { fault: name, hold, target } = step;
-  refuseElsewhere(plan, name);
+  refuseWrongTopology(plan, name);
   const { topology } = plan.setup;
   if (target?.kind === 'sentinel' && topology !== null && !topology.startsWith('sentinel')) {
     throw new UsageError(`fault ${name} of a Sentinel: --topology ${topology} has none`);
   }
   const needs = findFault(name).needs(hold);
-  const lacking = needs.filter((need) => !capabilitiesOf[provider].has(need));
-  if (lacking.length === 0) {
+  const missing = needs.filter((need) => !capabilitiesOf[provider].has(need));
+  if (missing.length === 0) {
     if (findFault(name).takesNode && plan.provider.nodes < 2) {
       throw new UsageError(
         `fault ${name} needs a worker node to lose, and there is only one node; --nodes 7 gives each of six pods its own worker`,
@@ -135,10 +132,10 @@ function refuseStep(plan: Plan, step: FaultStep, provider: ProviderName): void {
     }
     return;
   }
-  const able = providerNames.filter((other) =>
+  const capable = providerNames.filter((other) =>
     needs.every((need) => capabilitiesOf[other].has(need)),
   );
   throw new UsageError(
-    `fault ${name} needs ${lacking.join(' and ')}, which the ${provider} provider does not have; ${able.length > 0 ? `run it with --provider ${able.join(' or ')}` : 'no provider of this version supports it'}`,
+    `fault ${name} needs ${missing.join(' and ')}, which the ${provider} provider does not have; ${capable.length > 0 ? `run it with --provider ${capable.join(' or ')}` : 'no provider of this version supports it'}`,
   );
 }

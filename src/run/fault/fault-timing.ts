@@ -23,18 +23,15 @@ export function promotionTimeoutMs({ leastHoldMs }: Timing): number {
   return shutdownTimeoutMs + leastHoldMs + 5000;
 }
 
-/**
- * Twice the longest time that a hold can last by its own deadlines, because a standstill may double
- * them (patience.ts).
- */
+/** The longest that a hold can last. Host stalls may double its deadlines (stall-aware-wait.ts). */
 export function longestHoldMs(
   step: Pick<FaultStep, 'awayMs'>,
   timing: Timing,
   { outageBudgetMs }: Pick<AssertPlan, 'outageBudgetMs'>,
 ): number {
-  const away = holdAfterPromotionMs(step, timing.silenceMs);
-  const telling = minimumDowntimeMs(timing.promotion, outageBudgetMs) ?? 0;
-  return 2 * promotionTimeoutMs(timing) + Math.max(away, telling) + 60_000;
+  const afterPromotionMs = holdAfterPromotionMs(step, timing.silenceMs);
+  const minDowntimeMs = minimumDowntimeMs(timing.promotion, outageBudgetMs) ?? 0;
+  return 2 * promotionTimeoutMs(timing) + Math.max(afterPromotionMs, minDowntimeMs) + 60_000;
 }
 
 /**
@@ -62,14 +59,14 @@ export function timingOf(
   targets?: readonly FaultTarget[],
 ): Timing {
   const uids = targets?.map(({ uid }) => uid);
-  const told = topology.readSettings(recorder.events, recorder.world, uids);
+  const reported = topology.readSettings(recorder.events, recorder.world, uids);
   const planned = plan.setup.nodeTimeoutMs;
   return topology.timing(
-    told ?? (planned === null ? topology.defaults : { silenceMs: planned, known: true }),
+    reported ?? (planned === null ? topology.defaults : { silenceMs: planned, known: true }),
   );
 }
 
-/** How long after the release everything may take to be green again, ms, not counting stalls. */
+/** The deadline for recovery after the release, not counting host stalls. */
 export function recoveryTimeoutMs(
   { plan, setup }: Pick<TopologyContext, 'plan' | 'setup'>,
   { timing, targets }: Pick<InjectedFault, 'timing' | 'targets'>,

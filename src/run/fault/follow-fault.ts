@@ -12,7 +12,7 @@ import { injectFault } from './inject.ts';
 import type { InjectedFault } from './injected.ts';
 import { releaseHolds } from './release.ts';
 
-/** What is under way when a fault is injected. */
+/** The state of the load when a fault is injected. */
 interface UnderLoad {
   readonly keys: RunKeys;
   readonly load: Load;
@@ -20,9 +20,9 @@ interface UnderLoad {
 }
 
 /** The faults that were in force together, the first one first. */
-interface Followed {
+interface FaultGroup {
   readonly faults: readonly [InjectedFault, ...InjectedFault[]];
-  /** Why the next one could not join them; null when all did. */
+  /** Why the next overlapping fault was not injected; null when all were. */
   readonly refused: NoFaultTarget | null;
 }
 
@@ -37,18 +37,18 @@ export async function followFault(
   during: UnderLoad,
   number: number,
   inForce: readonly InjectedFault[] = [],
-): Promise<Followed> {
+): Promise<FaultGroup> {
   const { keys, load, expectation } = during;
-  const step = <T>(name: PhaseName, deed: () => Promise<T>) =>
-    phase(context, name, deed, faultIdOf(number));
+  const step = <T>(name: PhaseName, action: () => Promise<T>) =>
+    phase(context, name, action, faultIdOf(number));
   const fault = await step('inject', async () => {
     await awaitFreshPolls(context, inForce);
     return injectFault(context, keys, number, expectation, inForce);
   });
   const later: InjectedFault[] = [];
-  let refused: Followed['refused'] = null;
+  let refused: FaultGroup['refused'] = null;
   const [next] = overlapping(context.plan.faults, number);
-  const meanwhile = async () => {
+  const injectOverlapping = async () => {
     if (next === undefined) return;
     await pause(context, next);
     const before = [...inForce, fault];
@@ -62,7 +62,7 @@ export async function followFault(
     }
   };
   try {
-    await step('observe', () => awaitLandingAndPromotion(context, fault, load, meanwhile));
+    await step('observe', () => awaitLandingAndPromotion(context, fault, load, injectOverlapping));
   } finally {
     await step('heal', () => releaseHolds(context, fault));
   }

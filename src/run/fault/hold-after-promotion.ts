@@ -6,23 +6,22 @@ import type { TopologyContext } from '../context.ts';
 import type { Load } from '../load/recorded-load.ts';
 import type { InjectedFault } from './injected.ts';
 
-const lookEveryMs = 50;
+const pollIntervalMs = 50;
 
-/** What this wait needs from the stage. */
-interface AwayStage extends Pick<TopologyContext, 'clock' | 'progress' | 'signal' | 'plan'> {
+/** The part of the run's context that this wait needs. */
+interface HoldContext extends Pick<TopologyContext, 'clock' | 'progress' | 'signal' | 'plan'> {
   readonly topology: Pick<TopologyContext['topology'], 'covers'>;
 }
 
 /**
- * Keeps the victim down for a while after the promotion, under load. A shard that takes no writes
- * while one server is missing (`min-replicas-to-write`, a quorum, no room for a successor) would
- * otherwise look healthy a moment later.
- *
- * If no visitor was served in that time, it stays longer, however short `--away` is: an app that
- * only the victim's return helps would otherwise pass as one that was slow to find the new master.
+ * Keeps the victim down under load for a while after the promotion. A shard that rejects writes
+ * while one server is missing (`min-replicas-to-write`, a quorum, no capacity for a replacement)
+ * would otherwise look healthy a moment later. If no request succeeds in that time, the hold is
+ * extended beyond `--away`: an app that recovers only when the victim returns would otherwise pass
+ * as one that was slow to find the new master.
  */
 export async function holdAfterPromotion(
-  context: AwayStage,
+  context: HoldContext,
   { timing, step, targets }: Pick<InjectedFault, 'timing' | 'step' | 'targets'>,
   { acknowledged }: Pick<Load, 'acknowledged'>,
 ): Promise<void> {
@@ -34,13 +33,13 @@ export async function holdAfterPromotion(
   );
   const served = () => keys.reduce((sum, key) => sum + (acknowledged.get(key) ?? 0), 0);
   const before = served();
-  progress.status(`kept away for ${formatMs(forMs)} more`);
+  progress.status(`holding the target down for ${formatMs(forMs)} more`);
   await clock.sleep(forMs, signal);
-  const tellingMs = minimumDowntimeMs(timing.promotion, plan.assert.outageBudgetMs);
-  if (tellingMs === null || keys.length === 0) return;
-  const untilUs = clock.nowUs() + (tellingMs - forMs) * 1000;
+  const minDowntimeMs = minimumDowntimeMs(timing.promotion, plan.assert.outageBudgetMs);
+  if (minDowntimeMs === null || keys.length === 0) return;
+  const untilUs = clock.nowUs() + (minDowntimeMs - forMs) * 1000;
   while (served() === before && clock.nowUs() < untilUs) {
-    progress.status('kept away: the app has served nobody since the promotion');
-    await clock.sleep(lookEveryMs, signal);
+    progress.status('extending the hold: no request has succeeded since the promotion');
+    await clock.sleep(pollIntervalMs, signal);
   }
 }

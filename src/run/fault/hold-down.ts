@@ -14,15 +14,15 @@ import { releaseHolds } from './release.ts';
 import { isRestarted } from './restarted.ts';
 
 /**
- * Watches one fault: first that it hit its targets; then, when it is held, that a replica was
- * promoted or is late. Where nobody can be promoted, it waits until the victims were down for long
- * enough to tell. `meanwhile` is done once it has hit: the faults that overlap this one.
+ * Confirms that a fault hit its targets and, when they are held, waits for a promotion or its
+ * deadline. Where no promotion is expected, it holds them for as long as one would take.
+ * `injectOverlapping` runs once the fault has hit.
  */
 export async function awaitLandingAndPromotion(
   context: TopologyContext,
   injected: InjectedFault,
   load: Pick<Load, 'acknowledged'>,
-  meanwhile: () => Promise<void>,
+  injectOverlapping: () => Promise<void>,
 ): Promise<void> {
   await confirmLanded(context, injected);
   if (injected.step.hold === 'none' && injected.fault.lastsMs) {
@@ -34,10 +34,10 @@ export async function awaitLandingAndPromotion(
     return;
   }
   await probeUnauthenticated(context, 'during', injected.id);
-  await meanwhile();
+  await injectOverlapping();
   if (injected.holds.length === 0) return;
-  if (injected.predicted === null || !injected.held) await stayDown(context, injected);
-  else if (await promotedOrLate(context, injected)) {
+  if (injected.predicted === null || !injected.held) await holdWithoutPromotion(context, injected);
+  else if (await awaitPromotions(context, injected)) {
     injected.progress.promoted = true;
     await holdAfterPromotion(context, injected, load);
   }
@@ -47,14 +47,17 @@ export async function awaitLandingAndPromotion(
  * Waits until other servers own the shards of the held victims.
  * @returns whether every one of these shards has a new master
  */
-async function promotedOrLate(context: TopologyContext, injected: InjectedFault): Promise<boolean> {
+async function awaitPromotions(
+  context: TopologyContext,
+  injected: InjectedFault,
+): Promise<boolean> {
   const { recorder, progress, topology } = context;
   const timeoutMs = promotionTimeoutMs(injected.timing);
-  let all = true;
+  let allPromoted = true;
   for (const [index, target] of injected.targets.entries()) {
     const shard = masteredShard(target);
     if (shard === null) continue;
-    let startedAgain = false;
+    let restarted = false;
     const promoted = await waitExcludingStalls(
       context,
       { what: `a replica of ${target.pod} to be promoted`, timeoutMs, everyMs: 20 },
@@ -63,8 +66,8 @@ async function promotedOrLate(context: TopologyContext, injected: InjectedFault)
           .owners(recorder.world)
           .find(({ view }) => !topology.isTarget(view, target) && topology.claim(view, target));
         if (successor) return { done: true, value: successor.pod.name };
-        startedAgain = isRestarted(context, injected, index);
-        return startedAgain
+        restarted = isRestarted(context, injected, index);
+        return restarted
           ? { done: true, value: null }
           : { done: false, seen: `${shard} has no new master` };
       },
@@ -72,24 +75,26 @@ async function promotedOrLate(context: TopologyContext, injected: InjectedFault)
       if (!(error instanceof DeadlineError)) throw error;
       return null; // the checker finds the same in the events
     });
-    all &&= promoted !== null;
+    allPromoted &&= promoted !== null;
     progress.say(
-      startedAgain
-        ? `${target.pod}: its container was started again, so nobody has to take over`
+      restarted
+        ? `${target.pod}: its container restarted, so no failover is needed`
         : promoted === null
           ? `no promotion within ${timeoutMs} ms`
           : `promoted: ${promoted}`,
     );
   }
-  return all;
+  return allPromoted;
 }
 
 /**
- * Keeps the victims down although nobody can take over, for as long as a promotion would have
- * taken, counted from the last one's exit. Only then do its absence and the behaviour of the others
- * mean anything.
+ * Where no replica can take over, holds the victims for as long as a promotion would have taken,
+ * counted from the last one's exit. A shorter hold would prove nothing about the other servers.
  */
-async function stayDown(context: TopologyContext, injected: InjectedFault): Promise<void> {
+async function holdWithoutPromotion(
+  context: TopologyContext,
+  injected: InjectedFault,
+): Promise<void> {
   const { timing, step } = injected;
   const { silenceMs, promotion } = timing;
   const downMs = Math.max(
@@ -97,7 +102,7 @@ async function stayDown(context: TopologyContext, injected: InjectedFault): Prom
     2 * silenceMs,
     holdAfterPromotionMs(step, silenceMs),
   );
-  const what = injected.held ? 'down' : 'kept so';
-  context.progress.status(`${what} for ${formatMs(downMs)}: nothing has to be promoted`);
+  const what = injected.held ? 'holding the target down' : 'keeping the fault active';
+  context.progress.status(`${what} for ${formatMs(downMs)}: no promotion is expected`);
   await context.clock.sleep(downMs, context.signal);
 }

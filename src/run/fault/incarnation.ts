@@ -2,9 +2,8 @@ import type { FaultTarget } from '../../model/fault.ts';
 import type { WorldState } from '../../topology/state.ts';
 
 /**
- * A text that changes whenever the victim's process starts again: the server's run_id. A Sentinel
- * keeps its id, so for a Sentinel it is the number of its container's restarts. Undefined while
- * nobody knows.
+ * Identifies the victim's process across restarts: a server's run_id, or the container's restart
+ * count for a Sentinel, which keeps its id. Undefined while unknown.
  */
 export function incarnationOf(
   { views, pods }: Pick<WorldState, 'views' | 'pods'>,

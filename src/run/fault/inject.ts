@@ -44,9 +44,9 @@ export async function injectFault(
   const isPlain = number === plainDelete(plan, context.topology, recorder.events);
   const step = isPlain ? { ...planned, hold: 'none' as const } : planned;
   if (isPlain) {
-    progress.say('a plain delete, as of `kubectl delete pod`: its data may not outlive that');
+    progress.say('plain delete (like `kubectl delete pod`): the pod may lose its data');
   }
-  const timing = timingToTell(context, fault.name, targets);
+  const timing = faultTiming(context, fault.name, targets);
   const predicted = promotionAfter(fault.name, targets, timing);
   const aimed = { id: faultId(number), fault, step, targets, predicted };
 
@@ -56,9 +56,9 @@ export async function injectFault(
   for (const { of, among, drawn } of draws) {
     progress.say(`drawn by the seed: ${drawn} of ${among.length} ${of} (${among.join(', ')})`);
   }
-  const whom = targets.map(({ pod }) => pod).join(', ') || 'nothing';
+  const pods = targets.map(({ pod }) => pod).join(', ') || 'nothing';
   const drawn = draws.length > 0 ? { draws } : {};
-  recordFault(context, aimed, 'inject', `${fault.name} of ${whom}`, drawn);
+  recordFault(context, aimed, 'inject', `${fault.name} of ${pods}`, drawn);
   const injectedUs = recorder.nowUs();
   const runIds = runIdsOf(context, targets);
   const healAfterMs = faultDeadlineMs(plan, number, timing);
@@ -71,8 +71,8 @@ export async function injectFault(
   return { ...aimed, holds, held, timing, injectedUs, runIds, progress: before };
 }
 
-/** Where nobody can take over, no second election is waited for. */
-function timingToTell(context: TopologyContext, name: FaultName, targets: readonly FaultTarget[]) {
+/** The fault's timing; it allows for no second election where no replica can be promoted. */
+function faultTiming(context: TopologyContext, name: FaultName, targets: readonly FaultTarget[]) {
   const timing = timingOf(context, targets);
   const isHopeless = hopeless({ name, targets, before: context.recorder.world }) !== null;
   return isHopeless && timing.promotion

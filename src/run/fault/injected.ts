@@ -30,11 +30,11 @@ export interface InjectedFault extends AimedFault {
   readonly progress: { promoted: boolean; released: boolean };
 }
 
-/** Records the progress of a fault; `detail` is for people. */
+/** Records a stage of a fault; `detail` is shown to the user. */
 export function recordFault(
   { recorder }: Pick<TopologyContext, 'recorder'>,
   { id, fault, step, targets, predicted }: AimedFault,
-  context: FaultEvent['stage'],
+  stage: FaultEvent['stage'],
   detail: string,
   more: Pick<FaultEvent, 'held' | 'draws'> = {},
 ): void {
@@ -43,7 +43,7 @@ export function recordFault(
     faultId: id,
     name: fault.name,
     hold: step.hold,
-    stage: context,
+    stage,
     targets,
     predicted,
     detail,

@@ -57,8 +57,10 @@ export function injectionOf(
       const options = timeoutMs === undefined ? {} : { timeoutMs };
       const answer = await observer.ask(address, argv, options);
       if (answer.ok) return answer.reply;
-      const said = `${answer.error.class}: ${answer.error.message}`;
-      throw new InfrastructureError(`${target.pod} refuses ${argv.slice(0, 2).join(' ')}: ${said}`);
+      const reason = `${answer.error.class}: ${answer.error.message}`;
+      throw new InfrastructureError(
+        `${target.pod} refuses ${argv.slice(0, 2).join(' ')}: ${reason}`,
+      );
     },
     async arm(target, argvs) {
       armed.set(serverOfTarget(context, target).address, argvs);

@@ -11,11 +11,11 @@ import { type InjectedFault, recordFault } from './injected.ts';
 /** A held pod must have no successor for this long (docs/design/contract.md, fault-landed). */
 const noSuccessorMs = 2000;
 const landTimeoutMs = 60_000;
-/** How long a container that runs again has to show its new run_id, which is the better proof. */
+/** How long to wait for a restarted container's new run_id, which is the better proof. */
 const firstAnswerMs = 10_000;
-const mostGraceMs = 600_000;
-/** The longest that a kubelet waits before it starts a container again (kubelet.go), and the start. */
-const mostBackOffMs = 300_000 + 10_000;
+const maxGraceMs = 600_000;
+/** The kubelet's longest restart backoff (kubelet.go), plus the time to start. */
+const maxBackOffMs = 300_000 + 10_000;
 
 /** Whether the fault hit a target, as the target itself or Kubernetes shows it. */
 interface Landing {
@@ -46,15 +46,15 @@ async function landing(
   const { signal } = context;
   if (hold?.answer) return { landed: hold.answer.hit, detail: hold.answer.detail };
   const { held } = injected;
-  const look = looksOf(context, injected, target, hold)[held ? 'held' : 'plain'];
-  const what = `${injected.fault.name} to show on ${target.pod}`;
+  const poll = landingChecks(context, injected, target, hold)[held ? 'held' : 'plain'];
+  const what = `${injected.fault.name} to take effect on ${target.pod}`;
   const timeoutMs = injected.fault.landsWithinMs?.(injected.targets) ?? landTimeoutMs;
-  const wait = { what, timeoutMs, everyMs: 20, moreMs: allowanceOf(context, target) };
-  const seen = await waitExcludingStalls(context, wait, look).catch((error: unknown): Landing => {
+  const wait = { what, timeoutMs, everyMs: 20, moreMs: extraTimeOf(context, target) };
+  const seen = await waitExcludingStalls(context, wait, poll).catch((error: unknown): Landing => {
     signal.throwIfAborted();
     return { landed: false, detail: error instanceof Error ? error.message : String(error) };
   });
-  const kept = held && injected.fault.lastsMs === undefined; // else the pod itself never goes
+  const kept = held && injected.fault.lastsMs === undefined; // other faults do not delete the pod
   const successor = kept && seen.landed ? await successorWithin(context, target) : null;
   return successor === null
     ? seen
@@ -62,46 +62,43 @@ async function landing(
 }
 
 /**
- * How much longer the fault may take to show. A container that was killed several times, as by a
- * campaign, is started again only after minutes.
+ * Extra time for the fault to take effect. A container that a campaign has killed several times is
+ * restarted only after minutes.
  */
-function allowanceOf(context: TopologyContext, target: FaultTarget): () => number {
+function extraTimeOf(context: TopologyContext, target: FaultTarget): () => number {
   let hasBackedOff = false;
   return () => {
     const pod = context.recorder.world.pods.get(target.uid)?.pod;
     hasBackedOff ||= pod?.containers.some(({ reason }) => reason === 'CrashLoopBackOff') ?? false;
-    return Math.max(graceMs(context, target), hasBackedOff ? mostBackOffMs : 0);
+    return Math.max(graceMs(context, target), hasBackedOff ? maxBackOffMs : 0);
   };
 }
 
-/**
- * How long the pod may take to stop, including its preStop hook; limited to the longest time that
- * anybody waits.
- */
+/** How long the pod may take to stop, including its preStop hook; capped. */
 function graceMs({ recorder }: TopologyContext, { uid }: FaultTarget): number {
   const seconds = recorder.world.pods.get(uid)?.pod.graceSeconds ?? 0;
-  return Math.min(seconds * 1000, mostGraceMs);
+  return Math.min(seconds * 1000, maxGraceMs);
 }
 
 /** The proof that the target was hit, which depends on whether it is held. */
-function looksOf(
+function landingChecks(
   context: TopologyContext,
   { fault, runIds, injectedUs }: InjectedFault,
   target: FaultTarget,
   hold: Hold | undefined,
 ): Readonly<Record<'held' | 'plain', () => Look<Landing> | Promise<Look<Landing>>>> {
-  const byKubelet = endedByStatus(context, target, injectedUs);
-  const again = () => {
-    const look = restarted(context, target, runIds.get(target.uid) ?? null);
-    return look.done ? look : (byKubelet() ?? look);
+  const byKubelet = killedByStatus(context, target, injectedUs);
+  const hasRestarted = () => {
+    const poll = restarted(context, target, runIds.get(target.uid) ?? null);
+    return poll.done ? poll : (byKubelet() ?? poll);
   };
   switch (fault.shownBy) {
     case 'uid-gone':
-      return { held: () => stoppedAndKept(context, target), plain: () => gone(context, target) };
+      return { held: () => stoppedAndHeld(context, target), plain: () => gone(context, target) };
     case 'new-run-id':
-      return { held: again, plain: again };
+      return { held: hasRestarted, plain: hasRestarted };
     case 'power-loss':
-      return { held: () => outOfReach(context, target), plain: again };
+      return { held: () => unreachable(context, target), plain: hasRestarted };
     case 'stopped':
     case 'cut-off': {
       const onItsNode = () => disturbed(context, target, hold, fault.shownBy === 'cut-off');
@@ -126,7 +123,7 @@ async function disturbed(
   hold: Hold | undefined,
   reachable: boolean,
 ): Promise<Look<Landing>> {
-  if (!hold?.proof) return { done: false, seen: 'nothing is in force' };
+  if (!hold?.proof) return { done: false, seen: 'the fault is not active' };
   const until = AbortSignal.any([context.signal, AbortSignal.timeout(20_000)]);
   const { hit, detail } = await hold.proof(until);
   if (!hit) return { done: false, seen: detail };
@@ -139,8 +136,8 @@ async function disturbed(
     : { done: false, seen: `${detail}, nor does a client` };
 }
 
-/** For a node without power: the server cannot be reached, and nobody reported its end. */
-function outOfReach({ recorder }: TopologyContext, target: FaultTarget): Look<Landing> {
+/** For a node without power: the server is unreachable, although no exit was reported. */
+function unreachable({ recorder }: TopologyContext, target: FaultTarget): Look<Landing> {
   const status = recorder.world.views.get(target.uid)?.status;
   const terminating = recorder.world.pods.get(target.uid)?.pod.terminating ?? true;
   return status === 'unreachable'
@@ -151,7 +148,7 @@ function outOfReach({ recorder }: TopologyContext, target: FaultTarget): Look<La
           detail: `out of reach, its pod ${terminating ? 'being deleted' : 'still counted as running'}`,
         },
       }
-    : { done: false, seen: `it is ${status ?? 'not looked at'}` };
+    : { done: false, seen: `it is ${status ?? 'not polled yet'}` };
 }
 
 /** For a plain delete: Kubernetes has no pod with that UID any more. */
@@ -166,7 +163,7 @@ function gone({ recorder }: TopologyContext, target: FaultTarget): Look<Landing>
  * For a held pod: its server has ended and the pod is still there. A sidecar without an open port
  * may go on running.
  */
-function stoppedAndKept({ recorder }: TopologyContext, target: FaultTarget): Look<Landing> {
+function stoppedAndHeld({ recorder }: TopologyContext, target: FaultTarget): Look<Landing> {
   const pod = recorder.world.pods.get(target.uid)?.pod;
   if (pod === undefined) {
     return { done: true, value: { landed: false, detail: 'gone although it was held' } };
@@ -178,11 +175,11 @@ function stoppedAndKept({ recorder }: TopologyContext, target: FaultTarget): Loo
   if (!pod.terminating || !stopped) {
     return { done: false, seen: `phase ${pod.phase}, terminating ${pod.terminating}` };
   }
-  const living = pod.containers.filter(({ state }) => state === 'running').map(({ name }) => name);
+  const running = pod.containers.filter(({ state }) => state === 'running').map(({ name }) => name);
   const detail =
-    living.length === 0
+    running.length === 0
       ? 'held: containers stopped, UID kept'
-      : `held: ${target.container} stopped, ${living.join(', ')} not yet, UID kept`;
+      : `held: ${target.container} stopped, ${running.join(', ')} not yet, UID kept`;
   return { done: true, value: { landed: true, detail } };
 }
 
@@ -206,7 +203,7 @@ function restarted(
  * For a killed server that does not answer again: its container's status proves the kill. Whether it
  * recovers is then for the checks to say, within their deadline. Null while nothing proves it.
  */
-function endedByStatus(
+function killedByStatus(
   { recorder }: TopologyContext,
   { uid, container }: FaultTarget,
   injectedUs: number,
@@ -221,7 +218,7 @@ function endedByStatus(
   return () => {
     const pod = recorder.world.pods.get(uid)?.pod;
     if (pod?.phase === 'Failed') {
-      return { done: true, value: { landed: true, detail: 'its pod has failed for good' } };
+      return { done: true, value: { landed: true, detail: 'its pod is in phase Failed' } };
     }
     const now = containerIn(pod);
     if (before === undefined || now === undefined || now.restarts <= before) return null;

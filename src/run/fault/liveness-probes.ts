@@ -3,21 +3,21 @@ import { type PendingProbe, pendingLiveness } from '../../rules/liveness.ts';
 import type { RunContext } from '../context.ts';
 
 /** The longest wait for a liveness probe to begin, ms. */
-const mostDelayMs = 60_000;
-/** A probe that keeps failing is watched for this long: six looks, ten seconds apart, and a start. */
-const mostWaitMs = 90_000;
-const lookEveryMs = 500;
+const maxDelayMs = 60_000;
+/** How long a failing probe is watched: six attempts, ten seconds apart, and a restart. */
+const maxWaitMs = 90_000;
+const pollIntervalMs = 500;
 
-type Answering = Pick<RunContext, 'provider' | 'clock' | 'signal' | 'recorder' | 'progress'>;
+type ProbeContext = Pick<RunContext, 'provider' | 'clock' | 'signal' | 'recorder' | 'progress'>;
 
 /**
- * Waits until every liveness probe has looked, and until one whose last look failed has passed or
- * has had its container killed. One that kills healthy servers during a fail-over, or a while after
- * their start, is then seen at work. Probes that begin too late to be waited for are recorded.
- * `victims` are the uids of pods whose probes failed because of a fault that is over.
+ * Waits until every liveness probe has run, and every failing one has passed or had its container
+ * killed. This exposes probes that kill healthy servers during a failover or some time after their
+ * start. Probes that begin too late to wait for are recorded. `victims` are the uids of pods whose
+ * probes failed because of a fault that is over.
  */
 export async function awaitLivenessProbes(
-  context: Answering,
+  context: ProbeContext,
   faultId: string,
   victims: readonly string[] = [],
 ): Promise<void> {
@@ -29,13 +29,13 @@ export async function awaitLivenessProbes(
     const nowMs = clock.wallMs();
     tooLate = pending.filter(
       ({ state, untilMs }) =>
-        (state === 'delayed' && untilMs - startMs > mostDelayMs) || nowMs - startMs > mostWaitMs,
+        (state === 'delayed' && untilMs - startMs > maxDelayMs) || nowMs - startMs > maxWaitMs,
     );
     const [next] = pending.filter((probe) => !tooLate.includes(probe));
     if (next === undefined) break;
-    const what = next.state === 'delayed' ? 'begins' : 'fails; it passes or kills';
-    progress.status(`the liveness probe of ${next.pod} ${what} soon`);
-    await clock.sleep(lookEveryMs, signal);
+    const what = next.state === 'delayed' ? 'to start' : 'to pass or restart the container';
+    progress.status(`waiting for the liveness probe of ${next.pod} ${what}`);
+    await clock.sleep(pollIntervalMs, signal);
   }
   if (tooLate.length === 0) return;
   const probes = tooLate.map(({ pod, container, state, untilMs }) => ({
@@ -46,17 +46,17 @@ export async function awaitLivenessProbes(
 }
 
 async function pendingNow(
-  { provider, clock, signal }: Answering,
+  { provider, clock, signal }: ProbeContext,
   victims: readonly string[],
 ): Promise<readonly PendingProbe[]> {
   const [pods, events] = await Promise.all([
     provider.list('Pod', null, signal),
-    // Somebody's cluster may keep its Events from us.
+    // The user's cluster may deny listing Events.
     provider.list('Event', null, signal).catch(() => []),
   ]);
   signal.throwIfAborted();
-  const told = events.filter(
+  const relevant = events.filter(
     ({ involvedObject }) => !victims.includes(String(asMap(involvedObject).uid)),
   );
-  return pendingLiveness(pods, told, clock.wallMs());
+  return pendingLiveness(pods, relevant, clock.wallMs());
 }

@@ -19,14 +19,14 @@ export async function releaseHolds(
 ): Promise<void> {
   if (injected.holds.length === 0 || injected.progress.released) return;
   injected.progress.released = true;
-  recordFault(context, injected, 'release', 'taking the hold off');
+  recordFault(context, injected, 'release', 'releasing the hold');
   const timeoutMs = injected.fault.releasesWithinMs ?? releaseTimeoutMs;
   const failures: Error[] = [];
   for (const [index, hold] of injected.holds.entries()) {
     // Has its own deadline, so that healing goes on when the run is aborted or another release was
     // slow.
     const signal = AbortSignal.timeout(timeoutMs);
-    const amiss = await hold.release(signal).catch((error: unknown) => {
+    const anomaly = await hold.release(signal).catch((error: unknown) => {
       const why = signal.aborted ? `no answer within ${timeoutMs} ms` : describeError(error);
       failures.push(
         new InfrastructureError(
@@ -36,13 +36,13 @@ export async function releaseHolds(
       );
       return null;
     });
-    if (amiss === null) continue;
-    const text = `${hold.what} at the release: ${amiss}`;
+    if (anomaly === null) continue;
+    const text = `${hold.what} at the release: ${anomaly}`;
     // Once a replica has taken over, or the kubelet has restarted a silent victim, the hold has done
     // its work.
     const isOver = injected.progress.promoted || isRestarted(context, injected, index);
     if (isOver) context.recorder.record({ kind: 'note', text });
-    // The disturbance had ended although nobody ended it, so its effects prove nothing.
+    // The fault ended before its release, so its effects prove nothing.
     else recordFault(context, injected, 'missed', text);
   }
   if (failures[0]) throw failures[0];

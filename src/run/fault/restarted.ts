@@ -3,9 +3,8 @@ import { incarnationOf } from './incarnation.ts';
 import type { InjectedFault } from './injected.ts';
 
 /**
- * Whether somebody ended the fault by restarting a victim's container, as a kubelet does when a
- * paused server does not answer its liveness probe. `index` is the victim's position among the
- * targets.
+ * Whether a restart of the victim's container ended the fault, as when a paused server fails its
+ * liveness probe. `index` is the victim's position among the targets.
  */
 export function isRestarted(
   { recorder }: Pick<TopologyContext, 'recorder'>,

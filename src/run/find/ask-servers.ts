@@ -11,9 +11,9 @@ import { type RedisServer, redisServers, sentinelOf, serverOf } from '../watch/w
  * A starting server refuses connections for a moment. If it still does after this time, it may
  * listen on another port, µs.
  */
-const refusedUs = 3_000_000;
+const refusalGraceUs = 3_000_000;
 /** At most this many ports of a pod are tried; a pod with more is not a Redis server. */
-const mostPorts = 8;
+const maxPorts = 8;
 
 /**
  * Searches for servers that refuse connections on the port from the manifests. It tries every port
@@ -34,13 +34,13 @@ export function probeOtherPorts(context: ObservedContext): () => Promise<void> {
       }
       const sinceUs = refusedSince.get(pod.uid) ?? clock.nowUs();
       refusedSince.set(pod.uid, sinceUs);
-      if (clock.nowUs() - sinceUs < refusedUs) continue;
+      if (clock.nowUs() - sinceUs < refusalGraceUs) continue;
       refusedSince.set(pod.uid, clock.nowUs());
       const port = await answeringPort(context, pod, server);
       if (port === null) continue;
-      const whose = answersOthers(recorder.world, server) ? pod.name : workloadOf(pod);
-      setup.redisPorts.set(`${whose}/${server.container}`, port);
-      const text = `${pod.name} answers as a Redis server on port ${port}; nothing listens on ${server.port}, where it was looked for`;
+      const owner = portWorksElsewhere(recorder.world, server) ? pod.name : workloadOf(pod);
+      setup.redisPorts.set(`${owner}/${server.container}`, port);
+      const text = `${pod.name} answers as a Redis server on port ${port}; nothing listens on ${server.port}, where it was expected`;
       recorder.record({ kind: 'note', text });
       context.progress.say(text);
     }
@@ -51,7 +51,7 @@ export function probeOtherPorts(context: ObservedContext): () => Promise<void> {
  * Whether another server answers where this one was expected. Each server then has its own port,
  * such as 7000 plus its ordinal.
  */
-function answersOthers({ views }: WorldState, { uid, port }: RedisServer): boolean {
+function portWorksElsewhere({ views }: WorldState, { uid, port }: RedisServer): boolean {
   return [...views.values()].some(
     (view) => view.uid !== uid && view.status === 'ok' && view.address.endsWith(`:${port}`),
   );
@@ -69,7 +69,7 @@ async function answeringPort(
   const listening = await listeningPorts(context, server);
   if (listening === null || listening.open.includes(server.port)) return null;
   const sentinel = sentinelOf(pod, context.setup)?.port;
-  const ports = listening.open.filter((port) => port !== sentinel).slice(0, mostPorts);
+  const ports = listening.open.filter((port) => port !== sentinel).slice(0, maxPorts);
   const answers = await Promise.all(
     ports.map(async (port) => ({
       port,
@@ -98,9 +98,8 @@ export function isDataServer(answer: AskReply): boolean {
 
 /**
  * Refuses pods that were taken for servers but only forward connections. A fault there would hit no
- * server, and one server's answer would count twice. Redis tells at which address it took a
- * connection (CLIENT INFO `laddr`, 6.2); for older servers, the same run_id in two pods gives it
- * away.
+ * server, and one server would count twice. CLIENT INFO `laddr` (Redis 6.2) shows where a
+ * connection was accepted; for older servers, two pods report the same run_id.
  * @throws UsageError naming the pods and the flag for the selector
  */
 export async function refuseProxies(context: ObservedContext): Promise<void> {
@@ -115,7 +114,7 @@ export async function refuseProxies(context: ObservedContext): Promise<void> {
       });
       const ips = recorder.world.pods.get(uid)?.pod.ips ?? [];
       const runId = recorder.world.views.get(uid)?.server?.runId ?? null;
-      return { pod, ips, runId, takenAt: answer?.ok ? localAddressOf(answer.reply) : null };
+      return { pod, ips, runId, localAddress: answer?.ok ? localAddressOf(answer.reply) : null };
     }),
   );
   const found = forwardingPods(servers);
@@ -126,12 +125,12 @@ export async function refuseProxies(context: ObservedContext): Promise<void> {
 }
 
 /** What is known of the server that answers at a pod's address. */
-interface Answering {
+interface ServerIdentity {
   readonly pod: string;
   readonly ips: readonly string[];
   readonly runId: string | null;
   /** The address at which the server itself took the connection; null when it does not say. */
-  readonly takenAt: string | null;
+  readonly localAddress: string | null;
 }
 
 /** Reads `laddr=10.0.0.1:6379`; IPv6 addresses come with or without brackets. */
@@ -144,21 +143,23 @@ export function localAddressOf(reply: unknown): string | null {
  * One line for each pod that only forwards to another. A sidecar in the same pod forwards through
  * loopback; that is fine.
  */
-export function forwardingPods(servers: readonly Answering[]): readonly string[] {
-  const isOwn = ({ ips, takenAt: at }: Answering) =>
+export function forwardingPods(servers: readonly ServerIdentity[]): readonly string[] {
+  const isOwn = ({ ips, localAddress: at }: ServerIdentity) =>
     at === null || ips.includes(at) || /^127\.|^::1$/.test(at);
-  const passing = servers.filter((server) => !isOwn(server));
-  const silent = servers.filter((server) => server.takenAt === null && server.runId !== null);
-  const twice = silent.filter(({ runId, pod }) =>
-    silent.some((other) => other.runId === runId && other.pod !== pod),
+  const forwarding = servers.filter((server) => !isOwn(server));
+  const withoutAddress = servers.filter(
+    (server) => server.localAddress === null && server.runId !== null,
+  );
+  const duplicates = withoutAddress.filter(({ runId, pod }) =>
+    withoutAddress.some((other) => other.runId === runId && other.pod !== pod),
   );
   return [
-    ...passing.map(
-      ({ pod, ips, takenAt: at }) =>
-        `${pod} (${ips[0]}) passes connections on to ${servers.find((other) => at !== null && other.ips.includes(at))?.pod ?? at}`,
+    ...forwarding.map(
+      ({ pod, ips, localAddress: at }) =>
+        `${pod} (${ips[0]}) forwards connections to ${servers.find((other) => at !== null && other.ips.includes(at))?.pod ?? at}`,
     ),
-    ...(twice.length > 0
-      ? [`${twice.map(({ pod }) => pod).join(' and ')} answer as one server (run_id)`]
+    ...(duplicates.length > 0
+      ? [`${duplicates.map(({ pod }) => pod).join(' and ')} answer as one server (run_id)`]
       : []),
   ];
 }

@@ -4,7 +4,7 @@ import type { KubeObject } from '../../model/kube-object.ts';
 import { selectedContainer } from '../setup/servers/server-container.ts';
 
 /** A text that configures a container in the servers' pods. */
-interface UsedText {
+interface ConfigText {
   readonly text: string;
   readonly object: KubeObject;
   /** The file's key in its ConfigMap or Secret; null for the server's arguments. */
@@ -19,7 +19,7 @@ export function withoutComments(text: string): string {
 /** Only the configuration of a Sentinel has such lines (sentinel.conf). */
 export const isSentinelConfig = /^\s*sentinel\s+(monitor|announce|resolve|down-after)/m;
 
-const shellWords =
+const shellSyntax =
   /(?<![-+.])\b(then|exec|esac|do)\b(?![-.])|^[ \t]*(redis|valkey)-(server|sentinel)\b/m;
 
 /**
@@ -27,7 +27,7 @@ const shellWords =
  * is certain.
  */
 export function isScript(text: string): boolean {
-  return text.startsWith('#!') || shellWords.test(withoutComments(text));
+  return text.startsWith('#!') || shellSyntax.test(withoutComments(text));
 }
 
 /** The same for a command in one string: it may depend on a condition. */
@@ -41,7 +41,7 @@ const conditional = /\b(then|esac|do)\b|&&|\|\|/;
 export function mountedConfigTexts(
   objects: readonly KubeObject[],
   server: KubeObject,
-): readonly UsedText[] {
+): readonly ConfigText[] {
   const commands = containersOf(server).map(commandOf);
   const files = mountedFiles(objects, server);
   const used = namedFiles(files, commands);
@@ -62,7 +62,7 @@ function commandOf({ command, args }: JsonMap): string {
 export function mountedFiles(
   objects: readonly KubeObject[],
   server: KubeObject,
-): readonly UsedText[] {
+): readonly ConfigText[] {
   const volumes = asList(podSpecOf(server).volumes).flatMap((volume) => {
     const { configMap, secret, projected } = asMap(volume);
     return [{ configMap, secret }, ...asList(asMap(projected).sources).map(asMap)];
@@ -100,8 +100,8 @@ export function containersOf(object: KubeObject) {
 }
 
 /** The files that the commands name, and those that these files name in turn. */
-function namedFiles(files: readonly UsedText[], commands: readonly string[]): Set<UsedText> {
-  const used = new Set<UsedText>();
+function namedFiles(files: readonly ConfigText[], commands: readonly string[]): Set<ConfigText> {
+  const used = new Set<ConfigText>();
   for (let grown = true; grown; ) {
     const texts = [...commands, ...[...used].map(({ text }) => text)].join('\n');
     const more = files.filter((entry) => !used.has(entry) && texts.includes(entry.file ?? ''));

@@ -14,7 +14,7 @@ interface Neighbour {
 
 /**
  * Refuses pods with several data servers of one set-up, such as a master and another master's
- * replica. A run looks at one server a pod and would miss the others. Call it repeatedly; it asks
+ * replica. A run observes one server per pod and would miss the others. Call it repeatedly; it asks
  * each server once.
  * @throws UsageError naming both servers of each such pod
  */
@@ -41,12 +41,12 @@ export function refuseCrowdedPods(context: ObservedContext): () => Promise<void>
     const crowded = answers.flat();
     if (crowded.length === 0) return;
     throw new UsageError(
-      `a pod may have only one Redis server of a set-up (and its Sentinel), others cannot be judged yet: ${crowded.join('; ')}. Nothing was broken`,
+      `only one Redis server per pod (plus its Sentinel) is supported: ${crowded.join('; ')}. No fault was injected`,
     );
   };
 }
 
-/** Whom the servers name at the address of a found server's pod, on another port. */
+/** The peers that the servers report at a known server's IP but on another port. */
 export function neighboursIn(
   { views }: Pick<WorldState, 'views'>,
   servers: readonly RedisServer[],
@@ -56,7 +56,7 @@ export function neighboursIn(
     const { masterHost, masterPort, connectedReplicas } = server.replication;
     return [...server.nodes, ...connectedReplicas, { ip: masterHost, port: masterPort }];
   });
-  // pods of the host's network share its address, and each has a port of its own there
+  // With hostNetwork, pods share the node's IP and differ by port.
   const isFound = (ip: string, port: number) =>
     servers.some((server) => server.ip === ip && server.port === port);
   return servers.flatMap((found) => {

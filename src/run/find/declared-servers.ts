@@ -22,11 +22,11 @@ import {
 export interface DeclaredServer {
   readonly name: string;
   readonly port: number;
-  /** A script makes its port as it runs (`--port $((7000 + n))`): the one here is a guess. */
-  readonly isMade?: true;
+  /** A script computes the port (`--port $((7000 + n))`), so `port` is a guess. */
+  readonly isComputed?: true;
 }
 
-const madePort = /(?:^|["'\s]|--)port[ \t=]+["']?\$/m;
+const computedPort = /(?:^|["'\s]|--)port[ \t=]+["']?\$/m;
 
 /**
  * Matches a server that is started on its own line or by a shell's `exec`, and not one that is only
@@ -48,8 +48,8 @@ export function scriptedServers(
 ): ReadonlySet<string> {
   const found = containersOf(workload).filter((container) => {
     const name = String(container.name);
-    if (!runs(objects, workload, name, startsServer)) return false;
-    return !(isCalledSentinel(container) && runs(objects, workload, name, startsSentinel));
+    if (!scriptMatches(objects, workload, name, startsServer)) return false;
+    return !(isCalledSentinel(container) && scriptMatches(objects, workload, name, startsSentinel));
   });
   return new Set(found.map(({ name }) => String(name)));
 }
@@ -64,12 +64,12 @@ function isCalledSentinel({ name, ports }: Readonly<Record<string, unknown>>): b
   return declared.includes(sentinelPort) || /sentinel/.test(String(name));
 }
 
-/** What a script may become a server by, without naming one that this page knows. */
+/** Signs that a script may start a server without naming a known one. */
 const mayServe = /-server\b|entrypoint|\$@|\$\*|\brun\.sh\b/;
 
 /**
- * Whether a workload only asks servers, although its image is a server's: a page or a watcher that is a shell script
- * around `redis-cli`.
+ * Whether a workload with a server's image is only a client: an app or a watcher that is a shell
+ * script around `redis-cli`.
  */
 export function scriptedClient(objects: readonly KubeObject[], workload: KubeObject): boolean {
   const containers = containersOf(workload);
@@ -86,7 +86,7 @@ export function scriptedClient(objects: readonly KubeObject[], workload: KubeObj
   );
 }
 
-/** The same for Sentinels. */
+/** The containers of a workload that start a Sentinel through a mounted script. */
 function scriptedSentinels(
   objects: readonly KubeObject[],
   workload: KubeObject,
@@ -94,7 +94,7 @@ function scriptedSentinels(
   const servers = scriptedServers(objects, workload);
   return new Set(
     namesOf(workload).filter(
-      (name) => !servers.has(name) && runs(objects, workload, name, startsSentinel),
+      (name) => !servers.has(name) && scriptMatches(objects, workload, name, startsSentinel),
     ),
   );
 }
@@ -103,7 +103,7 @@ function namesOf(workload: KubeObject): readonly string[] {
   return containersOf(workload).map(({ name }) => String(name));
 }
 
-function runs(
+function scriptMatches(
   objects: readonly KubeObject[],
   workload: KubeObject,
   container: string,
@@ -135,7 +135,7 @@ export function declaredServer(
   const found =
     redisContainer(pod, scriptedServers(objects, workload)) ??
     (selected ? selectedContainer(pod) : null);
-  return found && withWrittenPort(objects, workload, found, 'data');
+  return found && withConfiguredPort(objects, workload, found, 'data');
 }
 
 /** The data server in the container of that name; null when the workload has none. */
@@ -145,10 +145,10 @@ export function declaredServerIn(
   container: string,
 ): DeclaredServer | null {
   const found = selectedContainer(podWith(workload, (name) => name === container));
-  return found && withWrittenPort(objects, workload, found, 'data');
+  return found && withConfiguredPort(objects, workload, found, 'data');
 }
 
-/** The same for a Sentinel. */
+/** The Sentinel in a workload's pods; null when nothing shows that there is one. */
 export function declaredSentinel(
   objects: readonly KubeObject[],
   workload: KubeObject,
@@ -157,7 +157,7 @@ export function declaredSentinel(
   const found =
     sentinelContainer(podWith(workload, () => true)) ??
     (scripted === undefined ? null : { name: scripted, port: sentinelPort });
-  return found && withWrittenPort(objects, workload, found, 'sentinel');
+  return found && withConfiguredPort(objects, workload, found, 'sentinel');
 }
 
 /**
@@ -165,7 +165,7 @@ export function declaredSentinel(
  * when that is 0). For a script that writes the file, the port counts if the script names only one.
  * Ports declared in the manifest are not binding.
  */
-function withWrittenPort(
+function withConfiguredPort(
   objects: readonly KubeObject[],
   workload: KubeObject,
   found: DeclaredServer,
@@ -179,13 +179,15 @@ function withWrittenPort(
   if (/(?:^|\s)--port[ =]+\d+(?:\s|$)/.test(command)) return found; // redisContainer has read that
   const own = files.filter((text) => isSentinelConfig.test(text) === (kind === 'sentinel'));
   const port =
-    plainPort(own.filter((text) => !isScript(text))) ??
-    onlyPort([command, ...own.filter((text) => isScript(text))], kind);
+    configFilePort(own.filter((text) => !isScript(text))) ??
+    scriptPort([command, ...own.filter((text) => isScript(text))], kind);
   if (port !== null) return { ...found, port };
-  return [command, ...own].some((text) => madePort.test(text)) ? { ...found, isMade: true } : found;
+  return [command, ...own].some((text) => computedPort.test(text))
+    ? { ...found, isComputed: true }
+    : found;
 }
 
-function plainPort(files: readonly string[]): number | null {
+function configFilePort(files: readonly string[]): number | null {
   const last = (name: string) =>
     files
       .flatMap((text) => [...text.matchAll(new RegExp(`^[ \\t]*${name}[ \\t]+(\\d+)\\s*$`, 'gim'))])
@@ -199,7 +201,7 @@ function plainPort(files: readonly string[]): number | null {
  * The only port that the scripts give a server; null when they name none or several, or configure
  * both kinds of server.
  */
-function onlyPort(scripts: readonly string[], kind: 'data' | 'sentinel'): number | null {
+function scriptPort(scripts: readonly string[], kind: 'data' | 'sentinel'): number | null {
   const ports = scripts
     .map(withoutComments)
     .filter((text) => kind === 'sentinel' || !/sentinel/i.test(text))

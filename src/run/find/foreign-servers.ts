@@ -8,8 +8,8 @@ import { proxyOf } from '../setup/servers/proxy.ts';
 import type { ServicePort } from '../setup/servers/redis-service.ts';
 
 /**
- * The proxy in front of the servers; null when there is none. Manifests do not always show whom a
- * proxy serves, so it is asked before anything is written through it.
+ * The proxy in front of the servers; null when there is none. Manifests do not always show its
+ * backend, so that is checked before anything is written through it.
  * @throws UsageError when the plan needs a proxy that leads to a server outside the selected ones
  */
 export async function ownProxy(context: TopologyContext): Promise<ServicePort | null> {
@@ -18,7 +18,7 @@ export async function ownProxy(context: TopologyContext): Promise<ServicePort | 
   if (proxy === null || setup.shipped) return proxy;
   const answer = await observer.ask(`${proxy.name}:${proxy.port}`, ['INFO', 'server']);
   const runId = answer.ok ? /^run_id:(\S+)/m.exec(String(answer.reply))?.[1] : undefined;
-  if (!isStranger(recorder.world, runId)) return proxy;
+  if (!isForeignServer(recorder.world, runId)) return proxy;
   const text = `the Service ${proxy.name} leads to a Redis that is not under test (run_id ${runId})`;
   const isNeeded =
     setup.topology === 'sentinel-proxy' ||
@@ -40,23 +40,23 @@ export async function ownProxy(context: TopologyContext): Promise<ServicePort | 
 export function refuseForeignSentinels({ plan, recorder: { world } }: TopologyContext): void {
   if (plan.setup.selector === null) return;
   const dials = [...world.announced.values()].flat();
-  const isOthers = ({ ip, port }: SentinelMaster) =>
+  const isForeignMaster = ({ ip, port }: SentinelMaster) =>
     dials.some(
       ({ announced, answeredId }) =>
-        announced === `${ip}:${port}` && isStranger(world, answeredId ?? undefined),
+        announced === `${ip}:${port}` && isForeignServer(world, answeredId ?? undefined),
     );
   for (const { pod, sentinel } of world.sentinels.values()) {
     const masters = sentinel?.masters ?? [];
     const [first] = masters;
-    if (!first || !masters.every(isOthers)) continue;
+    if (!first || !masters.every(isForeignMaster)) continue;
     throw new UsageError(
       `the Sentinel in ${pod} watches ${first.ip}:${first.port}, a Redis that --selector ${plan.setup.selector} does not select; select by a label that all servers and Sentinels of one set-up share`,
     );
   }
 }
 
-/** Whether every server under test has told its run_id, and this is none of them. */
-function isStranger(world: WorldState, runId: string | undefined): boolean {
+/** Whether all run_ids of the servers under test are known, and this is none of them. */
+function isForeignServer(world: WorldState, runId: string | undefined): boolean {
   const ours = livePods(world).map(({ uid }) => world.views.get(uid)?.server?.runId);
   return runId !== undefined && !ours.includes(undefined) && !ours.includes(runId);
 }

@@ -24,7 +24,7 @@ import { type RedisServer, redisServers, sentinelServers } from '../watch/world.
 import { discoveredServersText } from './found-text.ts';
 
 /** How long one server may take to answer, ms. */
-const patienceMs = 5000;
+const timeoutMs = 5000;
 
 /**
  * What a run on an existing set-up would find, hit, write and undo if it came now; one line each.
@@ -35,7 +35,7 @@ export async function livePlan(
   setup: Setup,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  if (setup.tls) return ['the servers speak TLS: who is what, only the run itself asks'];
+  if (setup.tls) return ['the servers use TLS, so their roles are detected only during the run'];
   const { kubeconfig, context } = plan.provider;
   const connection = await connectKube({ kubeconfig, context });
   try {
@@ -73,7 +73,7 @@ async function viewOf(
   signal: AbortSignal,
 ): Promise<NodeView> {
   const isSentinel = kind === 'sentinel';
-  const whose = { pod, uid, address, ...(isSentinel ? { kind: 'sentinel' as const } : {}) };
+  const identity = { pod, uid, address, ...(isSentinel ? { kind: 'sentinel' as const } : {}) };
   await using forward = await forwardPort(connection, { namespace, pod, port }, signal);
   try {
     const server = await openConnection({
@@ -81,23 +81,23 @@ async function viewOf(
       password: isSentinel ? (sentinelPassword ?? password) : password,
       username: isSentinel ? null : user,
       borrowed: isSentinel,
-      connectTimeoutMs: patienceMs,
-      commandTimeoutMs: patienceMs,
+      connectTimeoutMs: timeoutMs,
+      commandTimeoutMs: timeoutMs,
       signal,
     });
     try {
-      const look = await (isSentinel ? examineSentinel(server) : examineDataServer(server));
-      return { ...whose, status: 'ok', error: null, ...look.read(await look.ask()) };
+      const poller = await (isSentinel ? examineSentinel(server) : examineDataServer(server));
+      return { ...identity, status: 'ok', error: null, ...poller.read(await poller.ask()) };
     } finally {
       server.close();
     }
   } catch (error) {
     signal.throwIfAborted();
-    return { ...whose, status: 'unreachable', error: describeError(error), server: null };
+    return { ...identity, status: 'unreachable', error: describeError(error), server: null };
   }
 }
 
-/** The same from what the servers say. Pure. */
+/** The lines of the live plan for a given state of the servers. Pure. */
 export function linesOf(
   plan: Plan,
   setup: Pick<Setup, 'app' | 'objects' | 'redisPorts' | 'sentinelPorts'>,
@@ -105,20 +105,20 @@ export function linesOf(
 ): readonly string[] {
   const [seen] = recognise(world);
   const topology = plan.setup.topology === null ? seen : topologyOf(plan.setup.topology);
-  if (!topology) return ['what answers there now is no set-up that this version knows'];
+  if (!topology) return ['the running servers match no supported topology'];
   const found = discoveredServersText({ recorder: { world }, setup }, topology);
-  if (plan.faults.assertOnly) return [found, 'would only look, and write no key'];
+  if (plan.faults.assertOnly) return [found, 'would only observe, and write no key'];
   const page = setup.app.own ? '' : `, and request the page of Service ${setup.app.service}`;
   return [
     found,
-    firstHit(plan, setup.objects, world, topology),
+    firstFaultText(plan, setup.objects, world, topology),
     `would write keys that begin with rkc:${page}`,
     `would undo at its end (or \`clean\` would): its keys, its holds, and what it applied, all labelled ${runLabel}`,
   ];
 }
 
-/** Only the first fault: whom the next ones hit depends on what it does. */
-function firstHit(
+/** Describes only the first fault, because later targets depend on its outcome. */
+function firstFaultText(
   { faults, load, seed }: Plan,
   objects: readonly KubeObject[],
   world: WorldState,
@@ -133,8 +133,8 @@ function firstHit(
       random: randomOfFault(seed, 1),
       tell: () => {},
     });
-    const whom = victims.map((victim) => `${victim.pod} (${targetRoleText(victim)})`).join(', ');
-    return `would begin with ${fault} of ${whom || 'nothing'}, if nothing changes until then`;
+    const targets = victims.map((victim) => `${victim.pod} (${targetRoleText(victim)})`).join(', ');
+    return `would begin with ${fault} of ${targets || 'nothing'}, if nothing changes until then`;
   } catch (error) {
     return `could not begin with ${fault} now: ${describeError(error)}`;
   }

@@ -13,9 +13,11 @@ const masterName = /^[ \t]*sentinel[ \t]+(?!announce)[a-z-]+[ \t]+\S+/gm;
 export function textOf(objects: readonly KubeObject[], workload: KubeObject | undefined): string {
   if (workload === undefined) return '';
   const spec = asMap(valueAt(workload, [...(podTemplatePath(workload) ?? []), 'spec']));
-  const told = JSON.stringify(spec, (key, value: unknown) => (key === 'image' ? undefined : value));
+  const specText = JSON.stringify(spec, (key, value: unknown) =>
+    key === 'image' ? undefined : value,
+  );
   const files = mountedFiles(objects, workload).map(({ text }) => withoutComments(text));
-  return [told, ...files].join('\n').replaceAll(masterName, '');
+  return [specText, ...files].join('\n').replaceAll(masterName, '');
 }
 
 /**

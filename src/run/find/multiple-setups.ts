@@ -8,29 +8,29 @@ import { watchRefusals } from '../setup/start/unobservable.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
 import { type ServerGroup, serverGroupsOf } from './server-groups.ts';
 
-/** How long a running server may take to tell about the servers that it was configured with. */
-const meetMs = 15_000;
+/** How long a running server may take to report its configured peers. */
+const joinTimeoutMs = 15_000;
 
 /**
- * Refuses several separate Redis set-ups when none was named, because what is true of one is not
- * true of the other. Servers that have just started know nobody yet (a Sentinel that is not up, a
- * replica without its link), so they get the time that their manifests give them to start.
+ * Refuses several separate Redis set-ups when none is selected, because a verdict on one says
+ * nothing about another. Servers that have just started have no peers yet (a Sentinel that is not
+ * up, a replica without its link), so they get the start-up time that their manifests allow.
  * @throws UsageError listing the set-ups, each with a selector to copy; or naming the missing
  * login, where the servers refuse ours
  */
 export async function refuseMultipleSetups(context: ObservedContext): Promise<void> {
-  if (severalOf(context).length < 2) return;
+  if (separateSetups(context).length < 2) return;
   const { podMs } = startAllowance(workloadsOf(context.setup));
   const wait = {
-    what: 'servers that do not know each other to meet',
-    timeoutMs: meetMs + podMs,
+    what: 'separate groups of servers to join',
+    timeoutMs: joinTimeoutMs + podMs,
     everyMs: 200,
   };
-  // Sentinels that refuse our login do not tell whom they know.
+  // Sentinels that refuse our login do not report their peers.
   const throwRefused = watchRefusals(context);
   await waitExcludingStalls(context, wait, () => {
     throwRefused();
-    const { length } = severalOf(context);
+    const { length } = separateSetups(context);
     return length < 2
       ? { done: true, value: undefined }
       : { done: false, seen: `${length} separate set-ups` };
@@ -40,11 +40,11 @@ export async function refuseMultipleSetups(context: ObservedContext): Promise<vo
   });
 }
 
-/** Like refuseMultipleSetups, for servers that have had their time. */
+/** Like refuseMultipleSetups, without waiting for the servers to join. */
 export function refuseUnjoinedSetups(
   context: Pick<RunContext, 'plan' | 'setup' | 'recorder'>,
 ): void {
-  const found = severalOf(context);
+  const found = separateSetups(context);
   if (found.length < 2) return;
   throw new UsageError(
     `there are ${found.length} separate Redis set-ups, and a run tests one; name it by its selector:\n${multipleSetupsText(found, context.recorder.world)}`,
@@ -52,7 +52,7 @@ export function refuseUnjoinedSetups(
 }
 
 /** The separate set-ups that were found; empty when the plan names one. */
-function severalOf({
+function separateSetups({
   plan,
   setup,
   recorder,
@@ -68,24 +68,32 @@ export function multipleSetupsText(found: readonly ServerGroup[], world: WorldSt
       const others = found.filter((other) => other !== one).flat();
       const names = one.map(({ name }) => name);
       const some = names.slice(0, 6).join(', ') + (names.length > 6 ? ', …' : '');
-      return `  ${selectorText(one, others)}: ${whatText(one, world)} (${some})`;
+      return `  ${selectorText(one, others)}: ${groupText(one, world)} (${some})`;
     })
     .join('\n');
 }
 
 /** Labels that usually tell applications apart, the most common ones first. */
-const usual = ['app', 'app.kubernetes.io/instance', 'app.kubernetes.io/name', 'release', 'name'];
+const commonAppLabels = [
+  'app',
+  'app.kubernetes.io/instance',
+  'app.kubernetes.io/name',
+  'release',
+  'name',
+];
 /** Labels that belong to a single pod or one revision of its template, and our own. */
-const passing =
+const transientLabels =
   /^(statefulset\.kubernetes\.io\/pod-name|apps\.kubernetes\.io\/pod-index|controller-revision-hash|pod-template-hash|redis-k8s-chaos\/.*)$/;
 
 /** A `--selector KEY=VALUE` that matches all of these pods and none of the others. */
 export function selectorText(own: readonly PodState[], others: readonly PodState[]): string {
   const [first] = own;
   const common = Object.entries(first?.labels ?? {}).filter(
-    ([key, value]) => !passing.test(key) && own.every(({ labels }) => labels[key] === value),
+    ([key, value]) =>
+      !transientLabels.test(key) && own.every(({ labels }) => labels[key] === value),
   );
-  const rank = (key: string) => (usual.includes(key) ? usual.indexOf(key) : usual.length);
+  const rank = (key: string) =>
+    commonAppLabels.includes(key) ? commonAppLabels.indexOf(key) : commonAppLabels.length;
   const text = ([key, value]: readonly [string, string]) => `${key}=${value}`;
   const single = common
     .filter(([key, value]) => others.every(({ labels }) => labels[key] !== value))
@@ -97,7 +105,7 @@ export function selectorText(own: readonly PodState[], others: readonly PodState
     : 'it has no label of its own, so give its pods one';
 }
 
-function whatText(pods: ServerGroup, world: WorldState): string {
+function groupText(pods: ServerGroup, world: WorldState): string {
   const servers = pods.flatMap(({ uid }) => world.views.get(uid)?.server ?? []);
   const sentinels = [...world.sentinels.keys()].filter((id) =>
     pods.some(({ uid }) => id.startsWith(`${uid}/`)),

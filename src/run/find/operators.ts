@@ -4,8 +4,8 @@ import { isOperators, type PodState, workloadOf } from '../../model/pod.ts';
 import { markedPart } from '../setup/servers/redis-service.ts';
 import { runsServer } from '../setup/servers/server-container.ts';
 
-/** Whoever may create these can create Redis pods, directly or through a workload. */
-const made: ReadonlySet<string> = new Set(['pods', 'statefulsets', 'deployments', '*']);
+/** The right to create these resources is the right to create Redis pods. */
+const podResources: ReadonlySet<string> = new Set(['pods', 'statefulsets', 'deployments', '*']);
 
 /**
  * The Deployments that may be operators: the user's own, next to the servers, with an account that
@@ -23,7 +23,7 @@ export function operatorsIn(
     if (runsServer(template as unknown as KubeObject)) return false;
     const pod = asMap(template.spec);
     const account = pod.serviceAccountName ?? pod.serviceAccount ?? 'default';
-    return rolesOf(objects, String(account)).some(makesPods);
+    return rolesOf(objects, String(account)).some(mayCreatePods);
   });
 }
 
@@ -57,12 +57,12 @@ function rolesOf(objects: readonly KubeObject[], account: string): readonly Kube
     });
 }
 
-function makesPods({ rules }: KubeObject): boolean {
+function mayCreatePods({ rules }: KubeObject): boolean {
   return asList(rules)
     .map(asMap)
     .some(
       ({ verbs, resources }) =>
         asList(verbs).some((verb) => verb === 'create' || verb === '*') &&
-        asList(resources).some((resource) => made.has(String(resource))),
+        asList(resources).some((resource) => podResources.has(String(resource))),
     );
 }

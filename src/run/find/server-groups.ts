@@ -10,13 +10,13 @@ import { owningResource } from './operators.ts';
 export type ServerGroup = readonly PodState[];
 
 /** A cluster has at least three masters (redis-cli --cluster create refuses fewer). */
-const leastCluster = 3;
+const minClusterSize = 3;
 
 /**
  * Groups the servers that belong together: a Service selects both; or one names the other in its
- * answers, arguments, environment or a file; or a Job names both; or one custom resource owns both.
- * The nodes of a cluster that has not formed yet know nobody. They count as one set-up, unless
- * several groups could each be a whole cluster.
+ * replies, arguments, environment or a file; or a Job names both; or one custom resource owns both.
+ * Nodes of an unformed cluster have no peers yet. They count as one set-up, unless several groups
+ * could each be a whole cluster.
  */
 export function serverGroupsOf(
   objects: readonly KubeObject[],
@@ -36,25 +36,26 @@ export function serverGroupsOf(
     const text = textOf(objects, objects.find(isWorkload(own.name)));
     const related = groups.filter(({ members }) =>
       members.some((other) => {
-        const theirs = names.get(other.name) ?? [];
-        const ours = names.get(own.name) ?? [];
+        const otherNames = names.get(other.name) ?? [];
+        const ownNames = names.get(own.name) ?? [];
         return (
           shareService(objects, own.pods, other.pods) ||
-          says(world, own.pods, other.pods, theirs) ||
-          says(world, other.pods, own.pods, ours) ||
-          mentions(text, theirs) ||
-          mentions(textOf(objects, objects.find(isWorkload(other.name))), ours) ||
-          jobs.some((job) => mentions(job, ours) && mentions(job, theirs))
+          reportsPeer(world, own.pods, other.pods, otherNames) ||
+          reportsPeer(world, other.pods, own.pods, ownNames) ||
+          mentions(text, otherNames) ||
+          mentions(textOf(objects, objects.find(isWorkload(other.name))), ownNames) ||
+          jobs.some((job) => mentions(job, ownNames) && mentions(job, otherNames))
         );
       }),
     );
     const merged = { members: [...related.flatMap(({ members }) => members), own] };
     groups.splice(0, groups.length, ...groups.filter((one) => !related.includes(one)), merged);
   }
-  return joined(byOwner(groups, objects, world), world, formsItself).map(({ members }) =>
-    members
-      .flatMap(({ pods }) => pods)
-      .toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
+  return mergeIncomplete(mergeByOwner(groups, objects, world), world, formsItself).map(
+    ({ members }) =>
+      members
+        .flatMap(({ pods }) => pods)
+        .toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
   );
 }
 
@@ -70,7 +71,7 @@ interface Group {
  * Merges the groups that one custom resource owns: its operator has yet to join them, or failed to.
  * They stay apart when each is formed, because one resource may ask for several set-ups.
  */
-function byOwner(
+function mergeByOwner(
   groups: readonly Group[],
   objects: readonly KubeObject[],
   world: WorldState,
@@ -90,10 +91,10 @@ function byOwner(
 }
 
 /**
- * Adds to the others what is no set-up on its own: replicas without a master, Sentinels, and single
- * nodes.
+ * Merges groups that are no set-up on their own (replicas without a master, Sentinels, single
+ * nodes) into the others.
  */
-function joined(
+function mergeIncomplete(
   groups: readonly Group[],
   world: WorldState,
   formsItself: boolean,
@@ -109,7 +110,7 @@ function joined(
   };
   const alone = groups.filter(isAlone);
   const whole = alone.filter(
-    ({ members }) => members.flatMap(({ pods }) => pods).length >= leastCluster,
+    ({ members }) => members.flatMap(({ pods }) => pods).length >= minClusterSize,
   );
   const oneCluster = formsItself || whole.length < 2;
   const rest = groups.filter((group) => !oneCluster || !alone.includes(group));
@@ -169,7 +170,7 @@ function hostNames(
 }
 
 /** Whether a server in `own` mentioned an address or host name of the others. */
-function says(
+function reportsPeer(
   world: WorldState,
   own: readonly PodState[],
   others: readonly PodState[],

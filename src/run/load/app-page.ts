@@ -24,8 +24,8 @@ export async function appPage(context: TopologyContext, formedByUs: boolean): Pr
     return ownPage(context);
   }
   const theirs = appService(objects, service);
-  const startAnew = () => restartApps(context, 'answered with errors');
-  const page = await findPage(context, theirs, formedByUs ? startAnew : null).catch(
+  const reset = () => restartApps(context, 'answered with errors');
+  const page = await findPage(context, theirs, formedByUs ? reset : null).catch(
     async (error: unknown) => {
       await throwIfWritesRefused(context);
       throw error;

@@ -18,24 +18,20 @@ export async function readyAfterForming(context: RunContext): Promise<void> {
   while (unready().length > 0 && clock.nowUs() < endUs) await clock.sleep(100, signal);
   // One that has not run yet, for example during a slow pull, has not seen the unformed cluster.
   const late = unready().filter(hasRun);
-  if (late.length > 0) await startAnew(context, late, 'was not ready');
+  if (late.length > 0) await reset(context, late, 'was not ready');
   else await awaitOtherPods(context);
 }
 
 /** Replaces the pods of all the user's apps: the page's own may lead to another one. */
 export const restartApps = (context: RunContext, how: string): Promise<void> =>
-  startAnew(context, appPods(context), how);
+  reset(context, appPods(context), how);
 
 /**
  * Replaces these pods and waits until the new ones are ready. Some clients read the cluster's map only
  * when they start (with node-redis, each request fails for ever), and who forms a cluster by hand starts
  * the app after it.
  */
-async function startAnew(
-  context: RunContext,
-  pods: readonly PodState[],
-  how: string,
-): Promise<void> {
+async function reset(context: RunContext, pods: readonly PodState[], how: string): Promise<void> {
   const { recorder, progress, provider, signal } = context;
   const names = pods.map(({ name }) => name).join(', ');
   const text = `the app had started before the cluster was formed and ${how}, so it was started anew: ${names}`;

@@ -29,7 +29,7 @@ const mostPages = 8;
  * Finds the user's page: its port, path, number and key, each as the plan names it or found by
  * trying. The counter is the number that grows when the page is requested, and its key the one that
  * grows with it.
- * @param startAnew starts the app again, once, when it goes on answering with errors
+ * @param reset starts the app again, once, when it goes on answering with errors
  * @throws UsageError when the page answers but its counter cannot be told, naming the flags that
  * would help
  * @throws NoCounterFound when no page answered at all
@@ -37,13 +37,13 @@ const mostPages = 8;
 export async function findPage(
   context: TopologyContext,
   service: KubeObject,
-  startAnew: (() => Promise<void>) | null = null,
+  reset: (() => Promise<void>) | null = null,
 ): Promise<Page> {
   const { plan, clock, signal, progress } = context;
   const { name } = service.metadata;
   const ports = portsToTry(service, plan.load.port);
   let startUs = clock.nowUs();
-  let remedy = startAnew;
+  let remedy = reset;
   for (;;) {
     const failures: { readonly text: string; readonly lasting: boolean }[] = [];
     for (const port of ports) {

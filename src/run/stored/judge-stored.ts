@@ -22,7 +22,7 @@ export function judgeAgain(reportDir: string, stored: Report): Report {
     const changes =
       digests.length > 0
         ? changedEvidence(reportDir, { ...stored, evidence: digests })
-        : ['report.json has no digests, so nobody can tell whether and where'];
+        : ['report.json has no digests, so changes cannot be detected'];
     const remarks = [
       ...changes.map((line) => `the evidence was changed: ${line}`),
       ...mismatches.map((line) => `nodes/: ${line}`),

@@ -5,7 +5,7 @@ import type { RunEvent } from '../../model/event.ts';
 import { diskFacts, diskFile, nothingOnDisk } from '../evidence/disk-facts.ts';
 
 /** The events, corrected by the files under nodes/, and where the two differ. */
-interface BorneOut {
+interface Reconciled {
   readonly events: readonly RunEvent[];
   /** One line for each difference. */
   readonly mismatches: readonly string[];
@@ -20,9 +20,9 @@ export function withStoredDisk(
   reportDir: string,
   events: readonly RunEvent[],
   written: ReadonlySet<string>,
-): BorneOut {
+): Reconciled {
   const mismatches: string[] = [];
-  const borneOut = events.flatMap((event): readonly RunEvent[] => {
+  const reconciled = events.flatMap((event): readonly RunEvent[] => {
     if (event.kind !== 'snapshot') return [event];
     const file = diskFile(event);
     const text = readOrNull(join(reportDir, file));
@@ -38,7 +38,7 @@ export function withStoredDisk(
     );
     return [event, { ...event, ...facts }];
   });
-  return { events: borneOut, mismatches };
+  return { events: reconciled, mismatches };
 }
 
 function same(event: SnapshotEvent, facts: Pick<SnapshotEvent, 'diskMyselfIp' | 'diskNodes'>) {

@@ -14,7 +14,7 @@ import { migrateEvents, migrateReport } from './migrate.ts';
  * Lines of history.ndjson are hardly ever shorter than this; it decides how much memory is reserved
  * at first.
  */
-const leastLineBytes = 150;
+const minLineBytes = 150;
 
 /**
  * Reads the evidence of a stored run line by line. Requests are kept in columns and ledger entries
@@ -25,7 +25,7 @@ export function readEvidence(reportDir: string, stored: Report): Evidence {
   const path = join(reportDir, 'history.ndjson');
   // A run that ended before its load started may have no history.
   const bytes = existsSync(path) ? statSync(path).size : 0;
-  const builder = buildHistory(Math.ceil(bytes / leastLineBytes));
+  const builder = buildHistory(Math.ceil(bytes / minLineBytes));
   if (bytes > 0) readNdjson(path, (value) => builder.add(asOperation(value)));
   const history = builder.finish();
 

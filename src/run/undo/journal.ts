@@ -58,7 +58,7 @@ export function openJournal(
       appendFileSync(path, text, { flag: 'as', mode: 0o600 });
       torn = false;
     } catch (cause) {
-      torn = true; // a part of it may be there: the next one begins a line of its own
+      torn = true; // a partial line may exist, so the next starts with a newline
       const error = new WriteError(path, cause);
       onFailure(error);
       throw error;
@@ -68,7 +68,7 @@ export function openJournal(
     mkdirSync(dir, { recursive: true, mode: 0o700 });
     append({ run: runId, owner: identify(process.pid) });
   } catch (cause) {
-    forget(path); // nothing was made yet that it could undo
+    removeQuietly(path); // there is nothing to undo yet
     throw cause instanceof WriteError ? cause : new WriteError(dir, cause);
   }
   return {
@@ -94,7 +94,7 @@ export function openJournal(
   };
 }
 
-function forget(path: string): void {
+function removeQuietly(path: string): void {
   try {
     rmSync(path, { force: true });
   } catch {

@@ -6,7 +6,7 @@ import { executeUndo } from './undo.ts';
 interface UndoOutcome {
   /** Undos that were carried out, or whose object was already gone. */
   readonly undone: readonly Undo[];
-  /** Left in place because `stands` said so; nothing will delete it later. */
+  /** Left in place because `shouldKeep` said so; nothing will delete it later. */
   readonly kept: readonly Undo[];
   /** Undos that failed and are still in the journal. */
   readonly failed: readonly { readonly undo: Undo; readonly reason: string }[];
@@ -20,7 +20,7 @@ interface UndoOutcome {
 export async function undoJournal(
   journal: FoundJournal,
   signal: AbortSignal,
-  stands: (undo: Undo) => boolean = () => false,
+  shouldKeep: (undo: Undo) => boolean = () => false,
 ): Promise<UndoOutcome> {
   const settled = new Set<string>();
   const undone: Undo[] = [];
@@ -28,7 +28,7 @@ export async function undoJournal(
   const failed: { undo: Undo; reason: string }[] = [];
   try {
     for (const { id, undo } of journal.pending) {
-      if (stands(undo)) {
+      if (shouldKeep(undo)) {
         kept.push(undo);
         settled.add(id);
         continue;

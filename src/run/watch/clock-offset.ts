@@ -10,7 +10,7 @@ interface EchoSample {
   readonly remoteUs: number;
   /** Changes when the other process restarts, because its clock then starts again from zero. */
   readonly boot: string;
-  /** What both sides say of the kernel they run on; null when either does not know. */
+  /** Both sides' kernel clocks; null when either is unknown. */
   readonly kernels: { readonly ours: KernelClock; readonly theirs: KernelClock } | null;
 }
 
@@ -29,8 +29,8 @@ const driftPerSecondUs = 100;
  * waited for a processor.
  * - Between machines it is Cristian's algorithm: half the round trip bounds the error, which grows
  * with age. What fits all echoes is more exact than any one of them.
- * An echo with which no offset fits the earlier ones stands alone. One of the clocks then stood
- * still, as when a machine is suspended.
+ * An echo that contradicts the earlier ones replaces them: one of the clocks was
+ * stopped, as when a machine is suspended.
  */
 export function startClockOffset(): {
   add(sample: EchoSample): void;

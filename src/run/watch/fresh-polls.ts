@@ -5,35 +5,35 @@ import type { InjectedFault } from '../fault/injected.ts';
 import { waitExcludingStalls } from './stall-aware-wait.ts';
 import { redisServers } from './world.ts';
 
-/** How old the latest view of each server may be when a fault is injected, µs. */
-const freshUs = 1_500_000;
-/** Events arrive late by less than this, so older ones need not be searched, µs. */
-const tellingUs = 10_000_000;
+/** How old the latest view of each server may be when a fault is injected. */
+const maxAgeUs = 1_500_000;
+/** Events arrive less late than this, so older ones need not be searched. */
+const lookbackUs = 10_000_000;
 const freshTimeoutMs = 10_000;
 
 /**
- * Waits until every server was looked at just now, because the effects of a fault are told by
- * comparison with the state right before it, and on a busy machine views are sometimes late. Goes
- * on if that does not happen; the checker then says what nobody looked at. Does not wait for the
- * victims of faults in force, which may be unable to answer.
+ * Waits until every server has a recent poll, because a fault's effects are measured against the
+ * state right before it and a busy host delays polls. On timeout the run continues and the checker
+ * reports the coverage gap. Victims of active faults are skipped, since they may be unable to
+ * answer.
  */
 export async function awaitFreshPolls(
   context: TopologyContext,
-  inForce: readonly Pick<InjectedFault, 'targets'>[],
+  activeFaults: readonly Pick<InjectedFault, 'targets'>[],
 ): Promise<void> {
   const { recorder } = context;
-  const struck = new Set(inForce.flatMap(({ targets }) => targets.map(({ uid }) => uid)));
-  const wait = { what: 'a fresh look at every server', timeoutMs: freshTimeoutMs, everyMs: 50 };
+  const victims = new Set(activeFaults.flatMap(({ targets }) => targets.map(({ uid }) => uid)));
+  const wait = { what: 'a fresh poll of every server', timeoutMs: freshTimeoutMs, everyMs: 50 };
   await waitExcludingStalls(context, wait, () => {
-    const seen = latestPollTimes(recorder.events, recorder.nowUs() - tellingUs);
+    const seen = latestPollTimes(recorder.events, recorder.nowUs() - lookbackUs);
     const stale = redisServers(context).filter(
       ({ uid }) =>
-        !struck.has(uid) &&
-        recorder.nowUs() - (seen.get(uid) ?? Number.NEGATIVE_INFINITY) > freshUs,
+        !victims.has(uid) &&
+        recorder.nowUs() - (seen.get(uid) ?? Number.NEGATIVE_INFINITY) > maxAgeUs,
     );
     return stale.length === 0
       ? { done: true, value: undefined }
-      : { done: false, seen: `${stale.map(({ pod }) => pod).join(', ')} not looked at just now` };
+      : { done: false, seen: `${stale.map(({ pod }) => pod).join(', ')} not polled recently` };
   }).catch((error: unknown) => {
     if (!(error instanceof DeadlineError)) throw error;
   });

@@ -7,7 +7,7 @@ import { observerHttp } from './observer-http.ts';
 import { type ObserverQuestions, observerQuestions } from './observer-questions.ts';
 import { type ObserverSettings, observerSettings } from './observer-settings.ts';
 
-/** Our side of the observer: its event stream, its clock, and questions to single servers. */
+/** The client of the observer pod: its event stream, its clock, and commands to single servers. */
 export interface ObserverClient extends ObserverSettings, ObserverQuestions {
   close(): Promise<void>;
 }
@@ -27,16 +27,16 @@ export async function openObserver(options: ObserverOptions): Promise<ObserverCl
   const closing = new AbortController();
   const signal = AbortSignal.any([options.signal, closing.signal]);
   const http = observerHttp(origin, options.token, signal);
-  const { tellAgain, ...settings } = observerSettings(http, clock, signal);
-  const theirs = observerClock(http, options, () => {
+  const { resendAll, ...settings } = observerSettings(http, clock, signal);
+  const remoteClock = observerClock(http, options, () => {
     record({ kind: 'note', text: 'the observer restarted' });
-    events.startAnew();
-    const { boot } = theirs;
-    void tellAgain(() => theirs.boot === boot);
+    events.reset();
+    const { boot } = remoteClock;
+    void resendAll(() => remoteClock.boot === boot);
   });
-  const events = observerEvents(options, theirs);
+  const events = observerEvents(options, remoteClock);
 
-  /** Does something again and again until the observer is closed; a failure is only noted. */
+  /** Repeats an action until the observer is closed; a failure is only noted. */
   const repeat = async (what: string, pauseMs: number, act: () => Promise<void>) => {
     while (!signal.aborted) {
       await act().catch((error: unknown) => {
@@ -46,12 +46,12 @@ export async function openObserver(options: ObserverOptions): Promise<ObserverCl
     }
   };
 
-  await firstAnswer(theirs, options);
+  await awaitFirstEcho(remoteClock, options);
   const running = Promise.all([
     repeat('observer stream broke', reconnectAfterMs, () =>
-      readStream(options, theirs, events, signal),
+      readStream(options, remoteClock, events, signal),
     ),
-    repeat('echo failed', compareEveryMs, () => theirs.compare()),
+    repeat('echo failed', compareEveryMs, () => remoteClock.compare()),
   ]);
   return {
     ...settings,
@@ -66,7 +66,7 @@ export async function openObserver(options: ObserverOptions): Promise<ObserverCl
 /** Reads events until the stream ends. */
 async function readStream(
   { origin, token }: ObserverOptions,
-  theirs: ObserverClock,
+  remoteClock: ObserverClock,
   events: ObserverEvents,
   signal: AbortSignal,
 ): Promise<void> {
@@ -79,9 +79,9 @@ async function readStream(
       headers: tokenHeader(token),
       signal,
     });
-    if (statusCode !== 200 || headers['x-boot'] !== theirs.boot) {
+    if (statusCode !== 200 || headers['x-boot'] !== remoteClock.boot) {
       // The observer restarted, so its clock and its targets must be set up again first.
-      return await theirs.compare();
+      return await remoteClock.compare();
     }
     let rest = '';
     for await (const chunk of body.setEncoding('utf8')) {
@@ -94,11 +94,11 @@ async function readStream(
   }
 }
 
-async function firstAnswer(theirs: ObserverClock, options: ObserverOptions): Promise<void> {
+async function awaitFirstEcho(remoteClock: ObserverClock, options: ObserverOptions): Promise<void> {
   const startUs = options.clock.nowUs();
   for (;;) {
     try {
-      return await theirs.compare();
+      return await remoteClock.compare();
     } catch (error) {
       options.signal.throwIfAborted();
       const waitedMs = Math.round((options.clock.nowUs() - startUs) / 1000);

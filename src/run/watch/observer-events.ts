@@ -7,7 +7,7 @@ export interface ObserverEvents {
   /** The number of the next event to ask for. */
   readonly next: number;
   /** The observer restarted, so its numbers begin at 1 again. */
-  startAnew(): void;
+  reset(): void;
   read(line: string): void;
 }
 
@@ -36,9 +36,9 @@ export function observerEvents(
     get next() {
       return lastSeq + 1;
     },
-    startAnew() {
+    reset() {
       lastSeq = 0;
-      turns.startAnew();
+      turns.reset();
     },
     read(line) {
       heard();
@@ -50,11 +50,11 @@ export function observerEvents(
       if (seq !== undefined) lastSeq = seq;
       if (body.kind === 'beat') return;
       if (body.kind === 'gap') {
-        // Events were dropped before we read them, which is as if nobody had looked.
+        // Events were dropped before we read them, which is a coverage gap.
         record({ kind: 'blind', fromUs: lastEventUs, toUs: toRunUs(atUs) });
         return;
       }
-      // These two carry the time of their question, which may be earlier than the last event.
+      // These two carry the time of their request, which may be earlier than the last event.
       if (body.kind !== 'offset' && body.kind !== 'client') lastEventUs = toRunUs(atUs);
       if (body.kind === 'probe') {
         const probe = body as unknown as { lastOkUs: number | null };

@@ -8,11 +8,11 @@ import type {
 } from '../../pod/observer/observer-protocol.ts';
 import type { ObserverHttp } from './observer-http.ts';
 
-/** Questions that the observer puts to single servers. */
+/** Requests that the observer sends to single servers. */
 export interface ObserverQuestions {
   /**
    * Sends one command once, on a new connection. If the observer itself does not answer, the reply
-   * has error class `observer`, and nobody knows whether the command was carried out.
+   * has error class `observer` and the command's outcome is indeterminate.
    */
   ask(
     address: string,
@@ -32,25 +32,25 @@ export interface ObserverQuestions {
   read(seed: string, key: string, sentinel?: string): Promise<ReadReply>;
 }
 
-/** How much longer than the question itself a busy observer may take to answer, ms. */
-const slowMs = 10_000;
+/** Added to a request's own timeout, for a busy observer. */
+const marginMs = 10_000;
 
 export function observerQuestions(http: ObserverHttp, signal: AbortSignal): ObserverQuestions {
   /**
    * The reply when the observer gives none. If the run itself was ended, that is not the observer's
    * fault.
    */
-  const silence = (error: unknown) => {
+  const observerError = (error: unknown) => {
     signal.throwIfAborted();
     return { class: 'observer', message: describeError(error) } as const;
   };
   return {
     ask: (address, argv, { auth = true, tls = true, timeoutMs = 2000 } = {}) =>
-      http.post('/ask', { address, argv, auth, tls, timeoutMs }, timeoutMs + slowMs).then(
+      http.post('/ask', { address, argv, auth, tls, timeoutMs }, timeoutMs + marginMs).then(
         (answer) => answer as AskReply,
         (error: unknown) => ({
           ok: false,
-          error: { ...silence(error), outcome: 'indeterminate' },
+          error: { ...observerError(error), outcome: 'indeterminate' },
         }),
       ),
     async askAll(address, argvs) {
@@ -61,18 +61,23 @@ export function observerQuestions(http: ObserverHttp, signal: AbortSignal): Obse
     greet: async (address) =>
       (await http.post('/greet', { address, timeoutMs: 2000 }, 5000)) as GreetReply,
     scrape: (address) =>
-      http.post('/scrape', { address, timeoutMs: 2000 }, 2000 + slowMs).then(
+      http.post('/scrape', { address, timeoutMs: 2000 }, 2000 + marginMs).then(
         (answer) => answer as ScrapeReply,
         (error: unknown) => ({
           up: null,
           role: null,
-          error: `observer: ${silence(error).message}`,
+          error: `observer: ${observerError(error).message}`,
         }),
       ),
     read: (seed, key, sentinel) =>
-      http.post('/read', { seed, key, sentinel }, 15_000 + slowMs).then(
+      http.post('/read', { seed, key, sentinel }, 15_000 + marginMs).then(
         (answer) => answer as ReadReply,
-        (error: unknown) => ({ value: null, owner: null, hops: [seed], error: silence(error) }),
+        (error: unknown) => ({
+          value: null,
+          owner: null,
+          hops: [seed],
+          error: observerError(error),
+        }),
       ),
   };
 }

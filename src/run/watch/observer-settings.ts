@@ -5,7 +5,7 @@ import { masterNameOf } from '../../redis/master-name.ts';
 import { keySlot } from '../../redis/slot.ts';
 import type { ObserverHttp } from './observer-http.ts';
 
-/** What the observer should look at. Each call replaces the previous setting. */
+/** The observer's configuration. Each call replaces the previous setting. */
 export interface ObserverSettings {
   /** Commands that the observer runs by itself unless they are cancelled in time. */
   setUndos(undos: Undos['undos']): Promise<void>;
@@ -17,35 +17,35 @@ export interface ObserverSettings {
   setClients(clients: readonly ClientRequest[]): Promise<void>;
 }
 
-const tellAgainMs = 200;
-const tellTries = 6;
+const retryMs = 200;
+const maxAttempts = 6;
 
 /**
- * `tellAgain` repeats all settings to an observer that restarted; `same` tells whether it is still
+ * `resendAll` repeats all settings to an observer that restarted; `same` tells whether it is still
  * the same process.
  */
 export function observerSettings(
   http: ObserverHttp,
   clock: Clock,
   signal: AbortSignal,
-): ObserverSettings & { tellAgain(same: () => boolean): Promise<void> } {
+): ObserverSettings & { resendAll(same: () => boolean): Promise<void> } {
   let targets: readonly Target[] = [];
   let probes: Probes['probes'] = [];
   let clients: readonly ClientRequest[] = [];
-  /** Settings may be sent twice, so they are repeated until a busy observer accepts them. */
-  const untilTaken = async (path: string, body: unknown) => {
-    for (let left = tellTries; ; left--) {
+  /** Settings are idempotent, so they are retried until a busy observer accepts them. */
+  const putWithRetry = async (path: string, body: unknown) => {
+    for (let left = maxAttempts; ; left--) {
       try {
         return await http.put(path, body);
       } catch (error) {
         if (signal.aborted || left <= 1) throw error;
-        await clock.sleep(tellAgainMs, signal);
+        await clock.sleep(retryMs, signal);
       }
     }
   };
   return {
-    setUndos: (undos) => untilTaken('/undos', { undos }),
-    setKeys: (keys) => untilTaken('/keys', { keys }),
+    setUndos: (undos) => putWithRetry('/undos', { undos }),
+    setKeys: (keys) => putWithRetry('/keys', { keys }),
     setTargets(next) {
       targets = next;
       return http.put('/targets', { targets });
@@ -55,13 +55,13 @@ export function observerSettings(
         const master = masterNameOf(key);
         return { key, slot: keySlot(key), ...(master === null ? {} : { master }) };
       });
-      return untilTaken('/probes', { probes });
+      return putWithRetry('/probes', { probes });
     },
     setClients(wanted) {
       clients = wanted;
-      return untilTaken('/clients', { clients });
+      return putWithRetry('/clients', { clients });
     },
-    async tellAgain(same) {
+    async resendAll(same) {
       for (;;) {
         try {
           await http.put('/targets', { targets });
@@ -69,7 +69,7 @@ export function observerSettings(
           await http.put('/clients', { clients });
           return;
         } catch {
-          await clock.sleep(tellAgainMs, signal).catch(() => {});
+          await clock.sleep(retryMs, signal).catch(() => {});
           if (signal.aborted || !same()) return;
         }
       }

@@ -9,7 +9,7 @@ export function startTurns() {
   let base = new Map<string, number>();
   const turnOf = (uid: string, turn: number) => (base.get(uid) ?? 0) + turn;
   return {
-    startAnew() {
+    reset() {
       base = new Map(last);
     },
     ofRun(body: EventBody): EventBody {

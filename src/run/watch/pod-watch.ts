@@ -7,13 +7,13 @@ import { podChanges } from './pod-changes.ts';
 export interface PodWatch {
   /** Ends the loop; resolves when the current call has ended. */
   close(): Promise<void>;
-  /** Looks again immediately, for steps that need the state after their own action. */
+  /** Polls immediately, for steps that need the state after their own action. */
   look(): Promise<void>;
 }
 
-const everyMs = 200;
-/** How often an unchanged list is recorded as proof that somebody looked, µs. */
-const proofEveryUs = 1_000_000;
+const pollIntervalMs = 200;
+/** How often an unchanged list is recorded as a heartbeat, to prove coverage. */
+const heartbeatUs = 1_000_000;
 
 /**
  * Polls pods and endpoints and records what changed. It lists them again and again instead of
@@ -25,7 +25,7 @@ export function startPodWatch(context: RunContext): PodWatch {
   const until = AbortSignal.any([signal, closing.signal]);
   const changes = podChanges(context);
   const recordEndpoints = endpointChanges(context);
-  let provenUs = Number.NEGATIVE_INFINITY;
+  let lastHeartbeatUs = Number.NEGATIVE_INFINITY;
   /** The latest lists. A provider that returns the same arrays again says that nothing changed. */
   let pods: readonly KubeObject[] = [];
   let slices: readonly KubeObject[] = [];
@@ -39,8 +39,8 @@ export function startPodWatch(context: RunContext): PodWatch {
     if (podsNow !== pods || slicesNow !== slices) recordEndpoints(slicesNow);
     pods = podsNow;
     slices = slicesNow;
-    if (recorder.nowUs() - provenUs < proofEveryUs) return;
-    provenUs = recorder.nowUs();
+    if (recorder.nowUs() - lastHeartbeatUs < heartbeatUs) return;
+    lastHeartbeatUs = recorder.nowUs();
     recorder.record({ kind: 'listed', pods: changes.turns() });
   };
 
@@ -56,7 +56,7 @@ export function startPodWatch(context: RunContext): PodWatch {
           recorder.record({ kind: 'note', text: `cannot list pods: ${describeError(error)}` });
         failing = true;
       }
-      await clock.sleep(everyMs, until).catch(() => {});
+      await clock.sleep(pollIntervalMs, until).catch(() => {});
     }
   };
   const running = loop();

@@ -3,13 +3,13 @@ import { type Look, type WaitOptions, waitFor } from '../../platform/wait.ts';
 import { hostStalls, stalledUs } from '../../rules/host-stall.ts';
 import type { RunContext } from '../context.ts';
 
-/** However long the machine stands still, a wait takes at most this many times its deadline. */
-const mostTimes = 2;
+/** However long the host stalls, a wait takes at most this many times its deadline. */
+const maxDeadlineFactor = 2;
 
 /** `moreMs` is for other reasons than stalls. */
-type PatientWait = Omit<WaitOptions, 'signal' | 'clock'>;
+type StallAwareWait = Omit<WaitOptions, 'signal' | 'clock'>;
 
-type Waiting = Pick<RunContext, 'recorder' | 'clock' | 'signal'>;
+type WaitContext = Pick<RunContext, 'recorder' | 'clock' | 'signal'>;
 
 /**
  * Like `waitFor`, but stalls of the machine do not count towards the deadline.
@@ -17,21 +17,20 @@ type Waiting = Pick<RunContext, 'recorder' | 'clock' | 'signal'>;
  * aborted
  */
 export async function waitExcludingStalls<T>(
-  context: Waiting,
-  wait: PatientWait,
-  look: () => Look<T> | Promise<Look<T>>,
+  context: WaitContext,
+  wait: StallAwareWait,
+  poll: () => Look<T> | Promise<Look<T>>,
 ): Promise<T> {
   const { signal, clock } = context;
-  const more = stallExtension(context, wait.timeoutMs);
-  const moreMs = () => more() + (wait.moreMs?.() ?? 0);
-  return waitFor({ ...wait, signal, clock, moreMs }, look);
+  const extension = stallExtension(context, wait.timeoutMs);
+  const moreMs = () => extension() + (wait.moreMs?.() ?? 0);
+  return waitFor({ ...wait, signal, clock, moreMs }, poll);
 }
 
 /**
- * Returns a function that tells how much later a deadline that starts now has become through
- * stalls, ms. It counts what the checker will count, or the run would end before its deadline: a
- * Sentinel's TILT may have begun earlier, and what happened since the last sample is known with the next
- * one.
+ * Returns a function that gives the ms by which host stalls have extended a deadline that starts
+ * now. It counts at least what the checker will, or the run would end before its deadline: a
+ * Sentinel's TILT may have begun earlier, and the time since the last host sample may be a stall.
  */
 export function stallExtension(
   { recorder }: Pick<RunContext, 'recorder'>,
@@ -49,9 +48,10 @@ export function stallExtension(
       if (event.kind === 'host') sampledUs = event.atUs;
     }
     const nowUs = recorder.nowUs();
-    const untoldUs = sampledUs === null ? 0 : Math.max(0, nowUs - sampledUs);
-    const lostMs = (stalledUs(hostStalls(samples), startUs, nowUs - untoldUs) + untoldUs) / 1000;
-    return Math.min(lostMs, (mostTimes - 1) * timeoutMs);
+    const unsampledUs = sampledUs === null ? 0 : Math.max(0, nowUs - sampledUs);
+    const stalledMs =
+      (stalledUs(hostStalls(samples), startUs, nowUs - unsampledUs) + unsampledUs) / 1000;
+    return Math.min(stalledMs, (maxDeadlineFactor - 1) * timeoutMs);
   };
 }
 

@@ -3,7 +3,7 @@ import { isServerWord } from '../../redis/outcome.ts';
 
 const pauseMs = 250;
 /** Errors that mean that the server has no answer yet. */
-const notYet: ReadonlySet<string> = new Set(['LOADING', 'TRYAGAIN']);
+const retryableErrors: ReadonlySet<string> = new Set(['LOADING', 'TRYAGAIN']);
 
 interface AnswerOptions {
   readonly clock: Clock;
@@ -17,9 +17,8 @@ interface Answered {
 }
 
 /**
- * Asks again until the server has answered. A read that timed out says nothing about the data, and
- * reading twice changes nothing. Whatever the server answers counts, even an error, except "still
- * loading" and "try again".
+ * Retries a read until the server answers: a timeout says nothing about the data, and reads are
+ * idempotent. Any reply counts, even an error, except LOADING and TRYAGAIN.
  */
 export async function untilAnswered<T extends Answered>(
   { clock, signal, untilUs }: AnswerOptions,
@@ -28,8 +27,13 @@ export async function untilAnswered<T extends Answered>(
   for (;;) {
     const last = clock.nowUs() + pauseMs * 1000 > untilUs;
     const answer = await ask();
-    const said = answer.error?.class ?? null;
-    if (last || said === null || (isServerWord(said) && !notYet.has(said))) return answer;
+    const errorClass = answer.error?.class ?? null;
+    if (
+      last ||
+      errorClass === null ||
+      (isServerWord(errorClass) && !retryableErrors.has(errorClass))
+    )
+      return answer;
     await clock.sleep(pauseMs, signal);
   }
 }

@@ -82,7 +82,7 @@ describe('check', () => {
     );
   });
 
-  test('without digests it says that nobody can tell', () => {
+  test('without digests it says that changes cannot be detected', () => {
     changeReport((report) => ({ ...report, evidence: [] }));
     expect(judgeStored(dir)).toMatchObject({ verdict: 'pass' });
     expect(judgeStored(dir).reasons.join()).toContain('no digests');

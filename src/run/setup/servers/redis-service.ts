@@ -129,7 +129,7 @@ export interface ServicePort {
   readonly port: number;
 }
 
-type Server = Pick<DeclaredServer, 'port' | 'isMade'>;
+type Server = Pick<DeclaredServer, 'port' | 'isComputed'>;
 
 interface ServerKind {
   readonly usual: number;
@@ -183,9 +183,9 @@ function headlessService(
 /**
  * The server's own port. If a script computes that port, the Service may still list the result.
  */
-function headlessPort(service: KubeObject, { port, isMade }: Server): number {
+function headlessPort(service: KubeObject, { port, isComputed }: Server): number {
   const listed = portsOf(service).map((entry) => entry.port);
-  return isMade && !listed.includes(port) ? (listed[0] ?? port) : port;
+  return isComputed && !listed.includes(port) ? (listed[0] ?? port) : port;
 }
 
 interface ServiceEntry {

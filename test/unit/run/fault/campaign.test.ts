@@ -7,7 +7,7 @@ import { type CampaignContext, campaign, jitterMs } from '../../../../src/run/fa
 import { clusterTopology } from '../../../../src/topology/cluster/cluster.ts';
 import { plan } from '../../checker/script-plan.ts';
 
-/** A campaign in a time of its own: each fault takes 10 s. */
+/** A campaign on a simulated clock; each fault takes 10 s. */
 async function run(
   faults: Partial<FaultPlan>,
   deeds: {
@@ -16,7 +16,7 @@ async function run(
     readonly ownApp?: boolean;
     /** A cluster whose servers may not have their data after a plain delete. */
     readonly forgetful?: boolean;
-    /** For so many seconds in a row the machine stood still. */
+    /** The length of a host stall, in seconds. */
     readonly stillSeconds?: number;
   } = {},
 ) {
@@ -73,32 +73,32 @@ const step = (fault: FaultName, pauseMs = 0) => ({
 });
 
 describe('how many faults', () => {
-  test('as many as asked for, or as the topology needs', async () => {
+  test('injects as many as the plan or the topology asks for', async () => {
     expect((await run({ failovers: 5 })).done).toHaveLength(5);
     expect((await run({})).done).toHaveLength(3);
   });
-  test('one more, a plain delete, where only that tells whether data is kept', async () => {
+  test('adds a plain delete when only that shows whether data persists', async () => {
     expect((await run({}, { forgetful: true })).done).toHaveLength(2);
     expect((await run({ failovers: 1 }, { forgetful: true })).done).toHaveLength(1);
   });
-  test('steps in turn, as often as they are repeated', async () => {
+  test('runs the steps in order, with their repeats', async () => {
     const { done } = await run({ steps: [step('master-delete'), step('noop')], repetitions: 2 });
     expect(done).toHaveLength(4);
   });
-  test('those that overlap are done together with the first of them', async () => {
+  test('injects overlapping faults together with the first', async () => {
     const steps = [step('loss'), { ...step('replica-delete'), overlap: true }, step('noop')];
     const { done } = await run({ steps, repetitions: 2 });
     expect(done.map(({ number }) => number)).toEqual([1, 3, 4, 6]);
   });
-  test('until the minutes are over: none begins later, and one at least', async () => {
+  test('injects at least one, and none after --minutes', async () => {
     const { done } = await run({ minutes: 1, jitterMs: 0 });
     expect(done.map(({ atMs }) => atMs)).toEqual([0, 10_000, 20_000, 30_000, 40_000, 50_000]);
     expect((await run({ minutes: 0.001 })).done).toHaveLength(1);
   });
 });
 
-describe('when each comes', () => {
-  test('after its pause and what the seed adds, the same each time', async () => {
+describe('the time of each fault', () => {
+  test('follows its pause plus a jitter that the seed fixes', async () => {
     const steps = [step('master-delete'), step('master-delete', 5000)];
     const first = await run({ steps });
     expect((await run({ steps })).done).toEqual(first.done);
@@ -111,23 +111,23 @@ describe('when each comes', () => {
 });
 
 describe('when it ends early', () => {
-  test('at the first contradiction, which is told', async () => {
+  test('stops at the first consistency violation and reports it', async () => {
     const { done, notes } = await run({ failovers: 5 }, { contradictionAfter: 2 });
     expect(done).toHaveLength(2);
     expect(notes).toEqual(['no more faults after 2: hits gave 7 twice']);
   });
-  test('not where the plan says so, nor where a number may come twice', async () => {
+  test('continues with --keep-going, or when a value may legitimately repeat', async () => {
     const after = { contradictionAfter: 1 };
     expect((await run({ failovers: 3, keepGoing: true }, after)).done).toHaveLength(3);
     expect((await run({ failovers: 3, name: 'process-kill' }, after)).done).toHaveLength(3);
     expect((await run({ failovers: 3 }, { ...after, ownApp: false })).done).toHaveLength(3);
   });
-  test('not where the machine stood still for as long as a server may be silent', async () => {
+  test('continues when a host stall exceeded the node timeout', async () => {
     const after = { contradictionAfter: 1 };
     expect((await run({ failovers: 3 }, { ...after, stillSeconds: 6 })).done).toHaveLength(3);
     expect((await run({ failovers: 3 }, { ...after, stillSeconds: 3 })).done).toHaveLength(1);
   });
-  test('where nobody is left who could be hit: no error, what was seen is judged', async () => {
+  test('stops without an error when no target is left', async () => {
     const { done, notes } = await run({ failovers: 5 }, { nothingLeftAt: 3 });
     expect(done).toHaveLength(2);
     expect(notes).toEqual(['no more faults after 2: no majority']);

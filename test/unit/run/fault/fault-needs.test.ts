@@ -6,7 +6,7 @@ import {
   refuseUnsupportedFault,
 } from '../../../../src/run/fault/fault-needs.ts';
 
-/** Goal: what a fault would do to somebody's set-up that it must not is refused before anything starts. */
+/** A fault that does not suit the set-up is refused before anything starts. */
 const planOf = (name: FaultName, existing: boolean) =>
   ({
     provider: { nodes: 1 },
@@ -38,13 +38,13 @@ test.each([
     setup: { ...plan.setup, manifests: null, chart: null, ...change },
   });
   expect(() => refuseUnsupportedFault(on({ topology }), 'embedded')).toThrow(message);
-  // a set-up of somebody's own is known when it runs
+  // The topology of a user's set-up is known only once it runs.
   expect(() =>
     refuseUnsupportedFault(on({ topology: null, manifests: 'x' }), 'embedded'),
   ).not.toThrow();
 });
 
-test('a Sentinel of a set-up that has none', () => {
+test('refuses a Sentinel target in a topology without Sentinels', () => {
   const of = (topology: TopologyName | null): Plan => {
     const plan = planOf('process-kill', false);
     const faults = { ...plan.faults, target: { kind: 'sentinel' as const } };

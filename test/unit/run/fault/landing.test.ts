@@ -7,7 +7,7 @@ import { confirmLanded } from '../../../../src/run/fault/landing.ts';
 import { podState } from '../../checker/script-cluster.ts';
 import { ipOf, victim } from '../../checker/script-plan.ts';
 
-/** Goal: a deleted pod is seen to go, however long it takes. Method: a clock that only a wait moves. */
+/** A fault is confirmed however long its pod takes to stop. The clock advances only in waits. */
 const target = { ...victim, container: 'redis' };
 const container = (name: string, state: ContainerState['state']): ContainerState => ({
   name,
@@ -22,8 +22,8 @@ const container = (name: string, state: ContainerState['state']): ContainerState
 });
 
 /**
- * What is put on record of the pod as it is at each second after its deletion; null: it is gone.
- * `runIdAt`: its server is killed instead, and says this run_id.
+ * The events recorded for a pod, given its state at each second after its deletion (null: gone).
+ * With `runIdAt`, its server is killed instead and reports this run_id.
  */
 async function landing(
   held: boolean,
@@ -72,7 +72,7 @@ async function landing(
   return event?.kind === 'fault' ? { stage: event.stage, detail: event.detail } : null;
 }
 
-test('a held server has stopped, although a sidecar does not listen to SIGTERM', async () => {
+test('confirms a held server whose sidecar ignores SIGTERM', async () => {
   const containers = [container('redis', 'terminated'), container('exporter', 'running')];
   expect(await landing(true, () => ({ containers, graceSeconds: 600 }))).toEqual({
     stage: 'landed',
@@ -82,14 +82,14 @@ test('a held server has stopped, although a sidecar does not listen to SIGTERM',
   expect(await landing(true, () => ({ containers: living }))).toMatchObject({ stage: 'missed' });
 });
 
-test('a pod has the whole of its grace period to go', async () => {
+test('waits for the pod’s whole grace period', async () => {
   const drains = (graceSeconds: number) =>
     landing(false, (seconds) => (seconds < 85 ? { graceSeconds } : null));
   expect(await drains(90)).toEqual({ stage: 'landed', detail: 'redis-0: UID gone' });
   expect(await drains(1)).toMatchObject({ stage: 'missed' });
 });
 
-test('a server that was killed often is waited for as long as its kubelet makes it wait', async () => {
+test('waits out the kubelet’s backoff for a server that was killed often', async () => {
   const waiting = (reason: string) => (seconds: number) => ({
     terminating: false,
     containers: [

@@ -6,7 +6,7 @@ import { releaseHolds } from '../../../../src/run/fault/release.ts';
 import { victim } from '../../checker/script-plan.ts';
 import { podOf, serverView } from '../../topology/replication-world.ts';
 
-test('a hold that takes too long costs the next one nothing of its time', async () => {
+test('gives each hold its own release timeout', async () => {
   const late: boolean[] = [];
   const never = (signal: AbortSignal) =>
     new Promise<null>((_, reject) => {
@@ -35,10 +35,13 @@ test('a hold that takes too long costs the next one nothing of its time', async 
   expect(late).toEqual([false]);
 });
 
-describe('a process that is another one at the release', () => {
+describe('a hold that ended before its release', () => {
   const containers = [{ name: 'redis' }, { name: 'sentinel', restarts: 1 }];
   const pod = { ...podOf(0), containers };
-  /** What is recorded of it besides the release; its server is `run-0`, its Sentinel started once again. */
+  /**
+   * The events besides the release; the server's run_id is `run-0`, and its Sentinel restarted
+   * once.
+   */
   const recordedOf = async (
     role: 'master' | 'sentinel',
     before: string,
@@ -65,11 +68,11 @@ describe('a process that is another one at the release', () => {
       return event.kind === 'fault' && !event.stage.startsWith('release') ? [event.stage] : [];
     });
   };
-  test('was started again by its kubelet: the pause did what it does', async () => {
+  test('is only noted when the kubelet restarted the paused process', async () => {
     expect(await recordedOf('master', 'run-before')).toEqual(['note']);
     expect(await recordedOf('sentinel', '0')).toEqual(['note']);
   });
-  test('was missed where it is the same, or the fault should have gone on', async () => {
+  test('counts as missed when nothing restarted, or a restart does not end the fault', async () => {
     expect(await recordedOf('master', 'run-0')).toEqual(['missed']);
     expect(await recordedOf('sentinel', '1')).toEqual(['missed']);
     expect(await recordedOf('master', 'run-before', false)).toEqual(['missed']);

@@ -11,7 +11,7 @@ import {
 import { podState } from '../../checker/script-cluster.ts';
 import { ipOf } from '../../checker/script-plan.ts';
 
-/** Goal: what answers as a Redis server decides where it is, and a proxy is nobody's word. */
+/** A server's port is found by its replies, and a proxy is not taken for a server. */
 const said = (reply: string): AskReply => ({ ok: true, reply });
 const refused = (name: string): AskReply => ({
   ok: false,
@@ -29,7 +29,7 @@ test.each<[string, AskReply, boolean]>([
   expect(isDataServer(answer)).toBe(is);
 });
 
-describe('a server that refuses connections where it was looked for', () => {
+describe('a server that refuses connections on the expected port', () => {
   const row = (port: number) =>
     `   0: 00000000:${port.toString(16).toUpperCase().padStart(4, '0')} 00000000:0000 0A 00000000:00000000 00:00000000\n`;
   async function portAfter(answers: ReadonlyMap<number, AskReply>, waitedMs: number, cat = true) {
@@ -78,7 +78,7 @@ describe('a server that refuses connections where it was looked for', () => {
     await look();
     return redisPorts;
   }
-  test('has its port for all pods of its workload, unless another is where it was looked for', async () => {
+  test('sets the port for its whole workload, unless another pod answers on the expected one', async () => {
     const answers = new Map([[7001, info]]);
     const { name } = podState(0, ipOf(0));
     const at = (port: number) => ({ uid: 'other', address: `${ipOf(1)}:${port}`, status: 'ok' });
@@ -96,7 +96,7 @@ describe('a server that refuses connections where it was looked for', () => {
     expect(await portAfter(answers, 2000)).toEqual([]); // it may only be starting
     expect(await portAfter(answers, 3500, false)).toEqual([]);
   });
-  test('is not guessed among two, and not given up where its own port is open', async () => {
+  test('keeps its port when two others answer, or when that port is open', async () => {
     expect(
       await portAfter(
         new Map([
@@ -119,29 +119,29 @@ describe('a server that refuses connections where it was looked for', () => {
   });
 });
 
-describe('who answers', () => {
-  const one = { pod: 'kv-0', ips: ['10.0.0.1'], runId: 'a', takenAt: '10.0.0.1' };
-  const proxy = { pod: 'proxy-x', ips: ['10.0.0.9'], runId: 'a', takenAt: '10.0.0.1' };
-  test('the address at which the connection was taken', () => {
+describe('proxy detection', () => {
+  const one = { pod: 'kv-0', ips: ['10.0.0.1'], runId: 'a', localAddress: '10.0.0.1' };
+  const proxy = { pod: 'proxy-x', ips: ['10.0.0.9'], runId: 'a', localAddress: '10.0.0.1' };
+  test('reads laddr from CLIENT INFO', () => {
     expect(localAddressOf('id=3 addr=10.0.0.7:1 laddr=10.0.0.1:6379 fd=8')).toBe('10.0.0.1');
     expect(localAddressOf('laddr=[fd00::1]:6379')).toBe('fd00::1');
     expect(localAddressOf('id=3 addr=10.0.0.7:1')).toBeNull();
     expect(localAddressOf(null)).toBeNull();
   });
-  test('a proxy is told from the server behind it', () => {
+  test('distinguishes a proxy from the server behind it', () => {
     expect(forwardingPods([one, proxy])).toEqual([
-      'proxy-x (10.0.0.9) passes connections on to kv-0',
+      'proxy-x (10.0.0.9) forwards connections to kv-0',
     ]);
     expect(forwardingPods([proxy])).toEqual([
-      'proxy-x (10.0.0.9) passes connections on to 10.0.0.1',
+      'proxy-x (10.0.0.9) forwards connections to 10.0.0.1',
     ]);
-    const old = [one, proxy].map((server) => ({ ...server, takenAt: null }));
+    const old = [one, proxy].map((server) => ({ ...server, localAddress: null }));
     expect(forwardingPods(old)).toEqual(['kv-0 and proxy-x answer as one server (run_id)']);
   });
-  test('servers are left alone, behind a sidecar too, and those that say nothing', () => {
-    const other = { pod: 'kv-1', ips: ['10.0.0.2'], runId: 'b', takenAt: '127.0.0.1' };
+  test('accepts direct servers, servers behind a sidecar, and those without laddr', () => {
+    const other = { pod: 'kv-1', ips: ['10.0.0.2'], runId: 'b', localAddress: '127.0.0.1' };
     expect(
-      forwardingPods([one, other, { ...other, pod: 'kv-2', takenAt: null, runId: null }]),
+      forwardingPods([one, other, { ...other, pod: 'kv-2', localAddress: null, runId: null }]),
     ).toEqual([]);
   });
 });

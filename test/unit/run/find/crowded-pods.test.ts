@@ -6,7 +6,7 @@ import type { WorldState } from '../../../../src/topology/state.ts';
 import { podState } from '../../checker/script-cluster.ts';
 import { ipOf } from '../../checker/script-plan.ts';
 
-/** Goal: a second server in a pod is no lost node. Method: one pod whose server names another port of its own address. */
+/** A second server in a pod is refused, not reported as a lost node. */
 function lookingAt(named: { readonly ip: string; readonly port: number }, answer: AskReply) {
   const pod = podState(0, ipOf(0));
   const asked: string[] = [];
@@ -39,24 +39,24 @@ const nobody: AskReply = {
   error: { class: 'ECONNREFUSED', message: 'nobody', outcome: 'rejected' },
 };
 
-test('a replica beside its neighbour’s master is named, and ends the run before anything is broken', async () => {
+test('refuses a pod with a second server before any fault', async () => {
   const { refuse } = lookingAt({ ip: ipOf(0), port: 6380 }, says('other'));
   await expect(refuse()).rejects.toThrow(
-    `has one at ${ipOf(0)}:6379 and one at ${ipOf(0)}:6380. Nothing was broken`,
+    `has one at ${ipOf(0)}:6379 and one at ${ipOf(0)}:6380. No fault was injected`,
   );
 });
 
 test.each<[string, number, AskReply]>([
   ['the same server on its port for TLS', 6380, says('own')],
   ['a port that was announced and where nobody is', 6380, nobody],
-])('%s is no second one, and is asked once', async (_, port, answer) => {
+])('%s is not a second server, and is asked once', async (_, port, answer) => {
   const { refuse, asked } = lookingAt({ ip: ipOf(0), port }, answer);
   await refuse();
   await refuse();
   expect(asked).toEqual([`${ipOf(0)}:${port}`]);
 });
 
-test('pods on the host’s network have one address, and none is crowded', () => {
+test('accepts hostNetwork pods that share an IP', () => {
   const server = (port: number) => ({
     ...{ pod: `r-${port}`, uid: `${port}`, container: 'redis', ip: '10.0.0.9', port },
     address: `10.0.0.9:${port}`,
@@ -68,7 +68,7 @@ test('pods on the host’s network have one address, and none is crowded', () =>
   expect(neighboursIn(world, [server(7001)])).toMatchObject([{ address: '10.0.0.9:7000' }]);
 });
 
-test('the server itself and those of other pods are nobody’s neighbours', async () => {
+test('ignores the server itself and those in other pods', async () => {
   for (const named of [
     { ip: ipOf(0), port: 6379 },
     { ip: ipOf(1), port: 6380 },

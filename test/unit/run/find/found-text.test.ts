@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { expectedServerLines } from '../../../../src/run/find/found-text.ts';
 
-test('each workload’s server is told with its own port', () => {
+test('lists each workload’s server with its own port', () => {
   const redisPorts = new Map([
     ['kv-6371/redis', 6371],
     ['redis', 6372],

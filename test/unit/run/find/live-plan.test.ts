@@ -16,7 +16,7 @@ const container: ContainerState = {
   ready: true,
   lastExit: null,
 };
-/** A master and two replicas that nobody watches. */
+/** A master and two replicas without Sentinels. */
 const world: WorldState = {
   ...emptyWorld,
   pods: new Map(
@@ -41,7 +41,7 @@ const given = (change: Partial<typeof plan.faults>) => ({
   faults: { ...plan.faults, ...change },
 });
 
-test('a plan for what runs already says who is what, who would be hit, what is written and undone', () => {
+test('lists the roles, the first target, the keys and the undos of an existing set-up', () => {
   const lines = linesOf(given({}), setup, world);
   expect(lines[0]).toContain('redis-0 (redis:6379 8.0.0 master)');
   expect(lines[1]).toContain('would begin with master-delete of redis-0 (master of ');
@@ -51,11 +51,11 @@ test('a plan for what runs already says who is what, who would be hit, what is w
   expect(linesOf(given({}), theirs, world)[2]).toContain('request the page of Service web');
 });
 
-test('one that only looks writes nothing, and what cannot be hit is told', () => {
+test('writes nothing with --assert-only, and reports a fault without a target', () => {
   expect(linesOf(given({ assertOnly: true }), setup, world)[1]).toContain('write no key');
   const target = { kind: 'pod', name: 'redis-7' } as const;
   expect(linesOf(given({ target }), setup, world)[1]).toMatch(/^could not begin .*redis-7/);
   expect(linesOf(given({}), setup, emptyWorld)).toEqual([
-    'what answers there now is no set-up that this version knows',
+    'the running servers match no supported topology',
   ]);
 });

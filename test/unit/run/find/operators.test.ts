@@ -7,7 +7,7 @@ import { prepareSetup } from '../../../../src/run/setup/prepare.ts';
 import { serversIn } from '../../../../src/run/setup/servers/redis-service.ts';
 import { plan } from '../../checker/script-plan.ts';
 
-/** Goal: the operator is found by what it may do, and the fault that sends it away is refused where there is none. */
+/** An operator is found by its RBAC rights, and operator-away is refused where there is none. */
 const folder = join(import.meta.dirname, '../../../fixtures/operators');
 const cluster = await loadManifests(join(folder, 'cluster-operator.yaml'));
 const failover = await loadManifests(join(folder, 'failover-operator.yaml'));
@@ -16,26 +16,26 @@ const namesIn = (...given: Parameters<typeof operatorsIn>) =>
 const why = (...given: Parameters<typeof operatorsIn>) =>
   operatorAway.unfit?.({ workloads: [], toImages: [], operators: operatorsIn(...given) });
 
-test('whose account may make pods, or StatefulSets, is one', () => {
+test('a Deployment that may create pods or StatefulSets is an operator', () => {
   expect(namesIn(cluster)).toEqual(['cluster-operator']);
   expect(namesIn(failover)).toEqual(['failover-operator']);
   expect(why(cluster)).toBeNull();
 });
 
-test('without that right it is an app, and there is nobody to send away', () => {
+test('a Deployment without that right is an app, so operator-away is refused', () => {
   const unbound = cluster.filter(({ kind }) => kind !== 'RoleBinding');
   expect(namesIn(unbound)).toEqual([]);
   expect(why(unbound)).toContain('there is none');
   expect(namesIn(unbound, 'cluster-operator')).toEqual(['cluster-operator']);
 });
 
-test('of several the one that is meant has to be named', () => {
+test('one of several operators must be named', () => {
   const both = [...cluster, ...failover];
   expect(why(both)).toContain('(cluster-operator, failover-operator): name it with --operator');
   expect(why(both, 'failover-operator')).toBeNull();
 });
 
-test('the scripts that it gives to the servers make it no server', async () => {
+test('an operator that mounts its servers’ scripts is not a server', async () => {
   const metadata = { name: 'cache-0', ownerReferences: [] };
   const spec = { containers: [{ name: 'redis', image: 'redis:8.0' }] };
   const service = { name: 'cache' };

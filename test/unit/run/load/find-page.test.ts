@@ -77,7 +77,7 @@ interface Setting {
   readonly existing?: boolean;
   readonly objects?: readonly object[];
   /** Starts the app again. */
-  readonly startAnew?: () => Promise<void>;
+  readonly reset?: () => Promise<void>;
 }
 
 async function found({
@@ -88,7 +88,7 @@ async function found({
   elsewhere,
   existing = false,
   objects = [],
-  startAnew,
+  reset,
 }: Setting) {
   const expiries = [...(expiryMs ?? [])];
   const counters = new Map(Object.entries(first));
@@ -198,7 +198,7 @@ async function found({
     clock,
     signal: AbortSignal.timeout(60_000),
   } as unknown as TopologyContext;
-  const { port, path, key, pattern: search } = await findPage(context, service, startAnew);
+  const { port, path, key, pattern: search } = await findPage(context, service, reset);
   return { port: port?.port, path, key, pattern: search.source };
 }
 
@@ -444,11 +444,11 @@ describe('found', () => {
 test('a page that fails until the app is started anew, since there was no cluster before', async () => {
   let starts = 0;
   const page: Page = (url, counters) => (starts > 0 ? ours(url, counters) : { status: 500 });
-  const startAnew = async () => void starts++;
-  expect(await found({ ports: [{ port: 80, page }], startAnew })).toMatchObject({ key: 'hits' });
+  const reset = async () => void starts++;
+  expect(await found({ ports: [{ port: 80, page }], reset })).toMatchObject({ key: 'hits' });
   expect(starts).toBe(1);
   const broken: Page = () => ({ status: 500 });
-  await expect(found({ ports: [{ port: 80, page: broken }], startAnew })).rejects.toThrow(
+  await expect(found({ ports: [{ port: 80, page: broken }], reset })).rejects.toThrow(
     'answers 500',
   );
   expect(starts).toBe(2);

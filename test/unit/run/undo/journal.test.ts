@@ -37,7 +37,7 @@ test('an undo is on disk as soon as it is recorded, and gone with the file once 
   expect(readdirSync(dir)).toEqual([]);
 });
 
-test('a torn last line is passed over', async () => {
+test('ignores a truncated last line', async () => {
   const journal = openJournal(dir, 'r1');
   await journal.record({ kind: 'hold', pod: 'a' });
   appendFileSync(journal.path, '{"id":"u2","undo":{"ki');
@@ -52,7 +52,7 @@ test('the owner of a journal is told apart from a later process with its pid', (
   expect(findJournals(dir)[0]?.ownerAlive).toBe(false);
 });
 
-test('striking out keeps what could not be undone', async () => {
+test('markUndone keeps the undos that failed', async () => {
   const journal = openJournal(dir, 'r1');
   const first = await journal.record({ kind: 'hold', pod: 'a' });
   const second = await journal.record({ kind: 'hold', pod: 'b' });
@@ -65,11 +65,11 @@ test('striking out keeps what could not be undone', async () => {
   expect(existsSync(journal.path)).toBe(false);
 });
 
-test('a folder that is not there holds no journals', () => {
+test('a missing folder has no journals', () => {
   expect(findJournals(join(dir, 'nowhere'))).toEqual([]);
 });
 
-test('an undo that cannot be written is told and thrown, so that its deed is left undone', async () => {
+test('reports and throws when an undo cannot be written, so that its action does not run', async () => {
   const failures: WriteError[] = [];
   const journal = openJournal(dir, 'r1', (error) => failures.push(error));
   await journal.record({ kind: 'hold', pod: 'a' });
@@ -77,19 +77,19 @@ test('an undo that cannot be written is told and thrown, so that its deed is lef
   rmSync(journal.path);
   mkdirSync(journal.path); // as good as a full disk: no append gets through
   await expect(journal.record({ kind: 'hold', pod: 'b' })).rejects.toThrow(/cannot write/);
-  // what was undone is undone, whether or not it could be struck out
+  // An undo counts as done even when that cannot be written.
   await journal.done('u1');
   expect(failures.length).toBe(2);
   expect(journal.pending()).toEqual([]);
 
-  // room again: the line that was torn spoils no other
+  // With space again, the truncated line does not corrupt the next.
   rmSync(journal.path, { recursive: true });
   writeFileSync(journal.path, `${kept}{"id":"u2","un`);
   await journal.record({ kind: 'hold', pod: 'c' });
   expect(findJournals(dir)[0]?.pending.map(({ undo }) => undo.pod)).toEqual(['c', 'a']);
 });
 
-test('a journal that cannot be begun leaves nothing behind', () => {
+test('leaves no file behind when the journal cannot be created', () => {
   writeFileSync(join(dir, 'file'), '');
   expect(() => openJournal(join(dir, 'file', 'below'), 'r1')).toThrow(/cannot write/);
 });

@@ -19,7 +19,7 @@ test('a slow, lopsided echo does not replace a quick one', () => {
   expect(errorUs).toBeLessThan(300);
 });
 
-test('slow echoes together are more exact than each: one was late on the way there, one on the way back', () => {
+test('combines two echoes that were slow in opposite directions', () => {
   const clock = startClockOffset();
   clock.add(echo(0, 20_000, 19_900));
   expect(clock.at(20_000).errorUs).toBe(10_000);
@@ -37,14 +37,14 @@ test('the bound grows with age until a newer echo is the better one', () => {
   expect(clock.at(60_004_000).errorUs).toBe(2000);
 });
 
-test('a clock that started anew has a new offset, however slow its first echo', () => {
+test('a restarted clock gets a new offset, however slow its first echo', () => {
   const clock = startClockOffset();
   clock.add(echo(0, 200, 100));
   clock.add({ sentUs: 1000, receivedUs: 9000, remoteUs: 50, boot: 'b', kernels: null });
   expect(clock.at(9000)).toEqual({ offsetUs: 4950, errorUs: 4000 });
 });
 
-test('an echo that no offset fits together with the one before is believed: a clock stood still', () => {
+test('an echo that contradicts the previous ones replaces them', () => {
   const clock = startClockOffset();
   clock.add(echo(0, 200, 100));
   clock.add({ ...echo(1_000_000, 4000, 2000), remoteUs: 3_002_000 });
@@ -56,7 +56,7 @@ const kernels = {
   theirs: { kernel: 'k', zeroUs: 6_000_100, errorUs: 3 },
 };
 
-test('two processes of one kernel read one clock: neither a slow echo nor age blurs it', () => {
+test('on a shared kernel clock, neither a slow echo nor age adds error', () => {
   const clock = startClockOffset();
   clock.add({ ...echo(0, 40_000, 15_000), kernels });
   expect(clock.at(40_000)).toEqual({ offsetUs: 1_000_100, errorUs: 5 });

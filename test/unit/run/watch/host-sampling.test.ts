@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import type { EventBody } from '../../../../src/model/event.ts';
 import { startHostSampling } from '../../../../src/run/watch/host-sampling.ts';
 
-/** Goal: all of the time before a verdict is on record when it is made, and nothing of it comes later. */
+/** Host samples cover all the time before the verdict, and none arrives after it. */
 test('the host is sampled once more when it is stopped, and never after', async () => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   try {

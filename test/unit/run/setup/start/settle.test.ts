@@ -1,23 +1,23 @@
 import { expect, test } from 'vitest';
-import type { EventBody } from '../../../../src/model/event.ts';
-import type { Clock } from '../../../../src/platform/clock.ts';
-import type { NdjsonWriter } from '../../../../src/platform/ndjson/writer.ts';
-import type { TopologyContext } from '../../../../src/run/context.ts';
-import { awaitHealthy } from '../../../../src/run/setup/start/settle.ts';
-import { openRecorder } from '../../../../src/run/watch/recorder.ts';
-import { clusterTopology } from '../../../../src/topology/cluster/cluster.ts';
-import { expectationOf } from '../../../../src/topology/cluster/expectation.ts';
-import { podState, viewEvent } from '../../checker/script-cluster.ts';
-import { ipOf } from '../../checker/script-plan.ts';
+import type { EventBody } from '../../../../../src/model/event.ts';
+import type { Clock } from '../../../../../src/platform/clock.ts';
+import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
+import type { TopologyContext } from '../../../../../src/run/context.ts';
+import { awaitHealthy } from '../../../../../src/run/setup/start/settle.ts';
+import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
+import { clusterTopology } from '../../../../../src/topology/cluster/cluster.ts';
+import { expectationOf } from '../../../../../src/topology/cluster/expectation.ts';
+import { podState, viewEvent } from '../../../checker/script-cluster.ts';
+import { ipOf } from '../../../checker/script-plan.ts';
 
 /**
- * Goal: a run goes on looking until it has seen what the checker asks for. Method: six healthy pods, a
- * clock that only sleeping moves, and lines of proof that are missing for a while.
+ * The stability window lasts until it is fully covered. Six healthy pods on a simulated clock, with
+ * heartbeats missing for a while.
  */
 const now = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
 const indices = [0, 1, 2, 3, 4, 5];
 
-/** How long it looked, s, when a second's lines are left out where these say so. */
+/** The seconds observed, when heartbeats are left out in the given seconds. */
 async function watched(
   missing: { readonly listed?: (s: number) => boolean; readonly looks?: (s: number) => boolean },
   forMs: number,
@@ -63,12 +63,12 @@ async function watched(
 }
 const between = (from: number, to: number) => (s: number) => s > from && s < to;
 
-test('a green that was looked at all the time is watched for as long as it must last', async () => {
+test('observes a healthy set-up for exactly the window when there is no gap', async () => {
   expect(await watched({}, 10_000)).toBeCloseTo(10, 1);
   expect(await watched({ listed: between(2, 6), looks: between(2, 4) }, 10_000)).toBeCloseTo(10, 1);
 });
 
-test('what nobody looked at is watched anew', async () => {
+test('restarts the window after a coverage gap', async () => {
   expect(await watched({ listed: between(0, 8) }, 10_000)).toBeCloseTo(18, 1);
   expect(await watched({ looks: between(3, 7) }, 10_000)).toBeCloseTo(17, 1);
   expect(await watched({ listed: between(1, 8), looks: between(12, 16) }, 10_000)).toBeCloseTo(
@@ -77,7 +77,7 @@ test('what nobody looked at is watched anew', async () => {
   );
 });
 
-test('but not for ever, and not where a moment is asked for', async () => {
+test('stops restarting at the deadline, and ignores gaps for a zero window', async () => {
   expect(await watched({ listed: (s) => s > 0 }, 10_000, 20_000)).toBeLessThanOrEqual(31);
   expect(await watched({ listed: between(0, 8) }, 0)).toBe(0);
 });

@@ -6,8 +6,8 @@ import { waitFor } from '../../../../src/platform/wait.ts';
 import { type ObserverClient, openObserver } from '../../../../src/run/watch/observer-client.ts';
 
 /**
- * Goal: an observer that starts anew is noticed when the stream comes back, is told its targets until
- * it has taken them, and its numbers go on in the evidence. Method: an observer of a few lines.
+ * A restarted observer is noticed when its stream returns, gets its targets again, and its view
+ * numbers continue in the evidence.
  */
 const signal = new AbortController().signal;
 let server: Server | null = null;
@@ -18,7 +18,7 @@ afterEach(async () => {
   server?.closeAllConnections();
 });
 
-test('an observer that starts anew', async () => {
+test('reconfigures a restarted observer and continues its numbering', async () => {
   let boot = 'first';
   let refusals = 0;
   const asked: string[] = [];

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
-import type { Clock } from '../../../../src/platform/clock.ts';
-import type { Target } from '../../../../src/pod/observer/observer-protocol.ts';
-import type { RunContext } from '../../../../src/run/context.ts';
-import { followPods } from '../../../../src/run/setup/start/deploy.ts';
-import { openRecorder } from '../../../../src/run/watch/recorder.ts';
-import { podState } from '../../checker/script-cluster.ts';
-import { ipOf } from '../../checker/script-plan.ts';
+import type { EventBody, RunEvent } from '../../../../../src/model/event.ts';
+import type { Clock } from '../../../../../src/platform/clock.ts';
+import type { Target } from '../../../../../src/pod/observer/observer-protocol.ts';
+import type { RunContext } from '../../../../../src/run/context.ts';
+import { followPods } from '../../../../../src/run/setup/start/deploy.ts';
+import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
+import { podState } from '../../../checker/script-cluster.ts';
+import { ipOf } from '../../../checker/script-plan.ts';
 
-/** Time passes when somebody sleeps. */
+/** A clock that advances only in sleeps. */
 const clock = (): Clock => {
   let us = 0;
   return {
@@ -26,7 +26,7 @@ const pod = (index: number): EventBody => ({
 });
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-test('targets that the observer did not take are told again until it has taken them', async () => {
+test('retries the targets until the observer accepts them', async () => {
   const time = clock();
   const written: RunEvent[] = [];
   const recorder = openRecorder(time, 0, {

@@ -41,7 +41,7 @@ function watching(answeredId: string | null, selector: string | null = 'app=cach
   return () => refuseForeignSentinels(context as unknown as TopologyContext);
 }
 
-test("a Sentinel of a master that was not selected is the selector's fault", () => {
+test('refuses a selector that leaves out a Sentinel’s master', () => {
   expect(watching('other')).toThrow(/Sentinel in redis-1 .* --selector app=cache/);
 });
 

@@ -3,10 +3,7 @@ import type { EventBody } from '../../../../src/model/event.ts';
 import type { KubeObject } from '../../../../src/model/kube-object.ts';
 import { awaitLivenessProbes } from '../../../../src/run/fault/liveness-probes.ts';
 
-/**
- * Goal: no fault before the liveness probes have begun, where that can be waited for; no wait where
- * nothing is delayed; a word where it would take too long.
- */
+/** Faults wait for delayed liveness probes to start; a delay that is too long is recorded. */
 async function waited(livenessProbe: object | null, failsAt?: string, victims: string[] = []) {
   let nowMs = Date.parse('2026-01-01T00:00:20Z');
   const fromMs = nowMs;
@@ -60,7 +57,7 @@ test('a probe that begins 30 s after the start is waited for', async () => {
   expect(await waited(probe)).toEqual({ seconds: 15, told: [] });
 });
 
-test('one that begins after minutes is not, and the evidence says so', async () => {
+test('records a probe that starts after minutes instead of waiting for it', async () => {
   expect(await waited({ initialDelaySeconds: 300 })).toEqual({
     seconds: 0,
     told: [
@@ -73,7 +70,7 @@ test('one that begins after minutes is not, and the evidence says so', async () 
   });
 });
 
-test('one that fails is watched until its next look, but not for what the fault did to its victim', async () => {
+test('waits for the next attempt of a failing probe, except on the fault’s victim', async () => {
   const failed = '2026-01-01T00:00:18Z';
   expect(await waited({}, failed)).toEqual({ seconds: 11, told: [] });
   expect(await waited({}, failed, ['a'])).toEqual({ seconds: 0, told: [] });

@@ -14,7 +14,7 @@ const fitted = (change: Partial<Plan['faults']>, ...kinds: string[]) =>
   );
 const step = { ...stepsOf(plan.faults)[0], awayMs: null, hold: 'auto' } as const;
 
-test('pods that nobody keeps down are deleted plainly, and the run says so', () => {
+test('falls back to plain deletes for pods that cannot be held, with a remark', () => {
   const alone = fitted({ hold: 'auto' }, 'Deployment');
   expect(alone.plan.faults.hold).toBe('none');
   expect(alone.remark).toMatch(/Deployment kv-0 are replaced .* plain deletes instead/);
@@ -33,7 +33,7 @@ test.each<[string, Partial<Plan['faults']>, string]>([
   expect(same.faults).toMatchObject(change);
 });
 
-test('an operator’s pods are deleted plainly, and the run says what keeps one down', () => {
+test('falls back to plain deletes for an operator’s pods, and suggests operator-away', () => {
   const owner = { apiVersion: 'cache.example/v1', kind: 'RedisCluster', name: 'cache', uid: 'u' };
   const metadata = { name: 'cache-x', ownerReferences: [{ ...owner, controller: true }] };
   const faults = { ...plan.faults, awayMs: null, hold: 'auto' } as const;
@@ -43,21 +43,23 @@ test('an operator’s pods are deleted plainly, and the run says what keeps one 
     ]);
   const { plan: plain, remark } = fits('master-delete');
   expect(plain.faults.hold).toBe('none');
-  expect(remark).toMatch(/RedisCluster cache are its operator's .*--fault operator-away/);
+  expect(remark).toMatch(
+    /RedisCluster cache are recreated at once by its operator.*--fault operator-away/,
+  );
   expect(fits('operator-away').plan.faults.hold).toBe('auto');
 });
 
-test('pods that nobody makes again are refused', () => {
+test('refuses pods without a controller', () => {
   expect(() => fitted({ hold: 'auto' }, 'Pod', 'Pod')).toThrow(
     /Pod kv-0 and 1 more have no controller that replaces them/,
   );
 });
 
-test('a time away that there cannot be is refused', () => {
+test('refuses --away for pods that cannot be held', () => {
   expect(() => fitted({ hold: 'auto', awayMs: 5000 }, 'Deployment')).toThrow(/leave --away out/);
 });
 
-test('a pod that is back at once cannot be overlapped', () => {
+test('refuses to overlap a pod that is replaced at once', () => {
   const steps = [step, { ...step, fault: 'process-kill', overlap: true }] as const;
   expect(() => fitted({ steps }, 'Deployment')).toThrow(/no other one can overlap it/);
   expect(() => fitted({ steps }, 'StatefulSet')).not.toThrow();

@@ -6,7 +6,10 @@ import { serverGroupsOf } from '../../../../src/run/find/server-groups.ts';
 import { emptyWorld, type WorldState } from '../../../../src/topology/state.ts';
 import { podState } from '../../checker/script-cluster.ts';
 
-/** Goal: two set-ups are told from one in two workloads, by what the servers say and by what the manifests say. */
+/**
+ * Two set-ups are distinguished from one in two workloads, by the servers' replies and the
+ * manifests.
+ */
 interface Server {
   readonly workload: string;
   readonly labels?: Readonly<Record<string, string>>;
@@ -65,16 +68,16 @@ const both = [
   set('queue', { image: 'redis:8', args: ['redis-server'] }),
 ];
 
-describe('several', () => {
-  test('single servers that know nothing of each other', () => {
+describe('separate set-ups', () => {
+  test('standalone servers with no link between them', () => {
     const services = [service('cache', { app: 'cache' }), service('queue', { app: 'queue' })];
     expect(groups([...both, ...services], [cache, queue])).toEqual(['cache', 'queue']);
   });
-  test('also where one is called as the image and the container are', () => {
+  test('a workload that has the name of the image and the container', () => {
     const called = [set('redis', { image: 'redis:8.0' }), set('cache', { image: 'redis:7.2' })];
     expect(groups(called, [{ workload: 'redis' }, cache]).sort()).toEqual(['cache', 'redis']);
   });
-  test('clusters that are formed, and two that could each be one', () => {
+  test('formed clusters, and two groups that could each form one', () => {
     const formed = [0, 1, 2].map((at) => ({
       ...cache,
       cluster: true,
@@ -94,12 +97,12 @@ describe('several', () => {
       knows: [''],
     }));
     expect(groups([], alone)).toEqual(['cache', 'queue']);
-    // whoever forms them knows better
+    // Manifests that form their own cluster decide which nodes belong to it.
     expect(groups([], alone, true)).toEqual(['cache+queue']);
   });
 });
 
-describe('one', () => {
+describe('one set-up', () => {
   test.each<[string, readonly KubeObject[], readonly Server[]]>([
     [
       'a Service selects both',
@@ -153,7 +156,7 @@ describe('one', () => {
   });
 });
 
-test('each is listed with a selector that is its own', () => {
+test('lists each set-up with a selector that matches only it', () => {
   const common = { 'app.kubernetes.io/name': 'redis', 'pod-template-hash': 'x' };
   const servers = ['a', 'b'].map((workload) => ({
     workload,

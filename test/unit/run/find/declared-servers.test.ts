@@ -3,7 +3,7 @@ import type { KubeObject } from '../../../../src/model/kube-object.ts';
 import { declaredSentinel, declaredServer } from '../../../../src/run/find/declared-servers.ts';
 import { serverWorkloads } from '../../../../src/run/setup/servers/workloads.ts';
 
-/** Goal: a server is found where it listens, by what starts it, and not by what its container declares. */
+/** A server's port comes from its command and configuration, not from its declared ports. */
 const files = (data: Readonly<Record<string, string>>): KubeObject =>
   ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'conf' }, data }) as KubeObject;
 const workload = (container: object, more: object = {}): KubeObject =>
@@ -150,7 +150,7 @@ describe('the port', () => {
 });
 
 describe('a server in an image of any name', () => {
-  test('by the script that starts it', () => {
+  test('is found by the script that starts it', () => {
     const found = declaredServer(
       [files({ 'start.sh': start })],
       workload({ ...own, command: ['/conf/start.sh'] }),
@@ -162,7 +162,7 @@ describe('a server in an image of any name', () => {
     ['is a client', '#!/bin/sh\nexec redis-cli -h redis-server ping'],
     ['speaks of one', '#!/bin/sh\n# redis-server is elsewhere\nexec app'],
     ['starts a Sentinel', '#!/bin/sh\nexec redis-server /s.conf --sentinel'],
-  ])('not by one that %s', (_, text) => {
+  ])('is not found by a script that %s', (_, text) => {
     const client = workload({ ...own, command: ['/conf/start.sh'] });
     expect(declaredServer([files({ 'start.sh': text })], client, false)).toBeNull();
   });
@@ -183,7 +183,7 @@ describe('a Sentinel by the script that starts it, in an image of Redis and with
   });
   const either =
     '#!/bin/sh\nif [ $1 = s ]; then\nexec redis-sentinel /s.conf\nfi\nexec redis-server';
-  test('is none where the script starts either', () => {
+  test('is not detected when the script can start either kind', () => {
     const pods = workload({ image: 'redis:8', command: ['sh', '/conf/run.sh'] });
     expect(declaredSentinel([files({ 'run.sh': either })], pods)).toBeNull();
     expect(declaredServer([files({ 'run.sh': either })], pods, false)?.name).toBe('c');
@@ -191,7 +191,7 @@ describe('a Sentinel by the script that starts it, in an image of Redis and with
   test.each<[string, object]>([
     ['its port', { ports: [{ containerPort: 26_379 }] }],
     ['its name', { name: 'redis-sentinel' }],
-  ])('is one where the script starts either and %s says so', (_, told) => {
+  ])('is detected when the script can start either kind and %s shows which', (_, told) => {
     const pods = workload({ image: 'redis:8', command: ['sh', '/conf/run.sh'], ...told });
     const conf = files({ 'run.sh': either });
     expect(declaredSentinel([conf], pods)?.port).toBe(26_379);

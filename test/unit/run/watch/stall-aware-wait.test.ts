@@ -5,8 +5,7 @@ import type { Recorder } from '../../../../src/run/watch/recorder.ts';
 import { waitExcludingStalls } from '../../../../src/run/watch/stall-aware-wait.ts';
 
 /**
- * Goal: a deadline that a standstill of the machine is no part of, and no wait without end.
- * Method: a clock that only sleeping moves, and a sample of the host for each second of it.
+ * Host stalls extend a deadline, but not for ever. A simulated clock with one host sample a second.
  */
 const waiting = (
   runDelay: (second: number) => number,
@@ -66,12 +65,12 @@ describe('a deadline of 10 s', () => {
     expect(await waiting(runDelay)).toBeCloseTo(untilS, 0);
   });
 
-  test('is not over before the sample that speaks of it: its second may have been lost', async () => {
+  test('waits for the host sample that covers it, which may show a stall', async () => {
     const untilS = await waiting((second) => (second === 10 ? 0.8 : 0.1), { sampledAtS: 0.6 });
     expect(untilS).toBeCloseTo(11.6, 1);
   });
 
-  test('a Sentinel that began to distrust its clock before puts it off, as the checker says', async () => {
+  test('is extended by a Sentinel’s earlier TILT, as in the checker', async () => {
     expect(await waiting(() => 0.1, { tiltUntilS: 6 })).toBeCloseTo(16, 1);
   });
 });

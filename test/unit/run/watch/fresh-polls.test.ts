@@ -5,7 +5,7 @@ import { scriptRun } from '../../checker/script.ts';
 
 const { events } = scriptRun();
 
-test('the newest look at a server is its newest view or what the observer says of its looks', () => {
+test('takes a server’s latest poll from its views and the observer’s heartbeats', () => {
   const uid = 'u';
   const looks = (atUs: number, agoUs: number): RunEvent => ({
     atUs,
@@ -13,7 +13,7 @@ test('the newest look at a server is its newest view or what the observer says o
     looks: [{ uid, turn: 1, agoUs }],
   });
   expect(latestPollTimes([looks(5e6, 100), looks(6e6, 40_000)], 0).get(uid)).toBe(6e6 - 40_000);
-  // told out of order: the newest counts, not the last
+  // Out of order: the newest counts, not the last.
   expect(latestPollTimes([looks(6e6, 0), looks(5.5e6, 0)], 0).get(uid)).toBe(6e6);
   expect(latestPollTimes([looks(1e6, 0)], 2e6).get(uid)).toBeUndefined();
   const views = latestPollTimes(

@@ -5,8 +5,8 @@ import { clusterTopology } from '../../../../src/topology/cluster/cluster.ts';
 import { plan } from '../../checker/script-plan.ts';
 
 /**
- * Goal: an app that only the victim's return helps has an outage beyond the budget, whatever moment the promotion came
- * at; one that finds the new master does not make the run longer.
+ * An app that recovers only when the victim returns exceeds the outage budget, whenever the
+ * promotion happens. An app that finds the new master does not lengthen the run.
  */
 async function awayFor(
   servedAfterMs: number | null,
@@ -42,24 +42,24 @@ async function awayFor(
 
 const { lowMs, highMs } = predictPromotion(5000);
 
-test('somebody was served since the promotion: the victim comes back after five seconds', async () => {
+test('releases the victim after five seconds when requests succeed', async () => {
   expect(await awayFor(1000)).toBe(5000);
 });
 
-test('nobody was: it stays away until the outage is longer than the budget', async () => {
+test('extends the hold beyond the outage budget when no request succeeds', async () => {
   expect(lowMs + (await awayFor(null))).toBeGreaterThan(highMs + 3000);
 });
 
-test('a client that was slow to find the new master ends the wait', async () => {
+test('ends the extension when a slow client finds the new master', async () => {
   expect(await awayFor(6000)).toBe(6000);
 });
 
-test('a shorter time of the plan is kept to where somebody is served, and only there', async () => {
+test('honours a short --away only when requests succeed', async () => {
   expect(await awayFor(1000, 2000)).toBe(2000);
   expect(lowMs + (await awayFor(null, 2000))).toBeGreaterThan(highMs + 3000);
 });
 
-test('a budget of the plan is exceeded too, where that takes no more than a minute', async () => {
+test('extends the hold beyond a custom budget of up to a minute', async () => {
   expect(lowMs + (await awayFor(null, null, 30_000))).toBeGreaterThan(30_000);
   expect(await awayFor(null, null, 600_000)).toBe(60_000);
 });

@@ -20,7 +20,7 @@ function running(image: string, restarted?: string): KubeObject {
   };
 }
 
-/** What the fault after these finds. */
+/** The workloads that the next fault sees. */
 function after(...names: readonly FaultName[]) {
   const rest = { target: null, awayMs: null, graceSeconds: null, pauseMs: 0, mustFail: [] };
   const steps = [...names, 'noop' as const].map((fault) => ({
