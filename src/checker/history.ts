@@ -1,6 +1,6 @@
 import { type Operation, outcomes } from '../model/operation.ts';
-import { ascendingOrder } from './counter/ascending.ts';
-import { collectOpIds, type OpIds } from './counter/op-ids.ts';
+import { ascendingOrder } from './ascending.ts';
+import { collectOpIds, type OpIds } from './op-ids.ts';
 
 /** The position of an operation in its history, which is sorted by start. */
 export type OpIndex = number;

@@ -192,10 +192,10 @@ test('nobody reads what people are told: causes go by signs', () => {
     .filter((file) => file.startsWith('checker/'))
     .filter((file) => literal.test(readFileSync(join(root, file), 'utf8')));
   expect(readers.sort()).toEqual([
-    'checker/counter/one-owner.ts',
-    'checker/counter/stalled-read.ts',
     'checker/causes/addresses.ts',
     'checker/causes/full-servers.ts',
+    'checker/data/one-owner.ts',
+    'checker/data/stalled-read.ts',
     'checker/structure/start-symptoms.ts',
   ]);
 });

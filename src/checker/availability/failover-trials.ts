@@ -3,7 +3,7 @@ import { areTogether } from '../../model/fault-step.ts';
 import type { Finding } from '../../model/finding.ts';
 import type { FailoverTrials } from '../../model/report.ts';
 import type { KeyAccount } from '../counter/accounting.ts';
-import type { Losses } from '../counter/loss/losses.ts';
+import type { Losses } from '../counter/losses.ts';
 import type { OpIndex } from '../history.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
 import { longestGaps, outageSpan } from './outage/longest-gaps.ts';

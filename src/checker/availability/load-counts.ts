@@ -1,5 +1,5 @@
 import { masteredShards } from '../../model/fault.ts';
-import { firstFrom } from '../counter/ascending.ts';
+import { firstFrom } from '../ascending.ts';
 import { outcomeCodes } from '../history.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
 import type { Recovery } from '../structure/convergence.ts';

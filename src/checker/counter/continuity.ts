@@ -1,4 +1,5 @@
 import type { Finding } from '../../model/finding.ts';
+import { acknowledgedBy } from '../data/loss-window.ts';
 import { shortened } from '../evidence.ts';
 import { impossibleTimes } from '../guards/whole-history.ts';
 import { describe, type History, isAcknowledged, type OpIndex, outcomeCodes } from '../history.ts';
@@ -6,8 +7,7 @@ import type { RunIndex, Takeover } from '../run-index.ts';
 import { externallyIncremented, type KeyAccount } from './accounting.ts';
 import { type Anomaly, findingsOf } from './anomaly.ts';
 import { boundsProblems, usesLedger } from './bounds.ts';
-import { acknowledgedBy } from './loss/loss-window.ts';
-import type { Losses } from './loss/losses.ts';
+import type { Losses } from './losses.ts';
 import { isRolledBack, isUncounted } from './rollback.ts';
 import { sinceReset } from './since-reset.ts';
 import { type Stale, staleReads } from './stale.ts';

@@ -7,7 +7,7 @@ import { mostSevere, type Storage } from '../structure/storage.ts';
 import { aheadOfLedger, externallyIncremented, type KeyAccount } from './accounting.ts';
 import { type Anomaly, findingsOf } from './anomaly.ts';
 import { usesLedger } from './bounds.ts';
-import type { Losses } from './loss/losses.ts';
+import type { Losses } from './losses.ts';
 import type { Legality } from './model/legality.ts';
 import { checkCounter } from './model/linearizable.ts';
 import { readsAfter } from './reads-after.ts';

@@ -1,6 +1,6 @@
+import { firstFrom } from '../ascending.ts';
 import type { RunIndex } from '../run-index.ts';
 import type { KeyAccount } from './accounting.ts';
-import { firstFrom } from './ascending.ts';
 import { boundsProblems } from './bounds.ts';
 import { externalRequestBound } from './external-requests.ts';
 

@@ -1,7 +1,7 @@
+import { firstFrom } from '../ascending.ts';
 import { isAcknowledged } from '../history.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
 import type { KeyAccount } from './accounting.ts';
-import { firstFrom } from './ascending.ts';
 
 /** Clients connect again within this time of the last failure, µs. */
 const settledUs = 1_000_000;

@@ -1,6 +1,6 @@
+import { acknowledgedBy } from '../data/loss-window.ts';
 import { spansWithin } from '../guards/coverage.ts';
 import { type RunIndex, worldAt } from '../run-index.ts';
-import { acknowledgedBy } from './loss/loss-window.ts';
 import type { Stale } from './stale.ts';
 
 /** By then the observer has seen who answers, because one look may take 2 s, µs. */

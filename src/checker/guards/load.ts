@@ -1,9 +1,9 @@
 import { formatMs, momentText } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
 import type { Plan } from '../../model/plan.ts';
+import { firstFrom } from '../ascending.ts';
 import { type LoadCounts, loadCounts } from '../availability/load-counts.ts';
 import { errorsInGap } from '../availability/outage/gap-errors.ts';
-import { firstFrom } from '../counter/ascending.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { type Recovery, recoveryMs } from '../structure/convergence.ts';
 import { stalledDuring, stalledMs, stallText } from './host-stalls.ts';

@@ -1,5 +1,5 @@
 import { momentText } from '../../model/duration.ts';
-import { firstFrom } from '../counter/ascending.ts';
+import { firstFrom } from '../ascending.ts';
 import type { History } from '../history.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 import { isNumbered } from './whole-events.ts';

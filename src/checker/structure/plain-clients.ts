@@ -1,7 +1,7 @@
 import { formatMs, momentText } from '../../model/duration.ts';
 import type { CheckId, Finding } from '../../model/finding.ts';
 import type { Symptom } from '../../model/symptom.ts';
-import { fencedAfterMs } from '../counter/loss/fence.ts';
+import { fencedAfterMs } from '../data/fence.ts';
 import { shortened } from '../evidence.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
 import { type EventOf, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';

@@ -1,5 +1,5 @@
+import { firstFrom } from '../../checker/ascending.ts';
 import { latenciesOf } from '../../checker/availability/latencies.ts';
-import { firstFrom } from '../../checker/counter/ascending.ts';
 import { type History, isAcknowledged } from '../../checker/history.ts';
 import type { FaultRecord } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';

@@ -1,4 +1,4 @@
-import type { LossWindow } from '../../../src/checker/counter/loss/loss-window.ts';
+import type { LossWindow } from '../../../src/checker/data/loss-window.ts';
 import { indexEvidence } from '../../../src/checker/index-evidence.ts';
 import type { IndexedFault, RunIndex } from '../../../src/checker/run-index.ts';
 import type { EventBody, RunEvent } from '../../../src/model/event.ts';

@@ -1,6 +1,6 @@
 import type { Span } from '../../../model/duration.ts';
 import { rateLimited } from '../../../model/operation.ts';
-import { firstFrom } from '../../counter/ascending.ts';
+import { firstFrom } from '../../ascending.ts';
 import type { History } from '../../history.ts';
 import type { RunIndex } from '../../run-index.ts';
 import type { Gap } from './longest-gaps.ts';

@@ -1,4 +1,4 @@
-import { firstFrom } from '../../counter/ascending.ts';
+import { firstFrom } from '../../ascending.ts';
 
 /**
  * Visits the times between one acknowledged write and the next over several keys together; each

@@ -1,7 +1,7 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
 import type { Span } from '../../../model/duration.ts';
 import { masteredShards } from '../../../model/fault.ts';
-import { firstFrom } from '../../counter/ascending.ts';
+import { firstFrom } from '../../ascending.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { eachGap } from './gaps.ts';
 

@@ -1,7 +1,7 @@
 import { formatMs } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { notSent, rateLimited } from '../../../model/operation.ts';
-import { firstFrom } from '../../counter/ascending.ts';
+import { firstFrom } from '../../ascending.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { errorsInGap } from './gap-errors.ts';
 import type { Gap } from './longest-gaps.ts';

@@ -2,7 +2,7 @@ import { formatMs, type Span } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { isTimeout, notSent, rateLimited, serviceUnavailable } from '../../../model/operation.ts';
 import type { Symptom } from '../../../model/symptom.ts';
-import { firstFrom } from '../../counter/ascending.ts';
+import { firstFrom } from '../../ascending.ts';
 import { isUnderCpuPressure, stalledMs, stallText } from '../../guards/host-stalls.ts';
 import { type History, isAcknowledged } from '../../history.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';

@@ -1,6 +1,6 @@
 import { formatMs, momentText } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
-import { firstFrom } from '../../counter/ascending.ts';
+import { firstFrom } from '../../ascending.ts';
 import { stalledDuring, stalledMs } from '../../guards/host-stalls.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { outageSpan } from './longest-gaps.ts';

@@ -2,7 +2,7 @@ import { formatMs, type Span } from '../../../model/duration.ts';
 import { masteredShards } from '../../../model/fault.ts';
 import { stepOfFault } from '../../../model/fault-step.ts';
 import { holdAfterPromotionMs } from '../../../rules/hold-after-promotion.ts';
-import { firstFrom } from '../../counter/ascending.ts';
+import { firstFrom } from '../../ascending.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
 import type { Moments } from '../timeline.ts';
 

@@ -1,4 +1,4 @@
-import { firstFrom } from '../../../checker/counter/ascending.ts';
+import { firstFrom } from '../../../checker/ascending.ts';
 import type { History, OpIndex } from '../../../checker/history.ts';
 import type { Span } from '../../../model/duration.ts';
 import { secondsOf } from '../../rate-slices.ts';

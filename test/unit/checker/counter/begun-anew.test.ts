@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
 import { continuityFinding } from '../../../../src/checker/counter/continuity.ts';
-import { lossesOf } from '../../../../src/checker/counter/loss/losses.ts';
+import { lossesOf } from '../../../../src/checker/counter/losses.ts';
 import { faultsCausingRollback } from '../../../../src/checker/counter/rollback-faults.ts';
 import { sinceReset } from '../../../../src/checker/counter/since-reset.ts';
 import type { Operation } from '../../../../src/model/operation.ts';

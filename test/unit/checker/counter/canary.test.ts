@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { dataKeptFinding } from '../../../../src/checker/counter/data-kept.ts';
-import { oneOwnerFinding } from '../../../../src/checker/counter/one-owner.ts';
+import { dataKeptFinding } from '../../../../src/checker/data/data-kept.ts';
+import { oneOwnerFinding } from '../../../../src/checker/data/one-owner.ts';
 import type { EventOf } from '../../../../src/checker/run-index.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
 import { podState } from '../script-cluster.ts';

@@ -4,8 +4,8 @@ import { boundsProblems, usesLedger } from '../../../../src/checker/counter/boun
 import { continuityFinding } from '../../../../src/checker/counter/continuity.ts';
 import { duplicatesFinding } from '../../../../src/checker/counter/duplicates.ts';
 import { linearizableFinding } from '../../../../src/checker/counter/linearizability.ts';
-import type { LossWindow } from '../../../../src/checker/counter/loss/loss-window.ts';
-import { lossesOf } from '../../../../src/checker/counter/loss/losses.ts';
+import { lossesOf } from '../../../../src/checker/counter/losses.ts';
+import type { LossWindow } from '../../../../src/checker/data/loss-window.ts';
 import type { RunIndex } from '../../../../src/checker/run-index.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';

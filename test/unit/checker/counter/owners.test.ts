@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { CanaryRead } from '../../../../src/checker/counter/canary-reads.ts';
-import { dataKeptFinding } from '../../../../src/checker/counter/data-kept.ts';
-import { oneOwnerFinding } from '../../../../src/checker/counter/one-owner.ts';
+import type { CanaryRead } from '../../../../src/checker/data/canary-reads.ts';
+import { dataKeptFinding } from '../../../../src/checker/data/data-kept.ts';
+import { oneOwnerFinding } from '../../../../src/checker/data/one-owner.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
 import { worldOf } from '../../topology/replication-world.ts';
 import { at, faultStory, storyOf } from '../small-story.ts';

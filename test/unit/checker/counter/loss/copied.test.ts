@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { replicatedAt } from '../../../../../src/checker/counter/loss/replicated.ts';
+import { replicatedAt } from '../../../../../src/checker/data/replicated.ts';
 import { worldAt } from '../../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import type { NodeView } from '../../../../../src/model/view.ts';

@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { type Moments, momentsOf } from '../../../../../src/checker/availability/timeline.ts';
 import { accountsOf } from '../../../../../src/checker/counter/accounting.ts';
+import { lossesOf } from '../../../../../src/checker/counter/losses.ts';
 import {
   clockErrorUs,
   inWindow,
   type LossWindow,
   lossWindow,
   stallWindows,
-} from '../../../../../src/checker/counter/loss/loss-window.ts';
-import { lossesOf } from '../../../../../src/checker/counter/loss/losses.ts';
+} from '../../../../../src/checker/data/loss-window.ts';
 import { historyOf } from '../../../../../src/checker/history.ts';
 import type { IndexedFault } from '../../../../../src/checker/run-index.ts';
 import type { EventBody, RunEvent } from '../../../../../src/model/event.ts';

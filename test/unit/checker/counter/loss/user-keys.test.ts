@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { dataKeptFinding } from '../../../../../src/checker/counter/data-kept.ts';
-import { withUserKeys } from '../../../../../src/checker/counter/loss/user-keys.ts';
+import { dataKeptFinding } from '../../../../../src/checker/data/data-kept.ts';
+import { withUserKeys } from '../../../../../src/checker/data/user-keys.ts';
 import type { KeyspaceEvent } from '../../../../../src/model/event/keyspace.ts';
 import { at, initial, storyOf } from '../../small-story.ts';
 

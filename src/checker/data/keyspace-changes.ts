@@ -1,5 +1,5 @@
-import type { KeyspaceEvent } from '../../../model/event/keyspace.ts';
-import { ofKind, type RunIndex } from '../../run-index.ts';
+import type { KeyspaceEvent } from '../../model/event/keyspace.ts';
+import { ofKind, type RunIndex } from '../run-index.ts';
 
 /** One shard's master right before a fault and after it. */
 export interface KeyspaceChange {

@@ -1,12 +1,12 @@
-import { traitsOf } from '../../../fault/catalogue.ts';
-import { formatMs } from '../../../model/duration.ts';
-import type { FaultTarget } from '../../../model/fault.ts';
-import { acknowledgesAs } from '../../../model/fault.ts';
-import { type Moments, promotionOf } from '../../availability/timeline.ts';
-import { clockSteps } from '../../guards/clock-steps.ts';
-import { stalledDuring, stalledMs, stallText } from '../../guards/host-stalls.ts';
-import type { History, OpIndex } from '../../history.ts';
-import { type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
+import { traitsOf } from '../../fault/catalogue.ts';
+import { formatMs } from '../../model/duration.ts';
+import type { FaultTarget } from '../../model/fault.ts';
+import { acknowledgesAs } from '../../model/fault.ts';
+import { type Moments, promotionOf } from '../availability/timeline.ts';
+import { clockSteps } from '../guards/clock-steps.ts';
+import { stalledDuring, stalledMs, stallText } from '../guards/host-stalls.ts';
+import type { History, OpIndex } from '../history.ts';
+import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { fencedAfterMs } from './fence.ts';
 import { type Replicated, replicatedAt } from './replicated.ts';
 

@@ -1,10 +1,10 @@
 import type { Finding } from '../../model/finding.ts';
 import type { Symptom } from '../../model/symptom.ts';
+import { externalRequestBound } from '../counter/external-requests.ts';
 import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
 import { mostSevere } from '../structure/storage.ts';
 import { agreedText, nodeOf, type CanaryRead as Read, readText } from './canary-reads.ts';
-import { externalRequestBound } from './external-requests.ts';
 import { readDuringStall } from './stalled-read.ts';
 
 /** The symptom of values or owners that depend on which server is asked. */

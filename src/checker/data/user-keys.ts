@@ -1,8 +1,8 @@
-import type { KeyspaceEvent } from '../../../model/event/keyspace.ts';
-import type { Finding } from '../../../model/finding.ts';
-import type { Symptom } from '../../../model/symptom.ts';
-import { shortened } from '../../evidence.ts';
-import type { RunIndex } from '../../run-index.ts';
+import type { KeyspaceEvent } from '../../model/event/keyspace.ts';
+import type { Finding } from '../../model/finding.ts';
+import type { Symptom } from '../../model/symptom.ts';
+import { shortened } from '../evidence.ts';
+import type { RunIndex } from '../run-index.ts';
 import {
   isEvicting,
   type KeyspaceChange,

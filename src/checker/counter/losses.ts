@@ -1,15 +1,15 @@
-import { describe, type History, isAcknowledged, type OpIndex } from '../../history.ts';
-import type { RunIndex } from '../../run-index.ts';
-import { type Storage, storageOf } from '../../structure/storage.ts';
-import type { KeyAccount } from '../accounting.ts';
-import type { DeadBranch } from '../model/counter-history.ts';
 import {
   acknowledgedBy,
   clockErrorUs,
   inWindow,
   isDuring,
   type LossWindow,
-} from './loss-window.ts';
+} from '../data/loss-window.ts';
+import { describe, type History, isAcknowledged, type OpIndex } from '../history.ts';
+import type { RunIndex } from '../run-index.ts';
+import { type Storage, storageOf } from '../structure/storage.ts';
+import type { KeyAccount } from './accounting.ts';
+import type { DeadBranch } from './model/counter-history.ts';
 
 /**
  * If the clocks' error may be larger than this, whatever depends on it stays undecided, µs

@@ -9,7 +9,7 @@ import {
   type KeyspaceChange,
   keyspaceChanges,
   mayEvictAnyKey,
-} from './loss/keyspace-changes.ts';
+} from './keyspace-changes.ts';
 
 /** `data-kept`: the canaries, which nobody has touched since, are still there and unchanged. */
 export function dataKeptFinding(run: RunIndex): Finding {

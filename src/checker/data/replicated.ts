@@ -1,5 +1,5 @@
-import type { FaultTarget } from '../../../model/fault.ts';
-import { type EventOf, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
+import type { FaultTarget } from '../../model/fault.ts';
+import { type EventOf, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
 /**
  * Whether a replica demonstrably had a write when its master acknowledged it: `yes`, with the

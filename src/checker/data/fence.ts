@@ -1,4 +1,4 @@
-import { type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
+import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
 /**
  * How long one of these pods' servers goes on taking writes without a replica, as set before the
