@@ -24,18 +24,18 @@ import { waitExcludingStalls } from './watch/stall-aware-wait.ts';
 import { sentinelServers } from './watch/world.ts';
 
 /** How long a running server may take to answer. The checks report those that do not. */
-const answerMs = 5000;
+const answerTimeoutMs = 5000;
 /** How long the observer may take to ask every server once. */
-const askedMs = 30_000;
+const firstPollTimeoutMs = 30_000;
 
 /**
- * Watches an existing set-up for some seconds and changes nothing. The set-up has had its time to
- * start, so the run does not wait for anything to become right: each check judges what it sees.
+ * Observes an existing set-up for some seconds and changes nothing. It has had time to start, so
+ * the run does not wait for it to become healthy: each check judges the current state.
  */
 export async function assertExisting(context: RunContext, watching: Watching): Promise<void> {
   const observed = await phase(context, 'connect', async () => {
     const seen = await watching.connectObserver();
-    await everybodyAsked(seen);
+    await awaitAllPolled(seen);
     await refuseProxies(seen);
     await refuseCrowdedPods(seen)();
     refuseUnjoinedSetups(seen);
@@ -45,15 +45,15 @@ export async function assertExisting(context: RunContext, watching: Watching): P
   });
   using _dialling = dialAnnounced(observed);
   await phase(context, 'window', async () => {
-    await Promise.all([watched(observed), probeUnauthenticated(observed, 'before', null)]);
+    await Promise.all([observeWindow(observed), probeUnauthenticated(observed, 'before', null)]);
     for (const message of missingPods(context.setup, context.recorder.world)) {
       context.recorder.record({ kind: 'broken', message });
     }
   });
 }
 
-/** Watches until everything was right for long enough, or until that time has passed. */
-async function watched(context: TopologyContext): Promise<void> {
+/** Observes until the set-up has been healthy for the whole window, or the deadline has passed. */
+async function observeWindow(context: TopologyContext): Promise<void> {
   const expectation = context.topology.expect(context.recorder.world);
   await awaitHealthy(
     context,
@@ -62,7 +62,7 @@ async function watched(context: TopologyContext): Promise<void> {
     assertOnlyWindowMs + marginMs,
   );
   await awaitSteadyPods(context, steadyMs).catch((error: unknown) => {
-    if (!(error instanceof SetupBroken)) throw error; // which pod is not ready, the checks say
+    if (!(error instanceof SetupBroken)) throw error; // the checks report which pod is not ready
   });
 }
 
@@ -74,7 +74,7 @@ const marginMs = 500;
  * @throws UsageError or InfrastructureError naming the missing login, when all servers refuse ours;
  * SetupBroken when none answers
  */
-async function everybodyAsked(context: ObservedContext): Promise<void> {
+async function awaitAllPolled(context: ObservedContext): Promise<void> {
   const { recorder } = context;
   const silent = (isSilent: (view: NodeView | undefined) => boolean) => {
     const { views, sentinels } = recorder.world;
@@ -85,21 +85,25 @@ async function everybodyAsked(context: ObservedContext): Promise<void> {
       ...sentinelServers(context).filter(({ uid }) => isSilent(sentinels.get(uid))),
     ];
   };
-  // An observer that gets no CPU yet says nothing about the servers.
-  const first = { what: 'the observer to ask every Redis server', timeoutMs: askedMs, everyMs: 20 };
+  // An observer that has had no CPU yet says nothing about the servers.
+  const first = {
+    what: 'the observer to poll every Redis server',
+    timeoutMs: firstPollTimeoutMs,
+    everyMs: 20,
+  };
   await waitExcludingStalls(context, first, () =>
     recorder.world.pods.size > 0 && silent((view) => view === undefined).length === 0
       ? { done: true, value: undefined }
-      : { done: false, seen: `${silent((view) => view === undefined).length} not asked yet` },
+      : { done: false, seen: `${silent((view) => view === undefined).length} not polled yet` },
   );
-  const elsewhere = probeOtherPorts(context);
-  const wait = { what: 'the Redis servers to answer', timeoutMs: answerMs, everyMs: 20 };
+  const tryOtherPorts = probeOtherPorts(context);
+  const wait = { what: 'the Redis servers to answer', timeoutMs: answerTimeoutMs, everyMs: 20 };
   await waitExcludingStalls(context, wait, async () => {
-    await elsewhere();
+    await tryOtherPorts();
     const left = silent((view) => view?.status !== 'ok');
     return left.length === 0
       ? { done: true, value: undefined }
-      : { done: false, seen: `${left.length} do not` };
+      : { done: false, seen: `${left.length} without an answer` };
   }).catch(async (error: unknown) => {
     if (!(error instanceof DeadlineError)) throw error;
     const refused = refusedLogin(context);

@@ -4,8 +4,8 @@ import { timingOf } from './fault/fault-timing.ts';
 import { awaitHealthy, awaitSteadyPods } from './setup/start/settle.ts';
 
 /**
- * Watches for as long as the structural checks need and changes nothing: no key is written and no
- * page requested. What is wrong is in the events, for the checker.
+ * Observes for as long as the structural checks need and changes nothing: no key is written and no
+ * request sent. Violations are in the events, for the checker.
  */
 export async function watchOnly(context: TopologyContext, expectation: Expectation): Promise<void> {
   const { stableMs } = timingOf(context);

@@ -28,7 +28,7 @@ export interface Attempt {
   failure: unknown;
 }
 
-/** Opens the provider and tells the story there. Never throws: what ended it is in the result. */
+/** Opens the provider and runs the scenario. Never throws: any failure is in the result. */
 export async function attemptScenario(
   options: RunOptions,
   { plan, setup, steps }: PreparedRun,
@@ -54,8 +54,8 @@ export async function attemptScenario(
     };
     const provider = await phase(records, 'provision', () => options.openProvider(providerContext));
     attempt.provider = provider;
-    const means = { recorder, progress, folder, history, redact, onWriteFailure, clock, signal };
-    let context: RunContext = { plan, runId, setup, provider, ...means };
+    const services = { recorder, progress, folder, history, redact, onWriteFailure, clock, signal };
+    let context: RunContext = { plan, runId, setup, provider, ...services };
     try {
       if (steps !== null) {
         const search = { signal: options.signal };
@@ -83,7 +83,7 @@ function contextOf(
   setup: Setup,
 ): Pick<ProviderContext, 'namespace' | 'applied' | 'adopted'> {
   const { namespace, applied, existing } = setup;
-  const has = (pod: KubeObject) => ['redis', 'sentinel'].includes(partOfPod(pod, setup));
-  const adopted = { has, breakable: !plan.faults.assertOnly };
+  const isServerPod = (pod: KubeObject) => ['redis', 'sentinel'].includes(partOfPod(pod, setup));
+  const adopted = { has: isServerPod, breakable: !plan.faults.assertOnly };
   return { namespace, applied, ...(existing && { adopted }) };
 }

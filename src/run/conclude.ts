@@ -9,7 +9,7 @@ import { redactError } from './evidence/redact.ts';
 import { openJudgement } from './judgement.ts';
 import type { RunOptions, RunResult } from './run-options.ts';
 
-/** Judges what is on record, ends everything that was started, and writes the report. */
+/** Judges the evidence, cleans up, and writes the report. */
 export async function conclude(
   options: RunOptions,
   { plan, setup, journal, provider, chosen, failure: ended }: Attempt,
@@ -27,7 +27,7 @@ export async function conclude(
   const { verdict } = judgement.now();
   const ending = { plan, signal: options.signal, recorder, progress };
   const leftover = await endProvider(provider, verdict, ending);
-  if (leftover !== null) judgement.tell({ kind: 'leftover', message: leftover });
+  if (leftover !== null) judgement.record({ kind: 'leftover', message: leftover });
   journal?.close();
   const failure = signal.aborted ? signal.reason : ended;
   redactError(failure, records.redact);

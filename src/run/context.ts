@@ -12,7 +12,7 @@ import type { ObserverClient } from './watch/observer-client.ts';
 import type { Progress } from './watch/progress.ts';
 import type { Recorder } from './watch/recorder.ts';
 
-/** What every step of the story works with. */
+/** What every step of the scenario shares. */
 export interface RunContext {
   readonly plan: Plan;
   readonly runId: string;
@@ -34,12 +34,12 @@ export interface RunContext {
   readonly history: Pick<HistoryBuilder, 'add'>;
 }
 
-/** A stage whose pods run and are observed. */
+/** The context once the pods run and the observer is connected. */
 export interface ObservedContext extends RunContext {
   readonly observer: ObserverClient;
 }
 
-/** A stage whose topology is known too. */
+/** The context once the topology is detected too. */
 export interface TopologyContext extends ObservedContext {
   readonly topology: Topology;
 }
@@ -53,8 +53,8 @@ export class NoCounterFound extends Error {
 }
 
 /**
- * The set-up under test is broken, so the story cannot go on. This is a finding and not an error:
- * the evidence is in the events, and the checker names the cause.
+ * The set-up under test is broken, so the scenario cannot continue. This is a finding, not an
+ * error: the evidence is in the events, and the checker names the cause.
  */
 export class SetupBroken extends Error {
   override readonly name = 'SetupBroken';
@@ -66,12 +66,12 @@ export class SetupBroken extends Error {
   constructor(
     message: string,
     {
-      violations: wrong = [],
+      violations = [],
       ...options
     }: ErrorOptions & { readonly violations?: readonly Violation[] } = {},
   ) {
     super(message, options);
-    this.violations = wrong;
+    this.violations = violations;
   }
 }
 
@@ -90,8 +90,8 @@ export class NoFaultTarget extends Error {
 }
 
 /**
- * The story cannot go on because there is too little evidence, which is nobody's fault. The run
- * ends as inconclusive, and nothing was broken.
+ * The scenario cannot continue because there is too little load to judge by. No fault is injected,
+ * and the run ends as inconclusive.
  */
 export class InsufficientLoad extends Error {
   override readonly name = 'TooLittleLoad';

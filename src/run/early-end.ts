@@ -3,14 +3,14 @@ import type { Violation } from '../model/violation.ts';
 import { InsufficientLoad, NoCounterFound, type RunContext, SetupBroken } from './context.ts';
 import { withScriptCause } from './setup/start/script-cause.ts';
 
-/** Whether the story ended early for a reason that is itself a result. */
+/** Whether the scenario ended early for a reason that is itself a result. */
 export function isRunOutcome(error: unknown): boolean {
   return [SetupBroken, NoCounterFound, InsufficientLoad].some((kind) => error instanceof kind);
 }
 
 /**
- * What really ended the story. Without its API server a cluster starts no pod and routes to no new one, and
- * the last list of pods goes stale, so a wait that failed is a result only if that server still answers.
+ * What really ended the scenario. Without its API server a cluster starts no pod, routes to no new
+ * one and leaves the pod list stale, so a failed wait is a result only if the API server answers.
  * @returns the provider's error if it does not; else `error`
  */
 export async function rootCauseOfEnd(
@@ -26,23 +26,23 @@ export async function rootCauseOfEnd(
   const pods = [...recorder.world.pods.values()].map(({ pod }) => pod);
   return provider.list('Pod', null, signal).then(
     () => (error instanceof SetupBroken ? withScriptCause(error, setup.objects, pods) : error),
-    (gone: unknown) => (signal.aborted ? error : gone),
+    (apiError: unknown) => (signal.aborted ? error : apiError),
   );
 }
 
 /** The violations behind the error, where they are known. */
-function wrongOf(error: unknown): { readonly wrong?: readonly Violation[] } {
+function violationsField(error: unknown): { readonly wrong?: readonly Violation[] } {
   return error instanceof SetupBroken && error.violations.length > 0
     ? { wrong: error.violations }
     : {};
 }
 
-function endOf(error: unknown): 'broken' | 'uncountable' | 'infrastructure' {
+function eventKindOf(error: unknown): 'broken' | 'uncountable' | 'infrastructure' {
   if (error instanceof SetupBroken) return 'broken';
   return error instanceof NoCounterFound ? 'uncountable' : 'infrastructure';
 }
 
-/** Records why the story ended early. */
+/** Records why the scenario ended early. */
 export function recordEnd(
   error: unknown,
   { recorder, progress }: Pick<RunContext, 'recorder' | 'progress'>,
@@ -53,6 +53,6 @@ export function recordEnd(
     return;
   }
   const message = describeError(error);
-  recorder.record({ kind: endOf(error), message, ...wrongOf(error) });
+  recorder.record({ kind: eventKindOf(error), message, ...violationsField(error) });
   if (error instanceof SetupBroken) progress.say(`the set-up is broken: ${message}`);
 }

@@ -23,7 +23,7 @@ export async function endProvider(
   const keep =
     plan.keep === 'always' || (plan.keep === 'on-failure' && verdict !== 'pass' && !signal.aborted);
   if (keep && provider.name !== 'embedded') {
-    progress.say('kept as asked; `redis-k8s-chaos clean` removes it');
+    progress.say('keeping the deployment as requested; `redis-k8s-chaos clean` removes it');
     provider.keep();
   }
   try {

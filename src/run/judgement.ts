@@ -10,7 +10,7 @@ export interface Judgement {
   /** The present verdict; computed again only when an event was added since. */
   now(): Evaluation;
   /** Records another event that counts for the verdict. */
-  tell(body: EventBody): void;
+  record(body: EventBody): void;
   /** What the present verdict was decided from. */
   evidence(): JoinedEvidence;
 }
@@ -27,12 +27,12 @@ export function openJudgement(
   let finished: History | null = null;
   let joined: JoinedEvidence | null = null;
   let judged: Evaluation | null = null;
-  let diskTold = false;
-  const ended = () => {
-    finished ??= history.finish(); // the load has ended with the story
+  let diskErrorRecorded = false;
+  const finishedHistory = () => {
+    finished ??= history.finish(); // the load ended with the scenario
     return finished;
   };
-  const tell = (body: EventBody) => {
+  const record = (body: EventBody) => {
     recorder.record(body);
     joined = null;
     judged = null;
@@ -40,19 +40,19 @@ export function openJudgement(
   const evidence = () => {
     const { events } = recorder;
     const topology = topologyNow(setup.topology, events);
-    joined ??= joinEvidence({ plan, events, operations: ended(), topology });
+    joined ??= joinEvidence({ plan, events, operations: finishedHistory(), topology });
     return joined;
   };
   return {
     now() {
-      if (disk.aborted && !diskTold) {
-        diskTold = true;
-        tell({ kind: 'infrastructure', message: describeError(disk.reason) });
+      if (disk.aborted && !diskErrorRecorded) {
+        diskErrorRecorded = true;
+        record({ kind: 'infrastructure', message: describeError(disk.reason) });
       }
       judged ??= judge(evidence());
       return judged;
     },
-    tell,
+    record,
     evidence,
   };
 }

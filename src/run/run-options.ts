@@ -33,7 +33,7 @@ export interface ProviderContext extends ProviderOptions {
 export interface RunResult {
   readonly report: Report;
   readonly reportDir: string;
-  /** Held against the baseline or the run before; null where there was none that asked the same. */
+  /** The comparison with the baseline or the previous run; null when there is no comparable one. */
   readonly lastTime: Comparison | null;
   /** The error that ended the run early; null when it ran to its end or ended with a result. */
   readonly failure: unknown;

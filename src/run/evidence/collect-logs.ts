@@ -7,7 +7,7 @@ export const afterInterruptionMs = 2000;
 /** The load is running and the fault is due, so a slow API server is not waited for. */
 export const beforeFaultMs = 5000;
 
-export interface LogStage extends Pick<RunContext, 'redact' | 'signal'> {
+export interface LogContext extends Pick<RunContext, 'redact' | 'signal'> {
   readonly provider: Pick<RunContext['provider'], 'logs'>;
   readonly recorder: Pick<RunContext['recorder'], 'world' | 'record'>;
   readonly folder: Pick<RunContext['folder'], 'write'>;
@@ -26,7 +26,7 @@ type ContainerLog = {
  * A log that cannot be read is only a note.
  * @throws WriteError
  */
-export async function collectLogs(context: LogStage): Promise<void> {
+export async function collectLogs(context: LogContext): Promise<void> {
   using deadline = openDeadline(context);
   const start = () => deadline.start(afterInterruptionMs);
   if (context.signal.aborted) start();
@@ -40,7 +40,10 @@ export async function collectLogs(context: LogStage): Promise<void> {
  * or restarted meanwhile. An interrupted run saves all, because it may not have seen a deletion yet.
  * @throws the signal's reason when aborted; WriteError on disposal
  */
-export async function keepLogsBeforeFault(context: LogStage, faultId: string): Promise<Disposable> {
+export async function keepLogsBeforeFault(
+  context: LogContext,
+  faultId: string,
+): Promise<Disposable> {
   using deadline = openDeadline(context);
   deadline.start(beforeFaultMs);
   const logs = await readLogs(context, AbortSignal.any([context.signal, deadline.signal]));
@@ -54,12 +57,15 @@ export async function keepLogsBeforeFault(context: LogStage, faultId: string): P
   };
 }
 
-function isReplaced({ recorder }: LogStage, before: PodState): boolean {
+function isReplaced({ recorder }: LogContext, before: PodState): boolean {
   const now = recorder.world.pods.get(before.uid)?.pod;
   return now === undefined || now.terminating || restartedContainer(before, now) !== undefined;
 }
 
-function readLogs({ provider, recorder }: LogStage, signal: AbortSignal): Promise<ContainerLog[]> {
+function readLogs(
+  { provider, recorder }: LogContext,
+  signal: AbortSignal,
+): Promise<ContainerLog[]> {
   const read = (pod: PodState, container: string, previous: boolean): Promise<ContainerLog> =>
     provider.logs(pod.name, container, { previous }, signal).then(
       (text) => ({ pod, container, previous, text }),
@@ -75,7 +81,7 @@ function readLogs({ provider, recorder }: LogStage, signal: AbortSignal): Promis
   );
 }
 
-function save(context: LogStage, log: ContainerLog, faultId: string | null): void {
+function save(context: LogContext, log: ContainerLog, faultId: string | null): void {
   const { pod, container, previous } = log;
   if ('text' in log) {
     const folder = faultId === null ? 'logs' : `logs/${faultId}-before`;
@@ -89,7 +95,7 @@ function save(context: LogStage, log: ContainerLog, faultId: string | null): voi
 }
 
 /** A signal that aborts some time after `start`, and at the latest on disposal. */
-function openDeadline({ clock }: LogStage) {
+function openDeadline({ clock }: LogContext) {
   const controller = new AbortController();
   return {
     signal: controller.signal,

@@ -30,9 +30,9 @@ export function digestEvidence(reportDir: string, report: JudgedBy): readonly Ev
 }
 
 /**
- * The evidence that changed since the run, one line a file. This finds files that were cut, edited
- * or mixed up. It does not find out somebody who also edits the digests in report.json; only a
- * signature would.
+ * The evidence that changed since the run, one line per file. This detects truncated, edited or
+ * swapped files, but not a forgery that also edits the digests in report.json; that takes a
+ * signature.
  */
 export function changedEvidence(
   reportDir: string,

@@ -10,16 +10,13 @@ import { type RedisServer, serverOf } from '../watch/world.ts';
 /** The default port of redis_exporter (Prometheus, "Default port allocations"). */
 const exporterPort = 9121;
 const exporterImage = /(^|\/)(redis|valkey)[-_]exporter(:|@|$)/;
-/**
- * How long an exporter is asked again, µs, because it may still report the server that was there
- * before.
- */
-const patienceUs = 10_000_000;
-const againMs = 500;
+/** How long an exporter is retried, because it may still report the previous server. */
+const timeoutUs = 10_000_000;
+const retryMs = 500;
 
 /**
- * Asks the exporter of each server, as Prometheus does, until it reports the same as the server
- * itself or time is up. A port that tells no `redis_up` is not an exporter.
+ * Scrapes each server's exporter until it agrees with the server itself or time is up. A port
+ * without `redis_up` is not an exporter.
  */
 export async function askExporters(
   context: TopologyContext,
@@ -29,24 +26,24 @@ export async function askExporters(
   const ports = exporterPorts(context.setup.objects);
   if (ports.size === 0) return;
   const { clock, signal, observer, recorder } = context;
-  const untilUs = clock.nowUs() + patienceUs;
+  const untilUs = clock.nowUs() + timeoutUs;
   const ask = async ({ pod, uid, container, address }: RedisServer) => {
     let before: boolean | null | undefined;
     let asked = 0;
     for (;;) {
-      const said = await observer.scrape(address);
-      asked = said.up === before ? asked + 1 : 1;
-      before = said.up;
+      const metrics = await observer.scrape(address);
+      asked = metrics.up === before ? asked + 1 : 1;
+      before = metrics.up;
       const role = recorder.world.views.get(uid)?.server?.replication.role ?? null;
-      const isRight = said.up === true && (said.role === null || said.role === role);
-      if (isRight || said.error === 'no redis_up' || clock.nowUs() >= untilUs) {
+      const agrees = metrics.up === true && (metrics.role === null || metrics.role === role);
+      if (agrees || metrics.error === 'no redis_up' || clock.nowUs() >= untilUs) {
         recorder.record({
           ...{ kind: 'metrics', pod, uid, container, faultId, stage: when, asked },
-          ...said,
+          ...metrics,
         });
         return;
       }
-      await clock.sleep(againMs, signal);
+      await clock.sleep(retryMs, signal);
     }
   };
   await Promise.all(livePods(recorder.world).flatMap((pod) => exportersOf(pod, ports).map(ask)));

@@ -24,28 +24,28 @@ export async function reportPage(
 }
 
 /**
- * The state files of the victims, and of servers whose opinion of them changed, before and after
- * each fault.
+ * The state files of the victims, and of servers whose view of them changed, before and after each
+ * fault.
  */
 function nodeFilesOf(faults: readonly FaultRecord[], reportDir: string): readonly NodeFile[] {
-  const ids = [...new Set(faults.map(({ id }) => id))].slice(0, mostFiles);
-  const each = Math.floor(mostFiles / Math.max(1, ids.length));
+  const ids = [...new Set(faults.map(({ id }) => id))].slice(0, maxFiles);
+  const perFault = Math.floor(maxFiles / Math.max(1, ids.length));
   return ids.flatMap((faultId) => {
     const folder = (when: string) => join(reportDir, 'nodes', `${faultId}-${when}`);
     if (!existsSync(folder('before')) || !existsSync(folder('after'))) return [];
     return readdirSync(folder('before'))
       .filter((name) => name.endsWith('.conf') && existsSync(join(folder('after'), name)))
       .sort()
-      .slice(0, each)
+      .slice(0, perFault)
       .map((name) => ({
         pod: name.replace(/\.(nodes|sentinel)\.conf$/, ''),
         faultId,
-        before: readFileSync(join(folder('before'), name), 'utf8').slice(0, mostLetters),
-        after: readFileSync(join(folder('after'), name), 'utf8').slice(0, mostLetters),
+        before: readFileSync(join(folder('before'), name), 'utf8').slice(0, maxChars),
+        after: readFileSync(join(folder('after'), name), 'utf8').slice(0, maxChars),
       }));
   });
 }
 
 /** Keeps the page small with hundreds of pods or faults; all files are in the report folder. */
-const mostFiles = 12;
-const mostLetters = 8000;
+const maxFiles = 12;
+const maxChars = 8000;

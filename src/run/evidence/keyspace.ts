@@ -94,7 +94,7 @@ export async function readKeyspace(
   };
 }
 
-/** The server itself says which commands write. One that it does not describe may. */
+/** Counts calls of write commands other than ours. A command without COMMAND INFO counts as one. */
 async function otherWrites(
   observer: Observer,
   address: string,

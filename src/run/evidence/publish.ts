@@ -48,7 +48,7 @@ interface PublishInput {
 export async function publish(input: PublishInput): Promise<Report> {
   const { recorder, folder } = input;
   recorder.record({ kind: 'phase', name: 'report', edge: 'end' });
-  input.judgement.now(); // what ended the run is on record, before the record is closed
+  input.judgement.now(); // records what ended the run before the event log is closed
   folder.useReserve();
   // A shortened file must still contain the event that ended the run, so that `check` comes to the
   // same verdict.
@@ -129,7 +129,7 @@ function environmentOf({ environment, chosen, recorder, setup, plan }: PublishIn
     topology,
     fidelity: [
       ...setup.remarks,
-      ...tooFew(topology, plan.faults.failovers),
+      ...tooFewFaultsRemarks(topology, plan.faults.failovers),
       ...(environment?.fidelity ?? []),
     ],
     host: { platform: process.platform, cpus: cpus().length, node: process.version },
@@ -138,11 +138,14 @@ function environmentOf({ environment, chosen, recorder, setup, plan }: PublishIn
 }
 
 /** What a run cannot show when it has fewer faults than the topology needs. */
-function tooFew(topology: ReturnType<typeof topologyNow>, planned: number | null): string[] {
-  const { failovers, displayName: called } = topologyOf(topology);
+function tooFewFaultsRemarks(
+  topology: ReturnType<typeof topologyNow>,
+  planned: number | null,
+): string[] {
+  const { failovers, displayName } = topologyOf(topology);
   return planned !== null && planned > 0 && planned < failovers
     ? [
-        `${planned} of the ${failovers} faults in a row that a ${called} is judged by: what the first one leaves behind (a name or an address of somebody who is no more, a start script that does not find the new master) shows in the next`,
+        `only ${planned} of the ${failovers} consecutive faults that a ${displayName} needs: what one fault leaves behind (stale Sentinel or replica entries, a start script that does not find the new master) shows only in the next`,
       ]
     : [];
 }

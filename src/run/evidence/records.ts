@@ -16,7 +16,7 @@ import { earlierReports } from './stored-reports.ts';
 /** Roughly how long the load of a run with one fault lasts, s. The history grows when it lasts longer. */
 const expectedSeconds = 60;
 
-/** Everything that a run writes down, from its first moment until its report. */
+/** Everything that a run records, from its start until its report. */
 export interface Records {
   readonly folder: ReportFolder;
   readonly eventsFile: NdjsonWriter;

@@ -8,9 +8,8 @@ import type { Secrets } from './secrets.ts';
 export type Redact = (text: string) => string;
 
 /**
- * Hides secrets in text for people, by their place and by their value in each of its encodings.
- * Never use it on what is judged (ids, addresses, roles, keys, op ids), because a verdict must not
- * depend on a password.
+ * Redacts secrets in human-readable text, by pattern and by value in each encoding. Never use it on
+ * what is judged (ids, addresses, roles, keys, op ids): a verdict must not depend on a password.
  */
 export function redactor({ anywhere, asWords }: Secrets): Redact {
   const pattern = alternatives([
@@ -22,8 +21,8 @@ export function redactor({ anywhere, asWords }: Secrets): Redact {
     ]),
   ]);
   return (text) => {
-    const placed = redactByPattern(text);
-    return pattern === null ? placed : placed.replace(pattern, redactionMark);
+    const byPattern = redactByPattern(text);
+    return pattern === null ? byPattern : byPattern.replace(pattern, redactionMark);
   };
 }
 
@@ -43,8 +42,8 @@ export function redactEvent<E extends EventBody>(event: E, redact: Redact): E {
       return { ...event, pod: { ...event.pod, containers } };
     }
     case 'broken': {
-      const wrong = event.wrong?.map((one) => redactFields(one, redact));
-      return { ...redactFields(event, redact), ...(wrong && { wrong }) };
+      const violations = event.wrong?.map((one) => redactFields(one, redact));
+      return { ...redactFields(event, redact), ...(violations && { wrong: violations }) };
     }
     default:
       return redactFields(event, redact);
@@ -52,7 +51,7 @@ export function redactEvent<E extends EventBody>(event: E, redact: Redact): E {
 }
 
 /** The fields of any event that hold sentences. */
-const sentences: ReadonlySet<string> = new Set([
+const textFields: ReadonlySet<string> = new Set([
   'text',
   'message',
   'detail',
@@ -64,7 +63,7 @@ const sentences: ReadonlySet<string> = new Set([
 
 function redactFields<E extends EventBody | Violation>(event: E, redact: Redact): E {
   const entries = Object.entries(event).map(([name, value]: [string, unknown]) => {
-    if (!sentences.has(name)) return [name, value] as const;
+    if (!textFields.has(name)) return [name, value] as const;
     if (typeof value === 'string') return [name, redact(value)] as const;
     const isList =
       Array.isArray(value) && value.length > 0 && value.every((line) => typeof line === 'string');

@@ -77,7 +77,7 @@ function strictUrl(url: string): string {
 }
 
 /** Shorter parts of a base64 text could belong to anything. */
-const leastBase64 = 6;
+const minBase64Length = 6;
 
 /**
  * Base64 with or without padding, URL-safe or not, and inside a longer text, where the value may
@@ -95,6 +95,6 @@ function base64Forms(bytes: Buffer): readonly string[] {
   });
   const all = [whole, whole.replace(/=+$/, ''), withNewline, ...inside];
   return [...all, ...all.map((text) => text.replaceAll('+', '-').replaceAll('/', '_'))].filter(
-    (text) => text.length >= leastBase64,
+    (text) => text.length >= minBase64Length,
   );
 }

@@ -13,13 +13,13 @@ export interface Secrets {
   readonly asWords: readonly string[];
 }
 
-const leastAnywhere = 4;
-const leastWord = 3;
+const minAnywhereLength = 4;
+const minWordLength = 3;
 /**
  * The shortest line of a key, certificate or configuration in a Secret that counts as a secret
  * itself.
  */
-const leastLine = 16;
+const minLineLength = 16;
 
 /**
  * Every secret value that a run knows: the servers' password, the values in the manifests' Secrets,
@@ -33,24 +33,26 @@ export function secretsOf(
 ): Secrets {
   const names = new Set(objects.flatMap(namesIn));
   const values = [
-    ...objects.flatMap((object) => (object.kind === 'Secret' ? heldBy(object) : placedIn(object))),
+    ...objects.flatMap((object) =>
+      object.kind === 'Secret' ? secretValues(object) : inlinePasswords(object),
+    ),
     ...passwords.filter((password) => password !== null),
   ]
     .flatMap((value) => [value, ...valuesByPattern(value), ...longLines(value)])
     .map((value) => value.trim())
-    .filter((value) => value.length >= leastWord && !names.has(value) && !isOrdinary(value));
+    .filter((value) => value.length >= minWordLength && !names.has(value) && !isCommonWord(value));
   const unique = [...new Set(values)];
   const isWord = (value: string) =>
-    value.length < leastAnywhere ||
+    value.length < minAnywhereLength ||
     isNumber(value) ||
-    [...ordinary].some((word) => word.includes(value.toLowerCase()));
+    [...commonWords].some((word) => word.includes(value.toLowerCase()));
   return {
     anywhere: unique.filter((value) => !isWord(value)),
     asWords: unique.filter(isWord),
   };
 }
 
-function heldBy(secret: KubeObject): readonly string[] {
+function secretValues(secret: KubeObject): readonly string[] {
   const { data, stringData } = secret as { data?: unknown; stringData?: unknown };
   const texts = (map: unknown) =>
     Object.values(asMap(map)).filter((value) => typeof value === 'string');
@@ -63,16 +65,16 @@ function heldBy(secret: KubeObject): readonly string[] {
 /**
  * Passwords found by their place in any text of the object, and in `name: X_PASSWORD, value: …`.
  */
-function placedIn(value: unknown): readonly string[] {
+function inlinePasswords(value: unknown): readonly string[] {
   if (typeof value === 'string') return valuesByPattern(value);
-  if (Array.isArray(value)) return [...value.flatMap(placedIn), ...optionValues(value)];
+  if (Array.isArray(value)) return [...value.flatMap(inlinePasswords), ...optionValues(value)];
   const map = asMap(value);
   const { name, value: given } = map as { name?: unknown; value?: unknown };
   const variable =
     typeof name === 'string' && typeof given === 'string'
       ? valuesByPattern(`${name}=${given}`)
       : [];
-  return [...variable, ...Object.values(map).flatMap(placedIn)];
+  return [...variable, ...Object.values(map).flatMap(inlinePasswords)];
 }
 
 /** `[redis-server, --requirepass, X]`. */
@@ -84,7 +86,7 @@ function optionValues(list: readonly unknown[]): readonly string[] {
 function longLines(value: string): readonly string[] {
   if (!value.includes('\n')) return [];
   const lines = value.split('\n').map((line) => line.trim());
-  return lines.filter((line) => line.length >= leastLine && !/\s|^-----|^#/.test(line));
+  return lines.filter((line) => line.length >= minLineLength && !/\s|^-----|^#/.test(line));
 }
 
 /** Names are visible everywhere in the report and the manifests, so they are no secrets. */
@@ -97,12 +99,12 @@ function isNumber(value: string): boolean {
   return /^\d{1,5}$/.test(value);
 }
 
-function isOrdinary(value: string): boolean {
-  return ordinary.has(value.toLowerCase());
+function isCommonWord(value: string): boolean {
+  return commonWords.has(value.toLowerCase());
 }
 
 /** Words that the servers, Kubernetes and this tool use themselves. */
-const ordinary: ReadonlySet<string> = new Set(
+const commonWords: ReadonlySet<string> = new Set(
   `default master mymaster slave replica primary secondary cluster sentinel redis valkey server node nodes pod
    pods admin administrator root user username users password passwd secret auth none null true false yes
    no on off localhost local host hosts port data app name namespace test testing dev prod production

@@ -34,11 +34,11 @@ async function takeSnapshot(
 ): Promise<void> {
   const { pod, uid } = server;
   const event = { kind: 'snapshot', stage: when, faultId, pod, uid } as const;
-  // Hidden only by place, because the rest is evidence that the checker judges.
-  const keep = (name: string, text: string) =>
+  // Redacted only by pattern, because the rest is evidence that the checker judges.
+  const saveFile = (name: string, text: string) =>
     context.folder.write(`nodes/${faultId}-${when}/${pod}.${name}`, redactByPattern(text));
   try {
-    context.recorder.record({ ...event, ...(await readServer(context, server, keep)) });
+    context.recorder.record({ ...event, ...(await readServer(context, server, saveFile)) });
   } catch (error) {
     context.signal.throwIfAborted();
     if (error instanceof WriteError) throw error;
@@ -53,11 +53,11 @@ async function takeSnapshot(
   }
 }
 
-/** Asks the server and reads its state file; `keep` saves the texts for people. */
+/** Queries the server and reads its state file; `saveFile` stores the raw texts in the report. */
 async function readServer(
   context: TopologyContext,
   server: RedisServer,
-  keep: (name: string, text: string) => void,
+  saveFile: (name: string, text: string) => void,
 ): Promise<Omit<SnapshotEvent, 'kind' | 'stage' | 'faultId' | 'pod' | 'uid'>> {
   const ask = async (...argv: string[]) => {
     const answer = await context.observer.ask(server.address, argv);
@@ -68,28 +68,29 @@ async function readServer(
     return Array.isArray(reply) && typeof reply[1] === 'string' ? reply[1] : null;
   };
   const { asks, disk } = context.topology.snapshot;
-  const [info, said, dir, file, announceIp, nodeTimeout, aof, save, ...fence] = await Promise.all([
-    ask('INFO'),
-    Promise.all(asks.map(({ argv }) => ask(...argv))),
-    config('dir'),
-    disk === null ? null : config(disk.setting),
-    config('cluster-announce-ip'),
-    config('cluster-node-timeout'),
-    config('appendonly'),
-    config('save'),
-    config('min-replicas-to-write'),
-    config('min-replicas-max-lag'),
-  ]);
-  if (typeof info === 'string') keep('info.txt', info);
+  const [info, replies, dir, file, announceIp, nodeTimeout, aof, save, ...fence] =
+    await Promise.all([
+      ask('INFO'),
+      Promise.all(asks.map(({ argv }) => ask(...argv))),
+      config('dir'),
+      disk === null ? null : config(disk.setting),
+      config('cluster-announce-ip'),
+      config('cluster-node-timeout'),
+      config('appendonly'),
+      config('save'),
+      config('min-replicas-to-write'),
+      config('min-replicas-max-lag'),
+    ]);
+  if (typeof info === 'string') saveFile('info.txt', info);
   for (const [index, { file: name }] of asks.entries()) {
-    const text = said[index];
-    if (typeof text === 'string') keep(name, text);
+    const text = replies[index];
+    if (typeof text === 'string') saveFile(name, text);
   }
   const { text, error } =
     disk === null
       ? { text: null, error: null }
       : await readDisk(context, server, pathOf(dir, file ?? disk.name));
-  if (text !== null && disk !== null) keep(disk.name, text);
+  if (text !== null && disk !== null) saveFile(disk.name, text);
   return {
     ...(text === null ? nothingOnDisk : diskFacts(text)),
     announceIp,
@@ -158,9 +159,10 @@ export function isWritableReplica(info: unknown): boolean {
 }
 
 function hasAof(aof: string | null, info: unknown): boolean | null {
-  const told = typeof info === 'string' ? /^aof_enabled:([01])\r?$/m.exec(info)?.[1] : undefined;
-  if (aof === 'yes' || told === '1') return true;
-  return aof === null && told === undefined ? null : false;
+  const fromInfo =
+    typeof info === 'string' ? /^aof_enabled:([01])\r?$/m.exec(info)?.[1] : undefined;
+  if (aof === 'yes' || fromInfo === '1') return true;
+  return aof === null && fromInfo === undefined ? null : false;
 }
 
 /**

@@ -79,8 +79,8 @@ function foldersBelow(folder: string, depth: number): string[] {
 
 /**
  * The reports to compare a run with: the baseline where one is named, otherwise the previous report
- * in the run's own folder, which the run will overwrite. Empty when none can be read, because a run
- * needs no past.
+ * in the run's own folder, which the run will overwrite. Empty when none can be read, because the
+ * comparison is optional.
  */
 export function earlierReports(reportDir: string, baseline: string | null): readonly Report[] {
   try {

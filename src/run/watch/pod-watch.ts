@@ -8,7 +8,7 @@ export interface PodWatch {
   /** Ends the loop; resolves when the current call has ended. */
   close(): Promise<void>;
   /** Polls immediately, for steps that need the state after their own action. */
-  look(): Promise<void>;
+  poll(): Promise<void>;
 }
 
 const pollIntervalMs = 200;
@@ -30,7 +30,7 @@ export function startPodWatch(context: RunContext): PodWatch {
   let pods: readonly KubeObject[] = [];
   let slices: readonly KubeObject[] = [];
 
-  const look = async () => {
+  const poll = async () => {
     const [podsNow, slicesNow] = await Promise.all([
       provider.list('Pod', null, until),
       provider.list('EndpointSlice', null, until),
@@ -48,7 +48,7 @@ export function startPodWatch(context: RunContext): PodWatch {
     let failing = false;
     while (!until.aborted) {
       try {
-        await look();
+        await poll();
         failing = false;
       } catch (error) {
         if (until.aborted) return;
@@ -61,7 +61,7 @@ export function startPodWatch(context: RunContext): PodWatch {
   };
   const running = loop();
   return {
-    look,
+    poll,
     async close() {
       closing.abort();
       await running;

@@ -9,10 +9,7 @@ import type { Provider } from '../../../src/provider/provider.ts';
 import { InsufficientLoad, NoCounterFound, SetupBroken } from '../../../src/run/context.ts';
 import { runPlan } from '../../../src/run/run.ts';
 
-/**
- * Goal: a wait that failed while the API server is gone ends the run as an error, and blames nobody.
- * Method: a whole run whose first step ends as that wait would.
- */
+/** A wait that fails while the API server is down ends the run as an error, not as a finding. */
 async function endedBy(error: Error, list: () => Promise<never[]>) {
   const dir = mkdtempSync(join(tmpdir(), 'rkc-early-end-'));
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));

@@ -172,7 +172,7 @@ export async function awaitFirstPolls(context: ObservedContext): Promise<void> {
       everyMs: 20,
     },
     async () => {
-      await starting.throwTrouble();
+      await starting.throwIfFailed();
       await tryOtherPorts();
       const refused = throwRefused();
       const pods = livePods(recorder.world);

@@ -76,7 +76,7 @@ async function awaitPods(
       .find((failure) => failure?.kind === 'infrastructure');
     context.progress.status(`${up} of ${wanted} ${state}${delayed ? `; ${delayed.text}` : ''}`);
     if (pods.length >= wanted && up === pods.length) return { done: true, value: undefined };
-    await starting.throwTrouble();
+    await starting.throwIfFailed();
     return { done: false, seen: `${up} of ${wanted} ${state}; ${describe(pods)}` };
   };
   try {
@@ -139,7 +139,7 @@ interface StartWatch {
   /** The deadline's extension so far: progress restarts the deadline, and host stalls delay it. */
   readonly moreMs: () => number;
   /** Throws when a pod is known never to start. */
-  throwTrouble(): Promise<void>;
+  throwIfFailed(): Promise<void>;
 }
 
 export function watchStarts(context: RunContext, part: Part): StartWatch {
@@ -158,7 +158,7 @@ export function watchStarts(context: RunContext, part: Part): StartWatch {
   return {
     timeoutMs,
     moreMs: () => stalledMs() + lastStepMs - startMs,
-    async throwTrouble() {
+    async throwIfFailed() {
       await throwRefused();
       const now = context.recorder.nowUs() / 1000;
       for (const pod of startingPods(context, part)) {

@@ -41,7 +41,7 @@ export async function awaitSettled(context: TopologyContext): Promise<Expectatio
         everyMs: 20,
       },
       async () => {
-        await starting.throwTrouble();
+        await starting.throwIfFailed();
         const expectation = topology.expect(recorder.world);
         const violations = topology.violations(recorder.world, expectation).filter(isOfServers);
         const unmet = topology.unmetPreconditions(recorder.world);

@@ -34,7 +34,7 @@ test.each([
   expect(shown(text).set).toEqual([text]);
 });
 
-test('a flag is split where Helm splits it, so no part of a password stays', async () => {
+test('splits the flag as Helm does, so that no part of a password remains', async () => {
   const flags = readPlanOptions([
     { id: 'chart', label: '--chart', texts: ['redis'] },
     { id: 'set', label: '--set', texts: ['password=ab\\,cd, hosts={a,b}\nreplicas=3,'] },

@@ -7,7 +7,7 @@ import {
   beforeFaultMs,
   collectLogs,
   keepLogsBeforeFault,
-  type LogStage,
+  type LogContext,
 } from '../../../../src/run/evidence/collect-logs.ts';
 import { advance, emptyWorld } from '../../../../src/topology/state.ts';
 
@@ -36,7 +36,7 @@ function cluster(...pods: PodState[]) {
   const see = (state: PodState) => record({ kind: 'pod', part: 'redis', pod: state });
   const remove = (name: string) => record({ kind: 'pod-gone', name, uid: name });
   pods.forEach(see);
-  const context: LogStage = {
+  const context: LogContext = {
     signal: interruption.signal,
     redact: (text) => text.replaceAll('hunter2', '***'),
     clock: { sleep: (ms) => new Promise((resolve) => timers.set(ms, resolve)) },
@@ -143,7 +143,7 @@ describe('around a fault', () => {
     expect(files).toEqual({ 'logs/f1-before/a.redis.log': 'a ***' });
   });
 
-  test('goes on without a log that is late, and says so if that pod is deleted', async () => {
+  test('skips a slow log, and notes that if its pod is deleted', async () => {
     const { stage: context, notes, timers, remove } = cluster(pod('silent'), pod('forbidden'));
     const reading = keepLogsBeforeFault(context, 'f1');
     timers.get(beforeFaultMs)?.();

@@ -3,7 +3,7 @@ import { InfrastructureError } from '../../../../src/model/errors.ts';
 import type { TopologyContext } from '../../../../src/run/context.ts';
 import { writeCanaries } from '../../../../src/run/evidence/audit.ts';
 
-/** Goal: a run that may not write its keys ends before the fault. Method: an owner that refuses SET. */
+/** A run that may not write its keys ends before the fault. Method: an owner that refuses SET. */
 function plantRefused(word: string, user: string | null): Promise<void> {
   const error = { class: word, message: `${word} no`, outcome: 'rejected' };
   const context = {
@@ -28,6 +28,6 @@ test.each([
   await expect(planted).rejects.toThrow(message);
 });
 
-test('another refusal is left to the checks: it may be the fault of the set-up', async () => {
+test('leaves other refusals to the checks', async () => {
   await expect(plantRefused('OOM', null)).resolves.toBeUndefined();
 });

@@ -5,14 +5,14 @@ import { secretsOf } from '../../../../src/run/evidence/secrets.ts';
 import { scriptRun } from '../../checker/script.ts';
 
 /**
- * Goal: a verdict does not depend on what somebody chose for a password. Method: the events of a green
- * and of a red run, redacted with secrets that stand in the evidence itself, are judged as before.
+ * A verdict does not depend on the password: a passed and a failed run keep their verdicts when
+ * they are redacted with secrets that also occur in the evidence.
  */
-const green = scriptRun();
-const red = scriptRun({ promotedMs: null, backMs: null });
+const passed = scriptRun();
+const failed = scriptRun({ promotedMs: null, backMs: null });
 
-/** Whatever the evidence calls things by: ids, addresses, names, keys, roles. */
-function wordsIn(evidence: typeof green): readonly string[] {
+/** The identifiers in the evidence: ids, addresses, names, keys, roles. */
+function wordsIn(evidence: typeof passed): readonly string[] {
   const words = new Set<string>();
   const visit = (value: unknown) => {
     if (typeof value === 'string') words.add(value);
@@ -23,8 +23,8 @@ function wordsIn(evidence: typeof green): readonly string[] {
 }
 
 test.each([
-  ['green', green, 'pass'],
-  ['red', red, 'fail'],
+  ['passed', passed, 'pass'],
+  ['failed', failed, 'fail'],
 ] as const)('a %s run is judged the same, whatever the secrets are', (_, evidence, verdict) => {
   const before = evaluate(evidence);
   expect(before.verdict).toBe(verdict);

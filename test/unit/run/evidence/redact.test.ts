@@ -5,7 +5,7 @@ import { encodingsOf } from '../../../../src/run/evidence/secret-encodings.ts';
 import { redactByPattern } from '../../../../src/run/evidence/secret-patterns.ts';
 import { secretsOf } from '../../../../src/run/evidence/secrets.ts';
 
-/** Goal: no value of a Secret leaves the process in a text, and nothing that is judged is touched. */
+/** No value of a Secret leaves the process in a text, and nothing that is judged is touched. */
 
 const object = (kind: string, fields: object, name = 's') => ({
   apiVersion: 'v1',
@@ -50,7 +50,7 @@ test.each(values)('%j is hidden in every form, glued to anything', (value) => {
   if (value.length >= 8) expect(Buffer.from(hidden, 'base64').toString()).not.toContain(value);
 });
 
-test('the forms are those that other programs write', () => {
+test('covers the encodings that other programs write', () => {
   expect(encodingsOf('a"b\\c')).toEqual(expect.arrayContaining(['a\\"b\\\\c', 'a%22b%5Cc']));
   expect(encodingsOf('pä')).toEqual(
     expect.arrayContaining(['p\\u00e4', 'p\\xc3\\xa4', 'p%C3%A4', 'p%c3%a4']),
@@ -71,14 +71,14 @@ test.each([
   'true',
   'redis-cluster',
   'MASTER',
-])('%s, a word that stands everywhere, is hidden where a password stands and nowhere else', (word) => {
+])('redacts the common word %s only where it is used as a password', (word) => {
   const redact = redactOf(word);
   const text = `redis-cluster-0.redis.default.svc is the master, true`;
   expect(redact(text)).toBe(text);
   expect(redact(`requirepass ${word}`)).toBe('requirepass ******');
 });
 
-test('a name in the manifests is no secret by its value', () => {
+test('does not treat a name in the manifests as a secret', () => {
   const redact = redactor(
     secretsOf(
       [secret({ stringData: { host: 'my-shard' } }), object('Service', {}, 'my-shard')],
@@ -106,7 +106,7 @@ test('a value that is part of a word of the report does not spoil that word', ()
   expect(redact(Buffer.from('sent').toString('base64'))).toBe('******');
 });
 
-test('a password that stands in plain in other objects is known too', () => {
+test('finds plain-text passwords in objects other than Secrets', () => {
   const objects = [
     object('ConfigMap', { data: { 'redis.conf': 'port 6379\nmasterauth "plain-in-config"\n' } }),
     object('Pod', {
@@ -138,7 +138,7 @@ test.each([
   ['user app on >pw ~* +@all', 'user app on ****** ~* +@all'],
   ['REDIS_PASSWORD=pw', 'REDIS_PASSWORD=******'],
   ['{"password": "pw", "port": 1}', '{"password": "******", "port": 1}'],
-])('by place: %s', (text, expected) => {
+])('redacts by pattern: %s', (text, expected) => {
   expect(redactByPattern(text)).toBe(expected);
 });
 
@@ -154,7 +154,7 @@ test.each([
   'a0 10.0.0.1:6379@16379,redis-0 myself,master - 0 0 1 connected 0-5460 [93->-b1]',
   'role:master\r\nmaster_replid:abc\r\nrequirepass',
   '--sentinel-auth secret:redis-passwords/sentinel, --auth=secret:a/b',
-])('by place nothing is hidden in: %s', (text) => {
+])('leaves unchanged: %s', (text) => {
   expect(redactByPattern(text)).toBe(text);
 });
 
@@ -220,7 +220,7 @@ test.each<[EventBody, boolean]>([
     },
     false,
   ],
-])('of an event only the texts for people: %j', (event, hides) => {
+])('redacts only the text fields of an event: %j', (event, hides) => {
   const redact = redactOf('hunter2');
   const after = redactEvent(event, redact);
   const without = (one: EventBody) => {
@@ -235,7 +235,7 @@ test.each<[EventBody, boolean]>([
   if (event.kind === 'pod-log') expect(after).toMatchObject({ lines: ['a', 'x ******', ''] });
 });
 
-test('what was wrong at the end of a start keeps its data, and loses the secret in what a server said', () => {
+test('redacts server replies in violations and keeps their other fields', () => {
   const wrong = { kind: 'unreadable', server: 'redis-0', error: 'a hunter2' } as const;
   const event = { kind: 'broken', message: 'b', wrong: [wrong] } as const;
   expect(redactEvent<EventBody>(event, redactOf('hunter2'))).toEqual({
@@ -244,7 +244,7 @@ test('what was wrong at the end of a start keeps its data, and loses the secret 
   });
 });
 
-test('an error loses the secret in its own words and in its causes, and keeps its kind', () => {
+test('redacts an error and its causes, and keeps its class', () => {
   const error = new TypeError('a hunter2', {
     cause: new AggregateError([new Error('b hunter2')], 'c'),
   });

@@ -23,7 +23,7 @@ test.each<[string, AskReply, boolean]>([
   ['Redis, Valkey', info, true],
   ['one that wants a login', refused('NOAUTH'), true],
   ['a Sentinel', said('redis_version:8.0.2\r\nredis_mode:sentinel\r\n'), false],
-  ['nobody', refused('ECONNREFUSED'), false],
+  ['a closed port', refused('ECONNREFUSED'), false],
   ['a page', refused('unknown'), false],
 ])('%s is a data server: %s', (_, answer, is) => {
   expect(isDataServer(answer)).toBe(is);
@@ -72,10 +72,10 @@ describe('a server that refuses connections on the expected port', () => {
           Promise.resolve(answers.get(Number(at.split(':')[1])) ?? refused('ECONNREFUSED')),
       },
     } as unknown as ObservedContext;
-    const look = probeOtherPorts(context);
-    await look();
+    const probe = probeOtherPorts(context);
+    await probe();
     us = waitedMs * 1000;
-    await look();
+    await probe();
     return redisPorts;
   }
   test('sets the port for its whole workload, unless another pod answers on the expected one', async () => {

@@ -7,7 +7,7 @@ import { podState } from '../../checker/script-cluster.ts';
 import { ipOf } from '../../checker/script-plan.ts';
 
 /** A second server in a pod is refused, not reported as a lost node. */
-function lookingAt(named: { readonly ip: string; readonly port: number }, answer: AskReply) {
+function podReporting(named: { readonly ip: string; readonly port: number }, answer: AskReply) {
   const pod = podState(0, ipOf(0));
   const asked: string[] = [];
   const replication = { masterHost: null, masterPort: null, connectedReplicas: [named] };
@@ -34,13 +34,13 @@ const says = (runId: string): AskReply => ({
   ok: true,
   reply: `# Server\r\nredis_version:8.0.2\r\nrun_id:${runId}\r\n`,
 });
-const nobody: AskReply = {
+const refused: AskReply = {
   ok: false,
-  error: { class: 'ECONNREFUSED', message: 'nobody', outcome: 'rejected' },
+  error: { class: 'ECONNREFUSED', message: 'refused', outcome: 'rejected' },
 };
 
 test('refuses a pod with a second server before any fault', async () => {
-  const { refuse } = lookingAt({ ip: ipOf(0), port: 6380 }, says('other'));
+  const { refuse } = podReporting({ ip: ipOf(0), port: 6380 }, says('other'));
   await expect(refuse()).rejects.toThrow(
     `has one at ${ipOf(0)}:6379 and one at ${ipOf(0)}:6380. No fault was injected`,
   );
@@ -48,9 +48,9 @@ test('refuses a pod with a second server before any fault', async () => {
 
 test.each<[string, number, AskReply]>([
   ['the same server on its port for TLS', 6380, says('own')],
-  ['a port that was announced and where nobody is', 6380, nobody],
+  ['a port that was announced but is closed', 6380, refused],
 ])('%s is not a second server, and is asked once', async (_, port, answer) => {
-  const { refuse, asked } = lookingAt({ ip: ipOf(0), port }, answer);
+  const { refuse, asked } = podReporting({ ip: ipOf(0), port }, answer);
   await refuse();
   await refuse();
   expect(asked).toEqual([`${ipOf(0)}:${port}`]);
@@ -73,7 +73,7 @@ test('ignores the server itself and those in other pods', async () => {
     { ip: ipOf(0), port: 6379 },
     { ip: ipOf(1), port: 6380 },
   ]) {
-    const { refuse, asked } = lookingAt(named, says('other'));
+    const { refuse, asked } = podReporting(named, says('other'));
     await refuse();
     expect(asked).toEqual([]);
   }

@@ -97,7 +97,7 @@ describe('the port', () => {
       6375,
     ],
     [
-      'not that of a file that nobody reads',
+      'not that of an unused file',
       { image: 'redis:8', args: ['redis-server'] },
       { 'redis.conf': 'port 6371' },
       6379,

@@ -19,7 +19,7 @@ const step = (name: string, change: Partial<PreparedStep> = {}): PreparedStep =>
 });
 
 /** A cluster whose Deployments are available at the third poll, or never when a pod crashes. */
-function stageOf(pods: readonly KubeObject[] = []) {
+function contextOf(pods: readonly KubeObject[] = []) {
   const told: string[] = [];
   let looks = 0;
   const list = async (kind: string) => {
@@ -46,7 +46,7 @@ function stageOf(pods: readonly KubeObject[] = []) {
 }
 
 test('each is awaited before the next', async () => {
-  const { stage: context, told } = stageOf();
+  const { stage: context, told } = contextOf();
   await runSteps(context, [step('a'), step('b')]);
   const looks = ['looked', 'looked', 'looked'];
   expect(told).toEqual(['applied a', ...looks, 'applied b', ...looks]);
@@ -56,7 +56,7 @@ test('a crashing operator fails the set-up, with its log', async () => {
   const state = { waiting: { reason: 'CrashLoopBackOff', message: 'back-off' } };
   const container = { name: 'operator', image: 'node:24', restartCount: 4, ready: false, state };
   const status = { phase: 'Running', containerStatuses: [container] };
-  const { stage: context } = stageOf([
+  const { stage: context } = contextOf([
     { ...object('Pod', 'operator-x', status), spec: { nodeName: 'n' } },
   ]);
   await expect(runSteps(context, [step('a')])).rejects.toThrow(
@@ -74,7 +74,7 @@ test('an operator whose image is still being pulled at the deadline is an error'
     const list = async (kind: string) => ({ Pod: [pod], Event: events })[kind] ?? [];
     let nowUs = 0;
     const clock = { nowUs: () => (nowUs += 60e6), sleep: async () => {} };
-    const { stage: context } = stageOf();
+    const { stage: context } = contextOf();
     const slow = {
       ...context,
       clock,
@@ -89,7 +89,7 @@ test('an operator whose image is still being pulled at the deadline is an error'
 });
 
 test('a command needs an API server that programs of this host reach', async () => {
-  const { stage: context } = stageOf();
+  const { stage: context } = contextOf();
   const command = step('c', { objects: [], waitFor: [], command: 'true' });
   await expect(runSteps(context, [command])).rejects.toThrow('run with --provider kind');
 });

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { KubeObject } from '../../../../../src/model/kube-object.ts';
 import { nodeTimeoutElsewhere } from '../../../../../src/run/setup/servers/node-timeout.ts';
 
-/** Goal: the node timeout of a server whose CONFIG is renamed is read elsewhere, or is not known. */
+/** The node timeout of a server whose CONFIG is renamed is read elsewhere, or is not known. */
 const server = (
   words: { command?: readonly string[]; args?: readonly string[] } = {},
 ): KubeObject => ({
@@ -58,7 +58,7 @@ describe('nodeTimeoutElsewhere', () => {
       null,
       null,
     ],
-    ['not known where nobody says', [server(), conf('a', 'port 6379')], 'port 6379\n', null],
+    ['unknown when nothing sets it', [server(), conf('a', 'port 6379')], 'port 6379\n', null],
   ])('%s', (_, objects, file, expected) => {
     expect(found(objects, file)).toBe(expected);
   });

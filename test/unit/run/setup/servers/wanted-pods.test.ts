@@ -55,7 +55,7 @@ test.each([
 test.each([
   ['a comment', [hook('/scripts/tune.sh'), script(`#!/bin/sh\n# by hand: ${create}\ntrue`)]],
   ['nothing of the kind', [redis()]],
-  ['a script that nobody but a start command may run', [redis(), script(create)]],
+  ['a script without a hook or Job', [redis(), script(create)]],
   ['a Job that loads data', [redis(), job(['redis-cli', '-c', 'set', 'hits', '0'])]],
   ['a hook that sets something', [hook('redis-cli', 'config', 'set', 'appendonly', 'yes')]],
   ['a hook that asks the cluster', [hook('sh', '-c', 'redis-cli cluster info; true')]],

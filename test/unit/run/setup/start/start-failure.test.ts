@@ -51,21 +51,21 @@ describe('not scheduled', () => {
     'Unschedulable: 0/1 nodes are available: pod has unbound immediate PersistentVolumeClaims.',
     'Unschedulable: 0/3 nodes are available: 3 node(s) had volume node affinity conflict.',
   ])('a claim is given the time of its provisioner: %s', (reason) => {
-    const trouble = startTrouble(pod({ reason }));
-    expect(trouble).toMatchObject({ kind: 'infrastructure', text: reason });
-    expect(trouble?.lastsMs).toBeGreaterThanOrEqual(60_000);
-    expect(trouble?.next).toContain('storage class');
+    const failure = startTrouble(pod({ reason }));
+    expect(failure).toMatchObject({ kind: 'infrastructure', text: reason });
+    expect(failure?.lastsMs).toBeGreaterThanOrEqual(60_000);
+    expect(failure?.next).toContain('storage class');
   });
 
   test('reports a lack of capacity within 30 s', () => {
     // Kubernetes 1.34, whole: its claims are of devices
     const reason =
       'Unschedulable: 0/1 nodes are available: 1 Insufficient cpu. no new claims to deallocate, preemption: 0/1 nodes are available: 1 Preemption is not helpful for scheduling.';
-    const trouble = startTrouble(pod({ reason }));
-    expect(trouble).toMatchObject({ kind: 'infrastructure' });
-    expect(trouble?.lastsMs).toBeGreaterThanOrEqual(10_000);
-    expect(trouble?.lastsMs).toBeLessThan(30_000);
-    expect(trouble?.next).toContain('add capacity');
+    const failure = startTrouble(pod({ reason }));
+    expect(failure).toMatchObject({ kind: 'infrastructure' });
+    expect(failure?.lastsMs).toBeGreaterThanOrEqual(10_000);
+    expect(failure?.lastsMs).toBeLessThan(30_000);
+    expect(failure?.next).toContain('add capacity');
   });
 
   test('ignores a stale scheduler message on a pod that has a node', () => {
@@ -105,7 +105,7 @@ describe('a server that has ended since it was ready', () => {
   const lastExit = { reason: 'Error', exitCode: 137 };
   test.each<[string, Partial<ContainerState>, string]>([
     [
-      'ended well, after a start anew',
+      'exited with 0 after a restart',
       { state: 'terminated', reason: 'Completed', exitCode: 0, restarts: 1, lastExit },
       'exit code 137, 1 restarts',
     ],
@@ -115,7 +115,7 @@ describe('a server that has ended since it was ready', () => {
       'exit code 137, 3 restarts',
     ],
     [
-      'not yet started anew',
+      'not yet restarted',
       { state: 'terminated', reason: 'OOMKilled', exitCode: 137 },
       'OOMKilled, exit code 137',
     ],
@@ -128,7 +128,7 @@ describe('a server that has ended since it was ready', () => {
     const running: ContainerState = { ...server, state: 'running', ready: true };
     expect(endedServer(pod({ nodeName: 'n', containers: [init, running] }))).toBeNull();
     // One restart at the first start does not explain a later API server outage.
-    const anew = { ...running, restarts: 1, lastExit };
-    expect(endedServer(pod({ nodeName: 'n', containers: [init, anew] }))).toBeNull();
+    const restarted = { ...running, restarts: 1, lastExit };
+    expect(endedServer(pod({ nodeName: 'n', containers: [init, restarted] }))).toBeNull();
   });
 });

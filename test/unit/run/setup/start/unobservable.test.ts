@@ -49,7 +49,7 @@ function objectsOf(port: number): readonly unknown[] {
   ];
 }
 
-function stageOf(told: Told): TopologyContext {
+function contextOf(told: Told): TopologyContext {
   const { status = 'unreachable', error = 'ECONNREFUSED', ready = true } = told;
   const view = (index: number, own: NodeView['status']): NodeView => ({
     pod: `redis-${index}`,
@@ -93,7 +93,7 @@ function stageOf(told: Told): TopologyContext {
     signal: AbortSignal.timeout(60_000),
   } as unknown as TopologyContext;
 }
-const why = (told: Told) => whyUnobservable(stageOf(told), new Error('waited 30000 ms'));
+const why = (told: Told) => whyUnobservable(contextOf(told), new Error('waited 30000 ms'));
 
 describe('infrastructure errors', () => {
   test('TLS, whose server closes a plain connection', async () => {
@@ -104,9 +104,11 @@ describe('infrastructure errors', () => {
   test('a certificate that one side refuses, at once where every server says so', async () => {
     const spoken = true;
     const wrong = { spoken, status: 'unreachable', error: 'SELF_SIGNED_CERT_IN_CHAIN' } as const;
-    expect(refusedLogin(stageOf(wrong))?.message).toMatch(/not signed by the CA of --tls.*redis-0/);
-    expect(refusedLogin(stageOf({ ...wrong, spoken: false }))).toBeNull();
-    expect(refusedLogin(stageOf({ ...wrong, other: 'ok' }))).toBeNull();
+    expect(refusedLogin(contextOf(wrong))?.message).toMatch(
+      /not signed by the CA of --tls.*redis-0/,
+    );
+    expect(refusedLogin(contextOf({ ...wrong, spoken: false }))).toBeNull();
+    expect(refusedLogin(contextOf({ ...wrong, other: 'ok' }))).toBeNull();
     expect((await why({ ...wrong, other: 'ok' })).message).toMatch(/not signed by the CA of --tls/);
   });
   test('--tls for servers without TLS', async () => {
@@ -167,7 +169,7 @@ describe('a broken set-up', () => {
     ],
     ['protected mode', { status: 'refused', error: 'DENIED Redis is running in protected mode' }],
     ['a pod that is not ready', { ready: false }],
-    ['a pod in which nobody listens', { listens: '' }],
+    ['a pod without a listening port', { listens: '' }],
   ])('%s', async (_, told) => {
     const error = await why(told);
     expect(error).toBeInstanceOf(SetupBroken);
@@ -188,7 +190,7 @@ test('reports silent servers as violations, so that the checker can name the cau
 
 test('blames the login only when all servers refuse it', () => {
   const refused: Told = { status: 'refused', error: 'NOAUTH x' };
-  const refusal = (told: Told) => refusedLogin(stageOf(told))?.message ?? null;
+  const refusal = (told: Told) => refusedLogin(contextOf(told))?.message ?? null;
   expect(refusal(refused)).toContain('redis-0 answers NOAUTH x');
   expect(refusal({ ...refused, other: 'ok' })).toBeNull();
   expect(refusal({ status: 'loading' })).toBeNull();

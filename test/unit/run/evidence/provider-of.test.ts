@@ -10,7 +10,7 @@ import { systemClock } from '../../../../src/platform/clock.ts';
 import { providerOf } from '../../../../src/run/evidence/provider-of.ts';
 import { runPlan } from '../../../../src/run/run.ts';
 
-/** Goal: a report names the provider that was meant, also where that one never came up. */
+/** A report names the provider that was meant, also where that one never came up. */
 const dir = mkdtempSync(join(tmpdir(), 'rkc-provider-'));
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
@@ -19,7 +19,7 @@ const silent = { phase() {}, say() {}, status() {}, end() {} };
 test.each<[string, ProviderName, RegExp]>([
   ['auto that chose kind', 'kind', /cluster on kind/],
   ['auto that chose embedded', 'embedded', /cluster on embedded/],
-])('%s, which did not come up', async (_, name, words) => {
+])('names provider %s when it fails to start', async (_, name, words) => {
   const flags = { values: { reportDir: join(dir, 'report') }, origins: {} };
   const plan = resolvePlan(null, flags, { seed: 1, provider: 'auto', traits: {} });
   const { report } = await runPlan({
@@ -42,13 +42,13 @@ test.each<[string, ProviderName, RegExp]>([
   expect(readFileSync(join(dir, 'report', 'report.html'), 'utf8')).toMatch(words);
 });
 
-describe('who is named', () => {
-  test('the one that ran, then the one that was chosen, then the one that was asked for', () => {
+describe('providerOf', () => {
+  test('prefers the provider that ran, then the chosen one, then the planned one', () => {
     expect(providerOf('kind', 'embedded', 'auto')).toBe('kind');
     expect(providerOf(null, 'kind', 'auto')).toBe('kind');
     expect(providerOf(null, null, 'kubeconfig')).toBe('kubeconfig');
   });
-  test('where auto could not choose, the one that it looked for first', () => {
+  test('names embedded when auto could not choose', () => {
     expect(providerOf(null, null, 'auto')).toBe('embedded');
   });
 });

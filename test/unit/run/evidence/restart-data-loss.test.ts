@@ -34,27 +34,27 @@ function forgets(
   return mayLoseDataOnRestart(disk, [configMap, workload], workload, 'redis');
 }
 
-describe('whether a plain delete may take data', () => {
-  test('not with an append-only file on a claim', () => {
+describe('mayLoseDataOnRestart', () => {
+  test('is false with an append-only file on a claim', () => {
     expect(forgets()).toBe(false);
     expect(forgets({ script: 'platform=arm; exec redis-server' })).toBe(false);
   });
-  test('where there are snapshots at most: a server that is killed makes none', () => {
+  test('is true with RDB snapshots only, which a killed server does not write', () => {
     expect(forgets({ aof: false })).toBe(true);
     expect(forgets({ aof: null })).toBeNull();
   });
-  test('where the data is in an emptyDir, but what says who it is stays', () => {
+  test('is true when the data is in an emptyDir and nodes.conf persists', () => {
     const volumes = [{ name: 'data', emptyDir: {} }];
     expect(forgets({ volumes })).toBe(true);
     expect(forgets({ volumes, stateFolder: '/state' })).toBe(true);
-    // it comes back as another node, whom no replica follows
+    // It returns with a new id, which no replica follows.
     expect(forgets({ volumes, stateFolder: '/data' })).toBe(false);
   });
   test.each([
     'rm -f /data/*.aof; redis-server',
     'redis-cli shutdown NOSAVE',
     '[ -f x ] && rm x',
-  ])('where a script may take it: %s', (text) => {
+  ])('is true when a script may delete the data: %s', (text) => {
     expect(forgets({ command: text })).toBe(true);
     expect(forgets({ script: text })).toBe(true);
   });
