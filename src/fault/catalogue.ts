@@ -64,16 +64,16 @@ export const traitsOf: (name: FaultName) => FaultTraits = findFault;
 
 /**
  * When a replica is expected to take over, counted from the victim's exit. Null when none can,
- * because no master goes away or nobody is left to take over or to vote.
+ * because no master goes away or no replica or voting majority remains.
  */
 export function promotionAfter(
   name: FaultName,
   targets: readonly FaultTarget[],
   { promotion }: Pick<Timing, 'promotion'>,
 ): Prediction | null {
-  const { class: of, takeover } = traitsOf(name);
+  const { class: faultClass, takeover } = traitsOf(name);
   const isMaster = targets.some(({ role }) => role === 'master');
-  return isMaster && of === 'one-pod' && takeover !== 'none' ? promotion : null;
+  return isMaster && faultClass === 'one-pod' && takeover !== 'none' ? promotion : null;
 }
 
 export const faultTable: readonly [FaultName, string][] = faults.map(({ name, summary }) => [

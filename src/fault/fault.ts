@@ -15,7 +15,7 @@ export interface Choice {
   readonly world: WorldState;
   /** The Service of the proxy in front of the servers; null when there is none. */
   readonly proxy: string | null;
-  /** The key whose master the fault aims at: `hits`, or the key of the user's app. */
+  /** The key whose master the fault targets: `hits`, or the key of the user's app. */
   readonly key: string;
   /**
    * The plan's `target`; null leaves the choice to the fault, which usually takes the key's master.
@@ -28,7 +28,7 @@ export interface Choice {
    * shard.
    */
   readonly turn: number;
-  /** The uids of the servers that another fault in force has hit; the seed draws none of them. */
+  /** The uids of the servers that another active fault has hit; random draws exclude them. */
   readonly struck?: ReadonlySet<string>;
   /** For choices that the seed decides. */
   readonly random: Random;
@@ -49,13 +49,13 @@ export interface Injection {
   containerOf(target: FaultTarget): string;
   /** The port of the target's Redis server. */
   portOf(target: FaultTarget): number;
-  /** A key of the target's shard that nobody uses. */
+  /** A key of the target's shard that nothing uses. */
   keyOf(target: FaultTarget): string;
   /** A key of the target's shard that the load writes to, where there is one, and its slot. */
   busyKeyOf(target: FaultTarget): { readonly key: string; readonly slot: number };
   /**
    * Sends one command to the target's Redis server, with the set-up's password.
-   * @throws InfrastructureError when the server refuses, with its own words, or does not answer
+   * @throws InfrastructureError when the server refuses, with its error text, or does not answer
    */
   ask(target: FaultTarget, argv: readonly string[], timeoutMs?: number): Promise<unknown>;
   /** The arguments with which MIGRATE logs in to another server of the set-up. */
@@ -81,7 +81,7 @@ export interface Injection {
   readonly toImages: Plan['setup']['images'];
   readonly faultId: string;
   /**
-   * When a node undoes a disturbance by itself if nobody else did, ms: later than the end of any
+   * When a node undoes a disturbance by itself if the run has not, ms: later than the end of any
    * hold.
    */
   readonly healAfterMs: number;
@@ -103,9 +103,9 @@ export interface Hold {
    * @returns what was not as expected at that moment, or null
    */
   release(signal: AbortSignal): Promise<string | null>;
-  /** The result, where it is already known, so that nobody has to wait for it. */
+  /** The result, where it is already known, so that the run need not poll for it. */
   readonly answer?: DisturbanceProof;
-  /** Whether the disturbance is in force, as its node sees it. */
+  /** Whether the disturbance is active, as its node sees it. */
   proof?(signal: AbortSignal): Promise<DisturbanceProof>;
 }
 
@@ -123,13 +123,11 @@ export interface FaultTraits {
   readonly ends: 'exit' | 'power' | 'never';
   /** Which acknowledged writes of a master may be lost; see checker/counter/loss/loss-window.ts. */
   readonly losses: 'none' | 'sudden-death' | 'power' | 'cut-off' | 'paused';
-  /**
-   * Checks that this fault turns red by design, even for a set-up that claims to survive its class.
-   */
+  /** Checks that this fault fails by design, even for a set-up that claims to survive its class. */
   readonly byDesign?: readonly CheckId[];
   /** The victim's volume is deleted too. */
   readonly takesClaim?: true;
-  /** Nothing is broken. */
+  /** A control run: nothing is injected. */
   readonly harmless?: true;
   /**
    * Whether a replica must take over while the fault lasts. Left out: yes, when a master is held.
@@ -148,7 +146,7 @@ export interface FaultTraits {
   readonly refusesWrites?: true;
 }
 
-/** One way of breaking things. Each has a file of its own and is registered in catalogue.ts. */
+/** A fault type. Each has a file of its own and is registered in catalogue.ts. */
 export interface Fault extends FaultTraits {
   /** What the fault does, in one line; help and documentation use it. */
   readonly summary: string;
@@ -156,8 +154,8 @@ export interface Fault extends FaultTraits {
    * What proves that the fault hit:
    * - `uid-gone`: the pod's UID is gone. When held, its containers ended and no successor came.
    * - `new-run-id`: the server of the same pod has another run_id.
-   * - `power-loss`: nobody reaches the server any more. When not held, it has another run_id once
-   * it is back.
+   * - `power-loss`: the server is unreachable. When not held, it has another run_id once it is
+   * back.
    * - `stopped`: its node shows its process in state T.
    * - `cut-off`: its node dropped packets, and a peer gets no answer while we do.
    * - `its-hold`: the hold's own proof, while we reach the server.
@@ -168,9 +166,9 @@ export interface Fault extends FaultTraits {
   /** The provider capabilities that it needs, by hold mode. */
   needs(hold: HoldMode): readonly Capability[];
   /**
-   * Whether a plan may have it in force together with another fault. `held`: it stays in force until
-   * its release, so another one may come and go meanwhile. `brief`: it is over at once, so it can
-   * only be the later one. Left out: never.
+   * Whether it may overlap another fault. `held`: it is active until its release, so another may
+   * come and go meanwhile. `brief`: it ends at once, so it can only be the later one. Absent:
+   * never.
    */
   readonly overlaps?: 'held' | 'brief';
   /** It changes the workloads that create the servers' pods. */
@@ -199,8 +197,6 @@ export interface Fault extends FaultTraits {
   landsWithinMs?(targets: readonly FaultTarget[]): number;
   /** How long the release of one hold may take, ms; left out: twenty seconds. */
   readonly releasesWithinMs?: number;
-  /**
-   * How long the fault stays in force when it is not held, ms; left out where it is over at once.
-   */
+  /** How long the fault stays active when it is not held, ms; left out where it is over at once. */
   lastsMs?(timing: Timing): number;
 }

@@ -4,11 +4,10 @@ import type { WorldState } from '../topology/state.ts';
 import type { Topology } from '../topology/topology.ts';
 
 /**
- * Why a fault would take away more than it is meant to: a voter is missing already, and without the
- * victims no majority of the masters would be left. Null when a majority remains, and also when
- * nobody was missing before, because then the loss of the majority is the fault's purpose. `shards`
- * are those of the set-up before any fault, and `earlier` the victims of other faults in force,
- * which may still seem to serve. Pure.
+ * Why a fault must be refused: a master is down already, and the victims would cost the majority.
+ * Null when a majority remains, or when all masters were up, because losing the majority is then
+ * the fault's purpose. `shards` is the baseline; `earlier` are victims of other active faults,
+ * which may still appear to serve.
  */
 export function noMajorityLeft(
   topology: Topology,
@@ -17,11 +16,15 @@ export function noMajorityLeft(
   targets: readonly FaultTarget[],
   earlier: readonly FaultTarget[] = [],
 ): string | null {
-  const mastered = (of: readonly FaultTarget[]) => new Set(masteredShards(of));
-  const hit = mastered(earlier);
-  const away = shards.filter((shard) => hit.has(shard) || !topology.served(world, shard));
-  const struck = mastered(targets);
-  const left = shards.filter((shard) => !away.includes(shard) && !struck.has(shard)).length;
-  if (away.length === 0 || struck.size === 0 || left * 2 > shards.length) return null;
-  return `${away.join(', ')} has no master already, and without ${targets.map(({ pod }) => pod).join(', ')} only ${left} of ${shards.length} masters would be left, no majority; that is another fault (two-masters)`;
+  const shardsMasteredBy = (victims: readonly FaultTarget[]) => new Set(masteredShards(victims));
+  const hitEarlier = shardsMasteredBy(earlier);
+  const unserved = shards.filter(
+    (shard) => hitEarlier.has(shard) || !topology.served(world, shard),
+  );
+  const hitNow = shardsMasteredBy(targets);
+  const remaining = shards.filter(
+    (shard) => !unserved.includes(shard) && !hitNow.has(shard),
+  ).length;
+  if (unserved.length === 0 || hitNow.size === 0 || remaining * 2 > shards.length) return null;
+  return `${unserved.join(', ')} has no master already, and without ${targets.map(({ pod }) => pod).join(', ')} only ${remaining} of ${shards.length} masters would be left, no majority; that is another fault (two-masters)`;
 }

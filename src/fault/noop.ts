@@ -1,10 +1,10 @@
 import type { Fault } from './fault.ts';
 
-/** Does nothing. A run with it must be green; otherwise the tool itself breaks things. */
+/** A control: a run with it must pass, or the tool itself causes failures. */
 export const noop: Fault = {
   name: 'noop',
   victimWas: 'left alone',
-  summary: 'Does nothing: whatever turns red then was not caused by a fault',
+  summary: 'Injects nothing, as a control: any failure then has a cause other than a fault',
   class: 'one-pod',
   ends: 'never',
   losses: 'none',

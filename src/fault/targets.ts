@@ -7,7 +7,7 @@ import type { Choice } from './fault.ts';
 import { sentinelTargets } from './sentinel-targets.ts';
 
 /**
- * Every data server, the aimed master first.
+ * Every data server, the targeted master first.
  * @throws InfrastructureError when no reachable server fits
  */
 export function everyServer(choice: Choice, fault: FaultName): readonly FaultTarget[] {
@@ -37,19 +37,19 @@ export function replicasOf(choice: Choice, master: FaultTarget): readonly FaultT
 }
 
 /**
- * The master that the fault aims at: the one that the plan names, or the master of the run's key.
+ * The master that the fault targets: the one that the plan names, or the master of the run's key.
  * @throws InfrastructureError when no reachable server fits
  */
 export function aimedMaster(choice: Choice, fault: FaultName): FaultTarget {
   const target = aimedServer(choice, fault, 'master');
   if (target.role === 'master') return target;
   throw new InfrastructureError(
-    `${fault}: ${target.pod}, which is ${aimText(choice)}, is a replica now; expected a master`,
+    `${fault}: ${target.pod}, which is ${targetSpecText(choice)}, is a replica now; expected a master`,
   );
 }
 
 /**
- * The replica that the fault aims at: the one that the plan names, or a replica of the master of
+ * The replica that the fault targets: the one that the plan names, or a replica of the master of
  * the run's key.
  * @throws InfrastructureError when no reachable server fits
  */
@@ -59,19 +59,19 @@ export function aimedReplica(choice: Choice, fault: FaultName): FaultTarget {
     const target = aimedServer(choice, fault, 'replica');
     if (target.role === 'slave') return target;
     throw new InfrastructureError(
-      `${fault}: ${target.pod}, which is ${aimText(choice)}, is a master now; expected a replica`,
+      `${fault}: ${target.pod}, which is ${targetSpecText(choice)}, is a master now; expected a replica`,
     );
   }
   const master = aimedServer(choice, fault);
   const [replica] = replicasOf(choice, master);
   if (replica) return replica;
   throw new InfrastructureError(
-    `${fault}: no reachable pod is a replica of ${master.pod}, ${aimText(choice)}; expected one after forming`,
+    `${fault}: no reachable pod is a replica of ${master.pod}, ${targetSpecText(choice)}; expected one after forming`,
   );
 }
 
 /**
- * The server that the fault aims at. `role` says among which servers `random` draws.
+ * The server that the fault targets. `role` says among which servers `random` draws.
  * @throws InfrastructureError when no reachable server fits
  */
 export function aimedServer(
@@ -80,19 +80,23 @@ export function aimedServer(
   role: AimedRole = 'either',
 ): FaultTarget {
   const spec = choice.target ?? { kind: 'master-of', key: choice.key };
-  const target = found(choice, spec, { fault, role });
+  const target = resolveTarget(choice, spec, { fault, role });
   if (target) return target;
   throw new InfrastructureError(
-    `${fault}: no reachable server is ${aimText(choice)}; expected one after forming, there are ${listed(choice)}`,
+    `${fault}: no reachable server is ${targetSpecText(choice)}; expected one after forming, there are ${serversText(choice)}`,
   );
 }
 
-interface Aim {
+interface TargetContext {
   readonly fault: FaultName;
   readonly role: AimedRole;
 }
 
-function found(choice: Choice, spec: TargetSpec, { fault, role }: Aim): FaultTarget | undefined {
+function resolveTarget(
+  choice: Choice,
+  spec: TargetSpec,
+  { fault, role }: TargetContext,
+): FaultTarget | undefined {
   switch (spec.kind) {
     case 'master-of':
       return masterOf(choice, spec.key);
@@ -111,7 +115,7 @@ function found(choice: Choice, spec: TargetSpec, { fault, role }: Aim): FaultTar
     case 'random':
       return anyOf(choice, role);
     case 'sentinel':
-      return drawn(choice, 'Sentinels', sentinelTargets(choice.world));
+      return drawOne(choice, 'Sentinels', sentinelTargets(choice.world));
     case 'pod':
       return allTargets(choice).find(({ pod }) => pod === spec.name);
     default:
@@ -129,17 +133,17 @@ function masterOfSlot(choice: Choice, slot: number, fault: FaultName): FaultTarg
   const masters = masterTargets(choice);
   if (masters.length > 0 && masters.every(({ slots }) => slots === null)) {
     throw new InfrastructureError(
-      `${fault}: a ${choice.topology.displayName} has no slots, so nobody is ${aimText(choice)}; aim at master-of:KEY or any-master`,
+      `${fault}: a ${choice.topology.displayName} has no slots, so no server is ${targetSpecText(choice)}; use master-of:KEY or any-master`,
     );
   }
   return masters.find(({ slots }) => slots?.some((range) => coversSlot(range, slot)));
 }
 
 function replicaOf(choice: Choice, master: FaultTarget | undefined): FaultTarget | undefined {
-  return master && drawn(choice, `replicas of ${master.pod}`, replicasOf(choice, master));
+  return master && drawOne(choice, `replicas of ${master.pod}`, replicasOf(choice, master));
 }
 
-/** One fault after the other takes the next shard's master, from that of the run's key on. */
+/** Round robin over the masters, starting with that of the run's key. */
 function nextMaster(choice: Choice): FaultTarget | undefined {
   const masters = masterTargets(choice);
   const first = masters.findIndex(({ uid }) => uid === masterOf(choice, choice.key)?.uid);
@@ -147,18 +151,18 @@ function nextMaster(choice: Choice): FaultTarget | undefined {
 }
 
 function anyOf(choice: Choice, role: AimedRole): FaultTarget | undefined {
-  if (role === 'master') return drawn(choice, 'masters', masterTargets(choice));
+  if (role === 'master') return drawOne(choice, 'masters', masterTargets(choice));
   const all = allTargets(choice);
-  if (role === 'either') return drawn(choice, 'servers', all);
-  return drawn(
+  if (role === 'either') return drawOne(choice, 'servers', all);
+  return drawOne(
     choice,
     'replicas',
     all.filter((target) => target.role === 'slave'),
   );
 }
 
-/** A choice between one server is not recorded as a draw. */
-function drawn(
+/** A single candidate is not recorded as a draw. */
+function drawOne(
   choice: Choice,
   of: string,
   targets: readonly FaultTarget[],
@@ -170,11 +174,11 @@ function drawn(
   return target;
 }
 
-function aimText({ target, key }: Choice): string {
+function targetSpecText({ target, key }: Choice): string {
   return target === null ? `the master of the key ${key}` : targetText(target);
 }
 
-function listed(choice: Choice): string {
+function serversText(choice: Choice): string {
   const all = allTargets(choice).map(
     ({ pod, role }) => `${pod} (${role === 'master' ? 'master' : 'replica'})`,
   );

@@ -4,38 +4,38 @@ import type { Topology } from '../topology/topology.ts';
 import type { FaultTraits } from './fault.ts';
 import { noMajorityLeft } from './majority.ts';
 
-/** A fault and those that it hits. */
-interface Hit {
+/** A fault with its victims. */
+interface ActiveFault {
   readonly fault: Pick<FaultTraits, 'name' | 'takeover'>;
   readonly targets: readonly FaultTarget[];
 }
 
 /**
- * Why a fault may not join those that are in force: it hits the same server, or together they take
- * away what no set-up survives (a whole shard, or the majority that votes). Null when it may. Pure.
+ * Why a fault may not overlap the active ones: it hits the same server, or together they remove a
+ * whole shard or the voting majority. Null when it may.
  */
 export function notTogether(
   topology: Topology,
   world: WorldState,
   shards: readonly string[],
-  inForce: readonly Hit[],
-  joining: Hit,
+  active: readonly ActiveFault[],
+  joining: ActiveFault,
 ): string | null {
-  for (const { fault, targets } of inForce) {
-    const both = targets.find(({ uid }) => joining.targets.some((target) => target.uid === uid));
-    if (both) return `${fault.name} has hit ${both.pod} already`;
+  for (const { fault, targets } of active) {
+    const shared = targets.find(({ uid }) => joining.targets.some((target) => target.uid === uid));
+    if (shared) return `${fault.name} has hit ${shared.pod} already`;
   }
-  // A fault that leaves its victims at work takes nothing away.
-  const takes = ({ fault }: Hit) => fault.takeover !== 'none';
-  const away = inForce.filter(takes).flatMap(({ targets }) => targets);
-  if (!takes(joining) || away.length === 0) return null;
-  const gone = new Set([...away, ...joining.targets].map(({ uid }) => uid));
-  const left = topology.targets(world).filter(({ uid }) => !gone.has(uid));
-  const has = (some: readonly FaultTarget[], name: string) =>
-    some.some(({ shard }) => shard === name);
+  // A fault whose victims keep their role removes no server.
+  const removesServers = ({ fault }: ActiveFault) => fault.takeover !== 'none';
+  const down = active.filter(removesServers).flatMap(({ targets }) => targets);
+  if (!removesServers(joining) || down.length === 0) return null;
+  const gone = new Set([...down, ...joining.targets].map(({ uid }) => uid));
+  const remaining = topology.targets(world).filter(({ uid }) => !gone.has(uid));
+  const hasShard = (servers: readonly FaultTarget[], name: string) =>
+    servers.some(({ shard }) => shard === name);
   const emptied = joining.targets
     .flatMap(({ shard }) => shard ?? [])
-    .find((name) => has(away, name) && !has(left, name));
+    .find((name) => hasShard(down, name) && !hasShard(remaining, name));
   if (emptied !== undefined) {
     return `nothing would be left of ${emptied}; that is another fault (shard-delete)`;
   }
@@ -44,5 +44,5 @@ export function notTogether(
   if (sentinels.length > 0 && voting.length * 2 <= sentinels.length) {
     return `of ${sentinels.length} Sentinels only ${voting.length} would be sure to vote, no majority`;
   }
-  return noMajorityLeft(topology, world, shards, joining.targets, away);
+  return noMajorityLeft(topology, world, shards, joining.targets, down);
 }

@@ -36,7 +36,7 @@ export class InfrastructureError extends ChaosError {
 
 /**
  * One of our files could not be written because the disk is full or its folder is gone. It always
- * ends the run, which then heals, because nobody knows what the report would lack from then on.
+ * ends the run, which then heals, because the report would be incomplete from then on.
  */
 export class WriteError extends InfrastructureError {
   override readonly name: string = 'WriteError';

@@ -8,7 +8,7 @@ export interface FaultStep {
   /** Null leaves the choice to the fault. */
   readonly target: TargetSpec | null;
   readonly hold: HoldMode;
-  /** Null means the default (`awayMs` in rules/). */
+  /** Null means the default (`holdAfterPromotionMs`). */
   readonly awayMs: number | null;
   /** Null uses the pod's own terminationGracePeriodSeconds. */
   readonly graceSeconds: number | null;
@@ -16,17 +16,17 @@ export interface FaultStep {
   readonly pauseMs: number;
   /** Checks that are expected to fail after it. */
   readonly mustFail: readonly CheckId[];
-  /** Whether it begins while the step before it is in force. Left out: no. */
+  /** Whether it begins while the step before it is active. Left out: no. */
   readonly overlap?: boolean;
 }
 
-/** Everything that is to be broken. */
+/** The faults of a plan. */
 export interface FaultPlan {
   readonly name: FaultName;
   readonly hold: HoldMode;
   /**
    * How long a held victim stays down after its replica was promoted, ms; null means the default
-   * (`awayMs` in rules/).
+   * (`holdAfterPromotionMs`).
    */
   readonly awayMs: number | null;
   /** Null uses the pod's own terminationGracePeriodSeconds. */
@@ -86,32 +86,31 @@ export function stepOfNumber(faults: FaultPlan, number: number): FaultStep {
 }
 
 /**
- * The number of the first of the faults that are in force together with the nth one: itself, unless
- * it overlaps the one before.
+ * The number of the first of the faults that overlap the nth one: itself, unless it overlaps the
+ * one before.
  */
-function firstInForce(faults: FaultPlan, number: number): number {
+function firstOfOverlap(faults: FaultPlan, number: number): number {
   let first = number;
   while (first > 1 && stepOfNumber(faults, first).overlap) first--;
   return first;
 }
 
-/** The numbers of the faults that begin while the nth one is in force. */
+/** The numbers of the faults that begin while the nth one is active. */
 export function overlapping(faults: FaultPlan, number: number): readonly number[] {
   const next = number + 1;
   return stepOfNumber(faults, next).overlap ? [next, ...overlapping(faults, next)] : [];
 }
 
-/**
- * Whether two faults, by their ids, were in force together. Nobody can then tell whose effect
- * something was.
- */
+/** Whether two faults, by their ids, overlapped. An effect cannot then be attributed to either. */
 export function areTogether(faults: FaultPlan, id: string, other: string): boolean {
   if (id === other || !faults.steps?.some(({ overlap }) => overlap)) return id === other;
   const [one, two] = [numberOf(id), numberOf(other)];
-  return one !== null && two !== null && firstInForce(faults, one) === firstInForce(faults, two);
+  return (
+    one !== null && two !== null && firstOfOverlap(faults, one) === firstOfOverlap(faults, two)
+  );
 }
 
-/** The least number of faults that a plan asks for. */
+/** The minimum number of faults that a plan asks for. */
 export function leastFaults(faults: FaultPlan, topologyNeeds: number): number {
   const { steps = [], repetitions = 1, minutes = null, failovers, name } = faults;
   if (name === 'none') return 0;

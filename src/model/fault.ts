@@ -67,7 +67,7 @@ export interface FaultTarget {
   readonly members?: readonly string[];
   /** CLUSTER MYID; null outside cluster mode. */
   readonly nodeId: string | null;
-  /** The process's run_id when the fault was aimed; left out in cluster mode. */
+  /** The process's run_id when the target was chosen; left out in cluster mode. */
   readonly runId?: string;
   readonly ip: string;
   /**
@@ -136,7 +136,7 @@ export interface FaultTimeline {
 
 /**
  * When the others stopped hearing from a victim: its exit, or the injection when there is no exit
- * (a pause, a partition) or nobody saw it. Predictions count from here.
+ * (a pause, a partition) or it was not observed. Predictions count from here.
  */
 export function silentFromMs({
   stoppedMs,

@@ -30,14 +30,14 @@ export interface Operation {
   readonly node: string | null;
 }
 
-/** The error class of a limit on visitors (HTTP 429). */
+/** The error class of a rate limit (HTTP 429). */
 export const rateLimited = 'http-429';
-/** A limit on visitors may answer this too, and so may an app that is down: 503 with `Retry-After`. */
+/** A rate limit may answer this too, and so may an app that is down: 503 with `Retry-After`. */
 export const serviceUnavailable = 'http-503-retry-after';
 /** The error class of a request that the load could not send in time. */
 export const notSent = 'generator-late';
 
-/** Whether nobody answered in time, as opposed to an answer that refuses or a broken connection. */
+/** Whether the error is a timeout, as opposed to a refusal or a broken connection. */
 export function isTimeout(error: string): boolean {
   return /time-?d?out/i.test(error);
 }

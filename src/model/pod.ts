@@ -33,8 +33,8 @@ export interface ContainerState {
   readonly lastExit: { readonly reason: string; readonly exitCode: number } | null;
 }
 
-/** Kubernetes's own controllers, which are never away and never give a server another identity. */
-const ownControllers: ReadonlySet<string> = new Set([
+/** Kubernetes's own controllers, which always run and never change a server's identity. */
+const builtInControllers: ReadonlySet<string> = new Set([
   ...['StatefulSet', 'ReplicaSet', 'ReplicationController', 'DaemonSet', 'Job', 'Node'],
 ]);
 
@@ -43,7 +43,7 @@ const ownControllers: ReadonlySet<string> = new Set([
  * others so.
  */
 export function isOperators(owner: { readonly kind: string } | null | undefined): boolean {
-  return owner != null && !ownControllers.has(owner.kind);
+  return owner != null && !builtInControllers.has(owner.kind);
 }
 
 /**

@@ -11,11 +11,11 @@ export type TargetSpec =
   | { readonly kind: 'sentinel' }
   | { readonly kind: 'pod'; readonly name: string };
 
-/** The role that a target certainly has; `either` is a server of data. */
+/** The role that a target certainly has; `either` is a master or a replica. */
 export type AimedRole = 'master' | 'replica' | 'either' | 'sentinel';
 
 /**
- * The roles that a fault can be aimed at; `any` also includes Sentinels, and `itself` means that it
+ * The roles that a fault can target; `any` also includes Sentinels, and `itself` means that it
  * chooses its own targets.
  */
 export type Aims = 'master' | 'replica' | 'either' | 'any' | 'itself';

@@ -86,8 +86,8 @@ export interface SentinelView {
   /** Sorted by name. */
   readonly masters: readonly SentinelMaster[];
   /**
-   * The Sentinel's clock jumped or its machine stood still, so it starts no failover for 30 s. Left
-   * out otherwise.
+   * The Sentinel's clock jumped or its host stalled, so it starts no failover for 30 s. Left out
+   * otherwise.
    */
   readonly tilt?: true;
 }
@@ -104,8 +104,8 @@ export interface NodeView {
   /**
    * `ok`: it answered. `loading`: it answers LOADING. `unreachable`: no connection or no answer,
    * which does not prove it wrong. `refused`: NOAUTH or another refusal, see `error`. `unreadable`:
-   * this tool does not understand its answer. `unproven`: set by the checker when nothing proves
-   * that anybody looked.
+   * this tool does not understand its answer. `unproven`: set by the checker when no poll is on
+   * record.
    */
   readonly status: 'ok' | 'loading' | 'unreachable' | 'refused' | 'unreadable' | 'unproven';
   readonly error: string | null;

@@ -5,8 +5,8 @@ export interface NodeName {
 }
 
 /**
- * Violations of "every earlier pod is there, is ready and answers". `server` is a pod, or a server
- * in one.
+ * Violations of "every earlier pod exists, is ready and answers". `server` is a pod, or a server in
+ * one.
  */
 export type PresenceViolation =
   | { readonly kind: 'pods-unlisted'; readonly fromUs: number; readonly toUs: number }
@@ -36,7 +36,7 @@ export type PresenceViolation =
 /** The role that pods ascribe to a node: master of some slots, or replica of another node. */
 export type ReportedRole =
   | { readonly slots: string }
-  /** Null when it follows nobody. */
+  /** Null when it has no master. */
   | { readonly of: NodeName | null };
 
 /**
@@ -134,7 +134,7 @@ export type ReplicaViolation =
       readonly pod: string;
       readonly master: NodeName | string;
       readonly link: string | null;
-      /** The address that it dials leads to no live pod. Left out otherwise. */
+      /** The address that it connects to matches no live pod. Left out otherwise. */
       readonly astray?: true;
     }
   | {
@@ -227,7 +227,10 @@ export type ReplicationViolation =
       readonly ips: readonly string[];
     };
 
-/** Something that is wrong at one instant, as data. topology/wrong-text/ turns it into words. */
+/**
+ * A broken invariant at one instant; topology/violation-text/ formats it. Kinds and fields are
+ * stored in events, so their spelling is fixed.
+ */
 export type Violation =
   | PresenceViolation
   | ClusterViolation

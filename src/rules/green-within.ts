@@ -8,23 +8,25 @@ import { restartMs, type StartAllowance } from './start-allowance.ts';
 const formMs = 60_000;
 
 /** The plan's setting; plans of older versions lack it. */
-type Asked = Pick<AssertPlan, 'greenWithinMs'>;
+type DeadlineSetting = Pick<AssertPlan, 'greenWithinMs'>;
 
 /**
- * How long a set-up may take to form, and then to be whole, before the first fault; ms, not
+ * How long a set-up may take to form, and then to become healthy, before the first fault; ms, not
  * counting stalls.
  */
-export function formedWithinMs({ greenWithinMs }: Asked, { podMs }: { podMs: number }): number {
+export function formedWithinMs(
+  { greenWithinMs }: DeadlineSetting,
+  { podMs }: { podMs: number },
+): number {
   return greenWithinMs ?? formMs + podMs;
 }
 
 /**
- * How long after the release everything may take to be green again; ms, not counting stalls.
- * The plan decides, or else the topology's own deadline plus the time that so many pods may take to
- * start by their probes.
+ * The recovery deadline after the release, ms, not counting stalls: the plan's, or else the
+ * topology's plus the start time that the probes of `pods` pods allow.
  */
 export function recoveredWithinMs(
-  { greenWithinMs }: Asked,
+  { greenWithinMs }: DeadlineSetting,
   timing: { readonly recoveryMs: number },
   allowance: StartAllowance,
   pods: number,

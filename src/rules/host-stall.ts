@@ -14,13 +14,10 @@ export interface HostStall {
   readonly share: number;
 }
 
-/**
- * The load generator or our own event loop was late by more than this in a sample, ms: then nothing
- * ran.
- */
-const lateMs = 250;
+/** A sample counts as fully stalled when the load generator or our event loop lagged more, ms. */
+const maxLagMs = 250;
 /** The share of all CPU time that the hypervisor gave to others. */
-const stolenShare = 0.2;
+const maxStealShare = 0.2;
 /**
  * The share of a second in which one of our processes was ready to run and waited for a CPU
  * (/proc/self/schedstat, second number). Measured on two cores: 0.01 to 0.2 once the pods are up,
@@ -28,17 +25,17 @@ const stolenShare = 0.2;
  * seconds, when all pods start at once; 0.65 to 0.85 next to eight busy loops. Values between the
  * two limits count in part.
  */
-const queuedFrom = 0.25;
-const queuedAll = 0.5;
+const runDelayLow = 0.25;
+const runDelayHigh = 0.5;
 /**
  * PSI `some` says that some process waited, which is normal on a busy machine with two CPUs; it
  * does not say that Redis or we did. So it counts only in a second in which our own loop was late
  * too. In reports that lack our own waiting time, it counts when it lasted.
  */
-const pressedShare = 0.9;
-const pressedLagMs = 100;
-const pressedSamples = 10;
-/** The length of the period that the first sample speaks of, µs. */
+const highPressure = 0.9;
+const pressureLagMs = 100;
+const pressureSamples = 10;
+/** The period that the first sample covers, µs. */
 const sampleUs = 1_000_000;
 
 /**
@@ -46,27 +43,27 @@ const sampleUs = 1_000_000;
  * belongs to it, because it costs a Sentinel's vote and perhaps the quorum.
  */
 export function hostStalls(events: readonly RunEvent[]): readonly HostStall[] {
-  const stalls = measured(events);
-  const ofHost = tiltsGiven(events, stalls).filter(({ selfInflicted }) => !selfInflicted);
-  return merged([...stalls, ...ofHost.map(({ fromUs, toUs }) => ({ fromUs, toUs, share: 1 }))]);
+  const stalls = measuredStalls(events);
+  const hostCaused = classifyTilts(events, stalls).filter(({ selfInflicted }) => !selfInflicted);
+  return merged([...stalls, ...hostCaused.map(({ fromUs, toUs }) => ({ fromUs, toUs, share: 1 }))]);
 }
 
 /** The TILT periods that the host did not cause. */
 export function selfInflictedTilts(events: readonly RunEvent[]): readonly Tilt[] {
-  return tiltsGiven(events, measured(events)).filter(({ selfInflicted }) => selfInflicted);
+  return classifyTilts(events, measuredStalls(events)).filter(({ selfInflicted }) => selfInflicted);
 }
 
-function tiltsGiven(events: readonly RunEvent[], stalls: readonly HostStall[]): readonly Tilt[] {
+function classifyTilts(events: readonly RunEvent[], stalls: readonly HostStall[]): readonly Tilt[] {
   return tilts(
     events,
     ({ fromUs, toUs }) =>
-      stalledUs(stalls, fromUs, toUs) < mostlyStill * (toUs - fromUs) &&
+      stalledUs(stalls, fromUs, toUs) < severeShare * (toUs - fromUs) &&
       events.some(({ kind, atUs }) => kind === 'host' && atUs > fromUs && atUs <= toUs),
   );
 }
 
 /** The stalls that the run's own samples show. */
-function measured(events: readonly RunEvent[]): readonly HostStall[] {
+function measuredStalls(events: readonly RunEvent[]): readonly HostStall[] {
   const hosts: (HostEvent & { atUs: number })[] = [];
   const generators: (GeneratorEvent & { atUs: number })[] = [];
   const observers: (PollCoverageEvent & { atUs: number })[] = [];
@@ -75,35 +72,35 @@ function measured(events: readonly RunEvent[]): readonly HostStall[] {
     else if (event.kind === 'generator') generators.push(event);
     else if (event.kind === 'looks') observers.push(event);
   }
-  const pressed = lastingPressure(hosts);
+  const underPressure = sustainedPressure(hosts);
   return merged([
-    ...spans(hosts, (host, index) => shareOfHost(host, pressed[index] ?? false)),
-    ...spans(generators, ({ maxLagUs }) => (maxLagUs > lateMs * 1000 ? 1 : 0)),
-    ...spans(observers, ({ runDelay }) => queued(runDelay)),
+    ...spans(hosts, (host, index) => shareOfHost(host, underPressure[index] ?? false)),
+    ...spans(generators, ({ maxLagUs }) => (maxLagUs > maxLagMs * 1000 ? 1 : 0)),
+    ...spans(observers, ({ runDelay }) => runDelayShare(runDelay)),
   ]);
 }
 
 /** How much of a period was lost, µs. */
-export function stalledUs(stills: readonly HostStall[], fromUs: number, toUs: number): number {
+export function stalledUs(stalls: readonly HostStall[], fromUs: number, toUs: number): number {
   let sum = 0;
-  for (const still of stills) {
-    const overlap = Math.min(toUs, still.toUs) - Math.max(fromUs, still.fromUs);
-    if (overlap > 0) sum += overlap * still.share;
+  for (const stall of stalls) {
+    const overlap = Math.min(toUs, stall.toUs) - Math.max(fromUs, stall.fromUs);
+    if (overlap > 0) sum += overlap * stall.share;
   }
   return Math.round(sum);
 }
 
 /** From this share on, programs got less than half of the CPU that they asked for. */
-const mostlyStill = 0.5;
+const severeShare = 0.5;
 
-/** The longest unbroken time within [fromUs, toUs] in which the machine mostly stood still, µs. */
-export function longestStallUs(stills: readonly HostStall[], fromUs: number, toUs: number): number {
+/** The longest unbroken time within [fromUs, toUs] in which the host was severely stalled, µs. */
+export function longestStallUs(stalls: readonly HostStall[], fromUs: number, toUs: number): number {
   let longest = 0;
   let beganUs = fromUs;
   let endedUs = Number.NEGATIVE_INFINITY;
-  for (const still of stills) {
-    const [begin, end] = [Math.max(fromUs, still.fromUs), Math.min(toUs, still.toUs)];
-    if (still.share < mostlyStill || end <= begin) continue;
+  for (const stall of stalls) {
+    const [begin, end] = [Math.max(fromUs, stall.fromUs), Math.min(toUs, stall.toUs)];
+    if (stall.share < severeShare || end <= begin) continue;
     if (begin > endedUs) beganUs = begin;
     endedUs = end;
     longest = Math.max(longest, endedUs - beganUs);
@@ -115,48 +112,52 @@ export function longestStallUs(stills: readonly HostStall[], fromUs: number, toU
  * The moment at which `lengthUs` of usable time has passed, so that stalls do not count
  * towards a deadline.
  */
-export function afterUs(stills: readonly HostStall[], fromUs: number, lengthUs: number): number {
+export function afterUs(stalls: readonly HostStall[], fromUs: number, lengthUs: number): number {
   let atUs = fromUs;
-  let leftUs = lengthUs;
-  for (const { fromUs: begin, toUs, share } of stills) {
+  let remainingUs = lengthUs;
+  for (const { fromUs: begin, toUs, share } of stalls) {
     if (toUs <= atUs) continue;
     const clearUs = Math.max(0, begin - atUs);
-    if (clearUs >= leftUs) break;
-    leftUs -= clearUs;
+    if (clearUs >= remainingUs) break;
+    remainingUs -= clearUs;
     atUs += clearUs;
     const gainUs = (toUs - atUs) * (1 - share);
-    if (gainUs >= leftUs) return Math.round(atUs + leftUs / (1 - share));
-    leftUs -= gainUs;
+    if (gainUs >= remainingUs) return Math.round(atUs + remainingUs / (1 - share));
+    remainingUs -= gainUs;
     atUs = toUs;
   }
-  return Math.round(atUs + leftUs);
+  return Math.round(atUs + remainingUs);
 }
 
-function shareOfHost(host: HostEvent, pressed: boolean): number {
+function shareOfHost(host: HostEvent, underPressure: boolean): number {
   const { loopLagMs, steal, cpuPressure, runDelay } = host;
-  const still =
-    loopLagMs > lateMs ||
-    (steal ?? 0) > stolenShare ||
-    ((cpuPressure ?? 0) > pressedShare && loopLagMs > pressedLagMs);
-  if (still) return 1;
-  return runDelay === undefined || runDelay === null ? (pressed ? 1 : 0) : queued(runDelay);
+  const isStalled =
+    loopLagMs > maxLagMs ||
+    (steal ?? 0) > maxStealShare ||
+    ((cpuPressure ?? 0) > highPressure && loopLagMs > pressureLagMs);
+  if (isStalled) return 1;
+  return runDelay === undefined || runDelay === null
+    ? underPressure
+      ? 1
+      : 0
+    : runDelayShare(runDelay);
 }
 
-function queued(delay: number | null | undefined): number {
-  return Math.min(1, Math.max(0, ((delay ?? 0) - queuedFrom) / (queuedAll - queuedFrom)));
+function runDelayShare(delay: number | null | undefined): number {
+  return Math.min(1, Math.max(0, ((delay ?? 0) - runDelayLow) / (runDelayHigh - runDelayLow)));
 }
 
 /** Which samples belong to a series of ten whose average pressure is high. */
-function lastingPressure(hosts: readonly HostEvent[]): readonly boolean[] {
-  const pressed = hosts.map(() => false);
+function sustainedPressure(hosts: readonly HostEvent[]): readonly boolean[] {
+  const underPressure = hosts.map(() => false);
   let sum = 0;
   for (const [index, { cpuPressure }] of hosts.entries()) {
     sum += cpuPressure ?? 0;
-    sum -= hosts[index - pressedSamples]?.cpuPressure ?? 0;
-    if (index + 1 < pressedSamples || sum / pressedSamples <= pressedShare) continue;
-    pressed.fill(true, index + 1 - pressedSamples, index + 1);
+    sum -= hosts[index - pressureSamples]?.cpuPressure ?? 0;
+    if (index + 1 < pressureSamples || sum / pressureSamples <= highPressure) continue;
+    underPressure.fill(true, index + 1 - pressureSamples, index + 1);
   }
-  return pressed;
+  return underPressure;
 }
 
 /** Pairs each sample with the time since the one before. */

@@ -1,32 +1,31 @@
 import { asList, asMap, asText, type JsonMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube-object.ts';
 
-/** A liveness probe whose answer about the present state is still to come. */
+/** A liveness probe that has not yet given a result for the current state. */
 export interface PendingProbe {
   readonly pod: string;
   readonly container: string;
   /**
-   * `delayed`: it has not looked yet (`initialDelaySeconds`). `failing`: its latest look failed, so
+   * `delayed`: it has not run yet (`initialDelaySeconds`). `failing`: its last attempt failed, so
    * it will either pass again or have the container killed.
    */
   readonly state: 'delayed' | 'failing';
-  /** By when it will have answered, Unix ms. */
+  /** By when it will have a result, Unix ms. */
   readonly untilMs: number;
 }
 
 /** API defaults (core/v1 Probe), s. */
-const defaultPeriod = 10;
-const defaultTimeout = 1;
-const defaultGrace = 30;
+const defaultPeriodSeconds = 10;
+const defaultTimeoutSeconds = 1;
+const defaultGraceSeconds = 30;
 /** The kubelet's timestamps are whole seconds, and its events arrive a moment later, ms. */
 const slackMs = 2000;
 
 /**
  * The liveness probes of running pods that have not answered yet. A fault that comes before they
  * have begun does not show that they kill healthy servers. A probe without a delay is never waited
- * for, unless its latest look failed.
- *
- * @param events the namespace's Events, in which the kubelet reports every failed look
+ * for, unless its last attempt failed.
+ * @param events the namespace's Events, in which the kubelet reports every failed attempt
  */
 export function pendingLiveness(
   pods: readonly KubeObject[],
@@ -39,19 +38,23 @@ export function pendingLiveness(
     if (deletionTimestamp !== undefined || ownerReferences.some(({ kind }) => kind === 'Job')) {
       return [];
     }
-    const graceMs = secondsOf(asMap(pod.spec), 'terminationGracePeriodSeconds', defaultGrace);
-    return probed(pod).flatMap(({ container, startedMs, probe }): PendingProbe[] => {
-      const delayMs = secondsOf(probe, 'initialDelaySeconds', 0);
-      const periodMs = secondsOf(probe, 'periodSeconds', defaultPeriod);
-      const timeoutMs = secondsOf(probe, 'timeoutSeconds', defaultTimeout);
+    const graceMs = secondsFieldMs(
+      asMap(pod.spec),
+      'terminationGracePeriodSeconds',
+      defaultGraceSeconds,
+    );
+    return probedContainers(pod).flatMap(({ container, startedMs, probe }): PendingProbe[] => {
+      const delayMs = secondsFieldMs(probe, 'initialDelaySeconds', 0);
+      const periodMs = secondsFieldMs(probe, 'periodSeconds', defaultPeriodSeconds);
+      const timeoutMs = secondsFieldMs(probe, 'timeoutSeconds', defaultTimeoutSeconds);
       const beginsMs = startedMs + delayMs + periodMs;
       if (delayMs > 0 && nowMs < beginsMs) {
         return [{ pod: name, container, state: 'delayed', untilMs: beginsMs }];
       }
       const failed = failures.get(`${uid}/${container}`) ?? failures.get(`${uid}/`);
       if (failed === undefined || failed.atMs < startedMs) return [];
-      const moreMs = failed.kills ? graceMs : periodMs + timeoutMs;
-      const untilMs = failed.atMs + moreMs + slackMs;
+      const waitMs = failed.kills ? graceMs : periodMs + timeoutMs;
+      const untilMs = failed.atMs + waitMs + slackMs;
       return nowMs < untilMs ? [{ pod: name, container, state: 'failing', untilMs }] : [];
     });
   });
@@ -64,7 +67,7 @@ interface ProbedContainer {
 }
 
 /** The running containers of a pod that have a liveness probe, sidecars included. */
-function probed({ spec, status }: KubeObject): readonly ProbedContainer[] {
+function probedContainers({ spec, status }: KubeObject): readonly ProbedContainer[] {
   const { initContainers, containers } = asMap(spec);
   const { initContainerStatuses, containerStatuses } = asMap(status);
   const started = new Map(
@@ -85,7 +88,7 @@ function probed({ spec, status }: KubeObject): readonly ProbedContainer[] {
 interface Failure {
   /** Unix ms. */
   readonly atMs: number;
-  /** It was one too many, so the container is being stopped. */
+  /** It reached the failure threshold, so the container is being stopped. */
   readonly kills: boolean;
 }
 
@@ -97,8 +100,8 @@ function lastFailures(events: readonly KubeObject[]): ReadonlyMap<string, Failur
   const last = new Map<string, Failure>();
   for (const { reason, message, involvedObject, lastTimestamp, eventTime } of events) {
     const kills = reason === 'Killing';
-    const words = kills ? 'failed liveness probe' : 'Liveness probe';
-    if (!(kills || reason === 'Unhealthy') || !asText(message)?.includes(words)) continue;
+    const marker = kills ? 'failed liveness probe' : 'Liveness probe';
+    if (!(kills || reason === 'Unhealthy') || !asText(message)?.includes(marker)) continue;
     const { uid, fieldPath } = asMap(involvedObject);
     // `spec.containers{redis}` (core/v1 ObjectReference)
     const container = /\{(.+)\}$/.exec(asText(fieldPath) ?? '')?.[1] ?? '';
@@ -111,7 +114,7 @@ function lastFailures(events: readonly KubeObject[]): ReadonlyMap<string, Failur
 }
 
 /** A field in seconds, as ms. */
-function secondsOf(fields: JsonMap, field: string, otherwise: number): number {
+function secondsFieldMs(fields: JsonMap, field: string, defaultSeconds: number): number {
   const value = fields[field];
-  return 1000 * (typeof value === 'number' ? value : otherwise);
+  return 1000 * (typeof value === 'number' ? value : defaultSeconds);
 }

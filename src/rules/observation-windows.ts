@@ -5,8 +5,7 @@
 export const steadyMs = 10_000;
 
 /**
- * How long an existing set-up must be right without a break, ms. It can be short: nothing was done
- * to it, so nothing is still changing, and what the servers say of each other is at most a second
- * old.
+ * How long an existing set-up must stay healthy in assert-only mode, ms. It can be short: no fault
+ * was injected, and gossip is at most a second old.
  */
 export const assertOnlyWindowMs = 5000;

@@ -6,19 +6,19 @@ import type { Prediction } from '../model/fault.ts';
  */
 export const budgetSlackMs = 3000;
 
-/** Nobody waits longer than this for an app that a large budget allows to be away, ms. */
-const mostTellingMs = 60_000;
+/** Caps the victim's downtime under a large outage budget, ms. */
+const maxDowntimeMs = 60_000;
 
 /**
- * How long a victim must stay away after its replica's promotion, ms, so that an outage which only its return ends is
- * longer than the budget, however early the promotion was. Null when there is no budget.
+ * How long a victim must stay down after the promotion, ms, so that an outage that only its return
+ * ends exceeds the budget even after an early promotion. Null without a budget.
  */
 export function minimumDowntimeMs(
   promotion: Prediction | null,
   plannedBudgetMs: number | null,
 ): number | null {
-  const toBeSureMs = 1500; // a promotion a little earlier than predicted, and the time that a release takes
+  const marginMs = 1500; // a promotion a little earlier than predicted, and the time that a release takes
   const budgetMs = plannedBudgetMs ?? (promotion && promotion.highMs + budgetSlackMs);
   if (budgetMs === null) return null;
-  return Math.min(mostTellingMs, budgetMs - (promotion?.lowMs ?? 0) + toBeSureMs);
+  return Math.min(maxDowntimeMs, budgetMs - (promotion?.lowMs ?? 0) + marginMs);
 }

@@ -26,7 +26,7 @@ export function hasShortElectionDelay(version: string): boolean {
 }
 
 /**
- * The least delay that a failed election adds, ms: `auth_retry_time`, max(4 x node timeout, 4 s).
+ * The minimum delay that a failed election adds, ms: `auth_retry_time`, max(4 x node timeout, 4 s).
  */
 export function failedElectionMs(nodeTimeoutMs: number): number {
   return Math.max(4 * nodeTimeoutMs, 4000);
@@ -42,7 +42,7 @@ export function leastHoldMs(nodeTimeoutMs: number): number {
 }
 
 /**
- * How long after the release (or after a plain delete) everything may take to be green, ms. The
+ * How long after the release (or after a plain delete) the set-up may take to recover, ms. The
  * slowest healthy run measured took 11 s. It allows for a promotion at the second election.
  */
 export function recoveryDeadlineMs(nodeTimeoutMs: number): number {
@@ -50,8 +50,7 @@ export function recoveryDeadlineMs(nodeTimeoutMs: number): number {
 }
 
 /**
- * How long everything must then stay green without a break, ms. A single look could catch a lucky
- * moment.
+ * How long it must then stay healthy without a break, ms. A single poll could catch a lucky moment.
  */
 export function stableMs(nodeTimeoutMs: number): number {
   return 2 * nodeTimeoutMs;

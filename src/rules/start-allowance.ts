@@ -4,7 +4,7 @@ import type { KubeObject } from '../model/kube-object.ts';
 /** How long healthy pods may take to be ready according to their manifests, ms. */
 export type StartAllowance = Omit<AllowanceEvent, 'kind'>;
 
-/** How long this many pods may take to be ready again after they went at the same time, ms. */
+/** How long this many pods may take to be ready again after a simultaneous restart, ms. */
 export function restartMs({ podMs, ordered }: StartAllowance, pods: number): number {
   return podMs * (ordered ? Math.max(1, pods) : 1);
 }
@@ -37,16 +37,16 @@ interface PodSpec {
  * next). The caller adds its own estimate for the program's start.
  */
 export function startAllowance(workloads: readonly KubeObject[]): StartAllowance {
-  const each = workloads.map((object) => {
+  const allowances = workloads.map((object) => {
     const spec = (object.spec ?? {}) as Workload;
     const ordered = object.kind === 'StatefulSet' && spec.podManagementPolicy !== 'Parallel';
     const podMs = podReadyMs(spec.template?.spec) + 1000 * (spec.minReadySeconds ?? 0);
     return { podMs, allMs: podMs * (ordered ? Math.max(1, spec.replicas ?? 1) : 1), ordered };
   });
   return {
-    podMs: Math.max(0, ...each.map(({ podMs }) => podMs)),
-    allMs: Math.max(0, ...each.map(({ allMs }) => allMs)),
-    ordered: each.some(({ ordered }) => ordered),
+    podMs: Math.max(0, ...allowances.map(({ podMs }) => podMs)),
+    allMs: Math.max(0, ...allowances.map(({ allMs }) => allMs)),
+    ordered: allowances.some(({ ordered }) => ordered),
   };
 }
 
@@ -55,13 +55,13 @@ export function startAllowance(workloads: readonly KubeObject[]): StartAllowance
  * for long; healthy ones rarely need it, so it extends only the deadline of the first start.
  */
 export function loadAllowanceMs(workloads: readonly KubeObject[]): number {
-  const each = workloads.flatMap((object) => {
+  const allowances = workloads.flatMap((object) => {
     const { template } = (object.spec ?? {}) as Workload;
     return (template?.spec?.containers ?? []).map(({ startupProbe }) =>
       startupProbe ? periodOf(startupProbe) * ((startupProbe.failureThreshold ?? 3) - 1) : 0,
     );
   });
-  return 1000 * Math.max(0, ...each);
+  return 1000 * Math.max(0, ...allowances);
 }
 
 /**
@@ -70,11 +70,11 @@ export function loadAllowanceMs(workloads: readonly KubeObject[]): number {
  */
 function podReadyMs(spec: PodSpec | undefined): number {
   const seconds = (spec?.containers ?? []).map(({ startupProbe, readinessProbe }) => {
-    const started = startupProbe ? delayOf(startupProbe) + periodOf(startupProbe) : 0;
-    if (!readinessProbe) return started;
+    const startupSeconds = startupProbe ? delayOf(startupProbe) + periodOf(startupProbe) : 0;
+    if (!readinessProbe) return startupSeconds;
     const { successThreshold = 1, timeoutSeconds = 1 } = readinessProbe;
-    const answered = periodOf(readinessProbe) * (successThreshold + 1) + timeoutSeconds;
-    return Math.max(started, delayOf(readinessProbe)) + answered;
+    const readinessSeconds = periodOf(readinessProbe) * (successThreshold + 1) + timeoutSeconds;
+    return Math.max(startupSeconds, delayOf(readinessProbe)) + readinessSeconds;
   });
   return 1000 * Math.max(0, ...seconds);
 }

@@ -16,12 +16,12 @@ export interface Tilt extends Span {
 const blockedUs = 2_000_000;
 /** A Sentinel shows TILT with its next timer tick, but may block again before that, µs. */
 const shownWithinUs = 10_000_000;
-/** One block may be a pause of its node that nothing measured. Two so close together are not, µs. */
+/** One block may be an unmeasured pause of its node; two within this time are not, µs. */
 const repeatedWithinUs = 60_000_000;
 
 /**
  * The TILT periods of all Sentinels. One is self-inflicted when the Sentinel repeatedly stopped
- * answering and was in TILT afterwards, while no fault aimed at it and `hostRan` in that time.
+ * answering and was in TILT afterwards, while no fault targeted it and `hostRan` in that time.
  */
 export function tilts(
   events: readonly RunEvent[],
@@ -35,10 +35,10 @@ export function tilts(
       ) && hostRan({ fromUs: atUs - blockedUs, toUs: atUs }),
   );
   return periods.map((period) => {
-    const near = blocks.filter(
+    const nearbyBlocks = blocks.filter(
       ({ uid, atUs }) => uid === period.uid && Math.abs(atUs - period.fromUs) <= repeatedWithinUs,
     );
-    return { ...period, selfInflicted: near.length >= 2 };
+    return { ...period, selfInflicted: nearbyBlocks.length >= 2 };
   });
 }
 

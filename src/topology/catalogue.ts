@@ -4,7 +4,7 @@ import { sentinelTopology, standaloneTopology } from './replication/replication.
 import type { WorldState } from './state.ts';
 import type { Topology } from './topology.ts';
 
-/** The topologies of this version. Nowhere else are their folders named. */
+/** All topologies. Only this file imports their folders. */
 const topologies: readonly Topology[] = [clusterTopology, standaloneTopology, sentinelTopology];
 
 /**
@@ -16,8 +16,8 @@ export function topologyOf(name: TopologyName | 'unknown'): Topology {
 }
 
 /**
- * The topologies that the servers' answers fit: several when the servers disagree, none when nobody
- * answers.
+ * The topologies that the servers' answers fit: several when the servers disagree, none when no
+ * server answers.
  */
 export function recognise(world: WorldState): readonly Topology[] {
   return topologies.filter((topology) => topology.recognise(world));

@@ -11,11 +11,14 @@ import {
 import type { WorldState } from './state.ts';
 import type { Topology } from './topology.ts';
 
-/** Turns servers that wait to be joined into a set-up, as people do by hand. */
+/** Turns servers that wait to be joined into a set-up, as an administrator would by hand. */
 export interface Former {
   /** Whether any server already knows another one. */
   met(world: WorldState): boolean;
-  /** Where the others can meet the first server, which listens at `pod`. */
+  /**
+   * The address that the other servers use in CLUSTER MEET for the first one, which listens at
+   * `pod`.
+   */
   meetingPlace(pod: Address, server: ServerView, ask: Ask): Promise<Address>;
   form(options: FormOptions): Promise<FormResult>;
 }

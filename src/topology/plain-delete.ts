@@ -7,26 +7,26 @@ import type { Topology } from './topology.ts';
 /** Whether a plain delete may bring the server back without all of its data; by its pod's uid. */
 export function losesDataOnRestart(
   events: readonly RunEvent[],
-  inFault: string,
+  ofFaultId: string,
   uid: string | null = null,
 ): boolean {
   return events.some(
     (event) =>
       event.kind === 'snapshot' &&
       event.stage === 'before' &&
-      event.faultId === inFault &&
+      event.faultId === ofFaultId &&
       (uid === null || event.uid === uid) &&
       (event.mayForget ?? event.persists === false),
   );
 }
 
 /**
- * The number of the fault that is a plain delete although a hold is the default; null when there is
- * none. As long as a master without its data is kept down nothing is lost. Deleted plainly it may be
- * back before a replica takes over, and then its replicas copy what it has. Behind Sentinels often
- * only the master that the set-up began with starts as one, so it is the first fault that shows it.
- * Elsewhere it is one more. Who says what is broken, or how often, decides alone. A set-up that was
- * there before the run is spared: its data is somebody's.
+ * The number of the fault that runs without a hold in a default plan; null when there is none. A
+ * master that restarts empty loses nothing while it is held down. Without a hold it may return
+ * before the failover, and its replicas then copy its empty data set. With Sentinels this is the
+ * first fault, because often only the initial master restarts as a master; elsewhere it is an extra
+ * fault. Plans that choose their own faults are left as they are, and so is an existing set-up,
+ * whose data is real.
  */
 export function plainDelete(
   { faults, setup }: Pick<Plan, 'faults'> & { readonly setup: Pick<Plan['setup'], 'existing'> },
@@ -35,13 +35,13 @@ export function plainDelete(
 ): number | null {
   const { name, hold, failovers, steps = [], minutes = null } = faults;
   if (setup.existing) return null;
-  const isUsual =
+  const isDefaultPlan =
     name === defaultFault && hold === 'auto' && failovers === null && minutes === null;
-  if (!isUsual || steps.length > 0) return null;
+  if (!isDefaultPlan || steps.length > 0) return null;
   if (topology.timing(topology.defaults).promotion === null) return null;
   // Versions that did not record it held every victim.
-  const isKnown = events.some((event) => event.kind === 'snapshot' && event.mayForget === true);
-  if (!isKnown || !losesDataOnRestart(events, faultId(1))) return null;
+  const isRecorded = events.some((event) => event.kind === 'snapshot' && event.mayForget === true);
+  if (!isRecorded || !losesDataOnRestart(events, faultId(1))) return null;
   return topology.failovers > 1 ? 1 : 2;
 }
 

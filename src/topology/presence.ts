@@ -10,29 +10,27 @@ export interface Presence {
   readonly seen: readonly { readonly pod: PodState }[];
   readonly unseen: readonly { readonly pod: PodState; readonly view: NodeView | null }[];
   /** For each live pod, the name of the earlier pod that it replaces. */
-  readonly standsFor: ReadonlyMap<string, string>;
+  readonly replaces: ReadonlyMap<string, string>;
 }
 
-/**
- * RDY, UNSEEN and UNKNOWN: every pod that was there before is there and ready, and the observer has
- * its answer.
- */
+/** Checks that every pod from before the fault exists, is ready and answers the observer. */
 export function presenceViolations(
   presence: Presence,
   { ids }: Pick<Expectation, 'ids'>,
 ): CheckViolation[] {
   const found: CheckViolation[] = [];
-  const there = new Set(presence.standsFor.values());
+  const present = new Set(presence.replaces.values());
   for (const name of ids.keys()) {
-    if (!there.has(name)) found.push(absence('RDY', name, { kind: 'pod-missing', pod: name }));
+    if (!present.has(name))
+      found.push(presenceViolation('RDY', name, { kind: 'pod-missing', pod: name }));
   }
   for (const pod of presence.live) {
     if (pod.phase === 'Running' && pod.ready) continue;
     const waiting = pod.containers.find((container) => container.state !== 'running');
     const reason = pod.reason ?? waiting?.reason ?? null;
-    const wrong = { kind: 'pod-not-ready', pod: pod.name, phase: pod.phase, reason } as const;
+    const violation = { kind: 'pod-not-ready', pod: pod.name, phase: pod.phase, reason } as const;
     const answers = pod.phase === 'Running' && presence.seen.some((seen) => seen.pod === pod);
-    found.push(absence(answers ? 'NRDY' : 'RDY', pod.name, wrong));
+    found.push(presenceViolation(answers ? 'NRDY' : 'RDY', pod.name, violation));
   }
   for (const { pod, view } of presence.unseen) {
     found.push(unseenViolation(pod.name, view, pod.ready));
@@ -40,34 +38,31 @@ export function presenceViolations(
   return found;
 }
 
-/**
- * The violation for a server without an answer. `called` is the name of its pod, or of the server
- * within it.
- */
+/** The violation for a server that gave no answer; `server` is `POD` or `POD/CONTAINER`. */
 export function unseenViolation(
-  called: string,
+  server: string,
   view: NodeView | null,
   ready: boolean,
 ): CheckViolation {
-  if (view === null) return absence('UNKNOWN', called, { kind: 'never-seen', server: called });
+  if (view === null) return presenceViolation('UNKNOWN', server, { kind: 'never-seen', server });
   const { status } = view;
   const error = view.error ?? null;
   switch (status) {
     case 'unproven':
-      return absence('UNKNOWN', called, { kind: 'not-looked-at', server: called, error });
+      return presenceViolation('UNKNOWN', server, { kind: 'not-looked-at', server, error });
     case 'unreadable':
-      return absence('UNKNOWN', called, { kind: 'unreadable', server: called, error });
+      return presenceViolation('UNKNOWN', server, { kind: 'unreadable', server, error });
     case 'unreachable':
-      return absence('UNSEEN', called, { kind: 'unreachable', server: called, ready, error });
+      return presenceViolation('UNSEEN', server, { kind: 'unreachable', server, ready, error });
     default:
-      return absence('UNSEEN', called, { kind: 'no-answer', server: called, status, error });
+      return presenceViolation('UNSEEN', server, { kind: 'no-answer', server, status, error });
   }
 }
 
-function absence(
+function presenceViolation(
   code: 'RDY' | 'NRDY' | 'UNSEEN' | 'UNKNOWN',
   pod: string,
-  wrong: PresenceViolation,
+  violation: PresenceViolation,
 ): CheckViolation {
-  return { check: 'topology-converged', code, pod, wrong };
+  return { check: 'topology-converged', code, pod, wrong: violation };
 }

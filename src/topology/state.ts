@@ -33,23 +33,17 @@ export interface WorldState {
 }
 
 /**
- * Something that is wrong at one instant, for one check. It is data; only violationText turns it into
- * words. An instant without violations is "all green".
+ * Something that is wrong at one instant, for one check. It is data; violationText formats it. An
+ * instant without violations is healthy.
  */
 export interface CheckViolation {
   readonly check: CheckId;
   /**
-   * The invariant that is violated.
-   * In Redis Cluster: `SELF`, a pod's own address; `PEER`, the addresses of its peers; `ID`, node
-   * ids; `KN`, the number of known nodes; `FL`, failure flags; `AGR`, agreement between pods; `CS`,
-   * what CLUSTER SLOTS tells clients; `REP`, replication; `SL`, slot coverage.
-   * Elsewhere: `MASTER`, exactly one master for each name; `AGREE`, what the Sentinels say of the
-   * master; `GHOST`, servers that Sentinels remember and that are gone; `ENDPOINT`, where the
-   * master's Service leads.
-   * Everywhere: `RDY`, Kubernetes has no ready pod of that name; `NRDY`, the pod runs and answers
-   * the observer, but the kubelet does not call it ready; `UNSEEN`, the observer has no view of a
-   * pod that Kubernetes calls ready, which does not prove the pod wrong; `UNKNOWN`, nobody is
-   * proven to have looked, or the answer could not be read. `UNKNOWN` is never the set-up's fault.
+   * The violated invariant. Four of them concern observation:
+   * - `RDY`: Kubernetes has no ready pod of that name.
+   * - `NRDY`: the server answers the observer, but the kubelet reports its pod not ready.
+   * - `UNSEEN`: the observer gets no answer, which does not prove the server unhealthy.
+   * - `UNKNOWN`: no poll is on record, or the reply was unreadable; never the set-up's fault.
    */
   readonly code:
     | 'SELF'
@@ -72,13 +66,13 @@ export interface CheckViolation {
   /** The pod that showed it; null when it is about the whole set-up. */
   readonly pod: string | null;
   readonly wrong: Violation;
-  /** Two owners at once. When that lasts, it is worse than an outage. */
+  /** Split brain: two masters own the same data. If it lasts, it is worse than an outage. */
   readonly contradiction?: true;
 }
 
 /**
- * Whether the violation is about the servers themselves. A Service that leads past the master does
- * not stop a fault: it can be wrong before the fault, and is judged after it.
+ * Whether the violation concerns the servers rather than a Service. A Service that does not select
+ * the master does not block a fault; it is checked afterwards.
  */
 export function isOfServers({ code }: CheckViolation): boolean {
   return code !== 'ENDPOINT';
@@ -121,7 +115,10 @@ export function advance(state: WorldState, event: RunEvent): WorldState {
         sentinels: without(state.sentinels, event.uid),
       };
     case 'announced':
-      return { ...state, announced: withEntry(state.announced, event.uid, dials(state, event)) };
+      return {
+        ...state,
+        announced: withEntry(state.announced, event.uid, withAnnouncement(state, event)),
+      };
     case 'endpoint':
       return {
         ...state,
@@ -146,12 +143,12 @@ export function advance(state: WorldState, event: RunEvent): WorldState {
 
 /** The Redis pods that are neither terminating nor ended, sorted by name. */
 export function livePods(state: WorldState): readonly PodState[] {
-  return lastingPods(state, ['redis']);
+  return livePodsOf(state, ['redis']);
 }
 
 /** Like livePods, with the pods that run only a Sentinel. */
 export function liveServerPods(state: WorldState): readonly PodState[] {
-  return lastingPods(state, ['redis', 'sentinel']);
+  return livePodsOf(state, ['redis', 'sentinel']);
 }
 
 /** Whether a pod is neither terminating nor ended. */
@@ -159,7 +156,7 @@ export function isLasting({ terminating, phase }: PodState): boolean {
   return !terminating && phase !== 'Succeeded' && phase !== 'Failed';
 }
 
-function lastingPods(state: WorldState, parts: readonly PodEvent['part'][]): readonly PodState[] {
+function livePodsOf(state: WorldState, parts: readonly PodEvent['part'][]): readonly PodState[] {
   return [...state.pods.values()]
     .filter(({ part, pod }) => parts.includes(part) && isLasting(pod))
     .map(({ pod }) => pod)
@@ -172,9 +169,7 @@ export function podUidOf(serverId: string): string {
   return slash < 0 ? serverId : serverId.slice(0, slash);
 }
 
-/**
- * The name by which people know a server: its pod, or `POD/CONTAINER` when the pod runs several.
- */
+/** A server's display name: its pod, or `POD/CONTAINER` when the pod runs several. */
 export function serverName(
   { name, uid }: Pick<PodState, 'name' | 'uid'>,
   serverId: string,
@@ -183,11 +178,14 @@ export function serverName(
 }
 
 function withoutPod<V>(map: ReadonlyMap<string, V>, uid: string): ReadonlyMap<string, V> {
-  const left = [...map].filter(([id]) => podUidOf(id) !== uid);
-  return left.length === map.size ? map : new Map(left);
+  const remaining = [...map].filter(([id]) => podUidOf(id) !== uid);
+  return remaining.length === map.size ? map : new Map(remaining);
 }
 
-function dials({ announced }: WorldState, event: AnnouncedEvent): readonly AnnouncedEvent[] {
+function withAnnouncement(
+  { announced }: WorldState,
+  event: AnnouncedEvent,
+): readonly AnnouncedEvent[] {
   const others = (announced.get(event.uid) ?? []).filter(
     (dial) => dial.announced !== event.announced,
   );

@@ -4,7 +4,7 @@ import { livePods, type WorldState } from './state.ts';
 import type { Topology } from './topology.ts';
 
 /** What is known of the pods before a fault, to find out which of them a later pod replaces. */
-interface Known {
+interface PodsBefore {
   /** Server identities by pod name. */
   readonly ids: ReadonlyMap<string, string>;
   /** Controllers as `KIND/NAME`, by pod name. */
@@ -13,33 +13,33 @@ interface Known {
 
 /**
  * Which earlier pod each live pod replaces, by name. A StatefulSet reuses the pod's name. A
- * ReplicaSet does not: there the server's own id tells, because it is stored on the claim, or else
- * the controller that created another pod for one that is gone.
+ * ReplicaSet does not: there the match is by node id, which is stored on the claim, or else by
+ * controller.
  */
 export function predecessors(
   live: readonly PodState[],
   idOf: (pod: PodState) => string | null,
-  { ids, owners }: Known,
+  { ids, owners }: PodsBefore,
 ): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   const missing = new Set(ids.keys());
-  const take = (pod: PodState, name: string | undefined) => {
+  const assign = (pod: PodState, name: string | undefined) => {
     if (name === undefined) return;
     found.set(pod.name, name);
     missing.delete(name);
   };
-  const others = () => live.filter((pod) => !found.has(pod.name));
-  for (const pod of live) if (missing.has(pod.name)) take(pod, pod.name);
-  for (const pod of others()) {
+  const unmatched = () => live.filter((pod) => !found.has(pod.name));
+  for (const pod of live) if (missing.has(pod.name)) assign(pod, pod.name);
+  for (const pod of unmatched()) {
     const id = idOf(pod);
-    take(
+    assign(
       pod,
       [...missing].find((name) => id !== null && ids.get(name) === id),
     );
   }
-  for (const pod of others()) {
+  for (const pod of unmatched()) {
     const owner = ownerText(pod);
-    take(
+    assign(
       pod,
       [...missing].find((name) => owner !== null && owners?.get(name) === owner),
     );
@@ -53,17 +53,17 @@ export function ownerText({ owner }: PodState): string | null {
 }
 
 /**
- * The live pod that now stands for a fault's target: the one with its name, with its identity, or
+ * The live pod that now replaces a fault's target: the one with its name, with its identity, or
  * made by the same controller as a replacement; null when there is none.
  */
 export function successorOf(
   topology: Pick<Topology, 'isTarget' | 'identityOf'>,
   world: WorldState,
   target: FaultTarget,
-  before: Known,
+  before: PodsBefore,
 ): PodState | null {
   const live = livePods(world);
-  const isIt = ({ uid }: PodState) => {
+  const isTargetPod = ({ uid }: PodState) => {
     const view = world.views.get(uid);
     return view !== undefined && topology.isTarget(view, target);
   };
@@ -71,11 +71,11 @@ export function successorOf(
     const view = world.views.get(uid);
     return view === undefined ? null : topology.identityOf(view);
   };
-  const standsFor = predecessors(live, idOf, before);
+  const replaces = predecessors(live, idOf, before);
   return (
     live.find(({ name }) => name === target.pod) ??
-    live.find(isIt) ??
-    live.find(({ name }) => standsFor.get(name) === target.pod) ??
+    live.find(isTargetPod) ??
+    live.find(({ name }) => replaces.get(name) === target.pod) ??
     null
   );
 }

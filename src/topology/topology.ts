@@ -58,14 +58,14 @@ export interface Owner {
 
 /** The waits and deadlines of a set-up, ms. The functions in rules/ explain each number. */
 export interface Timing {
-  /** How long a server may be silent before the others declare it failed. */
+  /** Failure detection timeout: cluster-node-timeout, or down-after-milliseconds. */
   readonly silenceMs: number;
   /**
    * When a replica takes over from a master that is held down, counted from the container's exit;
-   * null when nobody ever does.
+   * null without automatic failover.
    */
   readonly promotion: Prediction | null;
-  /** How much sooner it may come where the faster of those who watch are enough to decide. */
+  /** How much earlier the promotion may come when the fastest Sentinels form a quorum. */
   readonly spreadMs?: number;
   /** How much longer a promotion takes when one election fails. */
   readonly failedElectionMs: number;
@@ -74,10 +74,10 @@ export interface Timing {
    */
   readonly leastHoldMs: number;
   /**
-   * How long after the release everything may take to be green, not counting the pods' own start.
+   * How long after the release the set-up may take to recover, not counting the pods' own start.
    */
   readonly recoveryMs: number;
-  /** How long it must then stay green. */
+  /** How long it must then stay healthy. */
   readonly stableMs: number;
 }
 
@@ -96,7 +96,7 @@ interface Seed {
  */
 export interface Settings {
   readonly silenceMs: number;
-  /** How much less the fastest of those who watch a master waits; left out where all agree. */
+  /** The range of down-after-milliseconds among the Sentinels; absent when all agree. */
   readonly spreadMs?: number;
   readonly failoverTimeoutMs?: number;
   /** A replica may start its election without the usual delay. */
@@ -117,13 +117,13 @@ export interface FaultObservation {
 /** A check that the invariants of an instant decide. */
 export interface StructuralCheck {
   readonly id: CheckId;
-  /** What the check expects, for people. */
+  /** What the check expects, as shown in the report. */
   readonly expected: string;
   /** Whether the set-up has anything for this check to judge; left out: always. */
   applies?(expectation: Expectation): boolean;
-  /** Facts that a person can verify when the check is green. */
+  /** Verifiable evidence for a check that passed. */
   evidence(observation: Pick<FaultObservation, 'after' | 'expectation'>): readonly string[];
-  /** Something worth a remark although the check is green; null when there is nothing. */
+  /** A note on a check that passed; null when there is none. */
   note?(observation: Pick<FaultObservation, 'after' | 'expectation'>): string | null;
 }
 
@@ -138,11 +138,11 @@ export interface Topology {
   readonly names: readonly TopologyName[];
   /** Its name within a sentence: `cluster`, `Sentinel set-up`. */
   readonly displayName: string;
-  /** How many faults a run injects when nobody says how many. */
+  /** The default number of faults in a run. */
   readonly failovers: number;
   /** The structural checks that this topology has, in the order of the report. */
   readonly checks: readonly StructuralCheck[];
-  /** Those that can also judge a set-up which is only looked at. */
+  /** The checks that also apply in assert-only mode. */
   readonly assertOnlyChecks: readonly CheckId[];
 
   /** Whether the servers' answers fit this topology. */
@@ -158,7 +158,7 @@ export interface Topology {
   unmetPreconditions(world: WorldState): readonly Violation[];
   /** Records what the set-up is now, to compare it with later. */
   expect(world: WorldState): Expectation;
-  /** Everything that is wrong at one instant. */
+  /** All violations at one instant. */
   violations(world: WorldState, expectation: Expectation): CheckViolation[];
   shards(world: WorldState): readonly Shard[];
 
@@ -191,9 +191,9 @@ export interface Topology {
   serves(view: NodeView): boolean;
   /** `master of 0-5460`; for people. */
   roleText(view: NodeView): string;
-  /** Why the server is not what the run took it for, judged by its own answer; null when it is. */
+  /** How the server's own reply contradicts the fault's target; null when it matches. */
   contradiction(view: NodeView, target: FaultTarget): string | null;
-  /** What this server thinks of a target that is gone: nothing yet, suspected, or failed. */
+  /** This server's view of a missing target: suspected (PFAIL, SDOWN) or failed (FAIL, ODOWN). */
   failureState(
     view: NodeView,
     target: FaultTarget,
@@ -201,8 +201,8 @@ export interface Topology {
     before: WorldState,
   ): 'suspected' | 'failed' | null;
   /**
-   * The uid of the pod that this watcher names as master of a shard; null when it names none, or
-   * only servers have a say.
+   * The uid of the pod that this Sentinel reports as a shard's master; null when it reports none or
+   * is no Sentinel.
    */
   namedMaster(view: NodeView, shard: string, before: WorldState): string | null;
   /** The epoch that each election raises; null when the view shows none. */
@@ -241,14 +241,14 @@ export interface Topology {
    * any.
    */
   seeds(world: WorldState, key?: string): readonly Seed[];
-  /** The set-up's settings as its servers or files told them; null when nobody did. */
+  /** The settings read from the servers or their files; null when none could be read. */
   readSettings(
     events: readonly RunEvent[],
     world: WorldState,
     uids?: readonly string[],
   ): Settings | null;
   timing(settings: Settings): Timing;
-  /** The settings that are assumed when nobody told them. */
+  /** The settings assumed when none could be read. */
   readonly defaults: Settings;
 
   /** Adds to a finding what only this topology knows, such as files on disk and notes. */
@@ -257,7 +257,7 @@ export interface Topology {
     observation: FaultObservation,
     snapshots: readonly SnapshotEvent[],
   ): Finding;
-  /** What a green result of this check would need and nobody looked at. */
+  /** Evidence that this check needs in order to pass and that was not collected. */
   missingEvidence(
     id: CheckId,
     observation: FaultObservation,

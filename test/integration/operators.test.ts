@@ -25,6 +25,6 @@ test('a cluster that an operator makes outlives its master while the operator is
   expect(report.faults.map(({ mode }) => mode)).toEqual(['promoted']);
   expect(finding(report, 'fault-landed').observed).toContain('held');
   expect(finding(report, 'identity-kept')).toMatchObject({
-    note: expect.stringMatching(/is a new node that RedisCluster cache has in the place of cache-/),
+    note: expect.stringMatching(/is a new node that RedisCluster cache created to replace cache-/),
   });
 });

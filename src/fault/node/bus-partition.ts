@@ -1,7 +1,7 @@
 import { InfrastructureError } from '../../model/errors.ts';
 import type { Fault } from '../fault.ts';
 import { aimedServer } from '../targets.ts';
-import { briefly, disturbAll, othersOf } from './disturb.ts';
+import { disturbAll, halfTimeoutMs, requirePeers } from './disturb.ts';
 
 /**
  * Redis's default distance between the data port and the cluster bus, where `cluster-port` is not
@@ -11,7 +11,7 @@ const busOffset = 10_000;
 
 /**
  * Drops the cluster bus of the slot's master but not its data port, like a firewall that knows only
- * 6379: the replica goes on copying, and the peers declare the master failed.
+ * 6379: the replica keeps replicating, and the peers declare the master failed.
  */
 export const busPartition: Fault = {
   name: 'bus-partition',
@@ -35,9 +35,9 @@ export const busPartition: Fault = {
   },
   inject: (injection) =>
     disturbAll(injection, (target) => {
-      const [{ pod }] = othersOf(injection, target);
+      const [{ pod }] = requirePeers(injection, target);
       const port = injection.portOf(target) + busOffset;
       return { how: 'cut', from: null, ports: [port], witness: { pod, ip: target.ip, port } };
     }),
-  lastsMs: briefly,
+  lastsMs: halfTimeoutMs,
 };

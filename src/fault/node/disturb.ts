@@ -7,10 +7,10 @@ import type { Hold, Injection, Peer } from '../fault.ts';
 const releaseTimeoutMs = 10_000;
 
 /**
- * How long a disturbance lasts when it is not held: half of the silence that the others tolerate,
- * so that nobody should give the victim up. Such a short fault should cost nothing but time.
+ * How long a disturbance lasts without a hold: half the failure detection timeout, so no failover
+ * should start.
  */
-export const briefly = ({ silenceMs }: Pick<Timing, 'silenceMs'>): number => silenceMs / 2;
+export const halfTimeoutMs = ({ silenceMs }: Pick<Timing, 'silenceMs'>): number => silenceMs / 2;
 
 /** Disturbs every target from its node. When one fails, those already disturbed are healed. */
 export async function disturbAll(
@@ -34,9 +34,9 @@ export async function disturbAll(
         proof: (until) => disturbed.proof(until),
         release: async (until) => {
           // If the kubelet restarted the container meanwhile, the new process is not paused.
-          const shown = how.how === 'pause' ? await disturbed.proof(until) : null;
+          const proof = how.how === 'pause' ? await disturbed.proof(until) : null;
           if (!(await disturbed.heal(until))) return 'it had healed before';
-          return shown === null || shown.hit ? null : shown.detail;
+          return proof === null || proof.hit ? null : proof.detail;
         },
       });
     }
@@ -49,11 +49,11 @@ export async function disturbAll(
 }
 
 /** Proof of a cut: the data port of every target is tried from one of the other servers. */
-export function peersCut(
+export function cutFromPeers(
   injection: Injection,
   target: FaultTarget,
 ): Extract<Disturbance, { how: 'cut' }> {
-  const others = othersOf(injection, target);
+  const others = requirePeers(injection, target);
   const [{ pod }] = others;
   const from = [...new Set(others.map((peer) => peer.ip))];
   const witness = { pod, ip: target.ip, port: injection.portOf(target) };
@@ -64,7 +64,10 @@ export function peersCut(
  * The other servers, from whose side a cut is checked.
  * @throws InfrastructureError when the victim is alone
  */
-export function othersOf({ peersOf }: Injection, target: FaultTarget): readonly [Peer, ...Peer[]] {
+export function requirePeers(
+  { peersOf }: Injection,
+  target: FaultTarget,
+): readonly [Peer, ...Peer[]] {
   const [first, ...rest] = peersOf(target);
   if (first) return [first, ...rest];
   throw new InfrastructureError(`${target.pod} has no peer that it could be cut off from`);

@@ -2,7 +2,7 @@ import { InfrastructureError } from '../../model/errors.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import type { Fault, Injection } from '../fault.ts';
 import { everyServer } from '../targets.ts';
-import { briefly, disturbAll } from './disturb.ts';
+import { disturbAll, halfTimeoutMs } from './disturb.ts';
 
 const port = 53;
 const readTimeoutMs = 10_000;
@@ -15,7 +15,7 @@ const readTimeoutMs = 10_000;
 export const dns: Fault = {
   name: 'dns',
   victimWas: 'left without DNS',
-  summary: 'The Redis pods cannot resolve names any more; connections that exist already need none',
+  summary: 'Blocks DNS in the Redis pods; established connections are not affected',
   class: 'one-pod',
   ends: 'never',
   losses: 'none',
@@ -27,13 +27,13 @@ export const dns: Fault = {
   async inject(injection) {
     const [first] = injection.targets;
     if (!first) return [];
-    const ip = await nameserver(injection, first); // the cluster's, which is everybody's
+    const ip = await nameserver(injection, first); // all pods share the cluster's DNS server
     return disturbAll(injection, (target) => {
       const witness = { pod: { name: target.pod, uid: target.uid }, ip, port };
       return { how: 'cut', from: null, ports: [port], witness };
     });
   },
-  lastsMs: briefly,
+  lastsMs: halfTimeoutMs,
 };
 
 /**
@@ -51,6 +51,6 @@ async function nameserver(injection: Injection, target: FaultTarget): Promise<st
   const found = /^nameserver\s+(\S+)/m.exec(stdout.toString('utf8'))?.[1];
   if (exitCode === 0 && found !== undefined) return found;
   throw new InfrastructureError(
-    `dns: ${target.pod} does not say whom it asks for names: ${stderr.toString('utf8').trim() || 'its resolv.conf has no nameserver'}`,
+    `dns: ${target.pod} has no known nameserver: ${stderr.toString('utf8').trim() || 'its resolv.conf has no nameserver'}`,
   );
 }

@@ -1,21 +1,19 @@
 import type { Fault } from '../fault.ts';
 import { aimedServer } from '../targets.ts';
-import { briefly, disturbAll, othersOf } from './disturb.ts';
+import { disturbAll, halfTimeoutMs, requirePeers } from './disturb.ts';
 
-/**
- * Per hundred packets, in each direction: enough for people to complain, but no reason for any
- * server to give up another.
- */
+/** Packet loss in each direction: noticeable, but too little for a failure to be detected. */
 const percent = 10;
 
 /**
  * Drops a share of all packets to and from the slot's master, like a bad cable or a full switch.
- * Everything still arrives, only late. A node timeout that is too short mistakes that for a death.
+ * Everything still arrives, only late. A node timeout that is too short mistakes that for a
+ * failure.
  */
 export const loss: Fault = {
   name: 'loss',
-  victimWas: 'on a line that loses packets',
-  summary: `Drops ${percent} of a hundred packets to and from the master, as on a bad line: everything arrives, but late`,
+  victimWas: 'exposed to packet loss',
+  summary: `Drops ${percent} % of the packets to and from the master: TCP retransmits them, so latency rises`,
   class: 'one-pod',
   ends: 'never',
   losses: 'paused',
@@ -27,9 +25,9 @@ export const loss: Fault = {
   choose: (choice) => [aimedServer(choice, 'loss')],
   inject: (injection) =>
     disturbAll(injection, (target) => {
-      const [{ pod }] = othersOf(injection, target);
+      const [{ pod }] = requirePeers(injection, target);
       const witness = { pod, ip: target.ip, port: injection.portOf(target) };
       return { how: 'cut', from: null, ports: null, percent, witness };
     }),
-  lastsMs: briefly,
+  lastsMs: halfTimeoutMs,
 };

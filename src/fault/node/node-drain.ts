@@ -8,8 +8,8 @@ import { disturbAll } from './disturb.ts';
 import { onNodeOf } from './on-node.ts';
 
 /** How long a disruption budget may refuse one pod; `kubectl drain` would ask for ever. */
-const patienceMs = 60_000;
-const againMs = 500;
+const evictionTimeoutMs = 60_000;
+const retryMs = 500;
 
 /**
  * Drains the node of the slot's master as for maintenance. The node takes no new pods and every
@@ -38,12 +38,12 @@ export const nodeDrain: Fault = {
     }));
     const holds: Hold[] = [];
     for (const target of injection.targets) {
-      const refused = await evicted(injection, target);
-      const masterWent = holds[0] !== undefined && holds[0].answer === undefined;
+      const refused = await evict(injection, target);
+      const masterEvicted = holds[0] !== undefined && holds[0].answer === undefined;
       holds.push({
         what: `the node of ${target.pod}`,
         release: cordoned[holds.length]?.release ?? (async () => null),
-        ...(refused !== null && { answer: keptBy(refused, masterWent) }),
+        ...(refused !== null && { answer: refusalProof(refused, masterEvicted) }),
       });
     }
     return holds;
@@ -51,12 +51,12 @@ export const nodeDrain: Fault = {
 };
 
 /** @returns why the pod stayed, when its disruption budget never let it go; otherwise null */
-async function evicted(
+async function evict(
   { provider, signal }: Injection,
   { pod: name, uid }: FaultTarget,
 ): Promise<string | null> {
   const what = `a disruption budget to let ${name} go`;
-  return waitFor({ what, timeoutMs: patienceMs, everyMs: againMs, signal }, async () => {
+  return waitFor({ what, timeoutMs: evictionTimeoutMs, everyMs: retryMs, signal }, async () => {
     const answer = await provider.evictPod({ name, uid }, signal);
     return answer.evicted ? { done: true, value: null } : { done: false, seen: answer.reason };
   }).catch((error: unknown) => {
@@ -68,10 +68,10 @@ async function evicted(
 /**
  * Whether a refused eviction counts as a hit. After the master went, a budget that protects the
  * next pod is right: the master cannot return while its volume is on this node. If the master
- * itself stayed, the drain hit nobody.
+ * itself stayed, the drain missed.
  */
-function keptBy(refused: string, masterWent: boolean): DisturbanceProof {
-  if (!masterWent) return { hit: false, detail: refused };
+function refusalProof(refused: string, masterEvicted: boolean): DisturbanceProof {
+  if (!masterEvicted) return { hit: false, detail: refused };
   return {
     hit: true,
     detail: `protected by its disruption budget, so the drain cannot finish (${refused})`,

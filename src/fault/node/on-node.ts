@@ -17,7 +17,7 @@ export function onNodeOf(
     (target) => target.uid !== master.uid && nodeOf(choice.world, target) === node,
   );
   const targets = [master, ...others];
-  refuseWider(choice, targets, node, fault);
+  requireSurvivable(choice, targets, node, fault);
   return targets;
 }
 
@@ -29,7 +29,7 @@ function nodeOf(world: Choice['world'], target: FaultTarget): string | null {
  * A node may carry no more than the cluster can lose; otherwise this would be a fault of a wider
  * class.
  */
-function refuseWider(
+function requireSurvivable(
   choice: Choice,
   targets: readonly FaultTarget[],
   node: string | null,
@@ -37,19 +37,19 @@ function refuseWider(
 ): void {
   const gone = new Set(targets.map(({ uid }) => uid));
   const masters = targets.filter((target) => masteredShard(target) !== null);
-  const all = masterTargets(choice).length;
-  const bare = masters.find((master) => {
+  const masterCount = masterTargets(choice).length;
+  const losesAllReplicas = masters.find((master) => {
     const replicas = replicasOf(choice, master);
-    const alone = master.nodeId === null && replicas.length === 0; // nobody was ever to take over
-    return !alone && replicas.every(({ uid }) => gone.has(uid));
+    const isStandalone = master.nodeId === null && replicas.length === 0; // no failover is expected
+    return !isStandalone && replicas.every(({ uid }) => gone.has(uid));
   });
   // Only in a Redis Cluster do the masters vote.
   const voters = masters.filter(({ nodeId }) => nodeId !== null).length;
   const why =
-    voters * 2 >= all && voters > 0
-      ? `${masters.length} of ${all} masters`
-      : bare
-        ? `${bare.pod} and all its replicas`
+    voters * 2 >= masterCount && voters > 0
+      ? `${masters.length} of ${masterCount} masters`
+      : losesAllReplicas
+        ? `${losesAllReplicas.pod} and all its replicas`
         : null;
   if (why === null) return;
   throw new InfrastructureError(

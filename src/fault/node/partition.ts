@@ -1,6 +1,6 @@
 import type { Fault } from '../fault.ts';
 import { aimedServer } from '../targets.ts';
-import { briefly, disturbAll, peersCut } from './disturb.ts';
+import { cutFromPeers, disturbAll, halfTimeoutMs } from './disturb.ts';
 
 /**
  * Cuts the slot's master off from every other server and Sentinel by silently dropping their
@@ -19,6 +19,6 @@ export const partition: Fault = {
   needs: () => ['node-access'],
   aims: 'either',
   choose: (choice) => [aimedServer(choice, 'partition')],
-  inject: (injection) => disturbAll(injection, (target) => peersCut(injection, target)),
-  lastsMs: briefly,
+  inject: (injection) => disturbAll(injection, (target) => cutFromPeers(injection, target)),
+  lastsMs: halfTimeoutMs,
 };

@@ -1,20 +1,18 @@
 import type { Fault } from '../fault.ts';
 import { aimedServer } from '../targets.ts';
-import { briefly, disturbAll } from './disturb.ts';
+import { disturbAll, halfTimeoutMs } from './disturb.ts';
 
 /**
- * Sends SIGSTOP to the slot's master, as if the machine were swapping or the hypervisor waiting:
- * its port still accepts connections, but nobody gets an answer. When held, it lasts until the
- * replica is promoted; then the old master wakes up and must learn that it is no longer one.
- * Otherwise it lasts half of the node timeout, in which nobody may take over. A kubelet whose
- * liveness probe gets no answer may kill and restart the server before that; then nobody has to
- * take over.
+ * Sends SIGSTOP to the master, like heavy swapping or a paused VM: its port accepts connections but
+ * never replies. When held, it lasts until the promotion, and the old master must then step down.
+ * Otherwise it lasts half the node timeout, and no failover may happen. A liveness probe may
+ * restart the server first; then no failover is required.
  */
 export const processPause: Fault = {
   name: 'process-pause',
   victimWas: 'frozen',
   summary:
-    "Freezes the master's process with SIGSTOP, as on a machine that swaps: its port accepts connections, but nobody gets an answer",
+    "Freezes the master's process with SIGSTOP, as on a machine that swaps: its port accepts connections but never replies",
   class: 'one-pod',
   ends: 'never',
   losses: 'paused',
@@ -26,5 +24,5 @@ export const processPause: Fault = {
   choose: (choice) => [aimedServer(choice, 'process-pause')],
   inject: (injection) =>
     disturbAll(injection, (target) => ({ how: 'pause', container: injection.containerOf(target) })),
-  lastsMs: briefly,
+  lastsMs: halfTimeoutMs,
 };

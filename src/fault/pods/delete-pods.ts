@@ -21,10 +21,10 @@ export async function deletePods({
   ownerAway = false,
   signal,
 }: Injection): Promise<readonly Hold[]> {
-  const struck = async (target: FaultTarget): Promise<Hold | null> => {
+  const deleteOne = async (target: FaultTarget): Promise<Hold | null> => {
     const pod = { name: target.pod, uid: target.uid };
-    const how = { graceSeconds, hold: hold === 'auto', ownerAway };
-    const held = await provider.deletePod(pod, how, signal);
+    const options = { graceSeconds, hold: hold === 'auto', ownerAway };
+    const held = await provider.deletePod(pod, options, signal);
     return (
       held && {
         what: `pod ${held.pod}`,
@@ -37,13 +37,15 @@ export async function deletePods({
   };
   const [first, ...others] = targets;
   if (!first) return [];
-  const alone = hold === 'auto';
-  const settled = [...(await Promise.allSettled((alone ? [first] : targets).map(struck)))];
-  if (alone && settled[0]?.status === 'fulfilled') {
-    settled.push(...(await Promise.allSettled(others.map(struck))));
+  const firstAlone = hold === 'auto';
+  const settled = [...(await Promise.allSettled((firstAlone ? [first] : targets).map(deleteOne)))];
+  if (firstAlone && settled[0]?.status === 'fulfilled') {
+    settled.push(...(await Promise.allSettled(others.map(deleteOne))));
   }
-  const holds = settled.flatMap((one) => (one.status === 'fulfilled' ? (one.value ?? []) : []));
-  const failed = settled.find((one) => one.status === 'rejected');
+  const holds = settled.flatMap((result) =>
+    result.status === 'fulfilled' ? (result.value ?? []) : [],
+  );
+  const failed = settled.find((result) => result.status === 'rejected');
   if (!failed) return holds;
   const until = AbortSignal.timeout(releaseTimeoutMs);
   // What cannot be released now is still in the journal, and the provider tries again when it ends.

@@ -6,7 +6,7 @@ import { deleteNeeds, deletePods } from './delete-pods.ts';
 
 /**
  * Deletes the slot's master together with its volume, as when a disk is lost. The pod returns as a
- * new, empty node that nobody knows: its replica must take over, and the data must still be there.
+ * new, empty node that no peer knows: its replica must take over, and the data must still be there.
  */
 export const deleteWithClaim: Fault = {
   name: 'delete-with-claim',

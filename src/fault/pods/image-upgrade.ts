@@ -1,10 +1,10 @@
 import { mapImages } from '../../kube/images.ts';
 import type { Fault } from '../fault.ts';
-import { restarted, rollingRestart } from './rolling-restart.ts';
+import { rollingRestart, withRestartAnnotation } from './rolling-restart.ts';
 
 /**
  * Rolls every Redis pod to another image, as an upgrade does. For a while servers of two versions
- * copy from each other, in the order in which the StatefulSet replaces them. It is not undone,
+ * replicate from each other, in the order in which the StatefulSet replaces them. It is not undone,
  * because an older server cannot read what a newer one wrote: a second one rolls the pods again on
  * the image that they have.
  */
@@ -12,7 +12,7 @@ export const imageUpgrade: Fault = {
   ...rollingRestart,
   name: 'image-upgrade',
   rollsTo: 'to-images',
-  victimWas: 'moved to another image one by one',
+  victimWas: 'upgraded one by one',
   summary:
     'Rolls every Redis pod to another image (--to-image), one after the other, as an upgrade does',
   unfit(given) {
@@ -20,13 +20,13 @@ export const imageUpgrade: Fault = {
     if (toImages.length === 0) {
       return 'needs the image to upgrade the servers to: --to-image redis:8.0=redis:8.2';
     }
-    mapImages(workloads, toImages); // says so where it matches nothing
+    mapImages(workloads, toImages); // throws when no image matches
     return rollingRestart.unfit?.(given) ?? null;
   },
   async inject({ provider, workloads, toImages, faultId, signal }) {
     const upgraded = mapImages(workloads, toImages).objects;
     await provider.apply(
-      upgraded.map((workload) => restarted(workload, faultId)),
+      upgraded.map((workload) => withRestartAnnotation(workload, faultId)),
       signal,
     );
     return [];

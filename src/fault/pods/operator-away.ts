@@ -15,7 +15,7 @@ const stopTimeoutMs = 60_000;
  */
 export const operatorAway: Fault = {
   name: 'operator-away',
-  victimWas: 'deleted while the operator was away',
+  victimWas: 'deleted while the operator was down',
   summary:
     'Deletes the master while its operator is scaled down to zero, and brings the operator back afterwards',
   class: 'one-pod',
@@ -23,15 +23,15 @@ export const operatorAway: Fault = {
   losses: 'none',
   shownBy: 'uid-gone',
   needs: () => ['workload-scale'],
-  unfit: ({ operators, workloads }) => whyNot(operators, workloads),
+  unfit: ({ operators, workloads }) => unmetRequirement(operators, workloads),
   choose: (choice) => [aimedMaster(choice, 'operator-away')],
   async inject(injection) {
-    const away = await sendAway(injection);
+    const operatorHold = await scaleToZero(injection);
     try {
       // The pod is released first, so that the returning operator finds it missing.
-      return [...(await deletePods({ ...injection, ownerAway: true })), away];
+      return [...(await deletePods({ ...injection, ownerAway: true })), operatorHold];
     } catch (error) {
-      await away.release(AbortSignal.timeout(stopTimeoutMs)).catch(() => {}); // else its undo is journalled
+      await operatorHold.release(AbortSignal.timeout(stopTimeoutMs)).catch(() => {}); // else its undo is journalled
       throw error;
     }
   },
@@ -40,7 +40,10 @@ export const operatorAway: Fault = {
   releasesWithinMs: 30_000,
 };
 
-function whyNot(operators: readonly KubeObject[], workloads: readonly KubeObject[]): string | null {
+function unmetRequirement(
+  operators: readonly KubeObject[],
+  workloads: readonly KubeObject[],
+): string | null {
   const [first, ...others] = operators;
   if (!first) {
     return 'scales an operator down, and there is none: no Deployment beside the servers has a service account that may create pods or StatefulSets';
@@ -51,11 +54,11 @@ function whyNot(operators: readonly KubeObject[], workloads: readonly KubeObject
   }
   const replaced = workloads.find(({ kind }) => ['Deployment', 'ReplicaSet'].includes(kind));
   return replaced
-    ? `keeps the master down while the operator is away, but ${replaced.kind} ${replaced.metadata.name} replaces the pod at once by itself`
+    ? `keeps the master down while the operator is down, but ${replaced.kind} ${replaced.metadata.name} replaces the pod at once by itself`
     : null;
 }
 
-async function sendAway({ provider, operators, signal }: Injection): Promise<Hold> {
+async function scaleToZero({ provider, operators, signal }: Injection): Promise<Hold> {
   const [operator] = operators;
   if (!operator || !provider.scale) {
     throw new InfrastructureError(`operator-away: ${provider.name} has no operator to scale`);
@@ -82,11 +85,11 @@ async function untilStopped(
   const labels = Object.entries(selector.matchLabels ?? {}).map(
     ([key, value]) => `${key}=${value}`,
   );
-  const wait = { what: `operator ${name} to be away`, timeoutMs: stopTimeoutMs, everyMs: 100 };
+  const wait = { what: `operator ${name} to stop`, timeoutMs: stopTimeoutMs, everyMs: 100 };
   await waitFor({ ...wait, signal, clock: systemClock }, async () => {
     const pods = await provider.list('Pod', labels.join(','), signal);
     return pods.length === 0
       ? { done: true, value: undefined }
-      : { done: false, seen: `${pods.length} pods of it are there` };
+      : { done: false, seen: `${pods.length} of its pods remain` };
   });
 }

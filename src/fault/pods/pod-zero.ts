@@ -26,7 +26,7 @@ export const podZero: Fault = {
     if (target) return [target];
     throw new InfrastructureError(
       zero
-        ? `pod-zero: ${zero.name} does not say whether it is a master; expected an answer after forming`
+        ? `pod-zero: ${zero.name} does not report its role; expected an answer after forming`
         : `pod-zero: no Redis pod has ordinal 0, only ${pods.map(({ name }) => name).join(', ')}; only a StatefulSet numbers its pods`,
     );
   },

@@ -11,7 +11,7 @@ export const proxyDelete: Fault = {
   name: 'proxy-delete',
   victimWas: 'deleted',
   summary:
-    'Deletes one of the proxies in front of the master; the others carry on, and nobody should notice',
+    'Deletes one of the proxies in front of the master; the others keep serving, and clients should see no outage',
   class: 'one-pod',
   ends: 'exit',
   losses: 'none',

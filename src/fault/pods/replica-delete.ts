@@ -3,13 +3,13 @@ import { aimedReplica } from '../targets.ts';
 import { deleteNeeds, deletePods } from './delete-pods.ts';
 
 /**
- * Deletes one replica of the master that owns the slot. Nothing is promoted and nobody should
- * notice. When held, it is away long enough to be marked as failed.
+ * Deletes one replica of the key's master; no failover or outage is expected. When held, it stays
+ * down long enough to be marked as failed.
  */
 export const replicaDelete: Fault = {
   name: 'replica-delete',
   victimWas: 'deleted',
-  summary: 'Deletes one replica of that master; nothing is promoted, and nobody should notice',
+  summary: 'Deletes one replica of that master; no failover or outage is expected',
   class: 'one-pod',
   ends: 'exit',
   losses: 'none',

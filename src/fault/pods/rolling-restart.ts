@@ -13,7 +13,7 @@ const annotation = 'redis-k8s-chaos/restarted';
  */
 const onePodMs = 60_000;
 
-interface Rolled {
+interface StatefulSetSpec {
   readonly updateStrategy?: {
     readonly type?: string;
     readonly rollingUpdate?: { readonly partition?: number };
@@ -41,11 +41,11 @@ export const rollingRestart: Fault = {
   changesWorkloads: true,
   rollsTo: 'same-images',
   needs: () => [],
-  unfit: ({ workloads }) => workloads.map(whyNotRolled).find((why) => why !== null) ?? null,
+  unfit: ({ workloads }) => workloads.map(rolloutObstacle).find((why) => why !== null) ?? null,
   choose: (choice) => everyServer(choice, 'rolling-restart'),
   async inject({ provider, workloads, faultId, signal }) {
     await provider.apply(
-      workloads.map((workload) => restarted(workload, faultId)),
+      workloads.map((workload) => withRestartAnnotation(workload, faultId)),
       signal,
     );
     return [];
@@ -53,11 +53,11 @@ export const rollingRestart: Fault = {
   landsWithinMs: (targets) => targets.length * onePodMs,
 };
 
-function whyNotRolled({ kind, metadata: { name }, spec }: KubeObject): string | null {
+function rolloutObstacle({ kind, metadata: { name }, spec }: KubeObject): string | null {
   if (kind !== 'StatefulSet') {
     return `restarts the pods of a StatefulSet one by one, and ${kind} ${name} is not a StatefulSet`;
   }
-  const { updateStrategy } = (spec ?? {}) as Rolled;
+  const { updateStrategy } = (spec ?? {}) as StatefulSetSpec;
   if (updateStrategy?.type === 'OnDelete') {
     return `waits for StatefulSet ${name} to roll, which its updateStrategy OnDelete leaves to you`;
   }
@@ -68,8 +68,8 @@ function whyNotRolled({ kind, metadata: { name }, spec }: KubeObject): string | 
 }
 
 /** The workload with a pod template that no other fault has given it. */
-export function restarted(workload: KubeObject, value: string): KubeObject {
-  const { template, ...spec } = (workload.spec ?? {}) as Rolled;
+export function withRestartAnnotation(workload: KubeObject, value: string): KubeObject {
+  const { template, ...spec } = (workload.spec ?? {}) as StatefulSetSpec;
   const metadata = {
     ...template?.metadata,
     annotations: { ...template?.metadata?.annotations, [annotation]: value },

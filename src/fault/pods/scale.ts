@@ -2,23 +2,23 @@ import type { KubeObject } from '../../model/kube-object.ts';
 import type { DisturbanceProof } from '../../provider/disturbance.ts';
 import type { Provider } from '../../provider/provider.ts';
 import type { Fault } from '../fault.ts';
-import { briefly } from '../node/disturb.ts';
+import { halfTimeoutMs } from '../node/disturb.ts';
 import { aimedMaster } from '../targets.ts';
 
-interface Scaled {
+interface WorkloadSpec {
   readonly replicas?: number;
   readonly selector?: { readonly matchLabels?: Readonly<Record<string, string>> };
 }
 
 /**
  * Adds one Redis pod and then removes it again. A set-up that lets new pods join by itself must
- * also let them leave: a removed pod that the others still remember is a ghost, which the next
+ * also let them leave: a removed pod that the others still list is a stale entry, which the next
  * failover may count.
  */
 export const scale: Fault = {
   name: 'scale',
   victimWas: 'joined by one more pod',
-  summary: 'Adds a Redis pod and removes it again: nobody may miss it or still list it',
+  summary: 'Adds a Redis pod and removes it again: no errors or stale entries may remain',
   class: 'one-pod',
   ends: 'never',
   losses: 'none',
@@ -34,7 +34,7 @@ export const scale: Fault = {
   async inject({ provider, workloads, signal }) {
     const [workload] = workloads;
     if (!workload) return [];
-    const spec = (workload.spec ?? {}) as Scaled;
+    const spec = (workload.spec ?? {}) as WorkloadSpec;
     const replicas = spec.replicas ?? 1;
     await provider.apply([{ ...workload, spec: { ...spec, replicas: replicas + 1 } }], signal);
     return [
@@ -48,7 +48,7 @@ export const scale: Fault = {
       },
     ];
   },
-  lastsMs: briefly,
+  lastsMs: halfTimeoutMs,
 };
 
 async function readyPods(
@@ -57,7 +57,7 @@ async function readyPods(
   wanted: number,
   signal: AbortSignal,
 ): Promise<DisturbanceProof> {
-  const labels = Object.entries((spec as Scaled).selector?.matchLabels ?? {});
+  const labels = Object.entries((spec as WorkloadSpec).selector?.matchLabels ?? {});
   const selector = labels.map(([name, value]) => `${name}=${value}`).join(',');
   const ready = (await provider.list('Pod', selector, signal)).filter(isReady).length;
   return { hit: ready >= wanted, detail: `${ready} of ${wanted} pods are ready` };
@@ -65,5 +65,5 @@ async function readyPods(
 
 function isReady({ status }: KubeObject): boolean {
   const { conditions = [] } = (status ?? {}) as { conditions?: { type: string; status: string }[] };
-  return conditions.some(({ type, status: is }) => type === 'Ready' && is === 'True');
+  return conditions.some(({ type, status: value }) => type === 'Ready' && value === 'True');
 }

@@ -3,8 +3,8 @@ import { aimedMaster, replicasOf } from '../targets.ts';
 import { deleteNeeds, deletePods } from './delete-pods.ts';
 
 /**
- * Deletes the master that owns the slot and all its replicas, so that nobody can take over.
- * Afterwards stock Redis lets the replica dial its master's old address, and with
+ * Deletes the master that owns the slot and all its replicas, so that no failover is possible.
+ * Afterwards stock Redis lets the replica connect to its master's old address, and with
  * `cluster-require-full-coverage yes` every other shard stops too.
  */
 export const shardDelete: Fault = {

@@ -5,7 +5,7 @@ import { deleteNeeds, deletePods } from './delete-pods.ts';
 
 /**
  * Deletes two masters: the slot's owner and the next one. Of three masters that is the majority, so
- * nobody can vote and nothing is promoted. Once they are back, the cluster must be whole again.
+ * no election can succeed. Once they are back, the cluster must recover fully.
  */
 export const twoMasters: Fault = {
   name: 'two-masters',

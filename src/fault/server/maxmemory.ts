@@ -1,12 +1,12 @@
 import type { FaultTarget } from '../../model/fault.ts';
 import type { DisturbanceProof } from '../../provider/disturbance.ts';
 import type { Fault, Hold, Injection } from '../fault.ts';
-import { briefly } from '../node/disturb.ts';
+import { halfTimeoutMs } from '../node/disturb.ts';
 import { aimedMaster } from '../targets.ts';
 
 const setting = 'maxmemory';
 /** Less memory than an empty server uses, bytes, so the server is full whatever it holds. */
-const nothing = '1';
+const oneByte = '1';
 
 /**
  * Gives the slot's master no memory for more data: it refuses writes and still serves reads. With
@@ -31,7 +31,7 @@ export const maxmemory: Fault = {
     for (const target of injection.targets) holds.push(await fill(injection, target));
     return holds;
   },
-  lastsMs: briefly,
+  lastsMs: halfTimeoutMs,
 };
 
 async function fill(injection: Injection, target: FaultTarget): Promise<Hold> {
@@ -41,15 +41,15 @@ async function fill(injection: Injection, target: FaultTarget): Promise<Hold> {
   };
   const undo = ['CONFIG', 'SET', setting, await limit()];
   await injection.arm(target, [undo]);
-  await injection.ask(target, ['CONFIG', 'SET', setting, nothing]);
+  await injection.ask(target, ['CONFIG', 'SET', setting, oneByte]);
   return {
     what: `the memory of ${target.pod}`,
     proof: () => refusesWrites(injection, target),
     async release() {
-      const found = await limit();
-      if (found === nothing) await injection.ask(target, undo);
+      const current = await limit();
+      if (current === oneByte) await injection.ask(target, undo);
       await injection.arm(target, []);
-      return found === nothing ? null : `its ${setting} was ${found} already`;
+      return current === oneByte ? null : `its ${setting} was ${current} already`;
     },
   };
 }
@@ -57,11 +57,11 @@ async function fill(injection: Injection, target: FaultTarget): Promise<Hold> {
 /** Tries a write that would change nothing if it were accepted (SETRANGE with an empty value). */
 async function refusesWrites(injection: Injection, target: FaultTarget): Promise<DisturbanceProof> {
   const write = ['SETRANGE', injection.keyOf(target), '0', ''];
-  const said = await injection.ask(target, write).then(
+  const reply = await injection.ask(target, write).then(
     () => 'it takes writes',
     (error: Error) => error.message,
   );
-  return / OOM\b/.test(said)
+  return / OOM\b/.test(reply)
     ? { hit: true, detail: 'it refuses writes with OOM' }
-    : { hit: false, detail: said };
+    : { hit: false, detail: reply };
 }

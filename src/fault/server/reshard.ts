@@ -3,24 +3,24 @@ import type { FaultTarget } from '../../model/fault.ts';
 import { systemClock } from '../../platform/clock.ts';
 import type { DisturbanceProof } from '../../provider/disturbance.ts';
 import type { Fault, Injection } from '../fault.ts';
-import { briefly } from '../node/disturb.ts';
+import { halfTimeoutMs } from '../node/disturb.ts';
 import { aimedMaster, masterTargets } from '../targets.ts';
 
 /** How long one MIGRATE may take, ms; both servers are blocked meanwhile. */
-const migrateMs = 5000;
+const migrateTimeoutMs = 5000;
 /** How long clients are redirected key by key (ASK) before the slot gets its new owner, ms. */
-const askingMs = 500;
+const askPhaseMs = 500;
 
 /**
  * Moves a slot that is under load to another master and back, as `redis-cli --cluster reshard`
- * does. The keys move one by one, so clients meet ASK, then TRYAGAIN for a transaction whose keys
+ * does. The keys move one by one, so clients get ASK, then TRYAGAIN for a transaction whose keys
  * are on both servers, and MOVED at the end.
  */
 export const reshard: Fault = {
   name: 'reshard',
-  victimWas: 'giving a slot away',
+  victimWas: 'resharded',
   summary:
-    'Moves a slot under load to another master, key by key, and back: clients meet ASK, TRYAGAIN and MOVED',
+    'Moves a slot under load to another master, key by key, and back: clients get ASK, TRYAGAIN and MOVED',
   class: 'one-pod',
   ends: 'never',
   losses: 'none',
@@ -45,7 +45,7 @@ export const reshard: Fault = {
     if (!from || !to) return [];
     const { key, slot } = injection.busyKeyOf(from);
     await move(injection, slot, from, to);
-    const proof = () => sentOn(injection, from, to, key);
+    const proof = () => provesRedirect(injection, from, to, key);
     const release = async () => {
       await move(injection, slot, to, from);
       return null;
@@ -56,7 +56,7 @@ export const reshard: Fault = {
       { what: `slot ${slot} at ${to.pod}`, proof, release: async () => null },
     ];
   },
-  lastsMs: briefly,
+  lastsMs: halfTimeoutMs,
 };
 
 /**
@@ -69,32 +69,32 @@ async function move(injection: Injection, slot: number, from: FaultTarget, to: F
   await set(to, 'IMPORTING', from.nodeId ?? '');
   await set(from, 'MIGRATING', to.nodeId ?? '');
   const migrate = (key: string) => [
-    ...['MIGRATE', to.ip, String(injection.portOf(to)), key, '0', String(migrateMs)],
+    ...['MIGRATE', to.ip, String(injection.portOf(to)), key, '0', String(migrateTimeoutMs)],
     ...injection.migrateAuth,
   ];
   for (;;) {
     const keys = await injection.ask(from, ['CLUSTER', 'GETKEYSINSLOT', String(slot), '1']);
     const [key] = Array.isArray(keys) ? keys.map(String) : [];
     if (key === undefined) break;
-    await injection.ask(from, migrate(key), 2 * migrateMs);
+    await injection.ask(from, migrate(key), 2 * migrateTimeoutMs);
   }
-  await systemClock.sleep(askingMs, injection.signal);
+  await systemClock.sleep(askPhaseMs, injection.signal);
   await set(to, 'NODE', to.nodeId ?? '');
   await set(from, 'NODE', to.nodeId ?? '');
 }
 
 /** Checks that a client that asks the old owner for the key is redirected to the new one. */
-async function sentOn(
+async function provesRedirect(
   injection: Injection,
   from: FaultTarget,
   to: FaultTarget,
   key: string,
 ): Promise<DisturbanceProof> {
-  const said = await injection.ask(from, ['EXISTS', key]).then(
+  const reply = await injection.ask(from, ['EXISTS', key]).then(
     () => `${from.pod} has ${key}`,
     (error: Error) => error.message,
   );
-  return / MOVED \d+ /.test(said)
+  return / MOVED \d+ /.test(reply)
     ? { hit: true, detail: `${from.pod} sends clients of ${key} on to ${to.pod}` }
-    : { hit: false, detail: said };
+    : { hit: false, detail: reply };
 }

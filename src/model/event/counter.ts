@@ -1,6 +1,6 @@
 import type { KeyspaceEvent } from './keyspace.ts';
 
-/** The counters and other keys as they were read outside the load, and others who increment them. */
+/** The counters and other keys as they were read outside the load, and external traffic on them. */
 export type CounterEvent =
   | AppEvent
   | InitialEvent
@@ -11,7 +11,9 @@ export type CounterEvent =
   | WritesRefusedEvent
   | KeyspaceEvent;
 
-/** How much the counter of a user's app grew after the load had ended, that is, by others' traffic. */
+/**
+ * How much the counter of a user's app grew after the load had ended, that is, by external traffic.
+ */
 interface IdleGrowthEvent {
   readonly kind: 'idle-growth';
   readonly key: string;
@@ -46,11 +48,11 @@ export interface AppEvent {
     /** The name of the master that has the key, if several might; otherwise left out. */
     readonly master?: string;
   };
-  /** For a user's app: others who request the page, according to the manifests. */
+  /** For a user's app: probes that request the page, according to the manifests. */
   readonly visitors?: readonly PageProbe[];
   /** For a user's app: how much its counter grew while we did not request the page. */
   readonly rest?: { readonly grown: number; readonly overMs: number };
-  /** Set on reading a stored run whose version required that nobody else requests the page. */
+  /** Set on reading a stored run whose version required that the page has no other traffic. */
   readonly exclusive?: true;
 }
 

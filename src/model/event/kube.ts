@@ -34,8 +34,8 @@ interface PodGoneEvent {
 }
 
 /**
- * Proof that somebody looked at the pods, recorded every second: Kubernetes has just listed them,
- * and each is as its event (PodEvent) with this `turn` says.
+ * Proof that the pods were polled, recorded every second: Kubernetes has just listed them, and each
+ * is as its event (PodEvent) with this `turn` says.
  */
 interface ListedEvent {
   readonly kind: 'listed';
@@ -63,7 +63,7 @@ interface PreStopEvent {
 }
 
 /**
- * Liveness probes that could not be waited for, so nobody knows what they make of this fault;
+ * Liveness probes that could not be waited for, so their reaction to this fault is unknown;
  * recorded before the fault, or after it for servers that came back.
  */
 interface UnprobedEvent {
@@ -84,9 +84,7 @@ interface EndpointEvent {
   readonly kind: 'endpoint';
   readonly service: string;
   readonly addresses: readonly string[];
-  /**
-   * Set when the Service selects Redis pods by a role label that somebody changes while they run.
-   */
+  /** Set when the Service selects Redis pods by a role label that changes at run time. */
   readonly byRole?: true;
 }
 

@@ -57,15 +57,13 @@ interface FormedEvent {
   readonly detail: string;
 }
 
-/** A remark for people that is kept with the evidence. */
+/** A note for the user that is kept with the evidence. */
 interface NoteEvent {
   readonly kind: 'note';
   readonly text: string;
 }
 
-/**
- * No page with a counter ever appeared, so the run ended as inconclusive before it broke anything.
- */
+/** No page with a counter ever appeared, so the run ended as inconclusive before any fault. */
 interface UncountableEvent {
   readonly kind: 'uncountable';
   readonly message: string;

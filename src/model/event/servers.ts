@@ -22,17 +22,17 @@ interface ViewEvent {
 }
 
 /**
- * Proof that the observer looked, recorded every second and right after each late look: the servers
- * at which it completed a look since the last such event. If a server is missing for longer than a
- * look may take, nobody looked at it, whatever its last view says.
+ * Proof of polling, recorded every second and after each late poll: the servers polled since the
+ * last such event. A server that is absent for longer than a poll may take is unobserved, whatever
+ * its last view says.
  */
 export interface PollCoverageEvent {
   readonly kind: 'looks';
   readonly looks: readonly {
     readonly uid: string;
-    /** The number of the view (ViewEvent) that the look confirmed. */
+    /** The number of the view (ViewEvent) that the poll confirmed. */
     readonly turn: number;
-    /** How long before `atUs` the newest of these looks ended, µs. */
+    /** How long before `atUs` the newest of these polls ended, µs. */
     readonly agoUs: number;
   }[];
   /** Like HostEvent's, for the observer's own process. Old versions left it out. */
@@ -51,7 +51,7 @@ interface OffsetEvent {
   readonly offset: number;
 }
 
-/** The observer stopped looking at this server, because it was told that its pod is gone. */
+/** The observer stopped polling this server because its pod is gone. */
 interface TargetGoneEvent {
   readonly kind: 'target-gone';
   readonly pod: string;

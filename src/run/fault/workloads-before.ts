@@ -1,6 +1,6 @@
 import { findFault } from '../../fault/catalogue.ts';
 import type { Injection } from '../../fault/fault.ts';
-import { restarted } from '../../fault/pods/rolling-restart.ts';
+import { withRestartAnnotation } from '../../fault/pods/rolling-restart.ts';
 import { mapImages } from '../../kube/images.ts';
 import { faultId, stepOfNumber } from '../../model/fault-step.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
@@ -22,7 +22,7 @@ export function workloadsBeforeFault(
     const upgrades = rollsTo === 'to-images';
     const rolled = upgrades ? mapImages(left.workloads, left.toImages).objects : left.workloads;
     left = {
-      workloads: rolled.map((workload) => restarted(workload, faultId(earlier))),
+      workloads: rolled.map((workload) => withRestartAnnotation(workload, faultId(earlier))),
       toImages: upgrades ? [] : left.toImages,
     };
   }

@@ -2,10 +2,7 @@ import { isName } from '../host.ts';
 import type { WorldState } from '../state.ts';
 import { ownLine } from './owner.ts';
 
-/**
- * `IP:PORT` or `NAME:PORT` by which the servers know a pod although it is not the pod's own
- * address.
- */
+/** The `IP:PORT` and `NAME:PORT` announced for a pod that differ from the pod's own address. */
 export function foreignAddresses(world: WorldState, uid: string): readonly string[] {
   const view = world.views.get(uid);
   const pod = world.pods.get(uid)?.pod;

@@ -30,7 +30,7 @@ import {
   slotOwner,
 } from './owner.ts';
 import { contains, formatRanges, overlap, parseRanges, rangesOf, sizeOf } from './slot-ranges.ts';
-import { listed } from './snapshot.ts';
+import { withoutDuplicateHandshakes } from './snapshot.ts';
 
 /** Redis Cluster: shards are ranges of hash slots, and the servers elect new masters themselves. */
 export const clusterTopology: Topology = {
@@ -47,7 +47,7 @@ export const clusterTopology: Topology = {
     [...world.views.values()].some(({ server }) =>
       server?.nodes.some(({ masterId }) => masterId !== null),
     ),
-  unmetPreconditions: lacking,
+  unmetPreconditions,
   expect: expectationOf,
   violations,
   shards: shardsOf,
@@ -86,7 +86,7 @@ export const clusterTopology: Topology = {
     return line.flags.includes('fail?') ? 'suspected' : null;
   },
   electionEpoch: ({ server }) => server?.currentEpoch ?? null,
-  epochLagMs: 0, // whoever votes has it, and that comes before the promotion
+  epochLagMs: 0, // voters learn the epoch before the promotion
   storage,
 
   announced: {
@@ -105,12 +105,12 @@ export const clusterTopology: Topology = {
       address: world.views.get(uid)?.address ?? null,
     })),
   readSettings: (events, world, uids) => {
-    const said = events.filter(
+    const reported = events.filter(
       (event): event is SnapshotEvent & { readonly atUs: number } =>
         event.kind === 'snapshot' && event.nodeTimeoutMs !== null,
     );
-    const asked = uids?.length ? said.filter(({ uid }) => uids.includes(uid)) : said;
-    const silenceMs = asked.at(uids === undefined ? 0 : -1)?.nodeTimeoutMs ?? null;
+    const relevant = uids?.length ? reported.filter(({ uid }) => uids.includes(uid)) : reported;
+    const silenceMs = relevant.at(uids === undefined ? 0 : -1)?.nodeTimeoutMs ?? null;
     if (silenceMs === null) return null;
     const atOnce = [...world.views.values()].some(
       ({ server }) => server !== null && hasShortElectionDelay(server.version),
@@ -134,16 +134,17 @@ export const clusterTopology: Topology = {
 
 function formed(world: WorldState): Formed {
   const pods = livePods(world);
-  const knows = (uid: string) => listed(world.views.get(uid)?.server?.nodes ?? []).length;
+  const knownNodes = (uid: string) =>
+    withoutDuplicateHandshakes(world.views.get(uid)?.server?.nodes ?? []).length;
   const served = sizeOf(slotMasters(world).flatMap(({ ranges }) => ranges));
-  const counts = pods.map(({ name, uid }) => `${name} knows ${knows(uid)}`).join(', ');
+  const counts = pods.map(({ name, uid }) => `${name} knows ${knownNodes(uid)}`).join(', ');
   return {
-    done: served === slotCount && pods.every(({ uid }) => knows(uid) === pods.length),
+    done: served === slotCount && pods.every(({ uid }) => knownNodes(uid) === pods.length),
     seen: `${served} slots served; ${counts}`,
   };
 }
 
-function lacking(world: WorldState): readonly Violation[] {
+function unmetPreconditions(world: WorldState): readonly Violation[] {
   const { ids, shards } = expectationOf(world);
   if (shards.length === 0) return [{ kind: 'no-slots-owned' }];
   const names = new Map([...ids].map(([pod, id]) => [id, pod]));
@@ -159,15 +160,15 @@ function lacking(world: WorldState): readonly Violation[] {
 function contradiction({ pod, server }: NodeView, target: FaultTarget): string | null {
   if (!server) return null;
   const { role } = server.replication;
-  if (role !== target.role) return `${pod} says ${role}, the fault aimed at a ${target.role}`;
+  if (role !== target.role) return `${pod} is a ${role}, but the fault targeted a ${target.role}`;
   const own = parseRanges(ownLine(server)?.slots ?? []);
   const shard = masteredShard(target);
-  const aimed = shard === null ? [] : rangesOf(shard);
-  if (role === 'master' && own.length > 0 && overlap(own, aimed).length === 0) {
-    return `${pod} serves ${formatRanges(own)}, the fault aimed at ${formatRanges(aimed)}`;
+  const targetSlots = shard === null ? [] : rangesOf(shard);
+  if (role === 'master' && own.length > 0 && overlap(own, targetSlots).length === 0) {
+    return `${pod} serves ${formatRanges(own)}, but the fault targeted ${formatRanges(targetSlots)}`;
   }
   return server.myId !== null && server.myId !== target.nodeId
-    ? `${pod} is node ${server.myId}, the fault aimed at ${target.nodeId}`
+    ? `${pod} is node ${server.myId}, but the fault targeted ${target.nodeId}`
     : null;
 }
 

@@ -3,7 +3,7 @@ import type { Finding } from '../../model/finding.ts';
 import { livePods } from '../state.ts';
 import { successorOf } from '../successor.ts';
 import type { FaultObservation } from '../topology.ts';
-import { givesHostNames, staleBehindNames } from './host-names.ts';
+import { announcesHostNames, staleAddressesWithHostNames } from './host-names.ts';
 import { isNode, nodeIdOf } from './owner.ts';
 import { clusterSnapshot } from './snapshot.ts';
 
@@ -11,15 +11,15 @@ import { clusterSnapshot } from './snapshot.ts';
  * Adds what nodes.conf says to `ip-rewrite`. Where `cluster-announce-ip` is not set, the pod's own
  * address on disk decides, because a start script must have written it. Where it is set, the
  * running server is right and the file only lags behind. The addresses of peers lag on disk in
- * healthy set-ups too. Where clients get host names, the file says no more than CLUSTER NODES does,
- * which is only worth a note.
+ * healthy set-ups too. Where clients get host names, the file adds nothing to CLUSTER NODES, so a
+ * stale address is only a note.
  */
 export function withDisk(
   fault: FaultObservation,
   snapshots: readonly SnapshotEvent[],
   finding: Finding,
 ): Finding {
-  const wrong = snapshots
+  const mismatches = snapshots
     .filter(
       ({ stage, faultId, announceIp }) =>
         stage === 'after' && faultId === fault.id && announceIp === '',
@@ -29,37 +29,37 @@ export function withDisk(
       // If Kubernetes has not reported the pod's address yet, the file cannot have missed it.
       if (diskMyselfIp === null || !ips?.length || ips.includes(diskMyselfIp)) return [];
       const server = fault.after.views.get(uid)?.server;
-      if (server && givesHostNames(server)) return [];
+      if (server && announcesHostNames(server)) return [];
       return [
-        `nodes.conf of ${pod} has ${diskMyselfIp || 'no address'} as its own, it is ${ips.join(' or ')}`,
+        `nodes.conf of ${pod} has ${diskMyselfIp || 'no address'} as its own address, but the pod has ${ips.join(' or ')}`,
       ];
     });
-  if (wrong.length === 0) return finding;
-  const evidence = [...finding.evidence, ...wrong].slice(0, 12);
+  if (mismatches.length === 0) return finding;
+  const evidence = [...finding.evidence, ...mismatches].slice(0, 12);
   if (finding.verdict === 'fail') return { ...finding, evidence };
-  return { ...finding, verdict: 'fail', observed: wrong[0] ?? '', evidence };
+  return { ...finding, verdict: 'fail', observed: mismatches[0] ?? '', evidence };
 }
 
 /** Recognises a server by its node id, which it keeps on disk. */
-const nodes = { isTarget: isNode, identityOf: nodeIdOf };
+const byNodeId = { isTarget: isNode, identityOf: nodeIdOf };
 
 /**
  * Adds a note when the new pod got the old pod's address, because then the rewrite was not tested.
  */
 export function withAddressNote(fault: FaultObservation, finding: Finding): Finding {
   if (finding.verdict !== 'pass') return finding;
-  const same = livePods(fault.after).find((pod) =>
+  const reusedAddress = livePods(fault.after).find((pod) =>
     fault.targets.some(
       (target) =>
-        successorOf(nodes, fault.after, target, fault.expectation)?.uid === pod.uid &&
+        successorOf(byNodeId, fault.after, target, fault.expectation)?.uid === pod.uid &&
         target.uid !== pod.uid &&
         pod.ips.includes(target.ip),
     ),
   );
-  return same
+  return reusedAddress
     ? {
         ...finding,
-        note: `${same.name} came back with its old address, so no rewrite was tested`,
+        note: `${reusedAddress.name} came back with its old address, so no rewrite was tested`,
       }
     : finding;
 }
@@ -67,7 +67,7 @@ export function withAddressNote(fault: FaultObservation, finding: Finding): Find
 /** Adds a note when clients get host names and an address next to them is stale. */
 export function withHostNameNote(fault: FaultObservation, finding: Finding): Finding {
   if (finding.verdict !== 'pass') return finding;
-  const stale = staleBehindNames(clusterSnapshot(fault.after, fault.expectation));
+  const stale = staleAddressesWithHostNames(clusterSnapshot(fault.after, fault.expectation));
   if (stale.length === 0) return finding;
   const more = stale.length > 1 ? ` (and ${stale.length - 1} more)` : '';
   const note = `clients get host names, which lead to the right pods, but ${stale[0]}${more}, which is stale: clients that read addresses there are misled`;
@@ -78,7 +78,7 @@ export function withHostNameNote(fault: FaultObservation, finding: Finding): Fin
   };
 }
 
-/** Pods whose nodes.conf nobody has read although it would have decided the check. */
+/** Pods whose nodes.conf would decide the check but was not read. */
 export function disksUnread(
   fault: FaultObservation,
   snapshots: readonly SnapshotEvent[],
@@ -87,15 +87,17 @@ export function disksUnread(
   return livePods(fault.after).flatMap(({ name, uid, ips }) => {
     const server = fault.after.views.get(uid)?.server;
     // Its clients get names, so the file says no more than CLUSTER NODES does.
-    if (server && givesHostNames(server)) return [];
+    if (server && announcesHostNames(server)) return [];
     const snapshot = read.findLast((event) => event.uid === uid);
     if (!snapshot) return [`nodes.conf of ${name} after the fault`];
     const { announceIp, diskMyselfIp } = snapshot;
     if (announceIp) return [];
     if (diskMyselfIp !== null) {
-      // Whether the address is right depends on a setting that nobody could read.
-      const asked = announceIp !== null || ips.includes(diskMyselfIp);
-      return asked ? [] : [`cluster-announce-ip of ${name}, whose nodes.conf has ${diskMyselfIp}`];
+      // Whether the address is right depends on a setting that could not be read.
+      const isDecided = announceIp !== null || ips.includes(diskMyselfIp);
+      return isDecided
+        ? []
+        : [`cluster-announce-ip of ${name}, whose nodes.conf has ${diskMyselfIp}`];
     }
     return [`nodes.conf of ${name}${snapshot.error ? `: ${snapshot.error}` : ''}`];
   });

@@ -5,7 +5,7 @@ import { countInSync } from './replication.ts';
 import { parseRanges, shardName } from './slot-ranges.ts';
 import { clusterSnapshot } from './snapshot.ts';
 
-/** Taken right before a fault, when the set-up is known to be green. */
+/** Taken right before a fault, when the set-up is known to be healthy. */
 export function expectationOf(world: WorldState): Expectation {
   const snapshot = clusterSnapshot(world, null);
   const ids = new Map<string, string>();

@@ -35,11 +35,11 @@ export interface FormResult {
 }
 
 /** A cluster needs three masters to elect (cluster-spec, "majority of masters"). */
-const leastMasters = 3;
+const minMasters = 3;
 
 /** How many replicas each master gets when at least three masters share them evenly. */
 function replicasPerMaster(members: number): number {
-  return Math.floor(members / leastMasters) - 1;
+  return Math.floor(members / minMasters) - 1;
 }
 
 /** Without `cluster-port` the bus listens this far above the clients' port. */
@@ -50,9 +50,9 @@ export type Ask = (address: Address, argv: readonly string[]) => Promise<unknown
 
 /**
  * The address to give redis-cli for the first member, which all the others are told to meet. Since
- * Redis 7 they dial the IP that was given, at the bus port that the member announces. Where a
- * Service maps that port, nothing listens on it in the pod: then it is the announced address, if the
- * member itself answers there. Otherwise it is the pod's.
+ * Redis 7 they connect to the IP that was given, at the bus port that the member announces. Where a
+ * Service maps that port, nothing listens on it in the pod: then it is the announced address, if
+ * the member itself answers there. Otherwise it is the pod's.
  */
 export async function meetingPlace(pod: Address, server: ServerView, ask: Ask): Promise<Address> {
   const own = ownLine(server);
@@ -65,17 +65,17 @@ export async function meetingPlace(pod: Address, server: ServerView, ask: Ask): 
 }
 
 /**
- * Forms the cluster as people do: `redis-cli --cluster create IP:PORT… --cluster-replicas N` in the
- * first pod, with the members' addresses. A refusal is a result, because the set-up is to blame,
- * and not an error. So is a command that never ends, for example because nobody can reach an
- * announced address.
+ * Forms the cluster as an administrator would: `redis-cli --cluster create IP:PORT…
+ * --cluster-replicas N` in the first pod, with the members' addresses. A refusal is a result,
+ * because the set-up is to blame, and not an error. So is a command that never ends, for example
+ * because an announced address is unreachable.
  */
 export async function formCluster(options: FormOptions): Promise<FormResult> {
   const [first] = options.members;
-  if (!first || options.members.length < leastMasters) {
+  if (!first || options.members.length < minMasters) {
     return {
       ok: false,
-      detail: `${options.members.length} Redis pods: a cluster needs at least ${leastMasters} masters`,
+      detail: `${options.members.length} Redis pods: a cluster needs at least ${minMasters} masters`,
     };
   }
   // The shell reads the password from stdin into its environment, so that no process list shows it.
@@ -129,9 +129,9 @@ export async function formCluster(options: FormOptions): Promise<FormResult> {
  * newline at its end is common: `echo secret | base64` puts one into the Secret.
  */
 function readAuth(password: string): string {
-  const further = password.split('\n').length - 1;
+  const extraLines = password.split('\n').length - 1;
   const line = "IFS= read -r more; REDISCLI_AUTH=$REDISCLI_AUTH'\n'$more; ";
-  return `IFS= read -r REDISCLI_AUTH; ${line.repeat(further)}`;
+  return `IFS= read -r REDISCLI_AUTH; ${line.repeat(extraLines)}`;
 }
 
 function lastLines(text: string, count: number): string {

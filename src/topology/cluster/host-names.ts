@@ -10,18 +10,18 @@ const hostName = /^(?=.*[a-z])[a-z0-9]([a-z0-9._-]*[a-z0-9])?$/i;
  * the address, in CLUSTER SLOTS and in MOVED (cluster.c, getPreferredEndpoint). Whether the names
  * lead anywhere is checked elsewhere.
  */
-export function givesHostNames(server: ServerView): boolean {
+export function announcesHostNames(server: ServerView): boolean {
   const nodes = server.slots.flatMap((range) => range.nodes);
   return nodes.length > 0 && nodes.every(({ ip }) => hostName.test(ip));
 }
 
 /**
- * For pods whose clients get host names: own addresses in CLUSTER NODES that lead to nobody or to
+ * For pods whose clients get host names: own addresses in CLUSTER NODES that reach no pod, or
  * another pod. Only clients that read CLUSTER NODES see them.
  */
-export function staleBehindNames(snapshot: ClusterSnapshot): readonly string[] {
+export function staleAddressesWithHostNames(snapshot: ClusterSnapshot): readonly string[] {
   return snapshot.seen.flatMap(({ pod, server, myself }) => {
-    if (!myself || !givesHostNames(server)) return [];
+    if (!myself || !announcesHostNames(server)) return [];
     const own = lineAddress(myself);
     return snapshot.addressesOf.get(pod.name)?.has(own)
       ? []

@@ -2,15 +2,20 @@ import type { ClusterViolation, ReplicaViolation } from '../../model/violation.t
 import type { CheckViolation } from '../state.ts';
 import type { Expectation } from '../topology.ts';
 import { contains, formatRanges, parseRanges, rangesOf } from './slot-ranges.ts';
-import { type ClusterSnapshot, mayBeUnseen, named, type ObservedPod } from './snapshot.ts';
+import {
+  type ClusterSnapshot,
+  mayBeUnobservedPod,
+  nodeName,
+  type ObservedPod,
+} from './snapshot.ts';
 
-type Trouble = ClusterViolation | ReplicaViolation;
+type ReplicaProblem = ClusterViolation | ReplicaViolation;
 
 /**
- * REP: as many replicas in sync as before, every link up, and each `master_host` the master's
- * present address. CLUSTER NODES is not enough: there a replica may show its master's new address
- * and yet dial the old one for ever (stock Redis, when a master and its replica go down together).
- * A pod that cannot be asked may be a replica in sync, so it counts as unknown and not as missing.
+ * As many replicas in sync as before, every link up, and each `master_host` the master's present
+ * address. CLUSTER NODES is not enough: there a replica may show its master's new address and yet
+ * keep connecting to the old one (stock Redis, when a master and its replica go down together). A
+ * pod that cannot be asked may be a replica in sync, so it counts as unknown and not as missing.
  */
 export function replicationViolations(
   snapshot: ClusterSnapshot,
@@ -18,8 +23,8 @@ export function replicationViolations(
 ): CheckViolation[] {
   const found: CheckViolation[] = [];
   for (const replica of snapshot.seen) {
-    const trouble = replicaTrouble(snapshot, replica);
-    if (trouble) found.push(violation(replica.pod.name, trouble));
+    const problem = replicaProblem(snapshot, replica);
+    if (problem) found.push(replicationViolation(replica.pod.name, problem));
   }
   const inSync = countInSync(snapshot);
   for (const { pod, id, myself } of snapshot.seen) {
@@ -30,15 +35,21 @@ export function replicationViolations(
     const before =
       expectation.shards.find(({ name }) => contains(rangesOf(name), first))?.replicas ?? 0;
     if (before > 0 && (inSync.get(id) ?? 0) === 0 && snapshot.unseen.length === 0) {
-      const node = named(snapshot, id);
-      const wrong = { kind: 'unreplicated', node, slots: formatRanges(slots), before } as const;
-      found.push(violation(pod.name, wrong));
+      const node = nodeName(snapshot, id);
+      const violation = { kind: 'unreplicated', node, slots: formatRanges(slots), before } as const;
+      found.push(replicationViolation(pod.name, violation));
     }
   }
-  const now = [...inSync.values()].reduce((sum, count) => sum + count, 0);
-  const wanted = expectation.shards.reduce((sum, shard) => sum + shard.replicas, 0);
-  if (now + snapshot.unseen.length < wanted) {
-    found.push(violation(null, { kind: 'too-few-replicas', now, before: wanted }));
+  const inSyncCount = [...inSync.values()].reduce((sum, count) => sum + count, 0);
+  const expectedCount = expectation.shards.reduce((sum, shard) => sum + shard.replicas, 0);
+  if (inSyncCount + snapshot.unseen.length < expectedCount) {
+    found.push(
+      replicationViolation(null, {
+        kind: 'too-few-replicas',
+        now: inSyncCount,
+        before: expectedCount,
+      }),
+    );
   }
   return found;
 }
@@ -49,31 +60,38 @@ export function countInSync(snapshot: ClusterSnapshot): ReadonlyMap<string, numb
   for (const replica of snapshot.seen) {
     const masterId = replica.myself?.masterId;
     if (!masterId || replica.server.replication.role !== 'slave') continue;
-    if (replicaTrouble(snapshot, replica)) continue;
+    if (replicaProblem(snapshot, replica)) continue;
     counts.set(masterId, (counts.get(masterId) ?? 0) + 1);
   }
   return counts;
 }
 
 /** Why this pod is not in sync with its master; null when it is, or when it is no replica. */
-function replicaTrouble(
+function replicaProblem(
   snapshot: ClusterSnapshot,
   { pod: { name: pod }, server, myself }: ObservedPod,
-): Trouble | null {
+): ReplicaProblem | null {
   const { role, masterHost, masterPort, masterLink } = server.replication;
-  const listed = myself?.flags.includes('slave') ?? false;
+  const isListedAsReplica = myself?.flags.includes('slave') ?? false;
   if (role !== 'slave') {
-    return listed ? { kind: 'listed-replica-only', pod } : null;
+    return isListedAsReplica ? { kind: 'listed-replica-only', pod } : null;
   }
   const masterId = myself?.masterId;
   if (!masterId) return { kind: 'unlisted-replica', pod };
-  const node = named(snapshot, masterId);
+  const node = nodeName(snapshot, masterId);
   const master = snapshot.ownerOf.get(masterId);
-  const dialled = `${masterHost}:${masterPort}`;
-  if (!master && !mayBeUnseen(snapshot, dialled)) return { kind: 'follows-nobody', pod, node };
-  const right = master && snapshot.addressesOf.get(master.name);
-  if (master && !right?.has(dialled)) {
-    return { kind: 'dials-elsewhere', pod, dialled, node, right: [...(right ?? [])] };
+  const configuredMaster = `${masterHost}:${masterPort}`;
+  if (!master && !mayBeUnobservedPod(snapshot, configuredMaster))
+    return { kind: 'follows-nobody', pod, node };
+  const validAddresses = master && snapshot.addressesOf.get(master.name);
+  if (master && !validAddresses?.has(configuredMaster)) {
+    return {
+      kind: 'dials-elsewhere',
+      pod,
+      dialled: configuredMaster,
+      node,
+      right: [...(validAddresses ?? [])],
+    };
   }
   if (masterLink !== 'up') return { kind: 'link-down', pod, master: node, link: masterLink };
   const seenMaster = snapshot.seen.find((candidate) => candidate.pod.uid === master?.uid);
@@ -83,6 +101,6 @@ function replicaTrouble(
   return null;
 }
 
-function violation(pod: string | null, wrong: Trouble): CheckViolation {
-  return { check: 'replication-restored', code: 'REP', pod, wrong };
+function replicationViolation(pod: string | null, violation: ReplicaProblem): CheckViolation {
+  return { check: 'replication-restored', code: 'REP', pod, wrong: violation };
 }

@@ -42,14 +42,14 @@ export function overlap(a: readonly Range[], b: readonly Range[]): readonly Rang
 
 /** The slots of 0..16383 that no range covers. */
 export function uncovered(ranges: readonly Range[]): readonly Range[] {
-  const holes: Range[] = [];
+  const gaps: Range[] = [];
   let next = 0;
   for (const { from, to } of [...ranges].sort((a, b) => a.from - b.from)) {
-    if (from > next) holes.push({ from: next, to: from - 1 });
+    if (from > next) gaps.push({ from: next, to: from - 1 });
     next = Math.max(next, to + 1);
   }
-  if (next < slotCount) holes.push({ from: next, to: slotCount - 1 });
-  return holes;
+  if (next < slotCount) gaps.push({ from: next, to: slotCount - 1 });
+  return gaps;
 }
 
 /** The name of a shard is its slots as CLUSTER NODES prints them: `0-5460`, `0-5460 7`. */
@@ -57,12 +57,12 @@ export function shardName(ranges: readonly Range[]): string {
   return ranges.map(({ from, to }) => (from === to ? String(from) : `${from}-${to}`)).join(' ');
 }
 
-const known = new Map<string, readonly Range[]>();
+const rangesByShard = new Map<string, readonly Range[]>();
 
 /** The slots of a shard, from its name. Cached, because every request may ask. */
 export function rangesOf(shard: string): readonly Range[] {
-  const ranges = known.get(shard) ?? parseRanges(shard.split(' '));
-  known.set(shard, ranges);
+  const ranges = rangesByShard.get(shard) ?? parseRanges(shard.split(' '));
+  rangesByShard.set(shard, ranges);
   return ranges;
 }
 

@@ -13,7 +13,7 @@ export interface ObservedPod {
   /** The server's `myself` line; null when CLUSTER NODES has none. */
   readonly myself: ClusterNode | null;
   /** The `IP:PORT` at which the observer asked it. */
-  readonly asked: string;
+  readonly polledAddress: string;
 }
 
 /** All live pods, split by whether the observer has an answer from them. */
@@ -27,7 +27,7 @@ export interface ClusterSnapshot {
    */
   readonly ownerOf: ReadonlyMap<string, PodState>;
   /** For each live pod, the name of the earlier pod that it replaces. */
-  readonly standsFor: ReadonlyMap<string, string>;
+  readonly replaces: ReadonlyMap<string, string>;
   /** Every `IP:PORT` that really leads to a pod, by pod name. */
   readonly addressesOf: ReadonlyMap<string, ReadonlySet<string>>;
 }
@@ -48,44 +48,43 @@ export function clusterSnapshot(
     }
     seen.push({
       pod,
-      server: { ...view.server, nodes: listed(view.server.nodes) },
+      server: { ...view.server, nodes: withoutDuplicateHandshakes(view.server.nodes) },
       id: view.server.myId,
       myself: view.server.nodes.find((node) => node.flags.includes('myself')) ?? null,
-      asked: view.address,
+      polledAddress: view.address,
     });
   }
   const ownerOf = new Map<string, PodState>();
   const idOf = new Map(seen.map(({ pod, id }) => [pod.uid, id]));
-  const standsFor: ReadonlyMap<string, string> =
+  const replaces: ReadonlyMap<string, string> =
     expectation === null
       ? new Map()
       : predecessors(live, ({ uid }) => idOf.get(uid) ?? null, expectation);
   for (const { pod } of unseen) {
-    const id = expectation?.ids.get(standsFor.get(pod.name) ?? '');
+    const id = expectation?.ids.get(replaces.get(pod.name) ?? '');
     if (id) ownerOf.set(id, pod);
   }
   for (const { id, pod } of seen) if (id) ownerOf.set(id, pod);
   const addressesOf = addresses(world, live, seen);
-  return { live, seen, unseen, ownerOf, standsFor, addressesOf };
+  return { live, seen, unseen, ownerOf, replaces, addressesOf };
 }
 
 /**
- * The nodes that a server lists, without those that it is told to meet and knows already: until such a
- * node has answered, Redis lists it a second time. A sidecar that introduces everybody to everybody
- * again and again does that.
+ * Drops handshake entries for known nodes: after CLUSTER MEET, Redis lists a known node twice until
+ * it answers. Some sidecars repeat CLUSTER MEET continuously.
  */
-export function listed(nodes: readonly ClusterNode[]): readonly ClusterNode[] {
-  const isNew = ({ flags }: ClusterNode) => flags.includes('handshake');
-  if (!nodes.some(isNew)) return nodes;
-  const known = new Set(nodes.filter((node) => !isNew(node)).map(lineAddress));
-  return nodes.filter((node) => !isNew(node) || !known.has(lineAddress(node)));
+export function withoutDuplicateHandshakes(nodes: readonly ClusterNode[]): readonly ClusterNode[] {
+  const inHandshake = ({ flags }: ClusterNode) => flags.includes('handshake');
+  if (!nodes.some(inHandshake)) return nodes;
+  const known = new Set(nodes.filter((node) => !inHandshake(node)).map(lineAddress));
+  return nodes.filter((node) => !inHandshake(node) || !known.has(lineAddress(node)));
 }
 
 /**
- * Whether an address may lead to a pod that cannot be asked now. What others say of a node there is
- * then neither right nor wrong.
+ * Whether an address may belong to a pod that does not answer now. Other nodes' entries for it
+ * cannot be judged.
  */
-export function mayBeUnseen(snapshot: ClusterSnapshot, address: string): boolean {
+export function mayBeUnobservedPod(snapshot: ClusterSnapshot, address: string): boolean {
   return snapshot.unseen.some(({ pod }) => snapshot.addressesOf.get(pod.name)?.has(address));
 }
 
@@ -94,18 +93,18 @@ function addresses(
   live: readonly PodState[],
   seen: readonly ObservedPod[],
 ): ReadonlyMap<string, ReadonlySet<string>> {
-  const ports = new Set(seen.map(({ asked }) => portOf(asked)));
+  const ports = new Set(seen.map(({ polledAddress }) => portOf(polledAddress)));
   const result = new Map<string, ReadonlySet<string>>();
   for (const pod of live) {
     const own = seen.find((candidate) => candidate.pod.uid === pod.uid);
     // A pod that was never asked is assumed to listen on the same port as the others.
-    const asked = own?.asked ?? world.views.get(pod.uid)?.address;
-    const itsPorts = asked === undefined ? [...ports] : [portOf(asked)];
-    const set = new Set(pod.ips.flatMap((ip) => itsPorts.map((port) => `${ip}:${port}`)));
+    const polledAddress = own?.polledAddress ?? world.views.get(pod.uid)?.address;
+    const podPorts = polledAddress === undefined ? [...ports] : [portOf(polledAddress)];
+    const set = new Set(pod.ips.flatMap((ip) => podPorts.map((port) => `${ip}:${port}`)));
     for (const { announced, answeredId } of world.announced.get(pod.uid) ?? []) {
       // The id of a pod that cannot be asked is unknown, but it cannot be the id of another pod.
-      const isIts = own ? answeredId === own.id : !seen.some(({ id }) => id === answeredId);
-      if (answeredId !== null && isIts) set.add(announced);
+      const reachesPod = own ? answeredId === own.id : !seen.some(({ id }) => id === answeredId);
+      if (answeredId !== null && reachesPod) set.add(announced);
     }
     result.set(pod.name, set);
   }
@@ -117,7 +116,7 @@ function portOf(address: string): string {
 }
 
 /** A node's id with the live pod that owns it. */
-export function named(snapshot: ClusterSnapshot, id: string): NodeName {
+export function nodeName(snapshot: ClusterSnapshot, id: string): NodeName {
   return { id, pod: snapshot.ownerOf.get(id)?.name ?? null };
 }
 

@@ -1,82 +1,85 @@
 import type { CheckId } from '../../model/finding.ts';
 import type { Expectation, FaultObservation, StructuralCheck } from '../topology.ts';
 import { staleReplicas } from './sentinels.ts';
-import { leading, namings } from './shards.ts';
-import { dialled, type ReplicationSnapshot, replicationSnapshot } from './snapshot.ts';
+import { masterGroups, reportedMasters } from './shards.ts';
+import { configuredMaster, type ReplicationSnapshot, replicationSnapshot } from './snapshot.ts';
 
-type Told = (
+type EvidenceOf = (
   snapshot: ReplicationSnapshot,
   observation: Pick<FaultObservation, 'after' | 'expectation'>,
 ) => readonly string[];
 
 interface Check {
   readonly expected: string;
-  readonly told: Told;
+  readonly evidence: EvidenceOf;
   readonly note?: (snapshot: ReplicationSnapshot) => string | null;
   readonly applies?: (expectation: Expectation) => boolean;
 }
 
-const roles: Told = (snapshot) =>
-  snapshot.seen.map((one) => {
-    const { role } = one.server.replication;
-    return `${one.pod.name} says ${role}${role === 'slave' ? ` of ${dialled(one)}` : ''}`;
+const roles: EvidenceOf = (snapshot) =>
+  snapshot.seen.map((node) => {
+    const { role } = node.server.replication;
+    return `${node.pod.name} says ${role}${role === 'slave' ? ` of ${configuredMaster(node)}` : ''}`;
   });
 
-const single: Readonly<Partial<Record<CheckId, Check>>> = {
+const standalone: Readonly<Partial<Record<CheckId, Check>>> = {
   'topology-converged': {
     expected: 'every pod from before exists, is ready and answers',
-    told: roles,
+    evidence: roles,
   },
   'single-master': {
-    expected: 'one server says that it is the master',
-    told: (snapshot) => snapshot.masters.map(({ pod }) => `${pod.name} says master`),
+    expected: 'exactly one server has the master role',
+    evidence: (snapshot) => snapshot.masters.map(({ pod }) => `${pod.name} says master`),
   },
 };
 
-const restored: Check = {
+const replicationRestored: Check = {
   expected: 'as many replicas in sync as before, each connected to the master',
-  told: (snapshot) =>
+  evidence: (snapshot) =>
     snapshot.replicas.map(
-      (one) => `${one.pod.name} dials ${dialled(one)}, link ${one.server.replication.masterLink}`,
+      (replica) =>
+        `${replica.pod.name} connects to ${configuredMaster(replica)}, link ${replica.server.replication.masterLink}`,
     ),
 };
 
-const replicated: Readonly<Partial<Record<CheckId, Check>>> = {
-  ...single,
-  'replication-restored': restored,
+const withSentinels: Readonly<Partial<Record<CheckId, Check>>> = {
+  ...standalone,
+  'replication-restored': replicationRestored,
   'sentinels-agree': {
-    expected: 'every Sentinel names the same master without flags, and that server says the same',
-    told: (snapshot) =>
-      namings(snapshot).flatMap(({ name, who, by }) =>
+    expected:
+      'every Sentinel reports the same master, without failure flags, and that server has the master role',
+    evidence: (snapshot) =>
+      reportedMasters(snapshot).flatMap(({ name, who, by }) =>
         by.map(
-          ({ called, entry }) =>
-            `${called} names ${who} for ${name}, config epoch ${entry.configEpoch}`,
+          ({ label, entry }) =>
+            `${label} names ${who} for ${name}, config epoch ${entry.configEpoch}`,
         ),
       ),
   },
   'no-ghosts': {
-    expected: 'every Sentinel lists each replica and each other Sentinel once, and nobody else',
+    expected:
+      'every Sentinel lists each replica and each other Sentinel once, with no stale entries',
     note: (snapshot) => {
       const stale = staleReplicas(snapshot);
       return stale.length === 0
         ? null
-        : `the Sentinels still list a replica at ${stale.join(', ')}, where no pod of these is any more: they pass it over and forget it only by SENTINEL RESET; a Redis of somebody else that is given that address may be made a replica of this master (replica-announce-ip with the pod's host name leaves none behind)`;
+        : `the Sentinels still list a replica at ${stale.join(', ')}, which no pod has any more: they skip it, and only SENTINEL RESET removes it; an unrelated Redis that gets that address may be made a replica of this master (replica-announce-ip with the pod's host name leaves none behind)`;
     },
-    told: (snapshot) =>
-      snapshot.sentinels.flatMap(({ called, says }) =>
-        says.masters.map(
+    evidence: (snapshot) =>
+      snapshot.sentinels.flatMap(({ label, reply }) =>
+        reply.masters.map(
           ({ name, sentinels, replicas }) =>
-            `${called} knows ${sentinels.length} other Sentinels and ${replicas.length} replicas of ${name}`,
+            `${label} knows ${sentinels.length} other Sentinels and ${replicas.length} replicas of ${name}`,
         ),
       ),
   },
   'endpoint-follows-master': {
     expected: "the master's Service leads only to the current master",
     applies: ({ masterServices }) => (masterServices?.size ?? 0) > 0,
-    told: (snapshot, { after, expectation }) =>
+    evidence: (snapshot, { after, expectation }) =>
       [...(expectation.masterServices ?? [])].map(([service, shard]) => {
-        const led = leading(snapshot).find(({ name }) => name === shard);
-        return `Service ${service} leads to ${(after.endpoints.get(service) ?? []).join(', ')}, ${led?.master.pod.name ?? 'nobody'} is the master`;
+        const group = masterGroups(snapshot).find(({ name }) => name === shard);
+        return `Service ${service} leads to ${(after.endpoints.get(service) ?? []).join(', ')}, ${group?.master.pod.name ?? 'no pod'} is the master`;
       }),
   },
 };
@@ -85,19 +88,21 @@ const replicated: Readonly<Partial<Record<CheckId, Check>>> = {
  * The checks of a master without Sentinels. Its replicas are checked only if some were in sync
  * before.
  */
-export const singleChecks = listed({
-  ...single,
+export const singleChecks = toStructuralChecks({
+  ...standalone,
   'replication-restored': {
-    ...restored,
+    ...replicationRestored,
     applies: ({ shards }) => shards.some(({ replicas }) => replicas > 0),
   },
 });
 /** The checks of a master with replicas and Sentinels. */
-export const replicationChecks = listed(replicated);
+export const replicationChecks = toStructuralChecks(withSentinels);
 
-function listed(checks: Readonly<Partial<Record<CheckId, Check>>>): readonly StructuralCheck[] {
+function toStructuralChecks(
+  checks: Readonly<Partial<Record<CheckId, Check>>>,
+): readonly StructuralCheck[] {
   return (Object.entries(checks) as (readonly [CheckId, Check])[]).map(
-    ([id, { expected, told, applies, note }]) => ({
+    ([id, { expected, evidence, applies, note }]) => ({
       id,
       expected,
       ...(applies ? { applies } : {}),
@@ -105,7 +110,7 @@ function listed(checks: Readonly<Partial<Record<CheckId, Check>>>): readonly Str
         ? { note: ({ after, expectation }) => note(replicationSnapshot(after, expectation)) }
         : {}),
       evidence: (observation) =>
-        told(replicationSnapshot(observation.after, observation.expectation), observation),
+        evidence(replicationSnapshot(observation.after, observation.expectation), observation),
     }),
   );
 }

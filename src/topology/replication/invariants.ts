@@ -5,9 +5,9 @@ import type { CheckViolation, WorldState } from '../state.ts';
 import type { Expectation } from '../topology.ts';
 import { masterServiceViolations } from './endpoint.ts';
 import { sentinelViolations } from './sentinels.ts';
-import { namings } from './shards.ts';
+import { reportedMasters } from './shards.ts';
 import {
-  dialled,
+  configuredMaster,
   masterOf,
   type ObservedServer,
   type ReplicationSnapshot,
@@ -17,7 +17,7 @@ import {
 
 /**
  * Checks the invariants of servers outside cluster mode, at one instant and over all live pods. An
- * empty result means all green; but a single check is proven only when every server was asked.
+ * empty result means healthy; but a single check is proven only when every server was asked.
  */
 export function violations(world: WorldState, expectation: Expectation): CheckViolation[] {
   const snapshot = replicationSnapshot(world, expectation);
@@ -40,24 +40,30 @@ function absentSentinels(
   { sentinels = [] }: Expectation,
 ): CheckViolation[] {
   const found = [
-    ...snapshot.silent.map(({ called, pod, view }) => unseenViolation(called, view, pod.ready)),
-    ...snapshot.unasked.map(({ called, pod }) => unseenViolation(called, null, pod.ready)),
+    ...snapshot.unresponsive.map(({ label, pod, view }) => unseenViolation(label, view, pod.ready)),
+    ...snapshot.unpolled.map(({ label, pod }) => unseenViolation(label, null, pod.ready)),
   ];
-  const asked = snapshot.sentinels.length + snapshot.silent.length;
-  if (asked < sentinels.length) {
-    const there = new Set([...snapshot.sentinels, ...snapshot.silent].map(({ called }) => called));
-    const sentinel = sentinels.find((name) => !there.has(name)) ?? null;
-    const counts = { there: asked, before: sentinels.length };
-    const wrong = { kind: 'sentinel-unseen', sentinel, ...counts } as const;
-    found.push({ check: 'topology-converged', code: 'UNKNOWN', pod: sentinel, wrong });
+  const polled = snapshot.sentinels.length + snapshot.unresponsive.length;
+  if (polled < sentinels.length) {
+    const present = new Set(
+      [...snapshot.sentinels, ...snapshot.unresponsive].map(({ label }) => label),
+    );
+    const sentinel = sentinels.find((name) => !present.has(name)) ?? null;
+    const counts = { there: polled, before: sentinels.length };
+    const violation = { kind: 'sentinel-unseen', sentinel, ...counts } as const;
+    found.push({
+      check: 'topology-converged',
+      code: 'UNKNOWN',
+      pod: sentinel,
+      wrong: violation,
+    });
   }
   return found;
 }
 
 /**
- * MASTER: there are as many masters as before. Two with the same name are two owners at once; which
- * writes that costs, the history shows. While a server cannot be asked, it may be the missing
- * master.
+ * There are as many masters as before. Two for one name are a split brain; the history shows which
+ * writes that costs. A server that does not answer may be the missing master.
  */
 function masterViolations(
   snapshot: ReplicationSnapshot,
@@ -67,76 +73,86 @@ function masterViolations(
   const wanted = Math.max(1, shards.length);
   const pods = masters.map(({ pod }) => pod.name);
   if (masters.length > wanted) {
-    const wrong = { kind: 'too-many-masters', pods, wanted } as const;
-    return [{ check: 'single-master', code: 'MASTER', pod: null, wrong, contradiction: true }];
+    const violation = { kind: 'too-many-masters', pods, wanted } as const;
+    return [
+      {
+        check: 'single-master',
+        code: 'MASTER',
+        pod: null,
+        wrong: violation,
+        contradiction: true,
+      },
+    ];
   }
   if (masters.length < wanted && unseen.length === 0) {
-    const wrong: ReplicationViolation =
+    const violation: ReplicationViolation =
       masters.length === 0 ? { kind: 'no-master' } : { kind: 'too-few-masters', pods, wanted };
-    return [{ check: 'single-master', code: 'MASTER', pod: null, wrong }];
+    return [{ check: 'single-master', code: 'MASTER', pod: null, wrong: violation }];
   }
   return [];
 }
 
-/** REP: as many replicas in sync as before, each following a server that is a master. */
+/** As many replicas in sync as before, each following a server that is a master. */
 function replicationViolations(
   snapshot: ReplicationSnapshot,
   { shards }: Expectation,
 ): CheckViolation[] {
   const found: CheckViolation[] = [];
-  const add = (pod: string | null, wrong: ReplicaViolation | ReplicationViolation) =>
-    found.push({ check: 'replication-restored', code: 'REP', pod, wrong });
-  const troubles = snapshot.replicas.map((replica) => ({
+  const add = (pod: string | null, violation: ReplicaViolation | ReplicationViolation) =>
+    found.push({ check: 'replication-restored', code: 'REP', pod, wrong: violation });
+  const problems = snapshot.replicas.map((replica) => ({
     replica,
-    wrong: replicaTrouble(snapshot, replica),
+    wrong: replicaProblem(snapshot, replica),
   }));
-  for (const { replica, wrong } of troubles) if (wrong !== null) add(replica.pod.name, wrong);
-  const now = troubles.filter(({ wrong }) => wrong === null).length;
+  for (const { replica, wrong: violation } of problems)
+    if (violation !== null) add(replica.pod.name, violation);
+  const inSyncCount = problems.filter(({ wrong: violation }) => violation === null).length;
   const wanted = shards.reduce((sum, { replicas }) => sum + replicas, 0);
-  if (now + snapshot.unseen.length < wanted) {
-    add(null, { kind: 'too-few-replicas', now, before: wanted });
+  if (inSyncCount + snapshot.unseen.length < wanted) {
+    add(null, { kind: 'too-few-replicas', now: inSyncCount, before: wanted });
   }
   return found;
 }
 
 /** For each master's name, the pod that most Sentinels give for it. */
-function mostNamed(snapshot: ReplicationSnapshot): ReadonlySet<string> {
+function majorityMasters(snapshot: ReplicationSnapshot): ReadonlySet<string> {
   const first = new Map<string, string | null>();
-  for (const { name, leadsTo } of namings(snapshot)) if (!first.has(name)) first.set(name, leadsTo);
+  for (const { name, podUid } of reportedMasters(snapshot))
+    if (!first.has(name)) first.set(name, podUid);
   return new Set([...first.values()].filter((uid) => uid !== null));
 }
 
-/** A name that ends in no ordinal is hardly a pod's: whom it leads to is not known here. */
+/** A host name without an ordinal is probably a Service, whose backend is unknown here. */
 function mayBeService(host: string): boolean {
   return isName(host) && !/-\d+$/.test(host.split('.')[0] ?? '');
 }
 
 /** Why a replica is not in sync with a master; null when it is. */
-function replicaTrouble(
+function replicaProblem(
   snapshot: ReplicationSnapshot,
   replica: ObservedServer,
 ): ReplicaViolation | ReplicationViolation | null {
   const { masterLink } = replica.server.replication;
-  const address = dialled(replica);
+  const address = configuredMaster(replica);
   const pod = replica.pod.name;
   const master = masterOf(snapshot, replica);
   if (master?.uid === replica.pod.uid) return { kind: 'follows-itself', pod, address };
   if (masterLink !== 'up') {
     const { masterHost } = replica.server.replication;
-    const called = master?.name ?? address;
+    const label = master?.name ?? address;
     const isGone = master === null && !mayBeService(masterHost ?? '');
     const astray = isGone ? ({ astray: true } as const) : {};
-    return { kind: 'link-down', pod, link: masterLink, master: called, ...astray };
+    return { kind: 'link-down', pod, link: masterLink, master: label, ...astray };
   }
   if (master === null && !isListed(snapshot, replica)) {
     return { kind: 'follows-stranger', pod, address };
   }
   const source = sourceOf(snapshot, replica);
-  const seen = snapshot.seen.find((one) => one.pod.uid === source?.uid);
+  const seen = snapshot.seen.find((other) => other.pod.uid === source?.uid);
   if (seen && seen.server.replication.role !== 'master') {
     return { kind: 'follows-no-master', pod, master: seen.pod.name };
   }
-  const named = mostNamed(snapshot);
+  const named = majorityMasters(snapshot);
   if (master !== null && named.size > 0 && !named.has(master.uid) && snapshot.masters.length > 1) {
     return { kind: 'follows-unnamed', pod, master: master.name };
   }
@@ -149,12 +165,12 @@ function replicaTrouble(
  * whatever address it uses.
  */
 function isListed(
-  { seen, masters, sentinels, leadsTo }: ReplicationSnapshot,
+  { seen, masters, sentinels, podAt }: ReplicationSnapshot,
   { pod }: ObservedServer,
 ): boolean {
   return (sentinels.length > 0 ? masters : seen).some(({ server }) =>
     server.replication.connectedReplicas.some((listed) => {
-      const named = leadsTo(listed);
+      const named = podAt(listed);
       return named === null || named.uid === pod.uid;
     }),
   );

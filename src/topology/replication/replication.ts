@@ -7,7 +7,14 @@ import type { FaultObservation, Formed, Topology } from '../topology.ts';
 import { violationText } from '../violation-text/violation-text.ts';
 import { replicationChecks, singleChecks } from './checks.ts';
 import { violations } from './invariants.ts';
-import { expectationOf, homeOf, ownersOf, seedsOf, shardsOf, targetsOf } from './shards.ts';
+import {
+  expectationOf,
+  masterNameOfKey,
+  ownersOf,
+  seedsOf,
+  shardsOf,
+  targetsOf,
+} from './shards.ts';
 import { foreignAddresses, replicationSnapshot } from './snapshot.ts';
 import {
   sentinelDefaults,
@@ -31,7 +38,8 @@ const replication = {
   // A key that is not ours may belong to any master.
   covers: (shard: string, key: string) => (masterNameOf(key) ?? shard) === shard,
   served: (world: WorldState, shard: string) => shardsOf(world).some(({ name }) => name === shard),
-  ownerOf: (world: WorldState, key: string) => ownersOf(world, homeOf(world, key))[0] ?? null,
+  ownerOf: (world: WorldState, key: string) =>
+    ownersOf(world, masterNameOfKey(world, key))[0] ?? null,
   owners: (world: WorldState) => ownersOf(world),
   targets: targetsOf,
 
@@ -45,10 +53,10 @@ const replication = {
   serves: ({ server }: NodeView) => server?.replication.role === 'master',
   roleText: ({ server }: NodeView) => server?.replication.role ?? 'unknown',
   contradiction,
-  failureState: moment,
+  failureState,
   namedMaster({ sentinel }: NodeView, shard: string, before: WorldState) {
     const entry = sentinel?.masters.find(({ name }) => name === shard);
-    return (entry && replicationSnapshot(before, null).leadsTo(entry)?.uid) ?? null;
+    return (entry && replicationSnapshot(before, null).podAt(entry)?.uid) ?? null;
   },
   electionEpoch: ({ sentinel }: NodeView) =>
     sentinel?.masters.length
@@ -69,7 +77,7 @@ const replication = {
 } satisfies Partial<Topology>;
 
 /**
- * One master, with or without replicas, and nobody who replaces it. It is down for as long as its
+ * One master, with or without replicas, and no automatic failover. It is down for as long as its
  * pod is; then its data must come back, and its replicas must find it again.
  */
 export const standaloneTopology: Topology = {
@@ -99,13 +107,13 @@ export const sentinelTopology: Topology = {
   ...replication,
   names: ['sentinel', 'sentinel-claims', 'sentinel-proxy'],
   displayName: 'Sentinel set-up',
-  // In the field it is the second failover that fails, because what the first one left behind
-  // counts in its election.
+  // In practice it is the second failover that fails, because stale entries from the first one
+  // count in its election.
   failovers: 3,
   checks: replicationChecks,
   assertOnlyChecks: replicationChecks.map(({ id }) => id),
   recognise: (world) => world.sentinels.size > 0,
-  formed: watched,
+  formed: sentinelFormed,
   unmetPreconditions(world) {
     const shards = shardsOf(world);
     if (shards.length === 0) return [{ kind: 'no-master' }];
@@ -122,7 +130,7 @@ export const sentinelTopology: Topology = {
  * Formed when one master has its replicas in sync and every Sentinel watches it and knows the
  * others.
  */
-function watched(world: WorldState): Formed {
+function sentinelFormed(world: WorldState): Formed {
   const expectation = expectationOf(world);
   const wrong = violations(world, expectation).filter(({ check }) =>
     ['single-master', 'sentinels-agree', 'replication-restored'].includes(check),
@@ -139,14 +147,14 @@ function watched(world: WorldState): Formed {
 function contradiction({ pod, server }: NodeView, target: FaultTarget): string | null {
   if (!server) return null;
   const { role } = server.replication;
-  if (role !== target.role) return `${pod} says ${role}, the fault aimed at a ${target.role}`;
+  if (role !== target.role) return `${pod} is a ${role}, but the fault targeted a ${target.role}`;
   return target.runId !== undefined && server.runId !== target.runId
-    ? `${pod} is another process (run_id ${server.runId.slice(0, 8)}) than the fault aimed at (${target.runId.slice(0, 8)})`
+    ? `${pod} is another process (run_id ${server.runId.slice(0, 8)}) than the fault targeted (${target.runId.slice(0, 8)})`
     : null;
 }
 
 /** +sdown and +odown of the target, read from a Sentinel's flags. */
-function moment(
+function failureState(
   { sentinel }: NodeView,
   target: FaultTarget,
   before: WorldState,
@@ -155,9 +163,9 @@ function moment(
     .flatMap((master) => [master, ...master.replicas])
     .filter(({ flags }) => flags.includes('s_down') || flags.includes('o_down'));
   if (down.length === 0) return null;
-  const { leadsTo } = replicationSnapshot(before, null);
+  const { podAt } = replicationSnapshot(before, null);
   const flags = down
-    .filter((entry) => leadsTo(entry)?.uid === podUidOf(target.uid))
+    .filter((entry) => podAt(entry)?.uid === podUidOf(target.uid))
     .flatMap((entry) => entry.flags);
   if (flags.includes('o_down')) return 'failed';
   return flags.includes('s_down') ? 'suspected' : null;

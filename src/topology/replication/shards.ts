@@ -14,35 +14,40 @@ import {
 } from './snapshot.ts';
 
 /** The name of a shard when no Sentinel gives it one. */
-const unnamed = 'redis';
+const defaultShardName = 'redis';
 
 /** A server that says that it is a master, with its name and its replicas. */
-interface Led {
+interface MasterGroup {
   readonly name: string;
   readonly master: ObservedServer;
   readonly replicas: readonly ObservedServer[];
 }
 
 /** One server that Sentinels name as master for one name, with the Sentinels that do. */
-export interface Naming {
+export interface ReportedMaster {
   readonly name: string;
   /** The pod's name, or the host when it leads to no live pod. */
   readonly who: string;
-  readonly leadsTo: string | null;
-  readonly by: readonly { readonly called: string; readonly entry: SentinelMaster }[];
+  readonly podUid: string | null;
+  readonly by: readonly { readonly label: string; readonly entry: SentinelMaster }[];
 }
 
 /** Every master that any Sentinel names; the one that most of them name comes first. */
-export function namings(snapshot: ReplicationSnapshot): readonly Naming[] {
-  const found = new Map<string, Naming & { by: Naming['by'][number][] }>();
-  for (const { called, says } of snapshot.sentinels) {
-    for (const entry of says.masters) {
-      const pod = snapshot.leadsTo(entry);
+export function reportedMasters(snapshot: ReplicationSnapshot): readonly ReportedMaster[] {
+  const found = new Map<string, ReportedMaster & { by: ReportedMaster['by'][number][] }>();
+  for (const { label, reply } of snapshot.sentinels) {
+    for (const entry of reply.masters) {
+      const pod = snapshot.podAt(entry);
       const who = pod?.name ?? hostText(entry);
       const key = JSON.stringify([entry.name, who]);
-      const naming = found.get(key) ?? { name: entry.name, who, leadsTo: pod?.uid ?? null, by: [] };
-      naming.by.push({ called, entry });
-      found.set(key, naming);
+      const reported = found.get(key) ?? {
+        name: entry.name,
+        who,
+        podUid: pod?.uid ?? null,
+        by: [],
+      };
+      reported.by.push({ label, entry });
+      found.set(key, reported);
     }
   }
   return [...found.values()].sort((a, b) => b.by.length - a.by.length);
@@ -52,21 +57,21 @@ export function namings(snapshot: ReplicationSnapshot): readonly Naming[] {
  * The masters, sorted by how many Sentinels name them and then by their number of replicas. Two
  * masters with the same name are both listed; the checks decide which one is right.
  */
-export function leading(snapshot: ReplicationSnapshot): readonly Led[] {
-  const named = namings(snapshot);
-  const namedAs = ({ pod }: ObservedServer) => named.find(({ leadsTo }) => leadsTo === pod.uid);
-  // A master that was away calls itself master until it is told otherwise. Its name is then found
-  // by whose replica the Sentinels call it.
+export function masterGroups(snapshot: ReplicationSnapshot): readonly MasterGroup[] {
+  const named = reportedMasters(snapshot);
+  const namedAs = ({ pod }: ObservedServer) => named.find(({ podUid }) => podUid === pod.uid);
+  // A returning master keeps its role until it is demoted. Its name is that of the master under
+  // which the Sentinels list it as a replica.
   const listedAs = ({ pod }: ObservedServer) =>
     named.find(({ by }) =>
       by.some(({ entry }) =>
-        entry.replicas.some((replica) => snapshot.leadsTo(replica)?.uid === pod.uid),
+        entry.replicas.some((replica) => snapshot.podAt(replica)?.uid === pod.uid),
       ),
     );
   const votes = (master: ObservedServer) => namedAs(master)?.by.length ?? 0;
   return snapshot.masters
     .map((master) => ({
-      name: (namedAs(master) ?? listedAs(master) ?? named[0])?.name ?? unnamed,
+      name: (namedAs(master) ?? listedAs(master) ?? named[0])?.name ?? defaultShardName,
       master,
       replicas: snapshot.replicas.filter(
         (replica) => sourceOf(snapshot, replica)?.uid === master.pod.uid,
@@ -87,7 +92,7 @@ export function shardsOf(world: WorldState): readonly Shard[] {
 
 function shardsIn(snapshot: ReplicationSnapshot): readonly Shard[] {
   const shards = new Map<string, Shard>();
-  for (const { name, master, replicas } of leading(snapshot)) {
+  for (const { name, master, replicas } of masterGroups(snapshot)) {
     if (shards.has(name)) continue;
     shards.set(name, {
       name,
@@ -99,7 +104,7 @@ function shardsIn(snapshot: ReplicationSnapshot): readonly Shard[] {
   return [...shards.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Taken right before a fault, when the set-up is known to be green. */
+/** Taken right before a fault, when the set-up is known to be healthy. */
 export function expectationOf(world: WorldState): Expectation {
   const snapshot = replicationSnapshot(world, null);
   const owners = new Map<string, string>();
@@ -107,7 +112,9 @@ export function expectationOf(world: WorldState): Expectation {
     const owner = ownerText(pod);
     if (owner !== null) owners.set(pod.name, owner);
   }
-  const sentinels = [...snapshot.sentinels, ...snapshot.silent].map(({ called }) => called).sort();
+  const sentinels = [...snapshot.sentinels, ...snapshot.unresponsive]
+    .map(({ label }) => label)
+    .sort();
   return {
     ids: new Map(snapshot.seen.map(({ pod }) => [pod.name, pod.name])),
     owners,
@@ -123,12 +130,12 @@ function masterServices(
   world: WorldState,
   snapshot: ReplicationSnapshot,
 ): ReadonlyMap<string, string> {
-  const led = leading(snapshot);
+  const groups = masterGroups(snapshot);
   const found = [...world.roleServices].sort().flatMap((service) => {
     const addresses = world.endpoints.get(service) ?? [];
-    const at = led.find(({ master }) => leadsOnlyTo(addresses, master.pod.ips));
-    if (at) return [[service, at.name] as const];
-    const [only, ...others] = new Set(led.map(({ name }) => name));
+    const selected = groups.find(({ master }) => selectsOnly(addresses, master.pod.ips));
+    if (selected) return [[service, selected.name] as const];
+    const [only, ...others] = new Set(groups.map(({ name }) => name));
     return only !== undefined && others.length === 0 && isCalledMasters(service)
       ? [[service, only] as const]
       : [];
@@ -137,7 +144,7 @@ function masterServices(
 }
 
 /** Whether all addresses of a Service belong to one pod. */
-export function leadsOnlyTo(addresses: readonly string[], ips: readonly string[]): boolean {
+export function selectsOnly(addresses: readonly string[], ips: readonly string[]): boolean {
   return addresses.length > 0 && addresses.every((address) => ips.includes(address));
 }
 
@@ -145,10 +152,10 @@ export function leadsOnlyTo(addresses: readonly string[], ips: readonly string[]
  * The masters, the one that most Sentinels name first; only those called `name` where it is given.
  */
 export function ownersOf(world: WorldState, name: string | null = null): readonly Owner[] {
-  const led = leading(replicationSnapshot(world, null)).filter(
-    (one) => name === null || one.name === name,
+  const groups = masterGroups(replicationSnapshot(world, null)).filter(
+    (item) => name === null || item.name === name,
   );
-  return led.map(({ master: { pod, view, server } }) => ({
+  return groups.map(({ master: { pod, view, server } }) => ({
     pod,
     view,
     address: view.address,
@@ -162,47 +169,48 @@ export function ownersOf(world: WorldState, name: string | null = null): readonl
  */
 export function targetsOf(world: WorldState): readonly FaultTarget[] {
   const snapshot = replicationSnapshot(world, null);
-  const led = leading(snapshot);
+  const groups = masterGroups(snapshot);
   const shards = shardsIn(snapshot);
-  const shardOf = (one: ObservedServer) =>
-    led.find(({ master, replicas }) => master === one || replicas.includes(one))?.name ?? null;
-  return snapshot.seen.map((one) => ({
-    pod: one.pod.name,
-    uid: one.pod.uid,
-    shard: shardOf(one),
+  const shardOf = (item: ObservedServer) =>
+    groups.find(({ master, replicas }) => master === item || replicas.includes(item))?.name ?? null;
+  return snapshot.seen.map((item) => ({
+    pod: item.pod.name,
+    uid: item.pod.uid,
+    shard: shardOf(item),
     ...(shards.length > 1
-      ? { members: shards.find(({ name }) => name === shardOf(one))?.members ?? [] }
+      ? { members: shards.find(({ name }) => name === shardOf(item))?.members ?? [] }
       : {}),
     nodeId: null,
-    runId: one.server.runId,
-    ip: one.pod.ips[0] ?? '',
-    role: one.server.replication.role,
+    runId: item.server.runId,
+    ip: item.pod.ips[0] ?? '',
+    role: item.server.replication.role,
     slots: null,
   }));
 }
 
 /**
  * The name of the master that holds a key. Our own keys contain it; for others it is known only if
- * somebody looked.
+ * the run looked it up.
  */
-export function homeOf({ homes }: WorldState, key: string): string | null {
+export function masterNameOfKey({ homes }: WorldState, key: string): string | null {
   return masterNameOf(key) ?? homes?.get(key) ?? null;
 }
 
 /**
- * Whom new clients ask for the master: every Sentinel, for each name; without Sentinels the master
+ * The seed addresses of a new client: every Sentinel, for each name; without Sentinels the master
  * itself.
  */
 export function seedsOf(world: WorldState, key = '') {
   const snapshot = replicationSnapshot(world, null);
-  const asked = [...snapshot.sentinels, ...snapshot.silent];
+  const asked = [...snapshot.sentinels, ...snapshot.unresponsive];
   if (asked.length === 0) {
-    return ownersOf(world, homeOf(world, key))
+    return ownersOf(world, masterNameOfKey(world, key))
       .slice(0, 1)
       .map(({ pod, address }) => ({ name: pod.name, address }));
   }
-  const [first] = leading(snapshot);
-  const sentinel = homeOf(world, key) ?? first?.name ?? namings(snapshot)[0]?.name ?? 'mymaster';
+  const [first] = masterGroups(snapshot);
+  const sentinel =
+    masterNameOfKey(world, key) ?? first?.name ?? reportedMasters(snapshot)[0]?.name ?? 'mymaster';
   return asked.map(({ pod, view }) => ({
     name: serverName(pod, view.uid),
     address: view.address,

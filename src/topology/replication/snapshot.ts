@@ -16,10 +16,10 @@ export interface ObservedServer {
 /** A Sentinel that answers, with its live pod. */
 interface SeenSentinel {
   /** `POD/CONTAINER`, or only the pod when it runs no other server. */
-  readonly called: string;
+  readonly label: string;
   readonly pod: PodState;
   readonly view: NodeView;
-  readonly says: SentinelView;
+  readonly reply: SentinelView;
 }
 
 /** The address of a server as others give it: an IP address or host name, and a port. */
@@ -32,18 +32,18 @@ interface Address {
 export interface ReplicationSnapshot extends Presence {
   readonly seen: readonly ObservedServer[];
   /** The live data pod that an address leads to. */
-  readonly leadsTo: (address: Address) => PodState | null;
+  readonly podAt: (address: Address) => PodState | null;
   readonly masters: readonly ObservedServer[];
   readonly replicas: readonly ObservedServer[];
   readonly sentinels: readonly SeenSentinel[];
-  /** Sentinels in live pods that do not answer, or that nobody has asked. */
-  readonly silent: readonly {
-    readonly called: string;
+  /** Sentinels in live pods that do not answer, or have not been polled yet. */
+  readonly unresponsive: readonly {
+    readonly label: string;
     readonly pod: PodState;
     readonly view: NodeView;
   }[];
   /** Sentinels in live pods of which no view was ever recorded, by their containers' names. */
-  readonly unasked: readonly { readonly called: string; readonly pod: PodState }[];
+  readonly unpolled: readonly { readonly label: string; readonly pod: PodState }[];
 }
 
 /** Combines pods and views at one instant. */
@@ -59,14 +59,14 @@ export function replicationSnapshot(
     if (view?.status === 'ok' && view.server) seen.push({ pod, view, server: view.server });
     else unseen.push({ pod, view });
   }
-  const standsFor =
+  const replaces =
     expectation === null ? new Map<string, string>() : predecessors(live, () => null, expectation);
   return {
     live,
     seen,
     unseen,
-    standsFor,
-    leadsTo: resolver(world, live, seen),
+    replaces,
+    podAt: resolver(world, live, seen),
     masters: seen.filter(({ server }) => server.replication.role === 'master'),
     replicas: seen.filter(({ server }) => server.replication.role === 'slave'),
     ...sentinelsOf(world),
@@ -75,33 +75,33 @@ export function replicationSnapshot(
 
 function sentinelsOf(
   world: WorldState,
-): Pick<ReplicationSnapshot, 'sentinels' | 'silent' | 'unasked'> {
+): Pick<ReplicationSnapshot, 'sentinels' | 'unresponsive' | 'unpolled'> {
   const pods = new Map(liveServerPods(world).map((pod) => [pod.uid, pod]));
   const sentinels: SeenSentinel[] = [];
-  const silent: { called: string; pod: PodState; view: NodeView }[] = [];
+  const unresponsive: { label: string; pod: PodState; view: NodeView }[] = [];
   for (const view of world.sentinels.values()) {
     const pod = pods.get(podUidOf(view.uid));
     if (!pod) continue;
-    const called = serverName(pod, view.uid);
+    const label = serverName(pod, view.uid);
     if (view.status === 'ok' && view.sentinel) {
-      sentinels.push({ called, pod, view, says: view.sentinel });
-    } else silent.push({ called, pod, view });
+      sentinels.push({ label, pod, view, reply: view.sentinel });
+    } else unresponsive.push({ label, pod, view });
   }
-  const byName = (a: { called: string }, b: { called: string }) => (a.called < b.called ? -1 : 1);
-  const unasked = unaskedSentinels(world, [...pods.values()]);
-  return { sentinels: sentinels.sort(byName), silent: silent.sort(byName), unasked };
+  const byName = (a: { label: string }, b: { label: string }) => (a.label < b.label ? -1 : 1);
+  const unpolled = unaskedSentinels(world, [...pods.values()]);
+  return { sentinels: sentinels.sort(byName), unresponsive: unresponsive.sort(byName), unpolled };
 }
 
 function unaskedSentinels(
   { sentinels }: WorldState,
   pods: readonly PodState[],
-): ReplicationSnapshot['unasked'] {
+): ReplicationSnapshot['unpolled'] {
   const containers = new Set([...sentinels.keys()].flatMap((id) => id.split('/')[1] ?? []));
   return pods.flatMap((pod) =>
     pod.containers
       .map(({ name }) => `${pod.uid}/${name}`)
       .filter((id) => containers.has(id.split('/')[1] ?? '') && !sentinels.has(id))
-      .map((id) => ({ called: serverName(pod, id), pod })),
+      .map((id) => ({ label: serverName(pod, id), pod })),
   );
 }
 
@@ -116,17 +116,17 @@ function resolver(
   live: readonly PodState[],
   seen: readonly ObservedServer[],
 ) {
-  const dialled = new Map<string, PodState>();
+  const verified = new Map<string, PodState>();
   for (const { pod, server } of seen) {
     for (const dial of announced.get(pod.uid) ?? []) {
-      if (dial.answeredId === server.runId) dialled.set(dial.announced, pod);
+      if (dial.answeredId === server.runId) verified.set(dial.announced, pod);
     }
   }
   return (address: Address): PodState | null =>
-    byItself(live, address) ?? dialled.get(hostText(address)) ?? null;
+    podByIpOrName(live, address) ?? verified.get(hostText(address)) ?? null;
 }
 
-function byItself(live: readonly PodState[], { ip }: Address): PodState | null {
+function podByIpOrName(live: readonly PodState[], { ip }: Address): PodState | null {
   const label = ip.split('.')[0];
   return live.find(({ name, ips }) => (isName(ip) ? name === label : ips.includes(ip))) ?? null;
 }
@@ -137,7 +137,7 @@ function byItself(live: readonly PodState[], { ip }: Address): PodState | null {
  */
 export function masterOf(snapshot: ReplicationSnapshot, replica: ObservedServer): PodState | null {
   const address = masterAddress(replica);
-  return address && snapshot.leadsTo(address);
+  return address && snapshot.podAt(address);
 }
 
 /** Null for a server that is no replica. */
@@ -153,18 +153,18 @@ function masterAddress({ server }: ObservedServer): Address | null {
  */
 export function sourceOf(snapshot: ReplicationSnapshot, replica: ObservedServer): PodState | null {
   const direct = masterOf(snapshot, replica);
-  if (snapshot.sentinels.length + snapshot.silent.length > 0) return direct;
+  if (snapshot.sentinels.length + snapshot.unresponsive.length > 0) return direct;
   let source = direct;
   for (const _ of snapshot.replicas) {
-    const between = snapshot.replicas.find(({ pod }) => pod.uid === source?.uid);
-    if (between?.server.replication.masterLink !== 'up') return source;
-    source = masterOf(snapshot, between);
+    const intermediate = snapshot.replicas.find(({ pod }) => pod.uid === source?.uid);
+    if (intermediate?.server.replication.masterLink !== 'up') return source;
+    source = masterOf(snapshot, intermediate);
   }
   return direct;
 }
 
 /** The address at which a replica looks for its master, as `HOST:PORT`. */
-export function dialled({ server: { replication } }: ObservedServer): string {
+export function configuredMaster({ server: { replication } }: ObservedServer): string {
   return `${replication.masterHost}:${replication.masterPort}`;
 }
 
@@ -173,18 +173,15 @@ export function hostText({ ip, port }: Address): string {
   return `${ip}:${port}`;
 }
 
-/**
- * Addresses that somebody gives for a server although they lead to no live pod by IP address or
- * name.
- */
+/** Addresses reported for a server that match no live pod by IP or name. */
 export function foreignAddresses(world: WorldState): readonly string[] {
   const snapshot = replicationSnapshot(world, null);
   const given = [
     ...snapshot.replicas.flatMap((replica) => masterAddress(replica) ?? []),
-    ...snapshot.sentinels.flatMap(({ says }) =>
-      says.masters.flatMap((master) => [master, ...master.replicas]),
+    ...snapshot.sentinels.flatMap(({ reply }) =>
+      reply.masters.flatMap((master) => [master, ...master.replicas]),
     ),
   ];
-  const foreign = given.filter((address) => byItself(snapshot.live, address) === null);
+  const foreign = given.filter((address) => podByIpOrName(snapshot.live, address) === null);
   return [...new Set(foreign.map(hostText))];
 }

@@ -11,13 +11,13 @@ export const sentinelDefaults: Settings = {
 };
 
 /**
- * Nobody waits for a single server to fail, so this only has to be long enough that a look at it is
- * no coincidence.
+ * A single server has no failure detection, so this only has to be long enough for a meaningful
+ * observation.
  */
 export const singleDefaults: Settings = { silenceMs: 5000, known: true };
 
 /** How long a change of roles may take before it counts as permanent, ms. */
-const leastRecoveryMs = 60_000;
+const minRecoveryMs = 60_000;
 
 /**
  * The waits when Sentinels fail over, from the slowest of their settings. A promotion comes
@@ -37,14 +37,14 @@ export function sentinelTiming(settings: Settings): Timing {
     ...(spreadMs === undefined ? {} : { spreadMs }),
     failedElectionMs,
     leastHoldMs,
-    recoveryMs: Math.max(leastRecoveryMs, silenceMs + 30_000),
+    recoveryMs: Math.max(minRecoveryMs, silenceMs + 30_000),
     stableMs: Math.max(10_000, 2 * silenceMs),
   };
 }
 
 /**
- * The waits when nobody takes over: how long the server is kept down, and how long it must be whole
- * afterwards.
+ * The timing without automatic failover: how long the server is held down, and how long it must
+ * stay healthy afterwards.
  */
 export function singleTiming({ silenceMs }: Settings): Timing {
   return {
@@ -52,31 +52,31 @@ export function singleTiming({ silenceMs }: Settings): Timing {
     promotion: null,
     failedElectionMs: 0,
     leastHoldMs: silenceMs,
-    recoveryMs: leastRecoveryMs,
+    recoveryMs: minRecoveryMs,
     stableMs: 2 * silenceMs,
   };
 }
 
 /**
- * The settings that the Sentinels reported before anything was broken, the slowest value of each;
- * null when none reported any. The last report of each Sentinel counts, because one that was just
- * told whom to watch (SENTINEL MONITOR) has the defaults for a moment.
+ * The settings that the Sentinels reported before the first fault, the slowest value of each; null
+ * when none reported any. The last report of each Sentinel counts, because one that was just sent
+ * SENTINEL MONITOR has the defaults for a moment.
  */
 export function sentinelSettings(events: readonly RunEvent[], world: WorldState): Settings | null {
   const last = new Map<string, NodeView>(world.sentinels);
-  let said = false;
+  let hasReport = false;
   for (const event of events) {
-    if (event.kind === 'fault' && said) break;
+    if (event.kind === 'fault' && hasReport) break;
     if (event.kind === 'view' && event.view.sentinel?.masters.length) {
       last.set(event.view.uid, event.view);
-      said = true;
+      hasReport = true;
     }
   }
   const masters = [...last.values()].flatMap(({ sentinel }) => sentinel?.masters ?? []);
   if (masters.length === 0) return null;
-  const waits = masters.map(({ downAfterMs }) => downAfterMs);
-  const silenceMs = Math.max(...waits);
-  const spreadMs = silenceMs - Math.min(...waits);
+  const downAfterValues = masters.map(({ downAfterMs }) => downAfterMs);
+  const silenceMs = Math.max(...downAfterValues);
+  const spreadMs = silenceMs - Math.min(...downAfterValues);
   return {
     silenceMs,
     ...(spreadMs > 0 ? { spreadMs } : {}),

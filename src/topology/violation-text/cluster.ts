@@ -1,67 +1,69 @@
 import type { ClusterViolation, ReportedRole } from '../../model/violation.ts';
 import { addressesText, nodeText, shortId } from './names.ts';
 
-export function clusterText(wrong: ClusterViolation): string {
-  switch (wrong.kind) {
+export function clusterText(violation: ClusterViolation): string {
+  switch (violation.kind) {
     case 'no-own-line':
-      return `${wrong.pod} has no line about itself in CLUSTER NODES`;
+      return `${violation.pod} has no myself entry in CLUSTER NODES`;
     case 'own-address':
-      return `${wrong.pod} says its own address is ${wrong.own}, it is ${addressesText(wrong.right)}`;
+      return `${violation.pod} announces ${violation.own}, but its address is ${addressesText(violation.right)}`;
     case 'clients-astray':
-      return wrong.right === null
-        ? `${wrong.pod} sends clients to node ${shortId(wrong.node.id)} at ${wrong.address}, which no live pod is`
-        : `${wrong.pod} sends clients of ${nodeText(wrong.node)} to ${wrong.address}, its address is ${addressesText(wrong.right)}`;
+      return violation.right === null
+        ? `${violation.pod} sends clients to node ${shortId(violation.node.id)} at ${violation.address}, which matches no live pod`
+        : `${violation.pod} sends clients of ${nodeText(violation.node)} to ${violation.address}, its address is ${addressesText(violation.right)}`;
     case 'peer-address':
-      return wrong.right === null
-        ? `${wrong.pod} lists node ${shortId(wrong.node.id)} at ${wrong.address}, which no live pod is`
-        : `${wrong.pod} has ${nodeText(wrong.node)} at ${wrong.address}, its address is ${addressesText(wrong.right)}`;
+      return violation.right === null
+        ? `${violation.pod} lists node ${shortId(violation.node.id)} at ${violation.address}, which matches no live pod`
+        : `${violation.pod} has ${nodeText(violation.node)} at ${violation.address}, its address is ${addressesText(violation.right)}`;
     case 'slots-claimed-twice':
-      return `${wrong.pods.join(' and ')} both claim the slots ${wrong.slots}`;
+      return `${violation.pods.join(' and ')} both claim the slots ${violation.slots}`;
     case 'slots-unclaimed':
-      return `no master claims the slots ${wrong.slots}`;
+      return `no master claims the slots ${violation.slots}`;
     case 'slots-unknown':
-      return `${wrong.pod} knows no owner of the slots ${wrong.slots}`;
+      return `${violation.pod} has no owner for the slots ${violation.slots}`;
     case 'slots-elsewhere':
-      return `${wrong.pod} sends clients of the slots ${wrong.slots} to ${wrong.node ? nodeText(wrong.node) : 'nobody'}, and lists another shard for them in CLUSTER NODES`;
+      return `${violation.pod} sends clients of the slots ${violation.slots} to ${violation.node ? nodeText(violation.node) : 'no node'}, and lists another shard for them in CLUSTER NODES`;
     case 'cluster-state':
-      return `${wrong.pod} says cluster_state ${wrong.state ?? '(none)'}`;
+      return `${violation.pod} reports cluster_state ${violation.state ?? '(none)'}`;
     case 'no-node-id':
-      return `${wrong.pod} has no node id: is cluster mode off?`;
+      return `${violation.pod} has no node id: is cluster mode off?`;
     case 'other-node': {
-      const as = wrong.as === null ? '' : ` as ${wrong.as}`;
-      return `${wrong.pod} is node ${shortId(wrong.id)} now and was ${shortId(wrong.was)}${as} before the fault`;
+      const as = violation.as === null ? '' : ` as ${violation.as}`;
+      return `${violation.pod} is node ${shortId(violation.id)} now and was ${shortId(violation.was)}${as} before the fault`;
     }
     case 'node-twice':
-      return `${wrong.pods.join(' and ')} both say that they are node ${shortId(wrong.id)}`;
+      return `${violation.pods.join(' and ')} both report node id ${shortId(violation.id)}`;
     case 'node-count':
-      return `${wrong.pod} knows ${wrong.knows} nodes, expected ${wrong.expected}`;
+      return `${violation.pod} knows ${violation.knows} nodes, expected ${violation.expected}`;
     case 'peer-flags':
-      return `${wrong.pod} flags ${nodeText(wrong.node)} ${wrong.flags.join(', ')}`;
+      return `${violation.pod} flags ${nodeText(violation.node)} ${violation.flags.join(', ')}`;
     case 'two-roles':
-      return `${wrong.pod} says ${wrong.info} in INFO and ${wrong.flags.join(',')} in CLUSTER NODES`;
+      return `${violation.pod} reports ${violation.info} in INFO and ${violation.flags.join(',')} in CLUSTER NODES`;
     case 'pods-disagree': {
-      const sides = wrong.sides.map(({ role, pods }) => `${roleText(role)} to ${pods.join(', ')}`);
-      return `the pods disagree on ${nodeText(wrong.node)}: ${sides.join('; ')}`;
+      const sides = violation.sides.map(
+        ({ role, pods }) => `${roleText(role)} to ${pods.join(', ')}`,
+      );
+      return `the pods disagree on ${nodeText(violation.node)}: ${sides.join('; ')}`;
     }
     case 'unreplicated':
-      return `${nodeText(wrong.node)} serves ${wrong.slots} without a replica in sync (before the fault: ${wrong.before})`;
+      return `${nodeText(violation.node)} serves ${violation.slots} without a replica in sync (before the fault: ${violation.before})`;
     case 'listed-replica-only':
-      return `${wrong.pod} is a replica in CLUSTER NODES and a master in INFO`;
+      return `${violation.pod} is a replica in CLUSTER NODES and a master in INFO`;
     case 'unlisted-replica':
-      return `${wrong.pod} is a replica in INFO and has no master in CLUSTER NODES`;
+      return `${violation.pod} is a replica in INFO and has no master in CLUSTER NODES`;
     case 'follows-nobody':
-      return `${wrong.pod} follows ${nodeText(wrong.node)}, which no live pod is`;
+      return `${violation.pod} follows ${nodeText(violation.node)}, which matches no live pod`;
     case 'dials-elsewhere':
-      return `${wrong.pod} dials ${wrong.dialled} for its master ${nodeText(wrong.node)}, whose address is ${addressesText(wrong.right)}`;
+      return `${violation.pod} connects to ${violation.dialled} for its master ${nodeText(violation.node)}, whose address is ${addressesText(violation.right)}`;
     case 'no-slots-owned':
       return 'no master owns any slot';
     case 'lonely-slots':
-      return `${wrong.pod} serves ${wrong.slots} and has no replica in sync`;
+      return `${violation.pod} serves ${violation.slots} and has no replica in sync`;
   }
 }
 
 /** `master of 0-5460`, `replica of redis-0 (1a2b3c4d)`. */
 export function roleText(role: ReportedRole): string {
   if ('slots' in role) return `master of ${role.slots}`;
-  return `replica of ${role.of === null ? 'nobody' : nodeText(role.of)}`;
+  return `replica of ${role.of === null ? 'no node' : nodeText(role.of)}`;
 }

@@ -3,9 +3,9 @@ import { clusterText } from './cluster.ts';
 import { presenceText } from './presence.ts';
 import { replicaText, replicationText } from './replication.ts';
 
-/** Describes in words what is wrong. The text is only for people; no code reads it. */
-export function violationText(wrong: Violation): string {
-  switch (wrong.kind) {
+/** Formats a violation for users. No code parses the text. */
+export function violationText(violation: Violation): string {
+  switch (violation.kind) {
     case 'pods-unlisted':
     case 'pod-missing':
     case 'pod-not-ready':
@@ -14,13 +14,13 @@ export function violationText(wrong: Violation): string {
     case 'unreadable':
     case 'unreachable':
     case 'no-answer':
-      return presenceText(wrong);
+      return presenceText(violation);
     case 'too-few-replicas':
     case 'link-down':
     case 'follows-no-master':
-      return replicaText(wrong);
+      return replicaText(violation);
     default:
-      return isReplication(wrong) ? replicationText(wrong) : clusterText(wrong);
+      return isReplication(violation) ? replicationText(violation) : clusterText(violation);
   }
 }
 
@@ -50,6 +50,6 @@ const replicationKinds: Readonly<Record<ReplicationViolation['kind'], true>> = {
   'service-astray': true,
 };
 
-function isReplication(wrong: Rest): wrong is ReplicationViolation {
-  return wrong.kind in replicationKinds;
+function isReplication(violation: Rest): violation is ReplicationViolation {
+  return violation.kind in replicationKinds;
 }

@@ -48,10 +48,12 @@ describe('a healthy run', () => {
 
   test('the evidence carries the numbers and names of this run', () => {
     const lines = new Map(judge().findings.map(({ id, evidence }) => [id, evidence.join('\n')]));
-    expect(lines.get('ip-rewrite')).toContain(`redis-0 says ${newIp}:6379 of itself`);
+    expect(lines.get('ip-rewrite')).toContain(`redis-0 announces ${newIp}:6379;`);
     expect(lines.get('promotion')).toContain('27.600 s redis-3 said that it is master of 0-5460');
     expect(lines.get('counter-continuity')).toMatch(/hits: 0 before \+ (\d+) in the ledger = \1;/);
-    expect(lines.get('replication-restored')).toContain('redis-0 dials 10.0.0.4:6379 for redis-3');
+    expect(lines.get('replication-restored')).toContain(
+      'redis-0 connects to 10.0.0.4:6379 for redis-3',
+    );
     expect(lines.get('load-sufficient')).toContain('at most 1ms late');
   });
 

@@ -54,15 +54,15 @@ export const told: readonly Told[] = [
   ],
   [
     'ip-rewrite',
-    'every pod and CLUSTER SLOTS name only addresses that lead to the right pod; true for 10.0s, begun within 1m0s',
+    'every address in CLUSTER NODES (myself) and CLUSTER SLOTS reaches the right pod; true for 10.0s, begun within 1m0s',
     'green after 6.0s',
     [
-      'redis-0 says 10.0.1.1:6379 of itself; its address is 10.0.1.1:6379',
-      'redis-1 says 10.0.0.2:6379 of itself; its address is 10.0.0.2:6379',
-      'redis-2 says 10.0.0.3:6379 of itself; its address is 10.0.0.3:6379',
-      'redis-3 says 10.0.0.4:6379 of itself; its address is 10.0.0.4:6379',
-      'redis-4 says 10.0.0.5:6379 of itself; its address is 10.0.0.5:6379',
-      'redis-5 says 10.0.0.6:6379 of itself; its address is 10.0.0.6:6379',
+      'redis-0 announces 10.0.1.1:6379; its address is 10.0.1.1:6379',
+      'redis-1 announces 10.0.0.2:6379; its address is 10.0.0.2:6379',
+      'redis-2 announces 10.0.0.3:6379; its address is 10.0.0.3:6379',
+      'redis-3 announces 10.0.0.4:6379; its address is 10.0.0.4:6379',
+      'redis-4 announces 10.0.0.5:6379; its address is 10.0.0.5:6379',
+      'redis-5 announces 10.0.0.6:6379; its address is 10.0.0.6:6379',
       'CLUSTER SLOTS of 6 pods name 6 (node id, address) pairs, all live',
     ],
   ],
@@ -94,7 +94,7 @@ export const told: readonly Told[] = [
   ],
   [
     'slots-covered',
-    'every pod says that all 16384 slots are served, each by one master; true for 10.0s, begun within 1m0s',
+    'every pod reports that all 16384 slots are served, each by one master; true for 10.0s, begun within 1m0s',
     'green after 6.0s',
     [
       'redis-1 claims 5461-10922: 5462 slots',
@@ -108,9 +108,9 @@ export const told: readonly Told[] = [
     "as many replicas in sync as before, connected to their master's current address; true for 10.0s, begun within 1m0s",
     'green after 6.0s',
     [
-      'redis-0 dials 10.0.0.4:6379 for redis-3 (dddddddd), link up',
-      'redis-4 dials 10.0.0.2:6379 for redis-1 (bbbbbbbb), link up',
-      'redis-5 dials 10.0.0.3:6379 for redis-2 (cccccccc), link up',
+      'redis-0 connects to 10.0.0.4:6379 for redis-3 (dddddddd), link up',
+      'redis-4 connects to 10.0.0.2:6379 for redis-1 (bbbbbbbb), link up',
+      'redis-5 connects to 10.0.0.3:6379 for redis-2 (cccccccc), link up',
     ],
   ],
   [

@@ -45,19 +45,19 @@ describe('dns', () => {
   const answer = (stdout: string) => ({
     exec: async () => ({ exitCode: 0, stdout: Buffer.from(stdout), stderr: Buffer.from('') }),
   });
-  test('port 53 of whoever, told by the pod itself that asks the server of its resolv.conf', async () => {
+  test('blocks port 53, verified from the pod against its nameserver', async () => {
     const { done } = await strike('dns', answer('search x\nnameserver 10.96.0.10\n'));
     const witness = { pod: { name: 'a', uid: 'uid-a' }, ip: '10.96.0.10', port: 53 };
     expect(done[0]).toEqual({ how: 'cut', from: null, ports: [53], witness });
   });
-  test('nothing is done where a pod does not say whom it asks', async () => {
+  test('injects nothing when a pod has no nameserver', async () => {
     const { done, holds } = await strike('dns', answer(''));
-    expect(holds).toContain('a does not say whom it asks for names');
+    expect(holds).toContain('a has no known nameserver');
     expect(done).toEqual([]);
   });
 });
 
-test('loss: a share of all packets, whoever sends them', async () => {
+test('loss: drops a share of the packets from any sender', async () => {
   const { done } = await strike('loss', {});
   expect(done[0]).toMatchObject({ how: 'cut', from: null, ports: null, percent: 10 });
 });
@@ -67,7 +67,7 @@ describe('node-drain', () => {
     const left = [...answers];
     return { evictPod: async () => left.shift() ?? { evicted: true } };
   };
-  test('the node first, then its pods, each as soon as its budget lets it; and back', async () => {
+  test('cordons, evicts as the disruption budget allows, and uncordons', async () => {
     const no = { evicted: false, reason: 'budget' } as const;
     const { done, holds } = await strike('node-drain', evicting([{ evicted: true }, no]));
     if (typeof holds === 'string') throw new Error(holds);
@@ -110,7 +110,7 @@ describe('scale', () => {
     };
     return { applied, asked, provider };
   };
-  test('one more, seen when it is ready, and as many as before', async () => {
+  test('adds a pod, confirms that it is ready, and scales back', async () => {
     const { applied, asked, provider } = cluster(7);
     const { holds } = await strike('scale', provider);
     if (typeof holds === 'string') throw new Error(holds);
@@ -119,7 +119,7 @@ describe('scale', () => {
     expect(await holds[0]?.release(signal)).toBeNull();
     expect(applied).toEqual([7, 6]);
   });
-  test('one that never gets ready was no newcomer', async () => {
+  test('misses when the new pod never becomes ready', async () => {
     const { holds } = await strike('scale', cluster(6).provider);
     if (typeof holds === 'string') throw new Error(holds);
     expect((await holds[0]?.proof?.(signal))?.hit).toBe(false);

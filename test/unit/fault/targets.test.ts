@@ -40,7 +40,7 @@ function aimed(target: string, change: Partial<Choice> & { seed?: number } = {})
 }
 const pods = (targets: readonly { readonly pod: string }[]) => targets.map(({ pod }) => pod);
 
-describe('who is hit', () => {
+describe('target selection', () => {
   test.each([
     ['master-of-slot:0', 'redis-0'],
     ['master-of-slot:5460', 'redis-0'],
@@ -71,7 +71,7 @@ describe('who is hit', () => {
     expect(round[3]).toBe(first);
   });
 
-  test('a role that does not fit, a pod that is not there, slots where there are none', () => {
+  test('refuses a wrong role, an unknown pod, and slots outside a cluster', () => {
     const choose = (target: string, change: Partial<Choice> = {}) =>
       masterDelete.choose(aimed(target, change).choice);
     expect(() => choose('pod:redis-4')).toThrow('redis-4, which is pod:redis-4, is a replica now');
@@ -80,17 +80,17 @@ describe('who is hit', () => {
     );
     expect(() =>
       choose('master-of-slot:3', { topology: topologyOf('sentinel'), world: worldOf() }),
-    ).toThrow('has no slots, so nobody is master-of-slot:3; aim at master-of:KEY or any-master');
+    ).toThrow('has no slots, so no server is master-of-slot:3; use master-of:KEY or any-master');
   });
 });
 
-describe('what is left to the seed', () => {
+describe('seeded draws', () => {
   const drawn = (seed: number, number: number, target = 'any-master') => {
     const { choice, draws } = aimed(target, { seed, number });
     return { pods: pods(processKill.choose(choice)), draws };
   };
 
-  test('a draw is told: from whom, among sorted names, and who it was', () => {
+  test('records the group, the sorted candidates and the result', () => {
     const one = drawn(7, 1);
     expect(one.draws).toEqual([
       { of: 'masters', among: ['redis-0', 'redis-1', 'redis-2'], drawn: one.pods[0] },
@@ -104,7 +104,7 @@ describe('what is left to the seed', () => {
     expect(row(8)).not.toEqual(row(7));
   });
 
-  test('random draws among the role that the fault hits, and in the end everybody', () => {
+  test('random draws from the fault’s role and eventually picks every candidate', () => {
     const seeds = Array.from({ length: 60 }, (_, seed) => seed);
     const among = (fault: typeof masterDelete) =>
       new Set(seeds.flatMap((seed) => pods(fault.choose(aimed('random', { seed }).choice))));
@@ -133,22 +133,22 @@ describe('a Sentinel', () => {
   });
 });
 
-describe('a majority stays', () => {
+describe('the majority guard', () => {
   const victims = masterDelete.choose(aimed('master-of-slot:0').choice);
   const without = (shards: readonly string[]) => ({
     ...cluster,
     served: (_: unknown, shard: string) => !shards.includes(shard),
   });
 
-  test('everybody there: what the fault takes away is its own affair', () => {
+  test('allows any fault while all masters are up', () => {
     expect(noMajorityLeft(cluster, whole, ranges, victims)).toBeNull();
   });
-  test('with one of three away already nobody else is hit', () => {
+  test('refuses another master while one of three is down', () => {
     expect(noMajorityLeft(without([ranges[1]]), whole, ranges, victims)).toContain(
       'only 1 of 3 masters would be left',
     );
   });
-  test('a replica takes no vote away', () => {
+  test('allows a replica, which has no vote', () => {
     const replica = replicaDelete.choose(aimed('replica-of-slot:0').choice);
     expect(noMajorityLeft(without([ranges[1]]), whole, ranges, replica)).toBeNull();
   });
@@ -162,14 +162,14 @@ describe('a fault that overlaps another one', () => {
   const joins = (first: ReturnType<typeof of>, second: ReturnType<typeof of>) =>
     notTogether(cluster, whole, ranges, [first], second);
 
-  test('draws nobody who is hit already', () => {
+  test('never draws a current victim', () => {
     const struck = new Set(['uid-0', 'uid-1']);
     for (const seed of [1, 2, 3, 4, 5]) {
       const { choice } = aimed('any-master', { struck, seed });
       expect(pods(masterDelete.choose(choice))).toEqual(['redis-2']);
     }
   });
-  test('may hit another shard, or one whose master only has a bad line', () => {
+  test('may hit another shard, or one whose master only has packet loss', () => {
     const replica = of(replicaDelete, 'replica-of-slot:0');
     expect(joins(of(masterDelete, 'master-of-slot:6000'), replica)).toBeNull();
     expect(joins(of(loss, 'master-of-slot:0'), replica)).toBeNull();
@@ -179,7 +179,7 @@ describe('a fault that overlaps another one', () => {
     ['the same server', loss, 'pod:redis-0', 'partition has hit redis-0 already'],
     ['its only replica', replicaDelete, 'replica-of-slot:0', 'nothing would be left of 0-5460'],
     ['a second master', masterDelete, 'pod:redis-1', 'only 1 of 3 masters would be left'],
-  ])('while a master is away not %s', (_, fault, target, why) => {
+  ])('while a master is down, refuses %s', (_, fault, target, why) => {
     // cut off from the others, it still seems to serve
     expect(joins(of(partition, 'master-of-slot:0'), of(fault, target))).toContain(why);
   });

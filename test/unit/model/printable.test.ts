@@ -21,7 +21,7 @@ test('printed text has nothing that a terminal or the runner obeys', () => {
   fc.assert(fc.property(podText, (text) => !obeyed.test(printable(text))));
 });
 
-test('neither has JSON, and it keeps its value', () => {
+test('JSON is escaped too and keeps its value', () => {
   fc.assert(
     fc.property(podText, (text) => {
       const json = printableJson({ text });
@@ -31,6 +31,6 @@ test('neither has JSON, and it keeps its value', () => {
   );
 });
 
-test('neither has a cell of the summary', () => {
+test('a summary cell is escaped too', () => {
   fc.assert(fc.property(podText, (text) => !obeyed.test(`| ${escapedCell(text)} |`)));
 });

@@ -30,15 +30,15 @@ const pending = (seconds: number, one: KubeObject, events: readonly KubeObject[]
 
 describe('a probe that has not begun', () => {
   const late = { initialDelaySeconds: 30, periodSeconds: 5 };
-  test('is waited for until it has surely looked once', () => {
+  test('is awaited until it must have run once', () => {
     expect(pending(10, pod(late))).toEqual(['delayed until 35']);
     expect(pending(35, pod(late))).toEqual([]);
   });
-  test('is none where it has no delay, or where there is no probe', () => {
+  test('is not awaited without an initial delay or without a probe', () => {
     expect(pending(0, pod({ periodSeconds: 600 }))).toEqual([]);
     expect(pending(0, pod(undefined))).toEqual([]);
   });
-  test('does not count for a pod that is going, or that ends by itself', () => {
+  test('is ignored for a terminating pod or a Job', () => {
     expect(pending(10, pod(late, { deletionTimestamp: at(9) }))).toEqual([]);
     const ownerReferences = [{ apiVersion: 'batch/v1', kind: 'Job', name: 'job', uid: 'j' }];
     expect(pending(10, pod(late, { ownerReferences }))).toEqual([]);
@@ -47,11 +47,11 @@ describe('a probe that has not begun', () => {
 
 describe('a probe that fails', () => {
   const failed = event('Unhealthy', 'Liveness probe failed: NOAUTH', 50);
-  test('is watched until its next look would have failed too', () => {
+  test('is awaited until its next attempt would have failed too', () => {
     expect(pending(51, pod({}), [failed])).toEqual(['failing until 63']);
     expect(pending(63, pod({}), [failed])).toEqual([]);
   });
-  test('and kills is watched until the container had its time to stop', () => {
+  test('and kills its container is awaited for the grace period', () => {
     const killing = 'Container redis failed liveness probe, will be restarted';
     const both = [event('Killing', killing, 50), failed];
     expect(pending(75, pod({}), both)).toEqual(['failing until 82']);

@@ -53,7 +53,7 @@ test('the slowest of several counts, and none needs no time', () => {
   expect(startAllowance([])).toEqual({ podMs: 0, allMs: 0, ordered: false });
 });
 
-test('what a startup probe allows beyond its first try is told apart: a long load may need it, a recovery not', () => {
+test('the extra time of a startup probe extends the first start, not a recovery', () => {
   const probe = { startupProbe: { periodSeconds: 5, failureThreshold: 60 } };
   expect(loadAllowanceMs([workload('Deployment', {}, probe)])).toBe(295_000);
   expect(loadAllowanceMs([workload('Deployment', {}, { startupProbe: {} })])).toBe(20_000);

@@ -16,7 +16,7 @@ import { changed, well, wrong } from './cluster-world.ts';
 /** Goal: what a cluster says, up to each limit. Method: six pods that are well, one server changed. */
 
 describe('slots', () => {
-  test('a hole of one is one, at either end, too', () => {
+  test('finds a gap of one slot, also at either end', () => {
     expect(uncovered(parseRanges(['0-6', '8-16383']))).toEqual([{ from: 7, to: 7 }]);
     expect(uncovered(parseRanges(['1-16382']))).toEqual([
       { from: 0, to: 0 },
@@ -25,7 +25,7 @@ describe('slots', () => {
     expect(uncovered(parseRanges(['0-6', '7-16383']))).toEqual([]);
     expect(uncovered(parseRanges(['0-9', '3-5', '10-16383']))).toEqual([]);
   });
-  test('one in common is an overlap', () => {
+  test('finds an overlap of one slot', () => {
     expect(overlap(parseRanges(['0-7']), parseRanges(['7-9']))).toEqual([{ from: 7, to: 7 }]);
     expect(overlap(parseRanges(['0-6']), parseRanges(['7-9']))).toEqual([]);
     expect(contains(parseRanges(['3-7']), 3)).toBe(true);
@@ -46,7 +46,7 @@ describe('a replica', () => {
   const fewer = { kind: 'too-few-replicas', now: 2, before: 3 };
   const slots = { kind: 'unreplicated', node, slots: '0-5460', before: 1 };
 
-  test('that dials another address than its master has', () => {
+  test('that connects to a stale master address is reported', () => {
     expect(wrong(replication({ masterHost: '10.9.9.9' }))).toEqual([
       {
         kind: 'dials-elsewhere',
@@ -59,11 +59,11 @@ describe('a replica', () => {
       fewer,
     ]);
   });
-  test('whose link is down', () => {
+  test('whose link is down is reported', () => {
     const link = { kind: 'link-down', pod: 'redis-3', master: node, link: 'down' };
     expect(wrong(replication({ masterLink: 'down' }))).toEqual([link, slots, fewer]);
   });
-  test('of a node that nobody is', () => {
+  test('of a node without a live pod is reported', () => {
     const id = '9'.repeat(40);
     const world = changed(3, ({ nodes }) => ({
       nodes: nodes.map((line) =>
@@ -78,7 +78,7 @@ describe('a replica', () => {
   });
 });
 
-describe('a node that is introduced', () => {
+describe('a handshake entry', () => {
   const met = (ip: string) =>
     changed(1, ({ nodes }) => {
       const [first] = nodes;
@@ -86,17 +86,17 @@ describe('a node that is introduced', () => {
       const id = '9'.repeat(40);
       return { nodes: [...nodes, { ...first, id, ip, flags: ['handshake'], slots: [] }] };
     });
-  test('again and again, by a sidecar, is known already', () => {
+  test('for a known node is ignored (repeated CLUSTER MEET)', () => {
     expect(wrong(met(ipOf(2)))).toEqual([]);
     expect(cluster.formed(met(ipOf(2))).done).toBe(true);
   });
-  test('at an address where nobody is known is not in yet', () => {
+  test('at an unknown address is reported', () => {
     expect(wrong(met('10.9.9.9')).map(({ kind }) => kind)).toEqual(['node-count', 'peer-flags']);
     expect(cluster.formed(met('10.9.9.9')).done).toBe(false);
   });
 });
 
-describe('another node in the place of one that is gone', () => {
+describe('a new node that replaces a lost one', () => {
   const id = '9'.repeat(40);
   /** Redis-5 is a node that it was not, made by `kind`; the old one is known to nobody, or still to redis-0. */
   const replaced = (kind: string, knownTo: number | null): WorldState => {
@@ -127,14 +127,11 @@ describe('another node in the place of one that is gone', () => {
   };
   const other = { kind: 'other-node', pod: 'redis-5', id, was: idOf(5), as: null };
 
-  test.each([
-    'RedisCluster',
-    'StatefulSet',
-  ])('%s: is right once the old one is forgotten', (kind) => {
+  test.each(['RedisCluster', 'StatefulSet'])('%s: passes once the old id is forgotten', (kind) => {
     expect(wrong(replaced(kind, null))).not.toContainEqual(other);
     expect(wrong(replaced(kind, 0))).toContainEqual(other);
   });
-  test('is a lost disk as long as not everybody knows it', () => {
+  test('counts as a lost identity until every node knows it', () => {
     const world = replaced('StatefulSet', null);
     const views = new Map(
       [...world.views].map(([uid, { server, ...view }]) => {
@@ -144,7 +141,7 @@ describe('another node in the place of one that is gone', () => {
     );
     expect(wrong({ ...world, views })).toContainEqual(other);
   });
-  test('serves nothing before it has slots: nobody replaces it as a master', () => {
+  test('does not count as a master before it has slots', () => {
     const view = (world: WorldState) => {
       const found = world.views.get('uid-0');
       if (!found) throw new Error('redis-0 has a view');
@@ -158,15 +155,15 @@ describe('another node in the place of one that is gone', () => {
   });
 });
 
-describe('whether it is formed', () => {
-  test('every slot is served and everybody knows everybody', () => {
+describe('cluster formation', () => {
+  test('is complete when every slot is served and all nodes know each other', () => {
     expect(cluster.formed(well).done).toBe(true);
     const alone = changed(5, ({ nodes }) => ({ nodes: nodes.slice(1) }));
     expect(cluster.formed(alone).done).toBe(false);
     const unasked = { ...well, views: new Map([...well.views].slice(1)) };
     expect(cluster.formed(unasked).seen).toContain('redis-0 knows 0');
   });
-  test('a master without a replica in sync lacks one', () => {
+  test('requires a replica in sync for each master', () => {
     expect(cluster.unmetPreconditions(well)).toEqual([]);
     const world = changed(3, ({ replication }) => ({
       replication: { ...replication, masterLink: 'down' },
@@ -178,7 +175,7 @@ describe('whether it is formed', () => {
   });
 });
 
-test('only an address that is not its own is dialled', () => {
+test('verifies only announced addresses that differ from the pod’s', () => {
   const own = (change: Partial<ServerView['nodes'][number]>) =>
     changed(1, ({ nodes }) => ({
       nodes: nodes.map((line) => (line.flags.includes('myself') ? { ...line, ...change } : line)),
@@ -190,7 +187,7 @@ test('only an address that is not its own is dialled', () => {
   expect(dialled(own({ ip: '' }))).toEqual([]);
 });
 
-describe('who owns a key', () => {
+describe('the owner of a key', () => {
   const key = cluster.keyFor('k:', '0-5460');
   /** Redis-1 says that the slots of redis-0 are its own, too. */
   const claimed = (epoch: number) =>
@@ -202,11 +199,11 @@ describe('who owns a key', () => {
   const epochOf = (index: number) =>
     well.views.get(`uid-${index}`)?.server?.nodes.find(({ id }) => id === idOf(index))?.epoch ?? 0;
 
-  test('the master that has its slot', () => {
+  test('is the master of its slot', () => {
     expect(cluster.ownerOf(well, key)?.id).toBe(idOf(0));
     expect(cluster.ownerOf(emptyWorld, key)).toBeNull();
   });
-  test('of two that claim it the one with the higher epoch, whichever is asked first', () => {
+  test('is the claimant with the higher epoch, in any order', () => {
     expect(cluster.ownerOf(claimed(epochOf(0) + 1), key)?.id).toBe(idOf(1));
     expect(cluster.ownerOf(claimed(epochOf(0) - 1), key)?.id).toBe(idOf(0));
   });

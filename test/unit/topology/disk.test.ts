@@ -23,7 +23,7 @@ const pod = (ms: number, index: number, change: Partial<PodState> = {}): RunEven
 const world = (events: readonly RunEvent[] = [0, 1, 2, 3, 4, 5].map((index) => pod(0, index))) =>
   worldAt(events, 1e9);
 
-describe('what nodes.conf says', () => {
+describe('the myself address in nodes.conf', () => {
   const snapshot = (change: Partial<Extract<EventBody, { kind: 'snapshot' }>> = {}): RunEvent =>
     at(5, {
       kind: 'snapshot',
@@ -46,10 +46,10 @@ describe('what nodes.conf says', () => {
     evidence: ['a'],
   };
   const fault = faultStory({ after: world() });
-  const text = 'nodes.conf of redis-0 has 9.9.9.9 as its own, it is 10.0.0.1';
+  const text = 'nodes.conf of redis-0 has 9.9.9.9 as its own address, but the pod has 10.0.0.1';
   const told = (change: Parameters<typeof snapshot>[0], base: Finding = finding) =>
     withDisk(fault, [snapshot(change) as SnapshotEvent], base);
-  test('decides where the own address is another and none is announced', () => {
+  test('fails the check when it is stale and cluster-announce-ip is unset', () => {
     expect(told({})).toEqual({
       ...finding,
       verdict: 'fail',
@@ -73,11 +73,11 @@ describe('what nodes.conf says', () => {
     { diskMyselfIp: null },
     { diskMyselfIp: ipOf(0) },
     { uid: 'uid-9' },
-  ])('says nothing: %o', (change) => {
+  ])('leaves the finding unchanged: %o', (change) => {
     expect(told(change)).toBe(finding);
   });
 
-  test('a new pod at the old address puts nothing to the test', () => {
+  test('notes that a reused IP tests no rewrite', () => {
     const noted = (change: Partial<PodState>, base: Finding = finding) =>
       withAddressNote(
         faultStory({ after: world([pod(0, 0, { uid: 'uid-0b', ...change }), pod(0, 1)]) }),
@@ -133,11 +133,11 @@ const read = (index: number, change: Partial<SnapshotEvent> = {}): SnapshotEvent
   ...change,
 });
 
-describe('a disk that nobody has read', () => {
+describe('an unread nodes.conf', () => {
   const others = [1, 2, 3, 4, 5].map((index) => read(index));
   const unread = (...more: readonly SnapshotEvent[]) => disksUnread(looked(), [...others, ...more]);
   const missing = ['nodes.conf of redis-0 after the fault'];
-  test('is missed when it would have decided', () => {
+  test('is missing evidence when it would decide the check', () => {
     expect(unread(read(0))).toEqual([]);
     expect(unread()).toEqual(missing);
     expect(unread(read(0, { stage: 'before' }))).toEqual(missing);
@@ -148,12 +148,12 @@ describe('a disk that nobody has read', () => {
     ]);
     expect(unread(read(0, { diskMyselfIp: null }), read(0))).toEqual([]);
   });
-  test('is not missed where another address is announced, or clients get names', () => {
+  test('is not needed with cluster-announce-ip or host names', () => {
     expect(unread(read(0, { diskMyselfIp: null, announceIp: '1.1.1.1' }))).toEqual([]);
     expect(disksUnread(looked(named(0)), others)).toEqual([]);
     expect(disksUnread(looked(silenced(0)), others)).toEqual(missing);
   });
-  test('has another address than the pod, and nobody knows whether one is announced', () => {
+  test('needs cluster-announce-ip when it differs from the pod’s address', () => {
     const unknown = { announceIp: null };
     expect(unread(read(0, unknown))).toEqual([]);
     expect(unread(read(0, { ...unknown, diskMyselfIp: '9.9.9.9' }))).toEqual([
@@ -189,7 +189,7 @@ describe('clients that get host names', () => {
   });
 });
 
-test('the disk is part of one check', () => {
+test('nodes.conf affects only ip-rewrite', () => {
   const snapshots = [read(0, { diskMyselfIp: '9.9.9.9' })];
   const fault = { ...looked(), targets: [] } as unknown as FaultObservation;
   const refined = (id: Finding['id']) => cluster.refine({ ...finding, id }, fault, snapshots);

@@ -39,7 +39,7 @@ describe('a cluster is formed', () => {
 });
 
 describe('the command', () => {
-  test('has done it when it says so', async () => {
+  test('succeeds with exit code 0', async () => {
     const output = 'a\n\n [OK] All 16384 slots covered.\n';
     expect(await formed(3, ending(0, output))).toEqual({
       ...{ ok: true, detail: '[OK] All 16384 slots covered.' },
@@ -48,7 +48,7 @@ describe('the command', () => {
       ...{ ok: false, detail: '--cluster create exited 1: 2 | 3 | 4 | 5' },
     });
   });
-  test('that never ends is the set-up’s answer, any other failure is not', async () => {
+  test('reports a timeout as a result and throws any other error', async () => {
     const late = () => Promise.reject(new DeadlineError('it', 9000, 'a\nb\nWaiting......'));
     expect(await formed(3, late)).toEqual({
       ...{ ok: false, detail: '--cluster create did not end within 9.0s: b | Waiting…' },

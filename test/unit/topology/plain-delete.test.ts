@@ -13,19 +13,19 @@ const snapshot = (mayForget: boolean | null, persists = true) =>
   ({ kind: 'snapshot', stage: 'before', faultId: 'f1', uid: 'a', mayForget, persists }) as RunEvent;
 const usual = { ...plan, faults: { ...plan.faults, failovers: null } };
 
-test('behind Sentinels the first fault, in a cluster one more', () => {
+test('is the first fault with Sentinels and an extra one in a cluster', () => {
   const events = [snapshot(false), snapshot(true)];
   expect(plainDelete(usual, sentinelTopology, events)).toBe(1);
   expect(plainDelete(usual, clusterTopology, events)).toBe(2);
 });
 
-test('not where all keep their data, where nobody knows, or where nobody takes over', () => {
+test('is skipped with persistence, unknown settings or no failover', () => {
   expect(plainDelete(usual, sentinelTopology, [snapshot(false)])).toBeNull();
   expect(plainDelete(usual, sentinelTopology, [snapshot(null)])).toBeNull();
   expect(plainDelete(usual, standaloneTopology, [snapshot(true)])).toBeNull();
 });
 
-test('who says what is broken, or how often, decides alone', () => {
+test('is skipped when the plan chooses its faults', () => {
   const given: readonly Partial<FaultPlan>[] = [
     { failovers: 3 },
     { minutes: 5 },
@@ -41,12 +41,12 @@ test('who says what is broken, or how often, decides alone', () => {
   }
 });
 
-test('a set-up that was there before the run is not deleted plainly: its data is somebody’s', () => {
+test('is skipped on an existing set-up, whose data is real', () => {
   const existing = { ...usual, setup: { existing: true } };
   expect(plainDelete(existing, sentinelTopology, [snapshot(true)])).toBeNull();
 });
 
-test('a report of a version that only held is as whole as it was', () => {
+test('is not required of reports from versions that always held', () => {
   const { mayForget: _, ...old } = snapshot(null, false) as RunEvent & { mayForget: null };
   expect(wantedFaults(usual, clusterTopology, [old as RunEvent])).toBe(1);
   expect(wantedFaults(usual, clusterTopology, [snapshot(true)])).toBe(2);

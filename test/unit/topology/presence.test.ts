@@ -26,7 +26,7 @@ const found = (pod: PodState, seen: boolean) =>
       live: [pod],
       seen: seen ? [{ pod }] : [],
       unseen: [],
-      standsFor: new Map([[pod.name, pod.name]]),
+      replaces: new Map([[pod.name, pod.name]]),
     },
     { ids: new Map([[pod.name, 'x']]) },
   ).map(({ code, wrong }) => [code, wrong]);
@@ -37,11 +37,11 @@ const notReady = (phase: PodState['phase'], reason: string | null) => ({
   reason,
 });
 
-describe('a pod that is there', () => {
-  test('and ready is right', () => {
+describe('a live pod', () => {
+  test('that is ready has no violation', () => {
     expect(found(ready, true)).toEqual([]);
   });
-  test('and not ready, but answers, is told apart from one that does not', () => {
+  test('that is not ready but answers differs from one that is down', () => {
     const pod = { ...ready, ready: false };
     expect(found(pod, true)).toEqual([['NRDY', notReady('Running', null)]]);
     expect(found(pod, false)).toEqual([['RDY', notReady('Running', null)]]);
@@ -49,13 +49,13 @@ describe('a pod that is there', () => {
     expect(found(pending, true)).toEqual([['RDY', notReady('Pending', null)]]);
     expect(found({ ...pending, ready: true }, true)).toHaveLength(1);
   });
-  test('but another one that answers is no answer of it', () => {
+  test('is down even when another pod answers', () => {
     const pod = { ...ready, ready: false };
-    const presence = { live: [pod], seen: [{ pod: podOf(1) }], unseen: [], standsFor: new Map() };
+    const presence = { live: [pod], seen: [{ pod: podOf(1) }], unseen: [], replaces: new Map() };
     const codes = presenceViolations(presence, { ids: new Map() }).map(({ code }) => code);
     expect(codes).toEqual(['RDY']);
   });
-  test('says why: its own reason, else that of the first container that does not run', () => {
+  test('reports its own reason, else that of the first container that is not running', () => {
     const containers = [
       container('running', 'none of it'),
       container('waiting', 'CrashLoopBackOff'),
@@ -68,8 +68,8 @@ describe('a pod that is there', () => {
   });
 });
 
-test('who is missing is named, and a pod that stands for it is it', () => {
-  const presence = { live: [], seen: [], unseen: [], standsFor: new Map([['r-9', 'r-1']]) };
+test('reports a missing pod unless another one replaces it', () => {
+  const presence = { live: [], seen: [], unseen: [], replaces: new Map([['r-9', 'r-1']]) };
   const ids = new Map([
     ['r-0', 'a'],
     ['r-1', 'b'],

@@ -22,18 +22,18 @@ const others = (...flags: readonly (readonly string[])[]) =>
 const seen = (change: Partial<SentinelMaster>) => kinds(sentinelView(0, 0, change));
 
 describe('a quorum', () => {
-  test('is met by as many as it asks for, itself among them', () => {
+  test('counts the Sentinel itself', () => {
     expect(seen({ quorum: 3 })).toEqual([]);
     expect(seen({ quorum: 4 })).toEqual(['below-quorum']);
   });
-  test('has no place for one that is down', () => {
+  test('excludes a Sentinel that is down', () => {
     const one = others([], ['s_down']);
     expect(seen({ quorum: 2, sentinels: one })).toEqual([]);
     expect(seen({ quorum: 3, sentinels: one })).toEqual(['below-quorum']);
   });
 });
 
-test('Sentinels that were given one id are told as that first', () => {
+test('reports duplicate Sentinel ids first', () => {
   const copied = (index: number): NodeView => {
     const view = sentinelView(index, 0, { sentinels: [] });
     return { ...view, sentinel: { ...(view.sentinel ?? expect.fail()), myId: 'one' } };
@@ -41,7 +41,7 @@ test('Sentinels that were given one id are told as that first', () => {
   expect(kinds(copied(0), copied(1))[0]).toBe('same-sentinel-id');
 });
 
-test('a replica that cannot be asked may be in sync; one that can and is not is missed', () => {
+test('an unobserved replica may be in sync; an observed one must be', () => {
   const away: NodeView = { ...serverView(2, 0), status: 'unreachable', error: 'e', server: null };
   const hidden = sentinel.violations(worldOf(0, { views: [away] }), expected);
   expect(hidden.map(({ wrong }) => wrong.kind)).toEqual(['unreachable']);
@@ -56,7 +56,7 @@ test('a replica that cannot be asked may be in sync; one that can and is not is 
   ]);
 });
 
-test('a master alone lacks a replica, with one it lacks nothing', () => {
+test('requires a replica for the master', () => {
   const gone = (...indexes: readonly number[]) => {
     const world = worldOf();
     return {
@@ -71,8 +71,8 @@ test('a master alone lacks a replica, with one it lacks nothing', () => {
   expect(sentinel.unmetPreconditions(gone(0, 1, 2))).toEqual([{ kind: 'no-master' }]);
 });
 
-describe('the waits', () => {
-  test('where Sentinels fail over', () => {
+describe('timing', () => {
+  test('with Sentinels', () => {
     expect(sentinelTiming({ silenceMs: 5000, failoverTimeoutMs: 10_000, known: true })).toEqual({
       silenceMs: 5000,
       promotion: { lowMs: 4000, highMs: 7000 },
@@ -86,7 +86,7 @@ describe('the waits', () => {
     const fast = sentinelTiming({ silenceMs: 500, known: true });
     expect(fast.promotion).toEqual({ lowMs: 0, highMs: 2500 });
   });
-  test('where nobody takes over', () => {
+  test('without failover', () => {
     expect(singleTiming({ silenceMs: 5000, known: true })).toEqual({
       silenceMs: 5000,
       promotion: null,
@@ -96,7 +96,7 @@ describe('the waits', () => {
       stableMs: 10_000,
     });
   });
-  test('are those of the slowest Sentinel, and of nobody when none has said', () => {
+  test('follows the slowest Sentinel, and is unknown until one reports', () => {
     const slow = sentinelView(1, 0, { downAfterMs: 9000 });
     const world = worldOf(0, { sentinels: [slow] });
     expect(sentinelSettings([], world)).toEqual({

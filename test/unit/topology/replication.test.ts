@@ -19,15 +19,15 @@ import {
 } from './replication-world.ts';
 
 /**
- * Goal: each invariant of servers that replicate outside cluster mode is red for its own reason, and green for a
+ * Goal: each invariant of servers that replicate outside cluster mode is violated for its own reason, and holds for a
  * set-up that is well. Method: a hand-made world, one thing changed at a time.
  */
 const expectation = sentinel.expect(worldOf());
 const wrong = (world: WorldState) =>
   sentinel.violations(world, expectation).map(({ check, code }) => `${check} ${code}`);
 
-describe('a set-up that is well', () => {
-  test('has one shard, whose master all name', () => {
+describe('a healthy set-up', () => {
+  test('has one shard, whose master all Sentinels report', () => {
     expect(expectation).toMatchObject({
       nodeCount: 3,
       shards: [
@@ -46,10 +46,10 @@ describe('a set-up that is well', () => {
     expect(sentinel.recognise(worldOf())).toBe(true);
     expect(standalone.recognise(worldOf())).toBe(false);
   });
-  test.each([0, 1, 2])('is green with redis-%s as its master', (master) => {
+  test.each([0, 1, 2])('has no violation with redis-%s as its master', (master) => {
     expect(wrong(worldOf(master))).toEqual([]);
   });
-  test('stays green while a Sentinel opens its connection to the master anew', () => {
+  test('stays healthy while a Sentinel reconnects to the master', () => {
     const anew = sentinelView(1, 0, { flags: ['disconnected', 'master'] });
     expect(wrong(worldOf(0, { sentinels: [anew] }))).toEqual([]);
   });
@@ -75,7 +75,7 @@ describe('a set-up that is well', () => {
     expect(found(chain('down', plain))).toContain('link-down');
     expect(wrong(chain('up'))).toContain('replication-restored REP');
   });
-  test('takes writes where most say, and acknowledges them as a run', () => {
+  test('has the majority’s master as owner, identified by run_id', () => {
     const owner = sentinel.ownerOf(worldOf(1), 'any');
     expect(owner?.node).toBe(`run-1@${ipOf(1)}:6379`);
     expect(sentinel.targets(worldOf(1)).map(({ pod, role, shard }) => [pod, role, shard])).toEqual([
@@ -100,7 +100,7 @@ const otherSentinel = (index: number) => ({
   flags: ['sentinel'],
 });
 
-test('an id that nobody tells may be that of a Sentinel that is silent', () => {
+test('accepts an unknown id while a Sentinel is unresponsive', () => {
   const listed = sentinelView(1, 0, { sentinels: [0, 7].map(otherSentinel) });
   const silent = unreachable(sentinelView(2, 0));
   expect(wrong(worldOf(0, { sentinels: [listed, silent] }))).not.toContain('no-ghosts GHOST');
@@ -110,7 +110,7 @@ test.each([
   ['10.9.9.9', 's_down', true],
   ['10.9.9.9', 'disconnected', false],
   [hostOf(2), 's_down', false],
-])('a live Sentinel that is listed at %s as %s is a ghost: %s', (ip, flag, isGhost) => {
+])('a live Sentinel that is listed at %s as %s is stale: %s', (ip, flag, isGhost) => {
   const sentinels = [
     { ip: hostOf(0), port: 26379, runId: 'sentinel-0', flags: ['sentinel'] },
     { ip, port: 26379, runId: 'sentinel-2', flags: ['sentinel', flag] },
@@ -119,7 +119,7 @@ test.each([
   expect(wrong(world).includes('no-ghosts GHOST')).toBe(isGhost);
 });
 
-test('a Sentinel that nobody ever looked at is none too many', () => {
+test('does not count an unpolled Sentinel as stale', () => {
   const container = { name: 'sentinel', image: 'redis', state: 'running', ready: true } as const;
   const quiet = { reason: null, message: null, exitCode: null, restarts: 0, lastExit: null };
   const pods = [0, 1, 2].map((i) => podOf(i, { containers: [{ ...container, ...quiet }] }));
@@ -142,18 +142,18 @@ const replicasAnd = (...more: readonly string[]) => [
   })),
 ];
 
-test('a replica that is no more is passed over by Sentinels: a word, and no red', () => {
+test('a stale replica entry is a note, not a failure', () => {
   const stale = { replicas: replicasAnd('10.9.9.9') };
   const world = worldOf(0, { sentinels: [0, 1, 2].map((i) => sentinelView(i, 0, stale)) });
   expect(wrong(world)).toEqual([]);
   const check = sentinel.checks.find(({ id }) => id === 'no-ghosts');
   expect(check?.note?.({ after: world, expectation })).toContain(
-    'a replica at 10.9.9.9:6379, where',
+    'a replica at 10.9.9.9:6379, which',
   );
   expect(check?.note?.({ after: worldOf(), expectation })).toBeNull();
 });
 
-describe('what is red', () => {
+describe('violations', () => {
   const flags = (...more: string[]) => ({ flags: ['master', ...more] });
   test.each<[string, WorldState, string]>([
     ['two masters', worldOf(0, { views: [serverView(1, null)] }), 'single-master MASTER'],
@@ -278,7 +278,7 @@ describe('what is red', () => {
     expect(wrong(world)).toContain('replication-restored REP');
   });
 
-  test('a replica of somebody who is none of the pods, unless a master names it', () => {
+  test('reports a replica of an unknown master, unless a master lists it', () => {
     const following = (
       connectedReplicas: readonly { ip: string; port: number; state: string }[],
     ) => {
@@ -296,7 +296,7 @@ describe('what is red', () => {
     expect(following([at(1), at(2)])).not.toContain('replication-restored REP');
   });
 
-  test('two masters contradict each other, none does not', () => {
+  test('two masters are a split brain; no master is not', () => {
     const two = sentinel.violations(worldOf(0, { views: [serverView(1, null)] }), expectation);
     expect(two.find(({ code }) => code === 'MASTER')?.contradiction).toBe(true);
     const none = sentinel.violations(worldOf(0, { views: [serverView(0, 1)] }), expectation);
@@ -326,7 +326,7 @@ describe('two masters under one set of Sentinels', () => {
       ...('endpoints' in change ? { endpoints: change.endpoints ?? {} } : {}),
     });
   const names = ['cache', 'sessions'];
-  test('are two shards, each with its own', () => {
+  test('are two shards with their own replicas', () => {
     expect(sentinel.shards(world()).map(({ name, members }) => [name, members])).toEqual([
       ['cache', ['redis-0', 'redis-1']],
       ['sessions', ['redis-2']],
@@ -337,7 +337,7 @@ describe('two masters under one set of Sentinels', () => {
         .filter(({ check }) => check !== 'no-ghosts'),
     ).toEqual([]);
   });
-  test('keep a key of ours where it is named for, and it is read and owned there', () => {
+  test('own the keys that contain their name', () => {
     const keys = names.map((name) => sentinel.keyFor('rkc:run:', name));
     expect(keys.map((key) => names.filter((name) => sentinel.covers(name, key)))).toEqual([
       ['cache'],
@@ -345,7 +345,7 @@ describe('two masters under one set of Sentinels', () => {
     ]);
     expect(keys.map((key) => sentinel.ownerOf(world(), key)?.id)).toEqual(['redis-0', 'redis-2']);
     expect(keys.map((key) => sentinel.seeds(world(), key)[0]?.sentinel)).toEqual(names);
-    // of a key that is not ours nobody can say
+    // the master of a foreign key is unknown
     expect(names.filter((name) => sentinel.covers(name, 'hits'))).toEqual(names);
   });
   test('a key of a user’s app is with the master on which its page was found to count', () => {
@@ -365,7 +365,7 @@ describe('two masters under one set of Sentinels', () => {
     const [only] = sentinel.targets(worldOf(0));
     expect(only && sentinel.claim({ ...serverView(1, null), pod: 'new' }, only)).toBe('mymaster');
   });
-  test('a master that is back and unnamed belongs to those who list it as a replica', () => {
+  test('a returning master belongs to the shard that lists it as a replica', () => {
     const replica = {
       ...{ ip: hostOf(1), port: 6379, flags: ['slave'] },
       ...{ masterHost: null, masterPort: null, masterLinkStatus: null },
@@ -393,13 +393,13 @@ describe('two masters under one set of Sentinels', () => {
   });
 });
 
-describe('a Service that is called the master’s', () => {
+describe('a Service named after the master', () => {
   const spread = { endpoints: { 'redis-master': [ipOf(0), ipOf(1)], other: [ipOf(0), ipOf(1)] } };
   const world = {
     ...worldOf(0, spread),
     roleServices: new Set(['redis-master', 'other']),
   };
-  test('is held to that wherever it leads before the fault, and breaks no fault', () => {
+  test('must select the master, but does not block a fault', () => {
     const expected = sentinel.expect(world);
     expect(expected.masterServices).toEqual(new Map([['redis-master', 'mymaster']]));
     const found = sentinel.violations(world, expected);
@@ -409,7 +409,7 @@ describe('a Service that is called the master’s', () => {
 });
 
 describe('a replica of itself', () => {
-  test('is said to be one', () => {
+  test('is reported', () => {
     const view = serverView(2, 2);
     const found = sentinel.violations(worldOf(0, { views: [view] }), expectation);
     const told = found.filter(({ check }) => check === 'replication-restored');
@@ -426,7 +426,7 @@ describe('a single server', () => {
     views: new Map([['uid-0', serverView(0, null)]]),
     ...change,
   });
-  test('is recognised, and nobody can take over', () => {
+  test('is recognised and has no failover', () => {
     expect([standalone, sentinel].map((topology) => topology.recognise(alone()))).toEqual([
       true,
       false,
@@ -458,11 +458,11 @@ describe('a single server', () => {
       'replication-restored',
     );
   });
-  test('is none where two say that they are masters', () => {
+  test('is not recognised when there are two masters', () => {
     const { sentinels: _, ...others } = worldOf(0, { views: [serverView(1, null)] });
     expect(standalone.recognise({ ...others, sentinels: new Map() })).toBe(false);
   });
-  test('is red when it is gone, or a replica all of a sudden', () => {
+  test('fails when it is gone or has become a replica', () => {
     const before = standalone.expect(alone());
     const codes = (world: WorldState) =>
       standalone.violations(world, before).map(({ code }) => code);
@@ -471,7 +471,7 @@ describe('a single server', () => {
   });
 });
 
-describe('what a Sentinel says', () => {
+describe('a Sentinel’s view', () => {
   const target: FaultTarget = {
     pod: 'redis-0',
     uid: 'uid-0',
@@ -513,7 +513,7 @@ describe('what a Sentinel says', () => {
     expect(sentinel.failureState(says(2), target, before)).toBeNull();
     expect(sentinel.failureState(says(7), target, before)).toBeNull();
   });
-  test('tells how long a silence may be', () => {
+  test('gives down-after-milliseconds', () => {
     const told = sentinel.readSettings([], worldOf());
     expect(told).toEqual({ silenceMs: 5000, failoverTimeoutMs: 30_000, known: true });
     expect(sentinel.readSettings([], emptyWorld)).toBeNull();
@@ -522,7 +522,7 @@ describe('what a Sentinel says', () => {
       highMs: 7000,
     });
   });
-  test('told anew whom to watch has the defaults for a moment, and is held to what it had', () => {
+  test('keeps its earlier settings when SENTINEL MONITOR resets them', () => {
     const said = (atUs: number, downAfterMs: number): RunEvent => ({
       ...{ atUs, kind: 'view', view: sentinelView(1, 0, { downAfterMs }) },
     });
@@ -542,11 +542,11 @@ describe('what a Sentinel says', () => {
   });
 });
 
-test('a target of before is another process when it answers with another run_id', () => {
+test('detects a restarted target by its run_id', () => {
   const target = sentinel.targets(worldOf()).find(({ role }) => role === 'master');
   if (!target) throw new Error('no master');
   expect(sentinel.contradiction(serverView(0, null), target)).toBeNull();
-  expect(sentinel.contradiction(serverView(0, 1), target)).toContain('says slave');
+  expect(sentinel.contradiction(serverView(0, 1), target)).toContain('is a slave');
   expect(sentinel.contradiction(serverView(0, null), { ...target, runId: 'other' })).toContain(
     'another process',
   );

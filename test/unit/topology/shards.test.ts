@@ -43,7 +43,7 @@ describe('of two masters of one name', () => {
     const kinds = sentinel.violations(split, sentinel.expect(worldOf())).map(({ wrong }) => wrong);
     expect(kinds).toContainEqual({ kind: 'follows-unnamed', pod: 'redis-2', master: 'redis-1' });
   });
-  test('one named by a single Sentinel comes before one that nobody names', () => {
+  test('one reported by a single Sentinel comes before an unreported one', () => {
     const world = worldOf(0, { views: [serverView(1, null), serverView(2, 1)] });
     const sentinels = new Map([['uid-0/sentinel', sentinelView(0, 0)]]);
     expect(mastersOf({ ...world, sentinels })).toEqual(['redis-0']);
@@ -84,15 +84,15 @@ describe('the name of a master', () => {
     const world = worldOf(0, { views: [serverView(2, null)], sentinels });
     expect(shardOf(world, 'redis-2')).toBe('mymaster');
   });
-  test('is asked for also while nobody is the master', () => {
+  test('is used for seeds even while there is no master', () => {
     const sentinels = [0, 1, 2].map((index) => watching(index, { name: 'cache' }));
     const world = { ...worldOf(0, { sentinels }), views: new Map() };
     expect(sentinel.seeds(world)[0]?.sentinel).toBe('cache');
   });
 });
 
-describe('what is known before a fault', () => {
-  test('is who made each pod', () => {
+describe('the baseline before a fault', () => {
+  test('records each pod’s controller', () => {
     const bare = worldOf(0, { pods: [podOf(2, { owner: null })] });
     expect(sentinel.expect(bare).owners).toEqual(
       new Map([
@@ -101,23 +101,23 @@ describe('what is known before a fault', () => {
       ]),
     );
   });
-  test('is which Sentinels there are, if any', () => {
+  test('records the Sentinels, if any', () => {
     const one = new Map([['uid-1/sentinel', sentinelView(1, 0)]]);
     const known = (sentinels: WorldState['sentinels']) =>
       sentinel.expect({ ...worldOf(), sentinels }).sentinels;
     expect([known(one), known(new Map())]).toEqual([['redis-1/sentinel'], undefined]);
   });
-  test('is no promise of a Service that leads nowhere yet', () => {
+  test('omits a Service without endpoints', () => {
     const nowhere = { ...worldOf(0, { endpoints: { db: [] } }), roleServices: new Set(['db']) };
     expect(sentinel.expect(nowhere).masterServices).toEqual(new Map());
     const empty = sentinel.violations(worldOf(0, { endpoints: {} }), sentinel.expect(worldOf()));
     expect(empty.map(({ wrong }) => wrong.kind)).toEqual(['service-astray']);
   });
-  test('is the first address of each server', () => {
+  test('records the first address of each server', () => {
     const two = worldOf(0, { pods: [podOf(0, { ips: [ipOf(0), 'fd00::1'] })] });
     expect(sentinel.targets(two)[0]?.ip).toBe(ipOf(0));
   });
-  test('are the defaults of Sentinel until one has said more', () => {
+  test('uses Sentinel’s defaults until one reports its settings', () => {
     expect(sentinel.defaults).toEqual({
       ...{ silenceMs: 30_000, failoverTimeoutMs: 180_000, known: false },
     });
@@ -132,7 +132,7 @@ describe('a chain of replicas', () => {
   });
   const kinds = (world: WorldState) =>
     sentinel.violations(world, sentinel.expect(worldOf())).map(({ wrong }) => wrong.kind);
-  test('is wrong where there is a Sentinel, silent or not', () => {
+  test('is a violation with any Sentinel, even an unresponsive one', () => {
     const silent = unreachable(sentinelView(0, 0));
     expect(kinds(chain([sentinelView(0, 0)]))).toContain('follows-no-master');
     expect(kinds(chain([silent]))).toContain('follows-no-master');
@@ -140,19 +140,19 @@ describe('a chain of replicas', () => {
   });
 });
 
-describe('an address that leads to no pod by itself', () => {
+describe('an address that matches no pod by IP or name', () => {
   const replicating = (masterHost: string): NodeView => {
     const view = serverView(2, 0);
     if (!view.server) throw new Error('a server view has a server');
     const replication = { ...view.server.replication, masterHost };
     return { ...view, server: { ...view.server, replication } };
   };
-  test('is dialled, to see who answers there', () => {
+  test('is verified by connecting to it', () => {
     expect(sentinel.announced.addresses(worldOf(), 'uid-2')).toEqual([]);
     const astray = worldOf(0, { views: [replicating('10.96.0.1')] });
     expect(sentinel.announced.addresses(astray, 'uid-2')).toEqual(['10.96.0.1:6379']);
   });
-  test('is the server’s that answers there, and nobody’s when it is another', () => {
+  test('belongs to the server that answers there, if it is one of the pods', () => {
     const dial = { atUs: 1, kind: 'announced', pod: 'redis-0', uid: 'uid-0', error: null } as const;
     const found = (answeredId: string) => {
       const world = worldOf(0, { views: [replicating('10.96.0.1')] });

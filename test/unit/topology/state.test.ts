@@ -10,7 +10,7 @@ const worldUntil = (untilMs: number, events: readonly RunEvent[] = scriptRun().e
   events.filter(({ atUs }) => atUs < untilMs * 1000).reduce(advance, emptyWorld);
 
 describe('the world state', () => {
-  test('an event that says nothing of the world leaves the same object', () => {
+  test('an unrelated event returns the same object', () => {
     const world = worldUntil(10_000);
     expect(advance(world, { atUs: 1, kind: 'note', text: 'hello' })).toBe(world);
   });
@@ -30,7 +30,7 @@ describe('the world state', () => {
     expect(released.views.has('uid-0')).toBe(false);
   });
 
-  test('folding changes no earlier world', () => {
+  test('advancing does not mutate earlier states', () => {
     const before = worldUntil(10_000);
     const pods = before.pods.size;
     worldUntil(30_000);
@@ -42,7 +42,7 @@ describe('the world state', () => {
 describe('the invariants of one instant', () => {
   const expectation = expectationOf(worldUntil(10_000));
 
-  test('what was before the fault is what is expected: ids, shards and replicas in sync', () => {
+  test('the baseline has ids, shards and replicas in sync', () => {
     expect(Object.fromEntries(expectation.ids)).toEqual(
       Object.fromEntries([0, 1, 2, 3, 4, 5].map((index) => [`redis-${index}`, idOf(index)])),
     );
@@ -50,19 +50,19 @@ describe('the invariants of one instant', () => {
     expect(expectation.nodeCount).toBe(6);
   });
 
-  test('green before the fault and after recovery', () => {
+  test('hold before the fault and after recovery', () => {
     expect(violations(worldUntil(10_000), expectation)).toEqual([]);
     expect(violations(worldUntil(60_000), expectation)).toEqual([]);
   });
 
-  test('red at once when the victim goes, and while it is held', () => {
+  test('are violated as soon as the victim goes, and while it is held', () => {
     const checks = (ms: number) =>
       new Set(violations(worldUntil(ms), expectation).map(({ code }) => code));
     expect(checks(times.injected + 100)).toContain('RDY');
     expect(checks(times.failed + 100)).toEqual(new Set(['RDY', 'PEER', 'FL', 'SL', 'REP']));
   });
 
-  test('a pod without a view is unseen, and no other check speaks of it', () => {
+  test('a pod without a view is unobserved and violates nothing else', () => {
     const events = scriptRun().events.filter((e) => e.kind !== 'view' || e.view.pod !== 'redis-4');
     const found = violations(worldUntil(10_000, events), expectation);
     expect(found.map(({ code }) => code)).toEqual(['UNKNOWN']);

@@ -31,7 +31,7 @@ describe('the successor of a target', () => {
   test('is the one with its identity', () => {
     expect(found(world(foreign), true)).toBe('other');
   });
-  test('is the one that its controller made in its place', () => {
+  test('is the replacement from the same controller', () => {
     expect(found(world(foreign, made))).toBe('redis-6d4-bbbbb');
   });
   test('is not the one that has the identity of another that is gone', () => {
@@ -45,7 +45,7 @@ describe('the successor of a target', () => {
     const ofC = { isTarget: () => false, identityOf: () => 'id-c' };
     expect(successorOf(ofC, world(made), target, two)).toBeNull();
   });
-  test('is nobody where another stands for somebody else', () => {
+  test('is null when the new pod replaces another one', () => {
     expect(found(world(foreign))).toBeNull();
     expect(found(world())).toBeNull();
   });

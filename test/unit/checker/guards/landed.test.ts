@@ -68,19 +68,19 @@ describe('fault-landed', () => {
     (_pod, _ms, truth) => ({ ...truth, ...change });
   test('the target was of another role, or another node', () => {
     const slave = [{ ...victim, role: 'slave' as const }];
-    const role = 'redis-0 says master, the fault aimed at a slave';
+    const role = 'redis-0 is a master, but the fault targeted a slave';
     expect(judged({ targets: slave })).toEqual(
       unproven(`the target was not what it was taken for: ${role}`, [role]),
     );
     const other = saying(server({ myId: idOf(4) }));
-    const node = `redis-0 is node ${idOf(4)}, the fault aimed at ${idOf(0)}`;
+    const node = `redis-0 is node ${idOf(4)}, but the fault targeted ${idOf(0)}`;
     expect(judged({ before: other })).toEqual(
       unproven(`the target was not what it was taken for: ${node}`, [node]),
     );
   });
   test('the target served other slots than the ones aimed at, or was aimed at for none', () => {
     const aimed = (slots: readonly string[]) => judged({ targets: [{ ...victim, slots }] });
-    const other = 'redis-0 serves 0-5460, the fault aimed at 5461-10922';
+    const other = 'redis-0 serves 0-5460, but the fault targeted 5461-10922';
     expect(aimed(['5461-10922'])).toEqual(
       unproven(`the target was not what it was taken for: ${other}`, [other]),
     );

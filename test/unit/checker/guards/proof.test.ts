@@ -246,7 +246,7 @@ describe('a healthy run', () => {
       }),
     );
     expect(check(evaluation, 'topology-converged').evidence.join()).toContain(
-      'nobody looked at redis-2: no proof of a look from 50.000 s',
+      'redis-2 was not polled: no proof of a look from 50.000 s',
     );
     expect(check(evaluation, 'load-sufficient').verdict).toBe('pass');
   });

@@ -146,7 +146,7 @@ describe('fault-landed', () => {
     expect(check(evaluation, 'fault-landed')).toMatchObject({
       verdict: 'inconclusive',
       observed:
-        'the target was not what it was taken for: redis-0 says master, the fault aimed at a slave',
+        'the target was not what it was taken for: redis-0 is a master, but the fault targeted a slave',
     });
   });
 

@@ -68,7 +68,7 @@ describe('topology-converged', () => {
     const evaluation = judge(lost);
     expect(check(evaluation, 'topology-converged')).toMatchObject({ verdict: 'fail' });
     expect(check(evaluation, 'topology-converged').observed).toContain(
-      'the observer cannot reach redis-4, which Kubernetes calls ready',
+      'the observer cannot reach redis-4, which Kubernetes reports as ready',
     );
     expect(check(evaluation, 'identity-kept').verdict).toBe('inconclusive');
   });
@@ -92,7 +92,7 @@ describe('topology-converged', () => {
     const found = check(evaluate({ ...lost, events }), 'topology-converged');
     expect(found.verdict).toBe(verdict);
     expect(found.observed).toContain(
-      `cannot reach redis-4, which Kubernetes calls ready: ${error}`,
+      `cannot reach redis-4, which Kubernetes reports as ready: ${error}`,
     );
   });
 
@@ -304,7 +304,7 @@ describe('slots-covered', () => {
     });
     expect(red(evaluation)).toEqual(['slots-covered']);
     expect(check(evaluation, 'slots-covered').observed).toContain(
-      'redis-4 knows no owner of the slots 0',
+      'redis-4 has no owner for the slots 0',
     );
   });
 });

@@ -36,7 +36,7 @@ describe('what a green structural check shows of an odd pod', () => {
   };
   test('without a line about itself', () => {
     expect(structureEvidence('ip-rewrite', looked)[1]).toBe(
-      'redis-1 says nothing of itself; its address is 10.0.0.2:6379',
+      'redis-1 announces nothing; its address is 10.0.0.2:6379',
     );
     expect(structureEvidence('topology-converged', looked)[1]).toMatch(
       /^redis-1 \(no line\) lists/,
@@ -66,7 +66,7 @@ describe('what a green structural check shows of an odd pod', () => {
     });
     const after = worldAt([...set(0), ...set(1, lonely)], 1e9);
     const told = structureEvidence('replication-restored', { ...looked, after });
-    expect(told).toContain('redis-4 dials 10.0.0.2:6379 for nobody, link up');
+    expect(told).toContain('redis-4 connects to 10.0.0.2:6379 for no node, link up');
     expect(told).toHaveLength(3);
     const idle: ViewChange = (_pod, _ms, server) => ({
       ...server,
@@ -122,7 +122,7 @@ describe('a set-up that is only looked at', () => {
     expect(covered(begun, ...set(3000, wrong), ...set(50_000), end(60_000))?.verdict).toBe('pass');
     expect(covered(begun, ...set(3000, wrong), ...set(50_001), end(60_000))).toMatchObject({
       verdict: 'fail',
-      evidence: expect.arrayContaining(['redis-0 says cluster_state fail']),
+      evidence: expect.arrayContaining(['redis-0 reports cluster_state fail']),
     });
     expect(covered(begun, end(6000))?.verdict).toBe('inconclusive');
     expect(covered(begun, ...set(20_000, wrong), ...set(25_000), end(60_000))?.verdict).toBe(

@@ -232,7 +232,7 @@ describe('topology-formed', () => {
   describe('wrong right before the fault', () => {
     const restored = (ms: number) => view(ms, 1);
     test('for two seconds it is red, for less a coincidence', () => {
-      const text = 'redis-1 says cluster_state fail';
+      const text = 'redis-1 reports cluster_state fail';
       expect(beforeFault(view(17_999, 1, wrongState))).toMatchObject({
         verdict: 'fail',
         observed: text,
@@ -267,8 +267,8 @@ describe('topology-formed', () => {
       );
       expect(both).toMatchObject({
         verdict: 'fail',
-        observed: 'redis-1 says cluster_state fail',
-        evidence: ['redis-1 says cluster_state fail'],
+        observed: 'redis-1 reports cluster_state fail',
+        evidence: ['redis-1 reports cluster_state fail'],
       });
     });
     test('no master owns a slot: red where pods are, undecided where none is', () => {

@@ -47,31 +47,31 @@ async function strike(
   return { log, done, holds: await holds?.catch((error: Error) => error.message) };
 }
 
-describe('what is done from the node', () => {
+describe('node-level disturbances', () => {
   test('pause: the container of the server', async () => {
     expect((await strike('process-pause')).done[0]).toEqual({ how: 'pause', container: 'redis' });
   });
-  test('partition: all other servers, told by one of them at the data port', async () => {
+  test('partition: cuts off all peers, verified from one of them on the data port', async () => {
     const witness = { pod: { name: 'c', uid: 'uid-c' }, ip: '10.0.0.1', port: 6379 };
     const from = ['10.0.0.3', '10.0.0.4'];
     expect((await strike('partition')).done[0]).toEqual({ how: 'cut', from, ports: null, witness });
   });
-  test('partition-reset: the same, and they are told', async () => {
+  test('partition-reset: the same, with TCP resets', async () => {
     const witness = { pod: { name: 'c', uid: 'uid-c' }, ip: '10.0.0.1', port: 6379 };
     const cut = { how: 'cut', from: ['10.0.0.3', '10.0.0.4'], ports: null, witness };
     expect((await strike('partition-reset')).done[0]).toEqual({ ...cut, answer: 'reset' });
   });
-  test('bus-partition: the bus of everybody, and the data port is left alone', async () => {
+  test('bus-partition: blocks the bus port for all peers, not the data port', async () => {
     const witness = { pod: { name: 'c', uid: 'uid-c' }, ip: '10.0.0.1', port: 16379 };
     const cut = { how: 'cut', from: null, ports: [16379], witness };
     expect((await strike('bus-partition')).done[0]).toEqual(cut);
   });
-  test('all or none: what is in force is healed when a later target refuses', async () => {
+  test('heals earlier targets when a later one fails', async () => {
     const { log, holds } = await strike('partition', { fails: 'b' });
     expect(holds).toBe('no b');
     expect(log).toEqual(['disturb a', 'heal a']);
   });
-  test('one that healed before its release says so, and so does a process that is another one', async () => {
+  test('reports an early heal or a restarted process on release', async () => {
     const said = async (how: { healed?: boolean; state?: string }) => {
       const { holds } = await strike('process-pause', how);
       return Array.isArray(holds) ? holds[0]?.release(AbortSignal.timeout(1000)) : holds;

@@ -25,7 +25,7 @@ function taken(servers: readonly Server[], cluster: boolean) {
 }
 
 describe('the node of a master', () => {
-  test('with everybody on it', () => {
+  test('includes every server on it', () => {
     const six: readonly Server[] = [
       ['m0', 'a', 'master', '0'],
       ['m1', 'b', 'master', '1'],
@@ -35,7 +35,7 @@ describe('the node of a master', () => {
     ];
     expect(taken(six, true)()).toEqual(['m0', 'r1']);
   });
-  test('not the majority that votes, nor a master with all its replicas', () => {
+  test('is refused when it holds the majority, or a master with all its replicas', () => {
     const two: readonly Server[] = [
       ['m0', 'a', 'master', '0'],
       ['m1', 'a', 'master', '1'],
@@ -48,7 +48,7 @@ describe('the node of a master', () => {
     ];
     expect(taken(both, false)).toThrow('carries m0 and all its replicas');
   });
-  test('the only master of Sentinels, whose replica is elsewhere, or a server that is alone', () => {
+  test('is accepted for a Sentinel master whose replica is elsewhere, and for a single server', () => {
     const sentinel: readonly Server[] = [
       ['m0', 'a', 'master', 'mymaster'],
       ['r0', 'b', 'slave', 'mymaster'],

@@ -24,6 +24,6 @@ test('not held, all are deleted at once', async () => {
   expect(await groupsOf('none')).toEqual([['a', 'b', 'c']]);
 });
 
-test('held, the first alone, which may be refused, and then all others at once', async () => {
+test('held, the first is deleted alone and then all others at once', async () => {
   expect(await groupsOf('auto')).toEqual([['a'], ['b', 'c']]);
 });

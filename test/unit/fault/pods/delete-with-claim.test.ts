@@ -9,13 +9,13 @@ const why = (...workloads: KubeObject[]) =>
   deleteWithClaim.unfit?.({ workloads, toImages: [], operators: [] });
 const mounted = { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] };
 
-test('servers without a claim have none to lose, which is said before anything starts', () => {
+test('is refused up front when no server has a claim', () => {
   const inMemory = { template: { spec: { volumes: [{ name: 'data', emptyDir: {} }] } } };
   expect(why(set(inMemory))).toContain('none has a PersistentVolumeClaim');
   expect(why(set({ template: { spec: {} } }))).toContain('none has a PersistentVolumeClaim');
 });
 
-test('a claim of a StatefulSet, a Deployment or a pod will do, and so does what nobody can read', () => {
+test('accepts a claim of a StatefulSet, Deployment or pod, and unreadable workloads', () => {
   expect(why(set({ volumeClaimTemplates: [{}], template: { spec: {} } }))).toBeNull();
   expect(why(set({ template: { spec: mounted } }, 'Deployment'))).toBeNull();
   expect(why(set(mounted, 'Pod'))).toBeNull();

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Injection } from '../../../../src/fault/fault.ts';
 import { imageUpgrade } from '../../../../src/fault/pods/image-upgrade.ts';
-import { restarted } from '../../../../src/fault/pods/rolling-restart.ts';
+import { withRestartAnnotation } from '../../../../src/fault/pods/rolling-restart.ts';
 import type { KubeObject } from '../../../../src/model/kube-object.ts';
 
 const running = (image: string, kind = 'StatefulSet'): KubeObject => ({
@@ -10,15 +10,15 @@ const running = (image: string, kind = 'StatefulSet'): KubeObject => ({
 });
 const toImages = [{ from: 'redis:8.0', to: 'redis:8.2' }];
 
-test('the same workload on the other image', async () => {
+test('applies the same workload with the new image', async () => {
   const applied: KubeObject[] = [];
   const provider = { apply: async (objects: readonly KubeObject[]) => applied.push(...objects) };
   const given = { provider, workloads: [running('redis:8.0')], toImages, faultId: 'f1' };
   expect(await imageUpgrade.inject(given as unknown as Injection)).toEqual([]);
-  expect(applied).toEqual([restarted(running('redis:8.2'), 'f1')]);
+  expect(applied).toEqual([withRestartAnnotation(running('redis:8.2'), 'f1')]);
 });
 
-test('is refused without an image, with one that nobody runs, and for what does not roll', () => {
+test('is refused without an image, with an unused one, or when the workload cannot roll', () => {
   const why = (image: string, to = toImages, kind = 'StatefulSet') =>
     imageUpgrade.unfit?.({ workloads: [running(image, kind)], toImages: to, operators: [] });
   expect(why('redis:8.0')).toBeNull();

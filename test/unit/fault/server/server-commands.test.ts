@@ -65,7 +65,7 @@ describe('maxmemory', () => {
     const other = await strike('maxmemory', full('1', loading));
     expect((await other.hold.proof?.(signal))?.hit).toBe(false);
   });
-  test('one that started again meanwhile is told, and left as it is', async () => {
+  test('reports a restarted server and leaves its setting alone', async () => {
     const { log, hold } = await strike('maxmemory', full('0', oom));
     expect(await hold.release(signal)).toBe('its maxmemory was 0 already');
     expect(log.filter((line) => line.includes('SET maxmemory'))).toHaveLength(2);
@@ -89,7 +89,7 @@ describe('reshard', () => {
   };
   const moved = new Error('a refuses EXISTS hits: MOVED: MOVED 7 ip-b:6379');
 
-  test('key by key to the other master, which has the slot only then, and back', async () => {
+  test('migrates key by key, then assigns the slot, and moves it back', async () => {
     const { log, hold } = await strike('reshard', cluster(moved));
     const deed = log.filter((line) => !line.includes('GETKEYSINSLOT'));
     expect(deed).toEqual([

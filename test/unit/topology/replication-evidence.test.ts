@@ -17,8 +17,8 @@ import {
 } from './replication-world.ts';
 
 /**
- * Goal: which violation is told, and what each check shows a person for it. Method: the healthy world, one thing
- * changed at a time.
+ * Goal: the right violation is reported, with its evidence. Method: a healthy state, changed one
+ * thing at a time.
  */
 const expected = sentinel.expect(worldOf());
 const wrongIn = (world: WorldState, of = expected) =>
@@ -34,13 +34,13 @@ describe('a Sentinel that is gone with its pod', () => {
     sentinels.delete(`uid-${index}/sentinel`);
     return { ...world, sentinels };
   };
-  test('is missed by its name', () => {
+  test('is reported by name', () => {
     expect(wrongIn(without(1))).toContainEqual({
       ...{ kind: 'sentinel-unseen', sentinel: 'redis-1/sentinel' },
       ...{ there: 2, before: 3 },
     });
   });
-  test('is another one than one that is there and silent', () => {
+  test('differs from an unresponsive one', () => {
     const silent = unreachable(sentinelView(2, 0));
     expect(kindsIn(worldOf(0, { sentinels: [silent] }))).toEqual(['unreachable']);
     expect(wrongIn(without(1, [silent]))).toContainEqual({
@@ -52,7 +52,7 @@ describe('a Sentinel that is gone with its pod', () => {
 
 describe('a second master', () => {
   const second = serverView(1, null);
-  test('that a replica follows is not the one that the Sentinels name', () => {
+  test('is reported for a replica that follows it against the Sentinels', () => {
     const follows = (master: number) =>
       worldOf(0, { views: [second, serverView(2, master)], sentinels: [sentinelView(2, 1)] });
     expect(wrongIn(follows(1))).toContainEqual({
@@ -60,12 +60,12 @@ describe('a second master', () => {
     });
     expect(kindsIn(follows(0))).not.toContain('follows-unnamed');
   });
-  test('does not turn the Service of the first into a wrong one', () => {
+  test('does not make the first master’s Service a violation', () => {
     expect(kindsIn(worldOf(0, { views: [second] }))).not.toContain('service-astray');
   });
 });
 
-test('no master is told as none, and one of two as too few', () => {
+test('distinguishes no master from too few masters', () => {
   const replicas = worldOf(0, { views: [serverView(0, 1)] });
   expect(wrongIn(replicas)).toContainEqual({ kind: 'no-master' });
   const [shard] = expected.shards;
@@ -117,14 +117,14 @@ test('a check applies to what was there before the fault', () => {
   expect(applies(standalone, 'replication-restored', replicas())).toBe(false);
 });
 
-describe('a replica that dials an address of nobody', () => {
+describe('a replica whose master address matches no pod', () => {
   const replicating = (view: NodeView, change: object): NodeView => {
     if (!view.server) throw new Error('a server view has a server');
     const replication = { ...view.server.replication, ...change };
     return { ...view, server: { ...view.server, replication } };
   };
   const astray = { masterHost: '10.9.9.9' };
-  test('says so when its link is down', () => {
+  test('is reported as such when its link is down', () => {
     const lost = replicating(serverView(2, 0), { ...astray, masterLink: 'down' });
     expect(wrongIn(worldOf(0, { views: [lost] }))).toContainEqual({
       ...{ kind: 'link-down', pod: 'redis-2', link: 'down' },
@@ -158,19 +158,19 @@ describe('a replica that dials an address of nobody', () => {
 });
 
 describe('the master that a replica follows', () => {
-  test('is right without Sentinels, whichever of two it is', () => {
+  test('may be either of two without Sentinels', () => {
     const two = { ...worldOf(0, { views: [serverView(1, null), serverView(2, 1)] }) };
     const found = standalone.violations({ ...two, sentinels: new Map() }, expected);
     expect(found.map(({ wrong: { kind } }) => kind)).not.toContain('follows-unnamed');
   });
-  test('is right when it is the only one, and the Sentinels are behind', () => {
+  test('is accepted when it is the only one and the Sentinels lag', () => {
     const late = worldOf(1, { sentinels: [0, 1, 2].map((i) => sentinelView(i, 0)) });
     expect(kindsIn(late)).toContain('named-replica');
     expect(kindsIn(late)).not.toContain('follows-unnamed');
   });
 });
 
-describe('what a set-up is', () => {
+describe('topology detection', () => {
   const plain = (...views: readonly NodeView[]): WorldState => ({
     ...worldOf(0, { views }),
     sentinels: new Map(),
@@ -189,7 +189,7 @@ describe('what a set-up is', () => {
     expect(sentinel.formed(one).done).toBe(true);
     expect(standalone.recognise(one)).toBe(false);
   });
-  test('one server in cluster mode is enough for no single server', () => {
+  test('one server in cluster mode rules out standalone', () => {
     expect(standalone.recognise(plain())).toBe(true);
     expect(standalone.recognise(plain(clustered(serverView(2, 0))))).toBe(false);
     expect(standalone.recognise({ ...plain(), views: new Map() })).toBe(false);
@@ -230,7 +230,7 @@ describe('what a set-up is', () => {
       ...[false, true, true],
     ]);
   });
-  test('is failed over as often as the command line says', () => {
+  test('defaults to the documented number of failovers', () => {
     expect([standalone.failovers, sentinel.failovers]).toEqual([1, 3]);
   });
 });
@@ -260,13 +260,13 @@ test('the epoch of an election is the greatest of the masters that a Sentinel kn
   expect(sentinel.electionEpoch(serverView(0, null))).toBeNull();
 });
 
-test('who answers at an announced address is told by the run_id', () => {
+test('identifies the server at an announced address by its run_id', () => {
   const reply = '# Server\r\nredis_version:8.0.0\r\nrun_id:0a1b\r\n';
   expect(sentinel.announced.identity(reply)).toBe('0a1b');
   expect(sentinel.announced.identity('')).toBeNull();
 });
 
-test('a Sentinel in TILT mode acts on nothing', () => {
+test('reports a Sentinel in TILT mode', () => {
   const view = sentinelView(1, 0);
   const tilted = {
     ...view,
@@ -284,7 +284,7 @@ test('a Sentinel that came later counts for the others also while it is silent',
   expect(found).toEqual(['unreachable']);
 });
 
-test('the data is gone with a master that writes nothing to its disk, else nobody knows', () => {
+test('storage is lost without persistence, and unknown with it', () => {
   const [target] = sentinel.targets(worldOf());
   if (!target) throw new Error('there is a target');
   const looked = { after: worldOf(), expectation: expected } as Parameters<
@@ -298,14 +298,14 @@ test('the data is gone with a master that writes nothing to its disk, else nobod
   expect(told).toEqual(['no', 'unknown', 'unknown']);
 });
 
-test('a server that does not answer contradicts nobody', () => {
+test('a server that does not answer does not contradict the target', () => {
   const [target] = sentinel.targets(worldOf());
   if (!target) throw new Error('there is a target');
   const silent = unreachable(serverView(0, null));
   expect(sentinel.contradiction(silent, target)).toBeNull();
 });
 
-test('a Sentinel that knows too few replicas is told with what there is', () => {
+test('reports a Sentinel that lists too few replicas, with both counts', () => {
   const [first] = sentinelView(1, 0).sentinel?.masters[0]?.replicas ?? [];
   const world = worldOf(0, { sentinels: [sentinelView(1, 0, { replicas: first ? [first] : [] })] });
   expect(wrongIn(world)).toEqual([
@@ -332,7 +332,7 @@ test.each([
   expect(kindsIn(worldOf(0, { views, sentinels }))).toEqual(kinds);
 });
 
-test('what a Sentinel said last counts no more when nobody is proven to have looked', () => {
+test('ignores a Sentinel’s last view when no poll confirms it', () => {
   const kept: NodeView = { ...sentinelView(1, 2), status: 'unproven' };
   expect(kindsIn(worldOf(0, { sentinels: [kept] }))).toEqual(['not-looked-at']);
 });

@@ -21,7 +21,7 @@ const host = (change: object): EventBody => ({
 const lost = (events: readonly RunEvent[], toS = 100) =>
   stalledUs(hostStalls(events), 0, toS * 1e6) / 1e6;
 
-describe('what a second was worth', () => {
+describe('the stalled share of a sample', () => {
   test.each<[string, object, number]>([
     ['busy: somebody waited all the time, we did not', { cpuPressure: 1 }, 0],
     ['beside builds and tests', { cpuPressure: 1, runDelay: 0.25 }, 0],
@@ -35,7 +35,7 @@ describe('what a second was worth', () => {
   ])('%s', (_, change, share) => {
     expect(lost(every(1, () => host(change)))).toBeCloseTo(share, 6);
   });
-  test('the generator’s own lateness counts, and so does the observer’s wait for a CPU', () => {
+  test('counts generator lag and the observer’s run delay', () => {
     const generator = (maxLagUs: number): EventBody => ({
       kind: 'generator',
       scheduled: 1,
@@ -47,7 +47,7 @@ describe('what a second was worth', () => {
     expect(lost(every(3, () => ({ kind: 'looks', looks: [], runDelay: 0.6 })))).toBe(3);
     expect(lost(every(3, () => ({ kind: 'looks', looks: [] })))).toBe(0);
   });
-  test('a Sentinel in TILT mode says that it stood still, until it says so no more', () => {
+  test('counts a Sentinel’s TILT period as a stall', () => {
     const calm = sentinelView(1, 0);
     const tilted = { ...calm, sentinel: { ...calm.sentinel, tilt: true } } as NodeView;
     const views = (...of: NodeView[]) =>
@@ -56,7 +56,7 @@ describe('what a second was worth', () => {
     expect(lost(views(calm, tilted, sentinelView(2, 0), sentinelView(2, 0)))).toBe(2);
     expect(lost(views(calm, calm, calm))).toBe(0);
   });
-  test('two that speak of the same second make one', () => {
+  test('merges two samples of the same second', () => {
     const both = [
       ...every(4, () => host({ runDelay: 0.7 })),
       ...every(3, () => ({ kind: 'looks', looks: [], runDelay: 0.375 }) as const),
@@ -65,14 +65,14 @@ describe('what a second was worth', () => {
   });
 });
 
-describe('an old report, without our own wait for a CPU', () => {
+describe('an old report without run delay', () => {
   const old = (cpuPressure: number): EventBody => ({
     kind: 'host',
     cpuPressure,
     steal: 0,
     loopLagMs: 5,
   });
-  test('has lasting pressure as its only word: ten seconds on end', () => {
+  test('counts only CPU pressure that lasts ten seconds', () => {
     expect(lost(every(9, () => old(0.95)))).toBe(0);
     expect(lost(every(10, () => old(0.95)))).toBe(10);
     expect(lost(every(30, () => old(0.89)))).toBe(0);
@@ -80,7 +80,7 @@ describe('an old report, without our own wait for a CPU', () => {
   });
 });
 
-describe('a deadline that a standstill is no part of', () => {
+describe('a deadline that excludes stalls', () => {
   const stills: HostStall[] = [
     { fromUs: 10, toUs: 20, share: 1 },
     { fromUs: 30, toUs: 50, share: 0.5 },

@@ -22,7 +22,7 @@ describe('a Service', () => {
   });
 });
 
-test('the page of an app tells where its key is only when somebody looked', () => {
+test('records the master of an app’s key only when it was looked up', () => {
   const page = { port: 80, path: '/', pattern: '', key: 'visits' };
   const told = (master?: string) =>
     advance(emptyWorld, {
@@ -52,11 +52,11 @@ test('a StatefulSet’s pod replaces the one of its name, also with the disk of 
   });
 });
 
-describe('a server that may forget', () => {
+describe('a server that may lose data on restart', () => {
   const before = { kind: 'snapshot', stage: 'before', faultId: 'f1', uid: 'a' } as const;
   const event = (change: object) =>
     ({ ...before, atUs: 1, ...change }) as SnapshotEvent & { atUs: 1 };
-  test('is one that said so right before this fault', () => {
+  test('is marked by the snapshot before this fault', () => {
     const told = (change: object, uid?: string) => losesDataOnRestart([event(change)], 'f1', uid);
     expect(told({ mayForget: true })).toBe(true);
     expect(told({ mayForget: true }, 'a')).toBe(true);
@@ -65,7 +65,7 @@ describe('a server that may forget', () => {
     expect(told({ mayForget: true, stage: 'after' })).toBe(false);
     expect(losesDataOnRestart([{ atUs: 1, kind: 'note', text: '' }], 'f1')).toBe(false);
   });
-  test('wrote nothing to its disk, for versions that knew no more', () => {
+  test('is one without persistence in older reports', () => {
     expect(losesDataOnRestart([event({ persists: false })], 'f1')).toBe(true);
     expect(losesDataOnRestart([event({ persists: true })], 'f1')).toBe(false);
     expect(losesDataOnRestart([event({ persists: false, mayForget: false })], 'f1')).toBe(false);

@@ -11,23 +11,23 @@ import { idOf, ipOf, victim } from '../checker/script-plan.ts';
 import { changed, expected, saying, silenced, viewOf, well, wrong } from './cluster-world.ts';
 
 /**
- * Goal: what a cluster's servers say of themselves and of each other is read as Redis means it. Method: six pods that
- * are well, one server says something else.
+ * Goal: CLUSTER NODES, CLUSTER SLOTS and INFO are read as Redis means them. Method: six healthy
+ * pods, with one server's reply changed.
  */
 const kinds = (world: WorldState) => wrong(world).map(({ kind }) => kind);
 const evidence = (id: CheckId, after = well) =>
   cluster.checks.find((check) => check.id === id)?.evidence({ after, expectation: expected }) ?? [];
 const replicaOf = (index: number) => ({ replication: viewOf(index).server.replication });
 
-describe('what a person can verify', () => {
-  test('of the node ids', () => {
+describe('evidence of passed checks', () => {
+  test('lists the node ids', () => {
     expect(evidence('identity-kept')[0]).toBe(
       `redis-0 is node ${idOf(0)}, as before, and knows 6 nodes`,
     );
     const other = changed(0, () => ({ myId: '9'.repeat(40) }));
     expect(evidence('identity-kept', other)[0]).toContain(`, ${idOf(0)} before, `);
   });
-  test('of the slots', () => {
+  test('lists the slot owners', () => {
     expect(evidence('slots-covered')).toEqual([
       'redis-0 claims 0-5460: 5461 slots',
       'redis-1 claims 5461-10922: 5462 slots',
@@ -42,16 +42,16 @@ describe('what a person can verify', () => {
     expect(evidence('slots-covered', one)[0]).toBe('redis-0 claims 7: 1 slots');
     expect(evidence('slots-covered', one).at(-1)).toBe('cluster_state is ok on 5 of 6 pods');
   });
-  test('of the replicas', () => {
+  test('lists the replication links', () => {
     const [first, ...more] = evidence('replication-restored');
     expect(first).toBe(
-      `redis-3 dials ${ipOf(0)}:6379 for redis-0 (${idOf(0).slice(0, 8)}), link up`,
+      `redis-3 connects to ${ipOf(0)}:6379 for redis-0 (${idOf(0).slice(0, 8)}), link up`,
     );
     expect(more).toHaveLength(2);
   });
 });
 
-describe('a new node in the place of a lost one', () => {
+describe('a node that replaces a lost one', () => {
   const newId = (index: number) => `${'9'.repeat(39)}${index}`;
   const check = (of: CheckId) => cluster.checks.find((one) => one.id === of);
   const replaced = (...indexes: readonly number[]): WorldState => ({
@@ -76,15 +76,15 @@ describe('a new node in the place of a lost one', () => {
   });
   const note = (after: WorldState) =>
     check('identity-kept')?.note?.({ after, expectation: expected }) ?? null;
-  test('deserves a remark once the old one is forgotten', () => {
+  test('gets a note once the old id is forgotten', () => {
     expect(note(well)).toBeNull();
     expect(note(replaced(5))).toBe(
-      'redis-5 is a new node that RedisCluster cache has in the place of redis-5; the old one is forgotten',
+      'redis-5 is a new node that RedisCluster cache created to replace redis-5; the old one is forgotten',
     );
-    expect(note(replaced(4, 5))).toContain('in the place of redis-4 (and 1 more); ');
+    expect(note(replaced(4, 5))).toContain('created to replace redis-4 (and 1 more); ');
     expect(check('slots-covered')?.note).toBeUndefined();
   });
-  test('deserves none where the pod is new, or somebody remembers the old one', () => {
+  test('gets no note when the pod is new or a node still lists the old id', () => {
     const ids = new Map([...expected.ids].filter(([name]) => name !== 'redis-5'));
     const before = { ...expected, ids, owners: new Map() };
     expect(check('identity-kept')?.note?.({ after: replaced(5), expectation: before })).toBeNull();
@@ -93,7 +93,7 @@ describe('a new node in the place of a lost one', () => {
   });
 });
 
-describe('which set-up it is', () => {
+describe('topology detection', () => {
   const plain = changed(0, () => ({ clusterEnabled: false }));
   test('one server in cluster mode is enough', () => {
     expect([well, plain, emptyWorld].map(cluster.recognise)).toEqual([true, true, false]);
@@ -103,7 +103,7 @@ describe('which set-up it is', () => {
     );
     expect(cluster.recognise(none)).toBe(false);
   });
-  test('it has replicas when anybody lists one', () => {
+  test('has replicas when any node lists one', () => {
     const alone: WorldState = { ...well, views: new Map([['uid-0', viewOf(0)]]) };
     const nobody = changed(
       0,
@@ -116,7 +116,7 @@ describe('which set-up it is', () => {
     ]);
   });
   const silencedView = () => silenced(1).views.get('uid-1') ?? expect.fail();
-  test('it is failed over as often as the command line says', () => {
+  test('defaults to the documented number of failovers', () => {
     expect(cluster.failovers).toBe(1);
   });
   test('servers have met when one knows another, and only a cluster is joined by hand', () => {
@@ -143,7 +143,7 @@ describe('a master', () => {
     expect(cluster.served(well, '0-5460')).toBe(true);
     expect(cluster.served(saying(0, { slots: ['0-5459'] }), '0-5460')).toBe(false);
   });
-  test('claims of the victim’s shard what it owns now', () => {
+  test('claims the part of the victim’s shard that it owns now', () => {
     const claim = (world: WorldState, index: number, target: FaultTarget = victim) =>
       cluster.claim(viewOf(index, world), target);
     const took = saying(3, { flags: ['myself', 'master'], slots: ['0-99'] });
@@ -161,7 +161,7 @@ describe('a master', () => {
     const { server: _, ...rest } = viewOf(3);
     expect(cluster.claim({ ...rest, server: null }, victim)).toBeNull();
   });
-  test('serves nothing that has no line of its own', () => {
+  test('serves nothing without a myself entry', () => {
     const lineless = changed(0, () => ({ nodes: [] }));
     expect(cluster.serves(viewOf(0, lineless))).toBe(false);
     expect(cluster.targets(lineless).map(({ pod }) => pod)).not.toContain('redis-0');
@@ -196,14 +196,14 @@ describe('a possible target', () => {
     const says = (world: WorldState) => cluster.contradiction(viewOf(0, world), victim);
     expect(says(well)).toBeNull();
     expect(says(changed(0, () => replicaOf(3)))).toBe(
-      'redis-0 says slave, the fault aimed at a master',
+      'redis-0 is a slave, but the fault targeted a master',
     );
     expect(says(saying(0, { slots: ['5461-5500'] }))).toBe(
-      'redis-0 serves 5461-5500, the fault aimed at 0-5460',
+      'redis-0 serves 5461-5500, but the fault targeted 0-5460',
     );
     expect(says(saying(0, { slots: ['5460'] }))).toBeNull();
     expect(says(saying(0, { slots: [] }))).toBeNull();
-    expect(says(changed(0, () => ({ myId: idOf(9) ?? '9' })))).toContain('the fault aimed at');
+    expect(says(changed(0, () => ({ myId: idOf(9) ?? '9' })))).toContain('the fault targeted');
     const silent = silenced(0).views.get('uid-0') ?? expect.fail();
     expect(cluster.contradiction(silent, victim)).toBeNull();
     const replica = {
@@ -217,7 +217,7 @@ describe('a possible target', () => {
   });
 });
 
-test('what others say of the victim: PFAIL is suspected, FAIL is failed, and its own word counts for nothing', () => {
+test('maps PFAIL to suspected and FAIL to failed, and ignores the victim’s own view', () => {
   const flagged = (index: number, ...flags: readonly string[]) => {
     const line = (id: string) => id === idOf(0);
     const world = changed(index, ({ nodes }) => ({
@@ -239,23 +239,23 @@ describe('the node timeout', () => {
     { atUs: 0, kind: 'note', text: '' } as const,
     ...[snapshot('a', null), snapshot('a', 5000), snapshot('b', 7000), snapshot('a', 9000)],
   ];
-  test('is the first that was told, or the last of certain pods', () => {
+  test('is the first reported value, or the last one of the given pods', () => {
     expect(cluster.readSettings(events, well)).toEqual({ silenceMs: 5000, known: true });
     expect(cluster.readSettings(events, well, ['a'])).toEqual({ silenceMs: 9000, known: true });
     expect(cluster.readSettings(events, well, ['b'])?.silenceMs).toBe(7000);
     expect(cluster.readSettings([snapshot('a', null)], well)).toBeNull();
   });
-  test('is 15 s where nobody has told it', () => {
+  test('defaults to 15 s', () => {
     expect(cluster.defaults).toEqual({ silenceMs: 15_000, known: false });
   });
 });
 
-test('who answers at an announced address is told by CLUSTER MYID', () => {
+test('identifies the server at an announced address by CLUSTER MYID', () => {
   expect(cluster.announced.identity('abc')).toBe('abc');
   expect(cluster.announced.identity(new Error('ERR'))).toBeNull();
 });
 
-describe('the names that clients get', () => {
+describe('announced host names', () => {
   const naming = (index: number, ip: string) =>
     changed(index, ({ slots }) => ({
       slots: slots.map((range) => ({
@@ -265,7 +265,7 @@ describe('the names that clients get', () => {
         ),
       })),
     }));
-  test('are dialled for the pod that they stand for', () => {
+  test('are verified against the pod that announces them', () => {
     const addresses = (world: WorldState) => cluster.announced.addresses(world, 'uid-1');
     expect(addresses(naming(2, 'redis-1.redis'))).toEqual(['redis-1.redis:6379']);
     expect(addresses(naming(2, ipOf(1)))).toEqual([]);
@@ -273,7 +273,7 @@ describe('the names that clients get', () => {
     expect(cluster.announced.addresses({ ...well, pods: new Map() }, 'uid-1')).toEqual([]);
     expect(cluster.announced.addresses(well, 'uid-9')).toEqual([]);
   });
-  test('excuse a stale address of its own only where every node has one', () => {
+  test('excuse a stale myself address only when every node has one', () => {
     const stale = (world: WorldState) => kinds(saying(2, { ip: '10.9.9.9' }, world));
     expect(stale(naming(2, 'redis-1.redis'))).not.toContain('own-address');
     const [range] = naming(2, 'redis-1.redis').views.get('uid-2')?.server?.slots ?? [];
@@ -287,7 +287,7 @@ describe('the names that clients get', () => {
 });
 
 describe('node ids', () => {
-  test('are missed where a server has none, and told where two pods have the same', () => {
+  test('are violated when missing or duplicated', () => {
     expect(wrong(changed(5, () => ({ myId: null })))).toContainEqual({
       ...{ kind: 'no-node-id', pod: 'redis-5' },
     });
@@ -309,28 +309,28 @@ describe('node ids', () => {
   });
 });
 
-describe('what pods say of each other', () => {
+describe('agreement between pods', () => {
   const lineOf = (of: number, change: object) =>
     changed(5, ({ nodes }) => ({
       nodes: nodes.map((line) => (line.id === idOf(of) ? { ...line, ...change } : line)),
     }));
-  test('a node that is just being met has no address and no role yet', () => {
+  test('ignores the address and role of a node in handshake', () => {
     const met = lineOf(1, { ip: '10.9.9.9', flags: ['handshake'] });
     expect(kinds(met)).toEqual(['peer-flags']);
   });
-  test('its own address is not that of a peer', () => {
+  test('does not check the myself entry as a peer', () => {
     expect(kinds(saying(5, { ip: '10.9.9.9' }))).toEqual(['own-address']);
   });
-  test('two sides disagree on a role', () => {
+  test('reports pods that disagree on a role', () => {
     const view = lineOf(1, { flags: ['slave'], masterId: idOf(0), slots: [] });
     const found = wrong(view).find(({ kind }) => kind === 'pods-disagree');
     expect(found).toMatchObject({ node: { id: idOf(1), pod: 'redis-1' }, sides: { length: 2 } });
   });
-  test('INFO and CLUSTER NODES disagree on its own', () => {
+  test('reports a role that differs between INFO and CLUSTER NODES', () => {
     expect(kinds(changed(0, () => replicaOf(3)))).toContain('two-roles');
     expect(kinds(changed(0, () => ({ nodes: [] })))).toContain('no-own-line');
   });
-  test('a node that nobody has may be that of a pod that cannot be asked', () => {
+  test('accepts an unknown node at the address of an unobserved pod', () => {
     const id = '9'.repeat(40);
     const away = (world: WorldState) => ({ ...silenced(1, world) });
     const renamed = changed(5, ({ nodes, slots }) => ({
@@ -345,7 +345,7 @@ describe('what pods say of each other', () => {
     expect(kinds(renamed)).toContain('peer-address');
     expect(kinds(renamed)).toContain('clients-astray');
   });
-  test('clients are led astray by another address', () => {
+  test('reports a wrong address in CLUSTER SLOTS', () => {
     const astray = changed(5, ({ slots }) => ({
       slots: slots.map((range) => ({
         ...range,
@@ -366,7 +366,7 @@ describe('what pods say of each other', () => {
 describe('slots', () => {
   const found = (world: WorldState) =>
     cluster.violations(world, expected).filter(({ check }) => check === 'slots-covered');
-  test('that two masters claim are two owners at once, one slot is enough', () => {
+  test('claimed by two masters are a split brain, even a single slot', () => {
     const [first, ...more] = found(saying(1, { slots: ['5460-10922'] }));
     expect(first).toMatchObject({
       wrong: { kind: 'slots-claimed-twice', pods: ['redis-0', 'redis-1'], slots: '5460' },
@@ -374,7 +374,7 @@ describe('slots', () => {
     });
     expect(more.map(({ wrong: { kind } }) => kind)).not.toContain('slots-claimed-twice');
   });
-  test('that no master claims are missed, unless somebody cannot be asked', () => {
+  test('without a master are reported unless a pod is unobserved', () => {
     const hole = saying(1, { slots: ['5462-10922'] });
     expect(found(hole).map(({ wrong: one }) => one)).toEqual([
       { kind: 'slots-unclaimed', slots: '5461' },
@@ -388,7 +388,7 @@ describe('slots', () => {
       { kind: 'slots-unclaimed', slots: '5461-16383' },
     ]);
   });
-  test('that CLUSTER SLOTS gives to others than CLUSTER NODES', () => {
+  test('are reported when CLUSTER SLOTS and CLUSTER NODES disagree', () => {
     const told = (order: readonly number[], from = 0) =>
       changed(5, ({ slots }) => ({
         slots: slots.map((range) =>
@@ -406,7 +406,7 @@ describe('slots', () => {
     expect(first(told([], 10_923))).toMatchObject({ ...elsewhere, node: null });
     expect(first(told([2, 5]))).toMatchObject({ ...elsewhere, slots: '0-5460' });
   });
-  test('that a server does not know, or a state that is not ok, are its own word', () => {
+  test('without a known owner, or a failed cluster_state, are reported for that pod', () => {
     const fails = changed(5, ({ slots }) => ({
       clusterState: 'fail',
       slots: slots.map((range) => ({ ...range, from: range.from === 0 ? 1 : range.from })),
@@ -419,7 +419,7 @@ describe('slots', () => {
 });
 
 describe('a replica', () => {
-  test('is one for INFO and for CLUSTER NODES, or something is wrong', () => {
+  test('must have that role in both INFO and CLUSTER NODES', () => {
     expect(kinds(changed(3, () => replicaOf(0)))).toContain('listed-replica-only');
     expect(kinds(saying(3, { flags: ['myself', 'slave'], masterId: null }))).toContain(
       'unlisted-replica',
@@ -427,10 +427,10 @@ describe('a replica', () => {
     const lineless = changed(0, () => ({ nodes: [] }));
     expect(kinds(lineless)).not.toContain('listed-replica-only');
   });
-  test('of a replica has no master', () => {
+  test('that follows a replica is reported', () => {
     expect(kinds(changed(0, () => replicaOf(4)))).toContain('follows-no-master');
   });
-  test('is missed only by a shard that had one', () => {
+  test('is required only of a shard that had one', () => {
     const [first, ...others] = expected.shards;
     if (!first) throw new Error('there is a shard');
     const before = { ...expected, shards: [{ ...first, replicas: 0 }, ...others] };
@@ -444,8 +444,8 @@ describe('a replica', () => {
   });
 });
 
-describe('what is known before a fault', () => {
-  test('is who made each pod, and each node id', () => {
+describe('the baseline before a fault', () => {
+  test('records each pod’s controller and node id', () => {
     const bare = well.pods.get('uid-5')?.pod;
     if (!bare) throw new Error('there is a pod');
     const pods = new Map(well.pods).set('uid-5', { part: 'redis', pod: { ...bare, owner: null } });
@@ -455,7 +455,7 @@ describe('what is known before a fault', () => {
     );
     expect([...found.ids.keys()]).toEqual([0, 1, 2, 3, 5].map((index) => `redis-${index}`));
   });
-  test('is which nodes are of one shard: masters with slots, and who follows them', () => {
+  test('records each shard’s master and replicas', () => {
     expect(expected.shards[0]?.members).toEqual([idOf(0), idOf(3)]);
     expect(cluster.shards(saying(0, { slots: [] }))).toHaveLength(2);
     expect(cluster.shards(changed(0, () => ({ myId: null })))).toHaveLength(2);
