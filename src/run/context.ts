@@ -23,10 +23,7 @@ export interface RunContext {
   readonly progress: Progress;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /**
-   * Hides secrets in text from others that goes into the report's files. Events are redacted when
-   * they are recorded.
-   */
+  /** Redacts external text that goes into report files. The recorder redacts events itself. */
   readonly redact: Redact;
   /** Ends the run because a file of the report can no longer be written. */
   readonly onWriteFailure: (error: WriteError) => void;
@@ -58,9 +55,7 @@ export class NoCounterFound extends Error {
  */
 export class SetupBroken extends Error {
   override readonly name = 'SetupBroken';
-  /**
-   * The last violations that were seen; empty when the set-up never ran well enough to have any.
-   */
+  /** The last violations seen; empty when the set-up never got far enough to have any. */
   readonly violations: readonly Violation[];
 
   constructor(
@@ -75,9 +70,7 @@ export class SetupBroken extends Error {
   }
 }
 
-/**
- * No further fault can be injected: its target does not exist, or too few servers would be left.
- */
+/** No further fault can be injected: it has no target, or too few servers would remain. */
 export class NoFaultTarget extends Error {
   override readonly name = 'NothingToBreak';
   /** How many faults were in force when it was refused; it would have overlapped them. */

@@ -18,10 +18,7 @@ export function newRunId(): string {
 
 interface LaunchOptions {
   readonly runId: string;
-  /**
-   * Holds the journal and the kubeconfigs of the clusters that the run made. It must outlive the
-   * run.
-   */
+  /** Holds the journal and the kubeconfigs of created clusters; it must outlive the run. */
   readonly stateDir: string;
   readonly progress: Progress;
   readonly signal: AbortSignal;

@@ -23,10 +23,7 @@ export interface RunOptions {
 }
 
 export interface ProviderContext extends ProviderOptions {
-  /**
-   * Called before the provider is opened, so that the report names it even when it does not come
-   * up.
-   */
+  /** Called before the provider opens, so that the report names it even if that fails. */
   readonly chose: (name: ProviderName) => void;
 }
 

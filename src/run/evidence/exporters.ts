@@ -60,10 +60,7 @@ function exportersOf(
   });
 }
 
-/**
- * The ports of containers that look like Redis exporters, by their image or port; by
- * `WORKLOAD/CONTAINER`.
- */
+/** The ports of Redis exporters, recognised by image or port; keyed by `WORKLOAD/CONTAINER`. */
 function exporterPorts(objects: readonly KubeObject[]): ReadonlyMap<string, number> {
   const found = new Map<string, number>();
   for (const object of objects) {

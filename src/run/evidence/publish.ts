@@ -77,10 +77,7 @@ function reportOf(input: PublishInput, evaluation: Evaluation): Report {
   });
 }
 
-/**
- * The number of points in the summary's rate chart: about one a second for a short run, and no
- * wider than a page.
- */
+/** Points in the summary's rate chart: about one a second, and no wider than a page. */
 const summarySlices = 60;
 
 /**

@@ -9,9 +9,7 @@ export const redactionMark = '******';
 
 /** A quoted value, or everything up to the next blank, comma or closing bracket. */
 const value = String.raw`("(?:[^"\\\n]|\\.)+"|'[^'\n]+'|[^\s"',;)}\]]+)`;
-/**
- * The directive's name in a sentence, as in `requirepass is not set`, is followed by no password.
- */
+/** Excludes prose after a directive's name, as in `requirepass is not set`. */
 const prose =
   '(?!(?:is|are|was|were|and|or|set|not|does|in|from|of|to|has|but|directive|without|missing|differs|failed|error|called|with|for|command|mismatch)(?=[\\s.,;:]|$))';
 /** A reference to a variable reveals nothing, and an empty value is no password. */

@@ -15,10 +15,7 @@ export interface Secrets {
 
 const minAnywhereLength = 4;
 const minWordLength = 3;
-/**
- * The shortest line of a key, certificate or configuration in a Secret that counts as a secret
- * itself.
- */
+/** A line of a multi-line Secret value is a secret itself from this length on. */
 const minLineLength = 16;
 
 /**
@@ -62,9 +59,7 @@ function secretValues(secret: KubeObject): readonly string[] {
   ];
 }
 
-/**
- * Passwords found by their place in any text of the object, and in `name: X_PASSWORD, value: …`.
- */
+/** Passwords found by pattern in the object's strings and in `name: X_PASSWORD, value: …`. */
 function inlinePasswords(value: unknown): readonly string[] {
   if (typeof value === 'string') return valuesByPattern(value);
   if (Array.isArray(value)) return [...value.flatMap(inlinePasswords), ...optionValues(value)];

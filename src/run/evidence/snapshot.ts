@@ -11,10 +11,7 @@ import { recordKeyspaces } from './keyspace.ts';
 import { mayLoseDataOnRestart } from './restart-data-loss.ts';
 import { redactByPattern } from './secret-patterns.ts';
 
-/**
- * Takes a snapshot of every pod's nodes.conf, INFO and settings: files for people, and events for
- * the checker.
- */
+/** Saves every pod's nodes.conf, INFO and settings as files, and as events for the checker. */
 export async function takeSnapshots(
   context: TopologyContext,
   when: 'before' | 'after',
@@ -165,10 +162,7 @@ function hasAof(aof: string | null, info: unknown): boolean | null {
   return aof === null && fromInfo === undefined ? null : false;
 }
 
-/**
- * The configuration file that the server read according to INFO; null when INFO names none or it
- * cannot be read.
- */
+/** The contents of INFO's `config_file`; null when there is none or it cannot be read. */
 async function configFile(
   context: TopologyContext,
   server: RedisServer,

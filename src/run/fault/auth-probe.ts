@@ -92,10 +92,7 @@ async function probeWithoutTls(
   return plaintextProbeResult(plain, await ask(true));
 }
 
-/**
- * Null when it proves nothing: there was no answer with TLS either, or the plain connection was
- * never closed.
- */
+/** Null when undecided: TLS got no answer either, or the plain connection was never closed. */
 export function plaintextProbeResult(
   plain: AskReply | null,
   byTls: AskReply | null,
@@ -109,9 +106,7 @@ export function plaintextProbeResult(
   return isAlive && hungUp ? { refused: true, answer: `${name}, and it speaks TLS` } : null;
 }
 
-/**
- * A single answer that is no refusal proves the server open; null when no answer proves anything.
- */
+/** One reply that is not a refusal proves the server open; null when undecided. */
 export function authProbeResult(replies: readonly AskReply[]): Answer | null {
   let refusal: string | null = null;
   for (const reply of replies) {

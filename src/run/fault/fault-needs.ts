@@ -6,9 +6,7 @@ import type { KubeObject } from '../../model/kube-object.ts';
 import { isShipped, type Plan, type ProviderName, providerNames } from '../../model/plan.ts';
 import { capabilitiesOf } from '../../provider/capabilities.ts';
 
-/**
- * A plan that suits the set-up, with a remark on what was changed for that; null when nothing was.
- */
+/** A plan adjusted to the set-up; `remark` describes the change, or is null without one. */
 interface AdjustedPlan {
   readonly plan: Plan;
   readonly remark: string | null;

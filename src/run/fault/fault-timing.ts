@@ -10,9 +10,7 @@ import type { TopologyContext } from '../context.ts';
 import { workloadsOf } from '../setup/servers/wanted-pods.ts';
 import type { InjectedFault } from './injected.ts';
 
-/**
- * On SIGTERM Redis 7 and newer wait this long for replicas that lag behind (`shutdown-timeout`).
- */
+/** On SIGTERM, Redis 7 and newer wait this long for lagging replicas (`shutdown-timeout`). */
 const shutdownTimeoutMs = 10_000;
 
 /**
@@ -34,10 +32,7 @@ export function longestHoldMs(
   return 2 * promotionTimeoutMs(timing) + Math.max(afterPromotionMs, minDowntimeMs) + 60_000;
 }
 
-/**
- * When the nth fault must be over, ms after it began: those that overlap it come and go within its
- * hold.
- */
+/** The nth fault's deadline from its start, including the faults that overlap its hold. */
 export function faultDeadlineMs(
   plan: Pick<Plan, 'faults' | 'assert'>,
   number: number,

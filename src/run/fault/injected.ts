@@ -23,10 +23,7 @@ export interface InjectedFault extends AimedFault {
   readonly injectedUs: number;
   /** What identified each victim's process before the fault (incarnation.ts), by uid. */
   readonly runIds: ReadonlyMap<string, string>;
-  /**
-   * Whether replicas took over from the victims, and whether the holds were released. Each is set
-   * only once.
-   */
+  /** Whether replicas were promoted and the holds released. Each is set only once. */
   readonly progress: { promoted: boolean; released: boolean };
 }
 

@@ -11,10 +11,7 @@ import { type RedisServer, redisServers, sentinelServers, serverIn } from '../wa
 import type { AimedFault } from './injected.ts';
 import { workloadsBeforeFault } from './workloads-before.ts';
 
-/**
- * Everything that a fault needs to act: the provider, the servers' own commands, and where each
- * server is.
- */
+/** What a fault needs to act: the provider, Redis commands, and the servers' locations. */
 export function injectionOf(
   context: TopologyContext,
   { load }: RunKeys,

@@ -113,10 +113,7 @@ function landingChecks(
   }
 }
 
-/**
- * What the target's node shows. When the target is only cut off from its peers, we must also still
- * reach it.
- */
+/** Confirms the fault on the target's node. With `reachable`, it must still answer a client. */
 async function disturbed(
   context: TopologyContext,
   target: FaultTarget,

@@ -9,10 +9,7 @@ import { isRestarted } from './restarted.ts';
  */
 const releaseTimeoutMs = 20_000;
 
-/**
- * Releases all victims, in the order in which they were hit. If one release fails, the others still
- * happen.
- */
+/** Releases all holds in the order of injection, even if one release fails. */
 export async function releaseHolds(
   context: TopologyContext,
   injected: InjectedFault,

@@ -83,9 +83,7 @@ async function answeringPort(
   return only !== undefined && others.length === 0 ? only.port : null;
 }
 
-/**
- * INFO begins the same in Redis, Valkey and KeyDB. A server that first asks for a login counts too.
- */
+/** Recognises the INFO of Redis, Valkey and KeyDB, or a server that first requires a login. */
 export function isDataServer(answer: AskReply): boolean {
   if (!answer.ok) return answer.error.class === 'NOAUTH';
   const { reply } = answer;

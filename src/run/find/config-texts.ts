@@ -22,10 +22,7 @@ export const isSentinelConfig = /^\s*sentinel\s+(monitor|announce|resolve|down-a
 const shellSyntax =
   /(?<![-+.])\b(then|exec|esac|do)\b(?![-.])|^[ \t]*(redis|valkey)-(server|sentinel)\b/m;
 
-/**
- * A shell script decides only when it runs what it will write, so only a plain configuration file
- * is certain.
- */
+/** Whether a mounted file is a shell script, whose effect is unknown until it runs. */
 export function isScript(text: string): boolean {
   return text.startsWith('#!') || shellSyntax.test(withoutComments(text));
 }

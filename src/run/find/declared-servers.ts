@@ -28,16 +28,10 @@ export interface DeclaredServer {
 
 const computedPort = /(?:^|["'\s]|--)port[ \t=]+["']?\$/m;
 
-/**
- * Matches a server that is started on its own line or by a shell's `exec`, and not one that is only
- * mentioned.
- */
+/** Matches a line that starts a server (directly or by `exec`), not one that mentions it. */
 const startsServer =
   /^(?!\s*#)(?=.*(?:^\s*|\bexec\s+|[;&|]\s*|\/)(?:redis|valkey|keydb|redis-stack)-server\b)(?!.*sentinel).*$/m;
-/**
- * The same for a Sentinel, which has its own program name or is a server with the `--sentinel`
- * option.
- */
+/** The same for a Sentinel: its own program, or a server with `--sentinel`. */
 const startsSentinel =
   /^(?!\s*#)(?=.*(?:^\s*|\bexec\s+|[;&|]\s*|\/)(?:redis|valkey)-(?:sentinel\b|server\b.*--sentinel\b)).*$/m;
 

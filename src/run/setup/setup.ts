@@ -30,10 +30,7 @@ export interface Setup {
   /** Required on every request to the observer and the built-in app; never sent to a user's app. */
   readonly token: string;
   readonly observerService: string;
-  /**
-   * The observer's pod, when it is reached through the API server; null when it is reached through
-   * a Service.
-   */
+  /** The observer's pod when it is reached through the API server; null with a Service. */
   readonly observerPod: string | null;
   /**
    * The client port of each container that runs a server, by `WORKLOAD/CONTAINER` and by container

@@ -10,10 +10,7 @@ import type { Report } from '../../model/report.ts';
 import { readNdjson } from '../../platform/ndjson/reader.ts';
 import { migrateEvents, migrateReport } from './migrate.ts';
 
-/**
- * Lines of history.ndjson are hardly ever shorter than this; it decides how much memory is reserved
- * at first.
- */
+/** A lower bound for a line of history.ndjson, used to preallocate memory. */
 const minLineBytes = 150;
 
 /**

@@ -1,9 +1,6 @@
 import type { KernelClock } from '../../platform/kernel-clock.ts';
 
-/**
- * One echo: when it was sent and when it returned by our clock, and what the other clock showed in
- * between.
- */
+/** One echo: its send and receive times on our clock, and the remote clock's reading. */
 interface EchoSample {
   readonly sentUs: number;
   readonly receivedUs: number;

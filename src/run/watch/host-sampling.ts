@@ -1,10 +1,7 @@
 import { openHostLoad } from '../../platform/host-load.ts';
 import type { Recorder } from './recorder.ts';
 
-/**
- * Records every second, and once more when it is stopped, how busy the host was. Returns the
- * function that stops it.
- */
+/** Records the host's load every second, and once more when the returned function stops it. */
 export function startHostSampling(recorder: Pick<Recorder, 'record'>): () => void {
   const host = openHostLoad();
   const sample = () => recorder.record({ kind: 'host', ...host.sample() });

@@ -11,10 +11,7 @@ export interface ObserverEvents {
   read(line: string): void;
 }
 
-/**
- * The observer sends a beat every 250 ms. A silence longer than this is recorded, and the checker
- * judges it, µs.
- */
+/** The observer sends a heartbeat every 250 ms; a longer silence is a coverage gap. */
 const silenceUs = 1_000_000;
 
 export function observerEvents(

@@ -2,9 +2,7 @@ import { request } from 'undici';
 import { describeError, InfrastructureError } from '../../model/errors.ts';
 import { tokenHeader } from '../../pod/token.ts';
 
-/**
- * The observer's HTTP interface, with JSON in both directions (pod/observer/observer-protocol.ts).
- */
+/** The observer's JSON-over-HTTP interface (pod/observer/observer-protocol.ts). */
 export interface ObserverHttp {
   get(path: string): Promise<unknown>;
   /** @throws InfrastructureError when the observer does not accept it */

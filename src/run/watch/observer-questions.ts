@@ -36,10 +36,7 @@ export interface ObserverQuestions {
 const marginMs = 10_000;
 
 export function observerQuestions(http: ObserverHttp, signal: AbortSignal): ObserverQuestions {
-  /**
-   * The reply when the observer gives none. If the run itself was ended, that is not the observer's
-   * fault.
-   */
+  /** The error for a request that the observer did not answer; throws if the run was aborted. */
   const observerError = (error: unknown) => {
     signal.throwIfAborted();
     return { class: 'observer', message: describeError(error) } as const;

@@ -12,10 +12,7 @@ import { type Redact, redactEvent } from '../evidence/redact.ts';
 export interface Recorder {
   /** µs since run start. */
   nowUs(): number;
-  /**
-   * Records an event, now or at an earlier time of the run's clock, because the observer's events
-   * arrive late.
-   */
+  /** Records an event now or at an earlier time, since the observer's events arrive late. */
   record(body: EventBody, atUs?: number): void;
   readonly world: WorldState;
   readonly events: readonly RunEvent[];

@@ -21,9 +21,7 @@ function withRunNames(objects: readonly KubeObject[], runId: string): KubeObject
   return objects.map((object) => renamed(object) as KubeObject);
 }
 
-/**
- * Texts such as arguments and file contents may contain the same words without naming an object.
- */
+/** Free-text fields, which may contain an object's name without referring to it. */
 function isText(key: string): boolean {
   return ['command', 'args', 'data', 'stringData', 'image', 'value'].includes(key);
 }

@@ -36,10 +36,7 @@ export interface Passwords {
   readonly sentinelPassword: string | null;
 }
 
-/**
- * Gives our own pods the passwords through a Secret. Without a password the objects stay as they
- * are.
- */
+/** Passes the passwords, if any, to our own pods through a Secret. */
 export function withPassword(
   objects: readonly KubeObject[],
   { user, password, sentinelPassword }: Passwords,

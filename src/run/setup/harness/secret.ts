@@ -34,10 +34,7 @@ interface SecretVariable {
   readonly value: string;
 }
 
-/**
- * Sets variables in all containers of our own pods: some from a Secret, and the `plain` ones
- * directly.
- */
+/** Sets variables in all containers of our pods: `held` from a Secret, `plain` directly. */
 export function withSecret(
   objects: readonly KubeObject[],
   name: string,

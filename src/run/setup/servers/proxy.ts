@@ -4,10 +4,7 @@ import { neighboursOf, servesNeighbours } from './neighbours.ts';
 import { markedPart, podOf, portsOf, type ServicePort, serviceOf } from './redis-service.ts';
 import { redisPort } from './server-container.ts';
 
-/**
- * The first Service on Redis's port that leads to a workload without a server: a proxy in front of
- * the servers.
- */
+/** The first Service on Redis's port that selects a workload without a server: a proxy. */
 export function proxyService(
   objects: readonly KubeObject[],
   servers: readonly KubeObject[],

@@ -180,9 +180,7 @@ function headlessService(
   return null;
 }
 
-/**
- * The server's own port. If a script computes that port, the Service may still list the result.
- */
+/** The server's own port or, if a script computes that, the one that the Service lists. */
 function headlessPort(service: KubeObject, { port, isComputed }: Server): number {
   const listed = portsOf(service).map((entry) => entry.port);
   return isComputed && !listed.includes(port) ? (listed[0] ?? port) : port;
@@ -217,9 +215,7 @@ export function selects({ kind, spec }: KubeObject, workload: KubeObject): boole
   );
 }
 
-/**
- * A headless Service leads straight to the pods, so its own port counts and not its target port.
- */
+/** A headless Service resolves to the pods, so its `port` counts and not its `targetPort`. */
 function leadsToServer(
   service: KubeObject,
   { port, targetPort = port }: ServiceEntry,

@@ -7,10 +7,7 @@ import { leadsToServers } from './redis-service.ts';
 
 const podNameLabel = 'statefulset.kubernetes.io/pod-name';
 
-/**
- * Labels that Kubernetes itself adds to a workload's pods. They say which pod it is and not what it
- * does.
- */
+/** Labels that Kubernetes adds to a workload's pods; they identify a pod, not its role. */
 const builtInLabels: ReadonlySet<string> = new Set([
   podNameLabel,
   'apps.kubernetes.io/pod-index',

@@ -1,9 +1,6 @@
 import type { ProviderName } from '../../../model/plan.ts';
 
-/**
- * Where packages come from. If one of these cannot be reached, the network is at fault, whatever
- * crashes.
- */
+/** Package registries. A crash that mentions one is a network problem. */
 const registries =
   /\b(?:pypi\.org|files\.pythonhosted\.org|registry\.npmjs\.org|registry\.yarnpkg\.com|deb\.debian\.org|archive\.ubuntu\.com|dl-cdn\.alpinelinux\.org|proxy\.golang\.org)\b|\(from versions: none\)/;
 /** Errors about packages that a language's image includes but the local interpreter lacks. */

@@ -131,10 +131,7 @@ const pullRecheckMs = 5000;
 
 /** Watches the pods of one part while they start. */
 interface StartWatch {
-  /**
-   * How long a pod may go without progress, ms: what its manifest allows, plus time for the
-   * program.
-   */
+  /** How long a pod may go without progress: what its probes allow, plus a margin. */
   readonly timeoutMs: number;
   /** The deadline's extension so far: progress restarts the deadline, and host stalls delay it. */
   readonly moreMs: () => number;

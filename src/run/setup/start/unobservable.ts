@@ -36,9 +36,7 @@ function sentinelsRefuse({ recorder }: Pick<RunContext, 'recorder'>): string | n
   return first && all ? `the one in ${first.pod} answers ${first.error}` : null;
 }
 
-/**
- * The error when the TLS handshake fails with every server; waiting would not fix a certificate.
- */
+/** The error when the TLS handshake fails with every server, which waiting would not fix. */
 function tlsRefused({ recorder, setup }: RunContext): InfrastructureError | null {
   if (!setup.tls) return null;
   const views = livePods(recorder.world).map((pod) => recorder.world.views.get(pod.uid));

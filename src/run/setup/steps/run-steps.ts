@@ -8,10 +8,7 @@ import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import type { PreparedStep } from './prepare-steps.ts';
 import { throwIfStepBlocked, watchStuckPods } from './stuck-pods.ts';
 
-/**
- * How long to wait for a step, ms; on a real cluster an operator's image may have to be pulled
- * first.
- */
+/** A step's deadline, which allows for pulling an operator's image. */
 const waitTimeoutMs = 300_000;
 const commandTimeoutMs = 600_000;
 
