@@ -8,17 +8,17 @@ import type {
   StopModeComparison,
 } from '../model/report.ts';
 import type { CheckVerdict, Verdict } from '../model/verdict.ts';
-import { wantedFaults } from '../topology/plain-delete.ts';
+import type { Warning } from '../model/warning.ts';
 import { failoverStatistics } from './availability/failover-statistics.ts';
 import { failoverTrials } from './availability/failover-trials.ts';
 import { type FaultAccount, faultAccounts } from './availability/fault-account.ts';
 import { compareStopModes } from './availability/stop-modes.ts';
 import { hasTakenOver, isHandedOver } from './availability/timeline.ts';
 import { circumstancesOf } from './causes/circumstances.ts';
-import { appTrouble, hasOverlapped, killedAfterGrace, withRestartNote } from './causes/ends.ts';
+import { appTrouble, hasOverlapped, killedAfterGrace } from './causes/ends.ts';
 import { hadNoRoom } from './causes/full-servers.ts';
 import { withWhy } from './causes/why.ts';
-import { compose, reasonsOf } from './compose.ts';
+import { compose } from './compose.ts';
 import { accountsOf, type KeyAccount } from './counter/accounting.ts';
 import { behindTotals } from './counter/behind-totals.ts';
 import { usesLedger } from './counter/bounds.ts';
@@ -32,11 +32,7 @@ import { dataKeptFinding } from './data/data-kept.ts';
 import { lossWindow, stallWindows } from './data/loss-window.ts';
 import { oneOwnerFinding } from './data/one-owner.ts';
 import { withUserKeys } from './data/user-keys.ts';
-import { withEarlierDamage } from './earlier-damage.ts';
-import { isByDesign, withClaims, withoutIdleExcuses } from './expectations.ts';
-import { wantsFailure, withExpectedFailure } from './expected-failure.ts';
 import { loadWithoutFault } from './guards/load.ts';
-import { requireCoverage } from './guards/require-coverage.ts';
 import { indexEvidence } from './index-evidence.ts';
 import { phaseUs } from './phases.ts';
 import { responsibleFault } from './responsible-fault.ts';
@@ -45,10 +41,14 @@ import { assertOnlyFindings } from './structure/assert-only.ts';
 import { authFinding } from './structure/auth.ts';
 import { formedFinding } from './structure/formed.ts';
 import { metricsFinding } from './structure/metrics.ts';
+import { runVerdict } from './verdict/run-verdict.ts';
+import { applyVerdictSteps } from './verdict/steps.ts';
+import { warningsOf } from './warnings/warnings.ts';
 
 /** Everything that a report says about a run, computed from its evidence alone. */
 export interface Evaluation {
   readonly findings: readonly Finding[];
+  readonly warnings: readonly Warning[];
   readonly verdict: Verdict;
   /** The reasons for the verdict, the decisive ones first. */
   readonly reasons: readonly string[];
@@ -93,14 +93,14 @@ export function judge({ run, accounts }: JoinedEvidence): Evaluation {
   const losses = lossesOf(run, accounts, [...windows, ...stallWindows(run)]);
   const whole = injected.length > 0 ? wholeRun(run, accounts, losses, dataKept) : [];
   const existing = isExisting(run);
-  const looked = existing
+  const wasObserved = existing
     ? phaseUs(run.events, 'window', 'begin') !== null
     : formed?.verdict === 'pass';
-  const standing = run.faults.length === 0 && looked ? assertOnlyFindings(run) : [];
+  const standing = run.faults.length === 0 && wasObserved ? assertOnlyFindings(run) : [];
   const auth = authFinding(run);
   const metrics = run.faults.length > 0 ? metricsFinding(run) : null;
   const noLoad = loadWithoutFault(run);
-  const unexplained = [
+  const observed = [
     ...(formed ? [formed] : []),
     ...(noLoad ? [noLoad] : []),
     ...perFault.flatMap((account) => account.findings),
@@ -109,22 +109,26 @@ export function judge({ run, accounts }: JoinedEvidence): Evaluation {
     ...(auth && (run.faults.length > 0 || existing) ? [auth] : []),
     ...(metrics ? [metrics] : []),
   ].filter(({ id }) => !run.notApplicable.includes(id));
-  // In the order of docs/design/contract.md. The sort is stable, so the faults of one check stay in
-  // order.
-  const place = ({ id }: Finding) => checkIds.indexOf(id);
-  const asLooked = unexplained.map((finding) => requireCoverage(run, finding));
-  const found = explained(run, asLooked, perFault, accounts).sort((a, b) => place(a) - place(b));
+  const after = applyVerdictSteps(observed, {
+    run,
+    perFault,
+    faultOf: responsibleFault(run, perFault, accounts),
+    lossyFaultIds: [...faultsCausingRollback(run, accounts)].map(({ id }) => id),
+  });
+  // A failure that the evidence supports has a cause, whatever the plan then makes of it.
+  const weighed = after['missing-evidence'];
+  const causes = explained(run, weighed, perFault, accounts);
+  // The sort is stable, so the faults of one check stay in order.
+  const findings = after['expected-failure']
+    .map((finding, index) => forReport({ ...causes[index], ...finding }))
+    .sort((a, b) => checkIds.indexOf(a.id) - checkIds.indexOf(b.id));
   const records = perFault.flatMap(({ victims }) => victims.map(({ record }) => record));
-  const trials = failoverTrials(run, { accounts, losses }, found, records);
-  const findings = withExpectedFailure(
-    run.plan,
-    injected.map(({ id }) => id),
-    found,
-    [...faultsCausingRollback(run, accounts)].map(({ id }) => id),
-  );
+  // A failure that the plan asks for still counts as a failed failover.
+  const trials = failoverTrials(run, { accounts, losses }, after['earlier-damage'], records);
   return {
     findings,
-    ...decide(run, findings, injected.length),
+    warnings: warningsOf(run, weighed),
+    ...runVerdict(run, findings, injected.length),
     faults: records.map((record) => ({
       ...record,
       verdict: verdictOf(run.plan.faults, record.id, findings),
@@ -162,30 +166,28 @@ function wholeRun(
   ];
 }
 
-/** Adds to each failure its known cause and what the plan's claims say about it. */
+/** A finding without the fields that only the checker needs. */
+function forReport(finding: Finding): Finding {
+  const { symptoms, risks, dependsOnHost, missingEvidence, ...reported } = finding;
+  return reported;
+}
+
+/** Adds to each failure its known cause. */
 function explained(
   run: RunIndex,
   findings: readonly Finding[],
   perFault: readonly FaultAccount[],
   accounts: readonly KeyAccount[],
 ): Finding[] {
-  const { claims } = run.plan.faults;
   const accountOf = responsibleFault(run, perFault, accounts);
   const all = perFault.flatMap((account) => account.victims);
   const crowded = hadNoRoom(run);
   const writableReplica =
     !usesLedger(run) && ofKind(run.events, 'snapshot').some((one) => one.writableReplica);
-  const byDesign = new Set<Finding>();
-  const told = findings.map((finding) => {
+  return findings.map((finding) => {
+    if (finding.verdict !== 'fail') return finding;
     const account = accountOf(finding);
-    const name = account?.fault.name ?? run.plan.faults.name;
     const app = account ? appTrouble(run, account.fault) : null;
-    // Only a failure has a cause.
-    if (finding.verdict !== 'fail') {
-      const excused = withClaims(withRestartNote(finding, app), name, claims);
-      if (isByDesign(finding.id, name)) byDesign.add(excused);
-      return excused;
-    }
     // Only a fault that took the data explains by itself what is missing.
     const own = account?.victims ?? [];
     const victims = own.some(({ record }) => record.mode === 'wiped') ? own : all;
@@ -204,55 +206,6 @@ function explained(
         writableReplica,
       },
     );
-    return withClaims(withWhy(finding, circumstances), name, claims);
+    return withWhy(finding, circumstances);
   });
-  // The symptoms are no longer needed here; a report has their text.
-  const decided = withEarlierDamage(withoutIdleExcuses(told, byDesign), perFault);
-  return decided.map(({ symptoms: _, ...finding }) => finding);
-}
-
-function decide(
-  run: RunIndex,
-  findings: readonly Finding[],
-  injected: number,
-): Pick<Evaluation, 'verdict' | 'reasons'> {
-  const infrastructure = ofKind(run.events, 'infrastructure').map(({ message }) => message);
-  if (infrastructure.length > 0) {
-    // Checks that stayed undecided are no reasons, because they only follow from the early end of
-    // the run.
-    const reasons = reasonsOf(findings.filter(({ verdict }) => verdict !== 'inconclusive'));
-    return { verdict: 'error', reasons: [...infrastructure, ...reasons, ...leftovers(run)] };
-  }
-  const reasons = reasonsOf(findings);
-  const [uncountable] = ofKind(run.events, 'uncountable');
-  if (uncountable && compose(findings) !== 'fail') {
-    const texts = [uncountable.message, ...reasons, ...leftovers(run)];
-    return { verdict: 'inconclusive', reasons: texts };
-  }
-  const decided = decideBySetup(run, findings, injected);
-  const left = leftovers(run);
-  if (left.length === 0) return decided;
-  return {
-    verdict: decided.verdict === 'pass' ? 'error' : decided.verdict,
-    reasons: [...decided.reasons, ...left],
-  };
-}
-
-function leftovers(run: RunIndex): readonly string[] {
-  return ofKind(run.events, 'leftover').map(({ message }) => message);
-}
-
-function decideBySetup(
-  run: RunIndex,
-  findings: readonly Finding[],
-  injected: number,
-): Pick<Evaluation, 'verdict' | 'reasons'> {
-  const reasons = reasonsOf(findings);
-  const verdict = compose(findings);
-  const wanted = wantedFaults(run.plan, run.topology, run.events);
-  // If the plan expects a failure, it may come before the first fault.
-  const ended = wantsFailure(run.plan) && ofKind(run.events, 'broken').length > 0;
-  if (verdict !== 'pass' || injected >= wanted || ended) return { verdict, reasons };
-  const short = `the run ended after ${injected} of ${wanted} faults`;
-  return { verdict: 'inconclusive', reasons: [short, ...reasons] };
 }

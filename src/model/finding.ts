@@ -1,3 +1,4 @@
+import type { HostDependency } from './host-dependency.ts';
 import type { Symptom } from './symptom.ts';
 import type { CheckVerdict } from './verdict.ts';
 import type { Risk } from './warning.ts';
@@ -77,6 +78,10 @@ export interface Finding {
   readonly why?: string;
   /** Something worth knowing although the check passed. It becomes one of the report's reasons. */
   readonly note?: string;
+  /** For the `host-stall` step: the periods that a failure depends on. Not in reports. */
+  readonly dependsOnHost?: readonly HostDependency[];
+  /** For the `missing-evidence` step: what the result depends on and the run lacks. Not in reports. */
+  readonly missingEvidence?: string;
   /** What the check noticed on the side. Reports list these as warnings, not here. */
   readonly risks?: readonly Risk[];
   /** The verdict steps that changed what the check returned, in order. */

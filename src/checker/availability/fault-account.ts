@@ -11,7 +11,6 @@ import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../r
 import { withBystanders } from '../structure/bystanders.ts';
 import { convergenceFindings, type Recovery, recoveryOf } from '../structure/convergence.ts';
 import { withPlainClients } from '../structure/plain-clients.ts';
-import { withMemoryNote } from './memory-note.ts';
 import { withOpenEnd } from './outage/open-end.ts';
 import { outageFinding } from './outage/outage.ts';
 import { withPersistentErrors } from './outage/persistent-errors.ts';
@@ -76,9 +75,7 @@ function findingsOf(
   const snapshots = ofKind(run.events, 'snapshot');
   const refined = (finding: Finding) => run.topology.refine(finding, fault, snapshots);
   const promotions = applies('promotion', fault.name)
-    ? victims
-        .flatMap((victim) => promotionFinding(run, fault, victim) ?? [])
-        .map((finding) => withMemoryNote(run, fault, finding))
+    ? victims.flatMap((victim) => promotionFinding(run, fault, victim) ?? [])
     : [];
   const budgeted =
     run.plan.assert.outageBudgetMs !== null || applies('outage-within-budget', fault.name);

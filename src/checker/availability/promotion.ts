@@ -11,7 +11,7 @@ import { successorOf } from '../../topology/successor.ts';
 import { hopeless } from '../causes/votes.ts';
 import { shortened } from '../evidence.ts';
 import { spanAt } from '../guards/coverage.ts';
-import { stalledMs, stallText } from '../guards/host-stalls.ts';
+import { stalledMs } from '../guards/host-stalls.ts';
 import { during, type IndexedFault, ofKind, type RunIndex, worldAt } from '../run-index.ts';
 import { restartedAtUs } from './restarted.ts';
 import type { Moments } from './timeline.ts';
@@ -97,7 +97,10 @@ export function unknownTimeout({ timing: { silenceMs } }: Pick<RunIndex, 'timing
   return `the node timeout is not known: no server tells it (CONFIG GET is refused) and the manifests do not set it; ${formatMs(silenceMs)}, Redis's default, was assumed`;
 }
 
-type Result = Pick<Finding, 'verdict' | 'observed' | 'note' | 'starved' | 'symptoms'>;
+type Result = Pick<
+  Finding,
+  'verdict' | 'observed' | 'note' | 'symptoms' | 'dependsOnHost' | 'missingEvidence'
+>;
 
 function heldResult(
   run: RunIndex,
@@ -124,25 +127,35 @@ function heldResult(
   const isHopeless = hopeless(fault) !== null;
   const neededMs = (isHopeless ? prediction?.highMs : null) ?? run.timing.leastHoldMs;
   const observed = `nothing was promoted in the ${formatMs(downMs)} that the master was down`;
+  if (downMs < neededMs) return tooShort(observed, neededMs);
+  const down = { fromUs, toUs: downUntilUs };
   const unseen = unheardSurvivors(run, fault, downUntilUs);
-  if (unseen.length > 0) {
-    return {
-      verdict: 'inconclusive',
-      observed: `${observed}, but nobody heard from ${unseen.join(', ')} then`,
-    };
-  }
-  const stillMs = stalledMs(run, fromUs, downUntilUs);
-  if (downMs - stillMs >= neededMs) {
-    return run.timingKnown
-      ? notPromoted(run, observed, { fromUs, toUs: downUntilUs })
-      : { verdict: 'inconclusive', observed: `${observed}; ${unknownTimeout(run)}` };
-  }
-  return downMs >= neededMs
-    ? { verdict: 'inconclusive', observed: `${observed}; ${stallText(stillMs)}`, starved: true }
-    : {
-        verdict: 'inconclusive',
-        observed: `${observed}; one failed election alone may take until ${formatMs(neededMs)}`,
-      };
+  return {
+    ...notPromoted(run, observed, down),
+    ...dependencies(run, down, downMs - neededMs),
+    ...(unseen.length > 0
+      ? { missingEvidence: `${unseen.join(', ')} could not be observed then` }
+      : {}),
+  };
+}
+
+function tooShort(observed: string, neededMs: number): Result {
+  return {
+    verdict: 'inconclusive',
+    observed: `${observed}; one failed election alone may take until ${formatMs(neededMs)}`,
+  };
+}
+
+/** A missing promotion counts only if the replicas had enough time, by a known node timeout. */
+function dependencies(
+  run: RunIndex,
+  period: Span,
+  slackMs: number,
+): Pick<Result, 'dependsOnHost' | 'missingEvidence'> {
+  return {
+    dependsOnHost: [{ kind: 'deadline', period, slackMs }],
+    ...(run.timingKnown ? {} : { missingEvidence: unknownTimeout(run) }),
+  };
 }
 
 /** A failure that names the Sentinels which were in TILT through no fault of the host. */
@@ -175,11 +188,13 @@ function startedAgainResult(
   const hadMs = silentMs - stalledMs(run, fault.beginUs, againUs);
   const { promotion, leastHoldMs } = run.timing;
   if (promotion === null || hadMs <= promotion.highMs) return { verdict: 'pass', observed };
-  if (run.timingKnown && hadMs >= leastHoldMs) return { verdict: 'fail', observed };
-  const why = run.timingKnown
-    ? `one failed election alone may take until ${formatMs(leastHoldMs)}`
-    : unknownTimeout(run);
-  return { verdict: 'inconclusive', observed: `${observed}; ${why}` };
+  if (silentMs < leastHoldMs) {
+    return run.timingKnown
+      ? tooShort(observed, leastHoldMs)
+      : { verdict: 'inconclusive', observed: `${observed}; ${unknownTimeout(run)}` };
+  }
+  const period = { fromUs: fault.beginUs, toUs: againUs };
+  return { verdict: 'fail', observed, ...dependencies(run, period, silentMs - leastHoldMs) };
 }
 
 /** Too short for a server to be promoted and demoted again, µs. */

@@ -1,5 +1,5 @@
 import { formatMs, type Span } from '../../model/duration.ts';
-import { stalledUs } from '../../rules/host-stall.ts';
+import { longestStallUs, stalledUs } from '../../rules/host-stall.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
 /** The part of a story that tells about stalls. */
@@ -31,6 +31,23 @@ export function stalledDuring(
   share = slowShare,
 ): boolean {
   return toUs > fromUs && stalledUs(run.stalls, fromUs, toUs) >= share * (toUs - fromUs);
+}
+
+/**
+ * The part of an outage that stalls do not explain, ms. A stall as long as the node timeout is a
+ * fault of its own, after which replicas hold an election and clients reconnect, so it explains a
+ * whole budget more.
+ */
+export function unexplainedOutageMs(
+  host: Pick<RunIndex, 'stalls' | 'timing'>,
+  { fromUs, toUs }: Span,
+  budgetMs: number,
+): number {
+  const exceedsNodeTimeout =
+    longestStallUs(host.stalls, fromUs, toUs) >= host.timing.silenceMs * 1000;
+  return (
+    (toUs - fromUs) / 1000 - stalledMs(host, fromUs, toUs) - (exceedsNodeTimeout ? budgetMs : 0)
+  );
 }
 
 /** Share of the time in which some process on the host waited for a CPU (PSI `some`). */

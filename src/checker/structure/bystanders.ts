@@ -2,6 +2,7 @@ import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs, momentText } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
 import type { PodState } from '../../model/pod.ts';
+import type { Risk } from '../../model/warning.ts';
 import { livePods, liveServerPods } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
 import { stalledDuring, stalledMs, stallText } from '../guards/host-stalls.ts';
@@ -26,7 +27,7 @@ const probedUs = 30_000_000;
  * even if it heals. Three cases leave the check undecided: a kill from outside on a machine that
  * stood still, which is a probe without an answer in time; a removed pod, because the servers did
  * not do that; and a restart after which nobody saw the server. The restart of another container in
- * the pod (an exporter) is only worth a note.
+ * the pod (an exporter) is only a warning.
  */
 export function withBystanders(
   run: RunIndex,
@@ -45,7 +46,11 @@ export function withBystanders(
   ];
   const troubles = all.filter(({ kind }) => kind !== 'beside');
   const [doubt] = troubles;
-  if (doubt === undefined) return withNote(finding, all[0]?.text ?? unprobedText(run, fault));
+  if (doubt === undefined) {
+    if (finding.verdict !== 'pass') return finding;
+    const risks = all.map(({ text }): Risk => ({ id: 'unrelated-disruption', message: text }));
+    return withUntestedProbes(run, fault, withRisks(finding, risks));
+  }
   const explained = ({ kind, atUs }: Trouble) =>
     kind === 'gone' ||
     kind === 'unseen' ||
@@ -78,23 +83,25 @@ export function withBystanders(
   return { ...undecided, observed: `${doubt.text}; ${stallText(stillMs)}`, starved: true };
 }
 
-function withNote(finding: Finding, note: string | null): Finding {
-  if (note === null || finding.verdict !== 'pass' || finding.note !== undefined) return finding;
-  return { ...finding, note };
+function withRisks(finding: Finding, risks: readonly Risk[]): Finding {
+  return risks.length === 0 ? finding : { ...finding, risks: [...(finding.risks ?? []), ...risks] };
 }
 
 /**
- * Which liveness probes did not see this fault, and how to let them; null when all did. A probe that
- * kills healthy servers during a fail-over would not have shown.
+ * Reports liveness probes that this fault did not test. A probe that kills healthy servers during a
+ * failover would not have shown.
  */
-function unprobedText({ events }: RunIndex, fault: IndexedFault): string | null {
+function withUntestedProbes({ events }: RunIndex, fault: IndexedFault, finding: Finding): Finding {
   const [first] = ofKind(events, 'unprobed').filter(({ faultId }) => faultId === fault.id);
   const [probe, ...others] = first?.probes ?? [];
-  if (probe === undefined) return null;
+  if (probe === undefined) return finding;
   const whose = `the liveness probe of ${probe.pod}${others.length > 0 ? ` (and ${others.length} more)` : ''}`;
-  return probe.state === 'failing'
-    ? `${whose} kept failing without a restart so far`
-    : `${whose} was to begin only ${formatMs(probe.inMs)} later, so nobody saw whether it kills servers during a fail-over: set its initialDelaySeconds lower, or the \`pause\` of a plan's first step to that time`;
+  if (probe.state === 'failing') {
+    const message = `${whose} kept failing without a restart so far`;
+    return withRisks(finding, [{ id: 'liveness-probe-failing', message }]);
+  }
+  const note = `${whose} was to begin only ${formatMs(probe.inMs)} later, so the run does not show whether it kills servers during a failover: set its initialDelaySeconds lower, or the \`pause\` of a plan's first step to that time`;
+  return { ...finding, note: finding.note ?? note };
 }
 
 /**

@@ -1,5 +1,6 @@
 import { formatMs, momentText, type Span } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
+import type { HostDependency } from '../../model/host-dependency.ts';
 import { isShipped } from '../../model/plan.ts';
 import type { PodState } from '../../model/pod.ts';
 import type { Symptom } from '../../model/symptom.ts';
@@ -10,7 +11,6 @@ import { livePods, type WorldState } from '../../topology/state.ts';
 import { violationText } from '../../topology/violation-text/violation-text.ts';
 import { shortened } from '../evidence.ts';
 import { noCoverage, spansWithin } from '../guards/coverage.ts';
-import { isUnderCpuPressure, stalledDuring, stalledMs, stallText } from '../guards/host-stalls.ts';
 import { loadWithoutFault } from '../guards/load.ts';
 import { phaseUs } from '../phases.ts';
 import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
@@ -87,27 +87,25 @@ function finding(
 }
 
 /**
- * A failure, unless the machine may explain it and stood still most of the time: of the whole start, or of
- * the `wait` that was given up. Shorter stalls do not count, because they already extend the waits
- * during a start, and a broken set-up may itself keep the machine busy with endless retries.
+ * A failure. If slowness may cause it, it depends on the host having run for the whole start, and
+ * in the `other` periods. Only a stall for most of a period counts: shorter ones already extend the
+ * waits during a start, and a broken set-up may itself keep the host busy with endless retries.
  */
 function failure(
-  { run, fromUs, untilUs }: Start,
+  { fromUs, untilUs }: Start,
   mayBeSlow: boolean,
   evidence: readonly string[],
   symptoms: readonly Symptom[],
-  wait: Span | null = null,
+  other: readonly HostDependency[] = [],
 ): Finding {
-  const text = evidence[0] ?? '';
-  // The text may tell of a single wait, which was shorter than the stalls of the whole start.
-  const start = { fromUs, toUs: untilUs, since: 'since the set-up was deployed' };
-  const still = [start, ...(wait ? [{ ...wait, since: 'before it was given up' }] : [])].find(
-    (period) => stalledDuring(run, period.fromUs, period.toUs, mostlyStill),
-  );
-  if (!mayBeSlow || !still) return finding('fail', text, evidence, symptoms);
-  const period = `the ${formatMs((still.toUs - still.fromUs) / 1000)} ${still.since}`;
-  const lost = stallText(stalledMs(run, still.fromUs, still.toUs), period);
-  return { ...finding('inconclusive', `${text}; ${lost}`, evidence), starved: true };
+  const failed = finding('fail', evidence[0] ?? '', evidence, symptoms);
+  const start = mostOf({ fromUs, toUs: untilUs }, 'since the set-up was deployed');
+  return mayBeSlow ? { ...failed, dependsOnHost: [start, ...other] } : failed;
+}
+
+function mostOf(period: Span, when: string): HostDependency {
+  const name = `the ${formatMs((period.toUs - period.fromUs) / 1000)} ${when}`;
+  return { kind: 'share', period, share: mostlyStill, name };
 }
 
 /** Redis itself refuses all writes. */
@@ -137,13 +135,12 @@ function givenUp(start: Start): Finding | null {
   const isVague = symptoms.every(({ kind }) => kind === 'unformed');
   const told = isVague ? [...symptoms, ...crashSigns(world)] : symptoms;
   const wait = lastWait(run);
-  const found = failure(start, late, evidence, [...told, ...logSigns(logLines(run))], wait);
-  const isUnstarted = late && awaitsKubernetes(livePods(world));
-  if (found.verdict !== 'fail' || !isUnstarted || !wait || !isUnderCpuPressure(run, wait))
-    return found;
-  // A node of kind may starve while this process does not, and before the observer nobody samples there.
-  const text = `${found.observed}; programs on this machine waited for a CPU all the time, and so may the node have done; give the machine more CPU`;
-  return { ...finding('inconclusive', text, evidence), starved: true };
+  const other = wait ? [mostOf(wait, 'before it was given up')] : [];
+  // A kind node may starve while this process does not, and no observer samples it yet.
+  if (wait && awaitsKubernetes(livePods(world))) {
+    other.push({ kind: 'cpu-pressure', period: wait, process: 'node' });
+  }
+  return failure(start, late, evidence, [...told, ...logSigns(logLines(run))], other);
 }
 
 /**
@@ -204,11 +201,11 @@ function violated(start: Start): Finding | null {
     return { ...finding('inconclusive', text, texts), starved: true };
   }
   const { wholeUntilUs } = wrong;
-  if (wholeUntilUs !== null && stalledDuring(run, wholeUntilUs, untilUs, mostlyStill)) {
-    const lost = stallText(stalledMs(run, wholeUntilUs, untilUs));
-    return { ...finding('inconclusive', `${text}; ${lost}`, texts), starved: true };
-  }
-  return failure(start, true, texts, signsOf(wrong.found.slice(0, 1)));
+  const other =
+    wholeUntilUs === null
+      ? []
+      : [mostOf({ fromUs: wholeUntilUs, toUs: untilUs }, 'since it was last healthy')];
+  return failure(start, true, texts, signsOf(wrong.found.slice(0, 1)), other);
 }
 
 /** The servers agree, but a master or a replica that could take over is missing. */

@@ -11,6 +11,7 @@ export type Judgement = Pick<
   | 'evidence'
   | 'symptoms'
   | 'note'
+  | 'risks'
   | 'contradiction'
   | 'unanswered'
   | 'starved'

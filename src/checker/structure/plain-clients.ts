@@ -1,6 +1,7 @@
 import { formatMs, momentText } from '../../model/duration.ts';
 import type { CheckId, Finding } from '../../model/finding.ts';
 import type { Symptom } from '../../model/symptom.ts';
+import type { Risk } from '../../model/warning.ts';
 import { fencedAfterMs } from '../data/fence.ts';
 import { shortened } from '../evidence.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
@@ -98,7 +99,7 @@ interface Look {
   readonly verdict: 'pass' | 'fail' | 'inconclusive';
   readonly observed: string;
   readonly symptoms: readonly Symptom[];
-  readonly note?: string;
+  readonly risks?: readonly Risk[];
   readonly faultId: string;
 }
 
@@ -140,8 +141,15 @@ function lookAt(run: RunIndex, fault: IndexedFault, greenUs: number | null, way:
     return look(id, 'inconclusive', text);
   }
   const text = `${reached} new connections to ${address} after the recovery, all to ${reign.pod}`;
-  const note = refusedAstray(way) ?? ledLate(run, way) ?? leftHanging(run, way, served);
-  return { ...look(id, 'pass', text), ...(note === null ? {} : { note }) };
+  const messages = [
+    ['stale-reads', refusedAstray(way)],
+    ['slow-endpoint-switch', ledLate(run, way)],
+    ['hanging-connection', leftHanging(run, way, served)],
+  ] as const;
+  const risks = messages.flatMap(([risk, message]) =>
+    message === null ? [] : { id: risk, message },
+  );
+  return { ...look(id, 'pass', text), risks };
 }
 
 const countOf = (answers: readonly Answers[]) => answers.reduce((sum, { count }) => sum + count, 0);
@@ -227,7 +235,7 @@ function refusedAstray(way: Way): string | null {
 
 /**
  * A connection to a server that vanished stays open until TCP gives up. Only the client can end it
- * sooner, so this is a remark and no verdict on the set-up.
+ * sooner, so this is a warning and no verdict on the set-up.
  */
 function leftHanging(
   { events }: RunIndex,
@@ -239,7 +247,7 @@ function leftHanging(
   return `a client that stayed connected to ${address} was not served again after the recovery: give clients a timeout after which they connect anew`;
 }
 
-/** An address that leads to the new master later than this is worth a remark, ms. */
+/** An address that leads to the new master later than this is worth a warning, ms. */
 const lateMs = 5000;
 
 /** For how long clients that know only this address were without a master although there was one. */
@@ -257,12 +265,15 @@ function ledLate(run: RunIndex, { address, reign, during }: Way): string | null 
 
 /** Adds the results at one address to the finding of a check, or creates that finding. */
 function merged(findings: readonly Finding[], look: Look): readonly Finding[] {
-  const { id, verdict, observed, symptoms, note, faultId } = look;
+  const { id, verdict, observed, symptoms, risks = [], faultId } = look;
   const at = findings.findIndex((finding) => finding.id === id);
   const old = findings[at];
   if (!old) {
     const expected = "clients that connect to the master's address reach the present master";
-    const more = { ...(symptoms.length > 0 ? { symptoms } : {}), ...(note ? { note } : {}) };
+    const more = {
+      ...(symptoms.length > 0 ? { symptoms } : {}),
+      ...(risks.length > 0 ? { risks } : {}),
+    };
     return [
       ...findings,
       { id, verdict, expected, observed, evidence: [observed], faultId, ...more },
@@ -272,9 +283,13 @@ function merged(findings: readonly Finding[], look: Look): readonly Finding[] {
   const isWorse =
     (verdict === 'fail' && old.verdict !== 'fail') ||
     (verdict === 'inconclusive' && old.verdict === 'pass');
-  const { note: said, ...rest } = old;
+  const { note: _, ...rest } = old;
   const next: Finding = isWorse
     ? { ...rest, verdict, observed, evidence, ...(symptoms.length > 0 ? { symptoms } : {}) }
-    : { ...old, evidence, ...((said ?? note) ? { note: said ?? note ?? '' } : {}) };
+    : {
+        ...old,
+        evidence,
+        ...(risks.length > 0 ? { risks: [...(old.risks ?? []), ...risks] } : {}),
+      };
   return findings.with(at, next);
 }

@@ -55,8 +55,8 @@ export function allowingRediscovery(
     );
   }
   const longestMs = Math.max(...periods.map(({ fromUs, toUs }) => toUs - fromUs)) / 1000;
-  const note = `${forgot}, and found them again within ${formatMs(longestMs)}; a failover in that time may find no replica or no quorum`;
-  return { ...judgement, note: judgement.note ? `${judgement.note}; ${note}` : note };
+  const message = `${forgot}, and found them again within ${formatMs(longestMs)}; a failover in that time may find no replica or no quorum`;
+  return { ...judgement, risks: [...(judgement.risks ?? []), { id: 'sentinel-reset', message }] };
 }
 
 function rediscoveries(parts: readonly ViolationSpan[]): readonly Rediscovery[] {

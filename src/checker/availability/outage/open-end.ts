@@ -12,9 +12,8 @@ const briefUs = 2_000_000;
 const leastFailures = 5;
 
 /**
- * An app that serves nobody any more when the load ends had an outage whose length nobody saw: it is
- * not known to be within any budget. Makes a green `outage-within-budget` of the last fault
- * undecided then. Other findings stay as they are.
+ * If the app serves no request when the load ends, the length of that outage is not known. A passing
+ * `outage-within-budget` of the last fault then lacks evidence. Other findings stay as they are.
  */
 export function withOpenEnd(
   run: RunIndex,
@@ -22,13 +21,13 @@ export function withOpenEnd(
   finding: Finding | null,
 ): Finding | null {
   if (finding?.verdict !== 'pass' || run.faults.at(-1) !== fault) return finding;
+  if (finding.missingEvidence !== undefined) return finding;
   const gaps = openGaps(run);
   const [worst] = gaps;
   if (!worst) return finding;
   const keys = gaps.map(({ key }) => key).join(', ');
   const text = `when the load ended, no request for ${keys} had been served for ${formatMs((worst.toUs - worst.fromUs) / 1000)} (answers: ${errorsInGap(run, worst)}), and nobody saw for how long that went on`;
-  const { note: _, ...rest } = finding;
-  return { ...rest, verdict: 'inconclusive', observed: text, evidence: [text, finding.observed] };
+  return { ...finding, missingEvidence: text, evidence: [text, finding.observed] };
 }
 
 /** The keys that were not served any more when the load ended, since when; the longest first. */

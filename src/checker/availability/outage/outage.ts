@@ -1,9 +1,8 @@
 import { formatMs, type Span } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
-import { longestStallUs } from '../../../rules/host-stall.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { shortened } from '../../evidence.ts';
-import { stalledMs, stallText } from '../../guards/host-stalls.ts';
+import { stalledMs, unexplainedOutageMs } from '../../guards/host-stalls.ts';
 import { isNumbered } from '../../guards/whole-events.ts';
 import { phaseUs } from '../../phases.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
@@ -109,16 +108,14 @@ function silentAllAlong(outage: Outage): Finding | null {
   return { ...finding(outage, 'fail', text, gaps.map(gapText)), symptoms };
 }
 
-/**
- * No outage was too long. That is a pass if everything that could have shown a longer one was
- * looked at.
- */
+/** No outage exceeded the budget. */
 function withinBudget(outage: Outage): Finding {
   const { gaps, worst } = outage;
-  const unproven = unprovenBecause(outage);
-  return unproven === null
-    ? finding(outage, 'pass', `longest: ${gapText(worst)}`, shortened(gaps.map(gapText)))
-    : finding(outage, 'inconclusive', unproven, gaps.map(gapText));
+  const missingEvidence = unprovenBecause(outage);
+  return {
+    ...finding(outage, 'pass', `longest: ${gapText(worst)}`, shortened(gaps.map(gapText))),
+    ...(missingEvidence === null ? {} : { missingEvidence }),
+  };
 }
 
 /** Why short outages prove nothing; null when they do. */
@@ -138,51 +135,47 @@ function unprovenBecause({ run, fault, away, worst }: Outage): string | null {
     : null;
 }
 
-/**
- * An outage was too long: a failure, unless a failed election, a machine that stood still or a
- * missing event may explain it.
- */
+/** An outage exceeded the budget. That is a failure, unless a failed election explains it. */
 function overBudget(outage: Outage): Finding {
   const { run, fault, moments, budgetMs, gaps, worst } = outage;
   const lines = gaps.filter((gap) => lengthMs(gap) > budgetMs).map(gapText);
-  // People ask first who refused the requests or did not answer.
   const answers = errorsInGap(run, worst);
   const longest = `${gapText(worst)}${answers === '' ? '' : ` (answers: ${answers})`}`;
-  const inconclusive = (reason: string) =>
-    finding(outage, 'inconclusive', `${longest}, but ${reason}`, lines);
-
-  const starving = { ...run, stalls: withClientStalls(run, fault, outage.span) };
-  const stalledInGapMs = (gap: Gap) => stalledMs(starving, gap.fromUs, gap.toUs);
-  const unexcusedMs = (gap: Gap) =>
-    lengthMs(gap) - stalledInGapMs(gap) - (stoodStillLikeDead(starving, gap) ? budgetMs : 0);
+  const stalls = withClientStalls(run, fault, outage.span);
+  const excessMs = (gap: Span) =>
+    unexplainedOutageMs({ stalls, timing: run.timing }, gap, budgetMs) - budgetMs;
   const election = electionsText(run, fault, moments, (givenMs) =>
-    gaps.every((gap) => {
-      const given = spans(gap, moments.promotedUs) ? givenMs : 0;
-      return unexcusedMs(gap) - seldomMs(run, gap) - given <= budgetMs;
-    }),
+    gaps.every(
+      (gap) => excessMs(gap) <= seldomMs(run, gap) + (spans(gap, moments.promotedUs) ? givenMs : 0),
+    ),
   );
-  if (election !== null) return inconclusive(election);
-  if (gaps.every((gap) => unexcusedMs(gap) <= budgetMs)) {
-    return { ...inconclusive(stallText(stalledInGapMs(worst))), starved: true };
-  }
-  if (isNumbered(run.events) && run.historyIncomplete !== null)
-    return inconclusive(run.historyIncomplete);
-  if (gaps.every((gap) => unexcusedMs(gap) - seldomMs(run, gap) <= budgetMs)) {
-    return inconclusive(
-      `a key had a request only every ${formatMs(everyMs(run, worst))}, and its outage may have been that much shorter at both ends; a higher --rate tells`,
-    );
-  }
-  if (gaps.every((gap) => unexcusedMs({ ...gap, ...admittedPartOfGap(run, gap) }) <= budgetMs)) {
-    return inconclusive('a limit refused the visitors for their number; a lower --rate tells');
-  }
-  if (run.plan.assert.outageBudgetMs === null && !run.timingKnown) {
-    return inconclusive(`${unknownTimeout(run)}; --outage-budget says how long it may be`);
-  }
+  if (election !== null)
+    return finding(outage, 'inconclusive', `${longest}, but ${election}`, lines);
   const symptom = outageSymptomOf(outage);
+  const missingEvidence = unmeasuredBecause(outage, excessMs);
   return {
     ...finding(outage, 'fail', `longest: ${longest}`, lines),
     ...(symptom ? { symptoms: [symptom] } : {}),
+    dependsOnHost: [{ kind: 'outage', gaps, budgetMs, stalls }],
+    ...(missingEvidence === null ? {} : { missingEvidence }),
   };
+}
+
+/** Why long gaps in the history do not prove an outage over the budget; null when they do. */
+function unmeasuredBecause(
+  { run, gaps, worst }: Outage,
+  excessMs: (gap: Span) => number,
+): string | null {
+  if (isNumbered(run.events) && run.historyIncomplete !== null) return run.historyIncomplete;
+  if (gaps.every((gap) => excessMs(gap) <= seldomMs(run, gap))) {
+    return `a key had a request only every ${formatMs(everyMs(run, worst))}, and its outage may have been that much shorter at both ends; run again with a higher --rate`;
+  }
+  if (gaps.every((gap) => excessMs({ ...gap, ...admittedPartOfGap(run, gap) }) <= 0)) {
+    return 'requests were rate-limited; run again with a lower --rate';
+  }
+  return run.plan.assert.outageBudgetMs === null && !run.timingKnown
+    ? `${unknownTimeout(run)}; set the budget with --outage-budget`
+    : null;
 }
 
 /** Requests that come more often than this measure an outage well enough, ms. */
@@ -200,19 +193,6 @@ function everyMs({ keys, plan }: RunIndex, { key }: Gap): number {
 function seldomMs(run: RunIndex, gap: Gap): number {
   const ms = everyMs(run, gap);
   return ms < oftenMs ? 0 : 2 * ms;
-}
-
-/**
- * When our own machine stood still, that explains as much of the outage as it lasted. It explains
- * all of it when the standstill was as long as the silence after which a server counts as failed.
- * Then it was a fault of its own, after which replicas stand for election and clients connect
- * again.
- */
-function stoodStillLikeDead(
-  { stalls, timing }: Pick<RunIndex, 'stalls' | 'timing'>,
-  { fromUs, toUs }: Gap,
-): boolean {
-  return longestStallUs(stalls, fromUs, toUs) >= timing.silenceMs * 1000;
 }
 
 /**

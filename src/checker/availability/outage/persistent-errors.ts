@@ -1,12 +1,13 @@
 import { formatMs, type Span } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
+import type { HostDependency } from '../../../model/host-dependency.ts';
 import { isTimeout, notSent, rateLimited, serviceUnavailable } from '../../../model/operation.ts';
 import type { Symptom } from '../../../model/symptom.ts';
 import { firstFrom } from '../../ascending.ts';
-import { isUnderCpuPressure, stalledMs, stallText } from '../../guards/host-stalls.ts';
 import { type History, isAcknowledged } from '../../history.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import type { Recovery } from '../../structure/convergence.ts';
+import { weighed } from '../../verdict/evidence-steps.ts';
 
 /** A smaller share of failures is only an occasional error. */
 const leastShare = 0.1;
@@ -22,7 +23,7 @@ const mostStill = 0.1;
 /**
  * Makes `outage-within-budget` fail when all servers are as before and some visitors are served, but
  * others are refused or get no answer from beginning to end. No key is then without acknowledged
- * writes, so no gap shows it. What a busy machine may explain is undecided. Other findings stay as
+ * writes, so no gap shows it.  Other findings stay as
  * they are.
  */
 export function withPersistentErrors(
@@ -31,7 +32,8 @@ export function withPersistentErrors(
   { greenUs }: Pick<Recovery, 'greenUs'>,
   finding: Finding | null,
 ): Finding | null {
-  if (finding?.verdict === 'fail' || greenUs === null || run.load === null) return finding;
+  const hasFailed = finding !== null && weighed(run, finding).verdict === 'fail';
+  if (hasFailed || greenUs === null || run.load === null) return finding;
   const { history, load } = run;
   const toUs = Math.min(fault.endUs, load.toUs);
   const middleUs = (greenUs + toUs) / 2;
@@ -74,32 +76,23 @@ export function withPersistentErrors(
     errors.some(isUsual) && !lasts((error) => counts(error) && !isUsual(error), leastNewShare);
   // An app whose own requests to Redis are late now and then may answer with an error page.
   const isPlain = isRefused && (errors.includes('READONLY') || lasts(refuses, leastShare));
-  // The machine comes first: one that starves all the time looks like a limit on visitors too.
-  const slow = slowText(run, { fromUs: greenUs, toUs }, isPlain);
-  if (slow !== null) {
-    return {
-      ...turnedAway,
-      verdict: 'inconclusive',
-      observed: `${observed}; ${slow}`,
-      starved: true,
-    };
-  }
-  const limit = 'and before the first fault too, as by a limit on visitors: a lower --rate tells';
-  return isLimited
-    ? { ...turnedAway, verdict: 'inconclusive', observed: `${observed}, ${limit}` }
-    : { ...turnedAway, verdict: 'fail', observed, symptoms: [signOf(errors)] };
+  const limit =
+    'they were before the first fault too, as under a rate limit; run again with a lower --rate';
+  return {
+    ...turnedAway,
+    verdict: 'fail',
+    observed,
+    symptoms: [signOf(errors)],
+    dependsOnHost: hostDependencies({ fromUs: greenUs, toUs }, isPlain),
+    ...(isLimited ? { missingEvidence: limit } : {}),
+  };
 }
 
-/**
- * How a busy machine may explain failures: it makes requests late, and an app may answer that its
- * own were. Null when it does not.
- */
-function slowText(run: RunIndex, span: Span, isPlain: boolean): string | null {
-  const stillMs = stalledMs(run, span.fromUs, span.toUs);
-  if (stillMs > (mostStill * (span.toUs - span.fromUs)) / 1000) return stallText(stillMs);
-  return !isPlain && isUnderCpuPressure(run, span)
-    ? 'programs on this machine waited for a CPU all the time, and so may the app have done'
-    : null;
+/** A busy host makes requests late, and an app may answer with an error when its own are. */
+function hostDependencies(period: Span, isPlain: boolean): readonly HostDependency[] {
+  const slackMs = (mostStill * (period.toUs - period.fromUs)) / 1000;
+  const stall = { kind: 'deadline', period, slackMs } as const;
+  return isPlain ? [stall] : [stall, { kind: 'cpu-pressure', period, process: 'app' }];
 }
 
 function signOf(errors: readonly string[]): Symptom {

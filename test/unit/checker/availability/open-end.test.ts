@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { withOpenEnd } from '../../../../src/checker/availability/outage/open-end.ts';
 import type { Finding } from '../../../../src/model/finding.ts';
 import { at, faultStory, request, storyOf } from '../small-story.ts';
+import { withOpenEnd } from '../verdict/weighed-checks.ts';
 
 /**
  * Goal: an app that serves nobody any more when the load ends is not green, because nobody saw for how long.

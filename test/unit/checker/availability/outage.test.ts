@@ -4,7 +4,6 @@ import {
   longestOutageMs,
   outageSpan,
 } from '../../../../src/checker/availability/outage/longest-gaps.ts';
-import { outageFinding } from '../../../../src/checker/availability/outage/outage.ts';
 import type { RunIndex } from '../../../../src/checker/run-index.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
@@ -12,6 +11,7 @@ import { emptyWorld } from '../../../../src/topology/state.ts';
 import { serverView } from '../../topology/replication-world.ts';
 import { victim } from '../script-plan.ts';
 import { at, faultStory, initial, noMoments, request, storyOf } from '../small-story.ts';
+import { outageFinding } from '../verdict/weighed-checks.ts';
 
 /** Seconds at which increments of `hits` and `k0` are acknowledged; the drain begins at 90 s. */
 const load = (
@@ -272,7 +272,7 @@ describe('outage-within-budget', () => {
       expect(judged(run(generator(21, 0), generator(23, 3e5)))).toMatchObject({
         verdict: 'inconclusive',
         observed:
-          '14.0s of hits from 20.0 s on, but the generator or the host stood still for 2.0s of it; give the machine more CPU, a longer --node-timeout or a lower --rate',
+          'longest: 14.0s of hits from 20.0 s on; the generator or the host stood still for 2.0s of it; give the machine more CPU, a longer --node-timeout or a lower --rate',
         evidence: ['14.0s of hits from 20.0 s on', '14.0s at the LoadBalancer from 20.0 s on'],
       });
     });

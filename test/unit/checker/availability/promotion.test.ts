@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { predictionOf, promotionFinding } from '../../../../src/checker/availability/promotion.ts';
+import { predictionOf } from '../../../../src/checker/availability/promotion.ts';
 import { type Moments, momentsOf } from '../../../../src/checker/availability/timeline.ts';
 import type { IndexedFault } from '../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
@@ -11,6 +11,7 @@ import { deployedMaster } from '../deployed-master.ts';
 import { type ClusterNow, viewEvent } from '../script-cluster.ts';
 import { ipOf, victim } from '../script-plan.ts';
 import { at, faultStory, storyOf } from '../small-story.ts';
+import { promotionFinding } from '../verdict/weighed-checks.ts';
 
 const noMoments: Moments = momentsOf(storyOf([]), faultStory({ targets: [] }), []);
 const predicted = { lowMs: 6000, highMs: 10_000 };

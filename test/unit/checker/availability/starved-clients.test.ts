@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { outageFinding } from '../../../../src/checker/availability/outage/outage.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { at, faultStory, initial, noMoments, request, storyOf } from '../small-story.ts';
+import { outageFinding } from '../verdict/weighed-checks.ts';
 
 /** Slots 100 and 9000: the fault's victim owns the first. */
 const keys = ['hits', 'k1'] as const;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { withPersistentErrors } from '../../../../src/checker/availability/outage/persistent-errors.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { at, faultStory, request, storyOf } from '../small-story.ts';
+import { withPersistentErrors } from '../verdict/weighed-checks.ts';
 
 /**
  * Goal: visitors who are refused for good beside others that are served are red, although no key is ever silent.
@@ -96,7 +96,7 @@ test('silence before the fault too is a limit on visitors only where the machine
   );
   const on = (host: readonly RunEvent[]) =>
     judged((index) => index % 2 === 0, 'timeout', { ...fault, beginUs: 20e6 }, host);
-  expect(on([])?.observed).toContain('as by a limit on visitors');
+  expect(on([])?.observed).toContain('as under a rate limit');
   expect(on(still)).toMatchObject({ verdict: 'inconclusive', starved: true });
   expect(on(still)?.observed).toContain('stood still for 20.0s of it; give the machine more CPU');
 });

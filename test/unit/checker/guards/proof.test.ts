@@ -290,7 +290,7 @@ test('that nothing was promoted is no finding where nobody looked at who could h
   });
   expect(check(evaluation, 'promotion')).toMatchObject({
     verdict: 'inconclusive',
-    observed: expect.stringContaining('nobody heard from redis-3'),
+    observed: expect.stringContaining('redis-3 could not be observed'),
   });
   const mute = scriptRun(options);
   const unreachable = evaluate({
@@ -303,6 +303,6 @@ test('that nothing was promoted is no finding where nobody looked at who could h
   });
   expect(check(unreachable, 'promotion')).toMatchObject({
     verdict: 'inconclusive',
-    observed: expect.stringContaining('nobody heard from redis-3'),
+    observed: expect.stringContaining('redis-3 could not be observed'),
   });
 });

@@ -211,7 +211,7 @@ describe('a run of the shipped manifests on kind, two cores beside other program
   test('40 s without a write of some keys, under a pressure of 0.9 and more: undecided', () => {
     const found = outage();
     expect(found.verdict).toBe('inconclusive');
-    expect(found.observed).toMatch(/^40\.7s of /);
+    expect(found.observed).toMatch(/^longest: 40\.7s of /);
     expect(found.observed).toMatch(remedy);
   });
   test('the same is red where our own programs hardly waited for a CPU, and were not late', () => {

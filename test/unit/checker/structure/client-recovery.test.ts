@@ -115,28 +115,29 @@ describe('a replaced master whose settings nobody knows may take writes for 12 s
 
 test('refusals of the replaced master are noted from three on', () => {
   const note = (count: number) =>
-    judged([...well, answers(17, 0, { count, error: 'READONLY' })])?.note;
+    judged([...well, answers(17, 0, { count, error: 'READONLY' })])?.risks?.[0]?.message;
   expect(note(2)).toBeUndefined();
   expect(note(3)).toContain('3 new connections to proxy reached redis-0');
 });
 
 describe('an address that leads to the new master late', () => {
   const note = (seconds: number, change: Partial<RunIndex> = {}) =>
-    judged([led, answers(11, 0), answers(seconds, 1), answers(50, 1)], [], change)?.note;
+    judged([led, answers(11, 0), answers(seconds, 1), answers(50, 1)], [], change)?.risks?.[0]
+      ?.message;
   test('is noted after more than 5 s without stalls', () => {
     expect(note(20)).toBeUndefined();
     expect(note(21)).toContain('proxy led to redis-1 only 6.0s after');
     expect(note(21, stillFrom(16, 18))).toBeUndefined();
   });
   test('is not one at which no write was ever taken', () => {
-    expect(judged([led, answers(50, 1, { error: 'NOREPLICAS' })])?.note ?? '').not.toContain(
-      'led to',
-    );
+    expect(
+      judged([led, answers(50, 1, { error: 'NOREPLICAS' })])?.risks?.[0]?.message ?? '',
+    ).not.toContain('led to');
   });
   test('is not one whose master stayed', () => {
     const run = bareStory([led, answers(50, 0)], { topology });
     const [finding] = withPlainClients(run, { ...fault, after: fault.before }, us(30), []);
-    expect([finding?.verdict, finding?.note]).toEqual(['pass', undefined]);
+    expect([finding?.verdict, finding?.risks?.[0]?.message]).toEqual(['pass', undefined]);
   });
 });
 
@@ -155,8 +156,10 @@ test('a client that stayed connected and is never served again is noted', () => 
   const hanging = [answers(9, 0, stays), ...well];
   expect(judged(hanging)).toMatchObject({
     verdict: 'pass',
-    note: expect.stringContaining('not served again'),
+    risks: [{ id: 'hanging-connection', message: expect.stringContaining('not served again') }],
   });
-  expect(judged([...hanging, answers(50, 1, stays)])?.note).toBeUndefined();
-  expect(judged([answers(9, 1, { ...stays, address: 'other' }), ...well])?.note).toBeUndefined();
+  expect(judged([...hanging, answers(50, 1, stays)])?.risks?.[0]?.message).toBeUndefined();
+  expect(
+    judged([answers(9, 1, { ...stays, address: 'other' }), ...well])?.risks?.[0]?.message,
+  ).toBeUndefined();
 });

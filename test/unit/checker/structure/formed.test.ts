@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { formedFinding } from '../../../../src/checker/structure/formed.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';
 import type { PodState } from '../../../../src/model/pod.ts';
@@ -7,6 +6,7 @@ import type { Violation } from '../../../../src/model/violation.ts';
 import { podState, type ViewChange, viewEvent } from '../script-cluster.ts';
 import { ipOf } from '../script-plan.ts';
 import { at, storyOf } from '../small-story.ts';
+import { formedFinding } from '../verdict/weighed-checks.ts';
 
 /** Six pods, ready at 1 s, formed at 3 s; the fault begins at 20 s unless there is none. */
 const now = { promoted: false, back: false, victimIp: ipOf(0), flag: null };

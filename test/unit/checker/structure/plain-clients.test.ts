@@ -138,20 +138,25 @@ describe('new connections', () => {
     const toTheEnd = [...well, { from: 16, to: 28, server: 0 } as const];
     expect(judged(toTheEnd, { stalls }).endpoint?.verdict).toBe('fail');
   });
-  test('that it refuses lose nothing, but may get old data: a note', () => {
+  test('that it refuses lose nothing, but may get old data: a warning', () => {
     const { endpoint } = judged([...well, { from: 16, to: 25, server: 0, error: 'NOREPLICAS' }]);
     expect(endpoint?.verdict).toBe('pass');
-    expect(endpoint?.note).toContain('may get old data');
+    expect(endpoint?.risks).toEqual([
+      { id: 'stale-reads', message: expect.stringContaining('may get old data') },
+    ]);
   });
-  test('that reach the new master late, though by the end, are a note', () => {
+  test('that reach the new master late, though by the end, are a warning', () => {
     const from = (second: number) =>
       judged([
         { from: 0, to: 10, server: 0 },
         { from: 10, to: second, server: null, error: 'timeout' },
         { from: second, to: 50, server: 1 },
       ]).endpoint;
-    expect(from(27)).toMatchObject({ verdict: 'pass', note: expect.stringContaining('only 12') });
-    expect(from(18)?.note).toBeUndefined();
+    expect(from(27)).toMatchObject({
+      verdict: 'pass',
+      risks: [{ id: 'slow-endpoint-switch', message: expect.stringContaining('only 12') }],
+    });
+    expect(from(18)?.risks).toBeUndefined();
   });
   test('that end up at a replica after the recovery are red', () => {
     const { endpoint } = judged([...well, { from: 34, to: 50, server: 2, error: 'READONLY' }]);

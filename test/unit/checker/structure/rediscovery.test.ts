@@ -25,8 +25,11 @@ const nobody = { replicas: [], sentinels: [] };
 const peers = sentinelView(1, 0).sentinel?.masters[0]?.sentinels ?? [];
 
 describe('SENTINEL RESET after the recovery', () => {
-  test('passes with a note when the Sentinel finds everybody again', () => {
-    const passed = { verdict: 'pass', note: expect.stringContaining('SENTINEL RESET') };
+  test('passes with a warning when the Sentinel finds everybody again', () => {
+    const passed = {
+      verdict: 'pass',
+      risks: [{ id: 'sentinel-reset', message: expect.stringContaining('SENTINEL RESET') }],
+    };
     expect(judged(lists(1, nobody, 40, 50))).toMatchObject({ ghosts: passed, agree: passed });
   });
 

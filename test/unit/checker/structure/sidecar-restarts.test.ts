@@ -43,13 +43,10 @@ describe('a takeover that no fault explains', () => {
     [100, 'replaced'],
     [101, undefined],
   ])('is noted if it ended during the fault: at %d s', (to, note) => {
-    expect(judged([], until(to)).note).toBe(note);
+    expect(judged([], until(to)).risks?.[0]?.message).toBe(note);
   });
-  test.each([
-    { verdict: 'fail' },
-    { note: 'slow' },
-  ] as const)('leaves a finding with %j as it is', (change) => {
-    const finding = { ...greenFinding, ...change };
+  test('leaves a failure as it is', () => {
+    const finding = { ...greenFinding, verdict: 'fail' } as const;
     expect(judged([], until(50), finding)).toEqual(finding);
   });
 });
@@ -107,7 +104,7 @@ describe.each([
   test('is a note where the same server was seen later, whatever was missed before', () => {
     expect(judged(harmless, gapAt(uid, 12, 20))).toMatchObject({
       verdict: 'pass',
-      note: expect.stringContaining('exporter Error'),
+      risks: [{ id: 'unrelated-disruption', message: expect.stringContaining('exporter Error') }],
     });
   });
   test.each([
@@ -195,6 +192,6 @@ test.each([
   const run = bareStory([own(podAt(20, index, endedWith(1)))]);
   expect(withBystanders(run, { ...fault, before }, greenFinding, null)).toEqual({
     ...greenFinding,
-    note,
+    risks: note && [{ id: 'unrelated-disruption', message: note }],
   });
 });

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { outageFinding } from '../../../../../src/checker/availability/outage/outage.ts';
 import type { VictimDowntime } from '../../../../../src/checker/availability/outage/victim-downtime.ts';
 import type { IndexedFault, RunIndex } from '../../../../../src/checker/run-index.ts';
 import { sentinelTopology } from '../../../../../src/topology/replication/replication.ts';
 import { sentinelView, worldOf } from '../../../topology/replication-world.ts';
 import { victim } from '../../script-plan.ts';
 import { at, faultStory, noMoments } from '../../small-story.ts';
+import { outageFinding } from '../../verdict/weighed-checks.ts';
 import { loadOf, probe, refused, secondVictim, silent, still, us } from './visitors.ts';
 
 /**
@@ -95,7 +95,9 @@ describe('an outage over the budget', () => {
       22,
     ],
   ])('is undecided up to two pauses between the requests of %s', (_, rate, requests, until) => {
-    expect(judged(loadOf(requests(until), [], rate))?.observed).toContain('a higher --rate tells');
+    expect(judged(loadOf(requests(until), [], rate))?.observed).toContain(
+      'run again with a higher --rate',
+    );
     expect(judged(loadOf(requests(until + 0.001), [], rate))?.verdict).toBe('fail');
   });
 
@@ -111,7 +113,7 @@ describe('an outage over the budget', () => {
     const limited = [...silent('hits', 10, 30), ...refused('hits', 'http-429', [25])];
     const until = (last: number) =>
       judged(loadOf([...limited, ...refused('hits', 'timeout', [11, last])]));
-    expect(until(21)?.observed).toContain('a limit refused the visitors');
+    expect(until(21)?.observed).toContain('rate-limited');
     expect(until(21.001)?.verdict).toBe('fail');
   });
 

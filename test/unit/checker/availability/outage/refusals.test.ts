@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { withPersistentErrors } from '../../../../../src/checker/availability/outage/persistent-errors.ts';
 import type { RunIndex } from '../../../../../src/checker/run-index.ts';
 import { faultStory } from '../../small-story.ts';
+import { withPersistentErrors } from '../../verdict/weighed-checks.ts';
 import { loadOf, passed, refused, served, still } from './visitors.ts';
 
 /**

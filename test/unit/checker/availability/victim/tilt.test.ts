@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { promotionFinding } from '../../../../../src/checker/availability/promotion.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import { hostStalls } from '../../../../../src/rules/host-stall.ts';
 import { sentinelView, unreachable } from '../../../topology/replication-world.ts';
 import { at } from '../../small-story.ts';
+import { promotionFinding } from '../../verdict/weighed-checks.ts';
 import { masterAt, seenAt, sentinelFault, sentinelStory, unseenMoments } from './sentinel-story.ts';
 
 /** The master is held down from 10 s to 50 s, and nothing is promoted. Times are seconds. */

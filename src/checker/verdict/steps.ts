@@ -1,0 +1,88 @@
+import {
+  type Adjustment,
+  type Finding,
+  type VerdictStepId,
+  verdictStepIds,
+} from '../../model/finding.ts';
+import type { FaultAccount } from '../availability/fault-account.ts';
+import { withEarlierDamage } from '../earlier-damage.ts';
+import { isByDesign, withClaims, withoutIdleExcuses } from '../expectations.ts';
+import { withExpectedFailure } from '../expected-failure.ts';
+import { requireCoverage } from '../guards/require-coverage.ts';
+import type { RunIndex } from '../run-index.ts';
+import { withHostStall, withMissingEvidence } from './evidence-steps.ts';
+
+export interface StepContext {
+  readonly run: RunIndex;
+  readonly perFault: readonly FaultAccount[];
+  /** The fault that a finding is attributed to; undefined in a run without faults. */
+  readonly faultOf: (finding: Finding) => FaultAccount | undefined;
+  /** The ids of the faults that are known to have lost data. */
+  readonly lossyFaultIds: readonly string[];
+}
+
+/** A step returns the findings in their order, and may append one. */
+type Step = (findings: readonly Finding[], context: StepContext) => readonly Finding[];
+
+/** Everything that may change what a check returned. `verdictStepIds` has the same order. */
+const steps: Readonly<Record<VerdictStepId, Step>> = {
+  // A failure that a stalled host explains is inconclusive.
+  'host-stall': (findings, { run }) => findings.map((finding) => withHostStall(run, finding)),
+  // A result that depends on something that was not observed is inconclusive.
+  'missing-evidence': (findings, { run }) =>
+    findings.map((finding) => requireCoverage(run, withMissingEvidence(finding))),
+  // Unavailability after a fault that the plan does not claim to survive is excused.
+  claims: applyClaims,
+  // A failure that follows from an excused one, before any recovery, is inconclusive.
+  'earlier-damage': (findings, { perFault }) => withEarlierDamage(findings, perFault),
+  // A failure that the plan asks for is excused, and its absence is a failure.
+  'expected-failure': (findings, { run, lossyFaultIds }) => {
+    const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
+    return withExpectedFailure(
+      run.plan,
+      injected.map(({ id }) => id),
+      findings,
+      lossyFaultIds,
+    );
+  },
+};
+
+/** The findings after each step. A finding keeps its index throughout. */
+type AfterStep = Readonly<Record<VerdictStepId, readonly Finding[]>>;
+
+/** Applies the steps in order, and records on each finding which of them changed it. */
+export function applyVerdictSteps(observed: readonly Finding[], context: StepContext): AfterStep {
+  let findings = observed;
+  const results = verdictStepIds.map((step) => {
+    const before = findings;
+    findings = steps[step](before, context).map((finding, index) =>
+      withAdjustment(step, before[index] ?? finding, finding),
+    );
+    return [step, findings] as const;
+  });
+  return Object.fromEntries(results) as AfterStep;
+}
+
+function withAdjustment(step: VerdictStepId, before: Finding, after: Finding): Finding {
+  const [from, to] = [standingOf(before), standingOf(after)];
+  if (from === to) return after;
+  return { ...after, adjustments: [...(after.adjustments ?? []), { step, from, to }] };
+}
+
+function standingOf({ verdict, expectedRed }: Finding): Adjustment['to'] {
+  return expectedRed ? 'excused' : verdict;
+}
+
+function applyClaims(
+  findings: readonly Finding[],
+  { run, faultOf }: StepContext,
+): readonly Finding[] {
+  const byDesign = new Set<Finding>();
+  const claimed = findings.map((finding) => {
+    const name = faultOf(finding)?.fault.name ?? run.plan.faults.name;
+    const result = withClaims(finding, name, run.plan.faults.claims);
+    if (finding.verdict !== 'fail' && isByDesign(finding.id, name)) byDesign.add(result);
+    return result;
+  });
+  return withoutIdleExcuses(claimed, byDesign);
+}

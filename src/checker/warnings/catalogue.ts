@@ -1,0 +1,62 @@
+import type { Finding } from '../../model/finding.ts';
+import type { Risk } from '../../model/warning.ts';
+import type { RunIndex } from '../run-index.ts';
+import { appRestarts, unpersistedMasters } from './detectors.ts';
+
+/** One time that the run saw a risk. */
+export interface Occurrence {
+  readonly message: string;
+  readonly evidence: readonly string[];
+}
+
+interface WarningEntry {
+  /** What was seen, for the table in docs/warnings.md. */
+  readonly summary: string;
+  /** Finds the risk in the evidence, oldest first. Left out where a check reports it as a `Risk`. */
+  readonly detect?: (run: RunIndex, findings: readonly Finding[]) => readonly Occurrence[];
+}
+
+/**
+ * Every warning by its id, in the order of the report. Users' scripts match the ids, so they never
+ * change. A new warning is one entry here; `npm run docs` adds it to the docs.
+ */
+export const warningCatalogue: Readonly<
+  Record<Risk['id'], WarningEntry> & Record<string, WarningEntry>
+> = {
+  'master-without-persistence': {
+    summary:
+      'a master may restart without its data, and no fault of the run let it return before a failover',
+    detect: unpersistedMasters,
+  },
+  'app-restarted': {
+    summary:
+      "the app's own container restarted during a fault, although the outage stayed within its budget",
+    detect: appRestarts,
+  },
+  'liveness-probe-failing': {
+    summary:
+      "a server's liveness probe was still failing at the end of a fault, without a restart so far",
+  },
+  'unrelated-disruption': {
+    summary:
+      'a sidecar or Sentinel restarted, or a master failed over, that the fault did not target',
+  },
+  'stale-announced-address': {
+    summary: 'clients get correct host names, but CLUSTER NODES has a stale IP address',
+  },
+  'stale-sentinel-replicas': {
+    summary: 'the Sentinels still list a replica at an address that no pod of the set-up has',
+  },
+  'sentinel-reset': {
+    summary: 'a Sentinel forgot its replicas or peers for a while, as after SENTINEL RESET',
+  },
+  'stale-reads': {
+    summary: "new connections to the master's address reached the old master after the failover",
+  },
+  'slow-endpoint-switch': {
+    summary: "the master's address led to the new master more than 5 s after its promotion",
+  },
+  'hanging-connection': {
+    summary: 'a client that kept its connection was not served again after the recovery',
+  },
+};

@@ -1,0 +1,50 @@
+import { masteredShard } from '../../model/fault.ts';
+import type { CheckId, Finding } from '../../model/finding.ts';
+import { losesDataOnRestart } from '../../topology/plain-delete.ts';
+import { appTrouble } from '../causes/ends.ts';
+import type { IndexedFault, RunIndex } from '../run-index.ts';
+
+/**
+ * Masters that were held down and may lose their data in a restart. A fault without a hold shows
+ * what that does to the replicas, so a run that has one needs no warning.
+ */
+export function unpersistedMasters(run: RunIndex, findings: readonly Finding[]) {
+  if (run.faults.some(({ held, hold }) => !held && hold === 'none')) return [];
+  return faultsThatPassed('promotion', run, findings).flatMap(({ id, held, targets }) => {
+    const master = targets.find(
+      (target) => masteredShard(target) !== null && losesDataOnRestart(run.events, id, target.uid),
+    );
+    if (!held || !master) return [];
+    return {
+      message:
+        'A master may restart without all of its data. If it returns before a replica is promoted, its replicas copy that loss. Run with --hold none to test it',
+      evidence: [
+        `before fault ${id}, ${master.pod} did not persist all of its data to a volume that outlives the pod`,
+      ],
+    };
+  });
+}
+
+/** Restarts of the app during an outage that stayed within its budget. */
+export function appRestarts(run: RunIndex, findings: readonly Finding[]) {
+  return faultsThatPassed('outage-within-budget', run, findings).flatMap((fault) => {
+    const trouble = appTrouble(run, fault);
+    if (trouble?.kind !== 'restarted') return [];
+    return {
+      message:
+        "The app's own container restarted during a fault. The kubelet waits longer before each restart, so the next outage may last minutes",
+      evidence: [
+        `during fault ${fault.id}, ${trouble.pod} exited with code ${trouble.exitCode ?? 'unknown'}`,
+      ],
+    };
+  });
+}
+
+function faultsThatPassed(
+  check: CheckId,
+  run: RunIndex,
+  findings: readonly Finding[],
+): readonly IndexedFault[] {
+  const passed = findings.filter(({ id, verdict }) => id === check && verdict === 'pass');
+  return run.faults.filter(({ id }) => passed.some(({ faultId }) => faultId === id));
+}

@@ -1,0 +1,31 @@
+import type { Finding } from '../../model/finding.ts';
+import type { Warning } from '../../model/warning.ts';
+import { shortened } from '../evidence.ts';
+import type { RunIndex } from '../run-index.ts';
+import { type Occurrence, warningCatalogue } from './catalogue.ts';
+
+/**
+ * One warning for each risk that the run saw. It has the message of the last occurrence, which
+ * includes what earlier faults left behind, and the evidence of all, the newest first.
+ */
+export function warningsOf(run: RunIndex, findings: readonly Finding[]): readonly Warning[] {
+  return Object.entries(warningCatalogue).flatMap(([id, { detect }]) => {
+    const occurrences = detect?.(run, findings) ?? reportedByChecks(id, findings);
+    const last = occurrences.at(-1);
+    if (!last) return [];
+    const lines = occurrences
+      .toReversed()
+      .flatMap(({ message, evidence }) => [
+        ...evidence,
+        ...(message === last.message ? [] : [message]),
+      ]);
+    return { id, message: last.message, evidence: shortened([...new Set(lines)]) };
+  });
+}
+
+function reportedByChecks(id: string, findings: readonly Finding[]): readonly Occurrence[] {
+  return findings.flatMap(({ id: check, faultId, risks = [] }) => {
+    const evidence = [`seen by ${check}${faultId === undefined ? '' : ` after fault ${faultId}`}`];
+    return risks.filter((risk) => risk.id === id).map(({ message }) => ({ message, evidence }));
+  });
+}
