@@ -147,7 +147,11 @@ function redsOf(run: RunIndex, accounts: readonly KeyAccount[], losses: Losses) 
       const copied = losses.copiedBy(index);
       const by = replacedAfter(history, index, replaced);
       const text = `${describe(history, index)} and is missing${copied ? `, though ${copied}` : ''}${by ? `; ${by.text}` : ''}`;
-      const symptom = { kind: 'lost', copied: copied !== null } as const;
+      const symptom = {
+        kind: 'lost',
+        copied: copied !== null,
+        atUs: history.endUs[index] ?? 0,
+      } as const;
       if (by) return { text, symptom: { ...symptom, replaced: true }, severity: severity };
       return {
         text,
@@ -246,8 +250,13 @@ function dropLines(
       const severity = account.ledger === null ? storage.ofKey(account.key) : null;
       // The number of a lost write is free again, and nobody was answered without being counted.
       const isFree = account.lost.includes(drop.earlier);
+      const atUs = history.endUs[drop.earlier] ?? 0;
       if (depth(drop) === 0) {
-        return { text, symptom: isFree ? miscounted : { kind: 'duplicate-value' }, severity };
+        return {
+          text,
+          symptom: { kind: isFree ? 'inconsistent-values' : 'duplicate-value', atUs },
+          severity,
+        };
       }
       // A page may come from a cache, so the counter itself must have gone back.
       const isOld =
@@ -257,7 +266,7 @@ function dropLines(
         ? setBackSign(run, account, drop)
         : miscounted;
       return pod === null
-        ? { text, symptom, severity }
+        ? { text, symptom: { ...symptom, atUs }, severity }
         : {
             text: `${text}; ${pod} had kept running`,
             symptom: { kind: 'decreased-without-restart' },

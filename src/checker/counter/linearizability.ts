@@ -92,7 +92,11 @@ function withLedger(run: RunIndex, account: KeyAccount, losses: Losses): readonl
       : [
           {
             text: `${key}: ${describe(history, outside[0])}${copiedText(losses, outside[0])}, and the counter's final history does not have it (${outside.length} such)`,
-            symptom: { kind: 'lost', copied: losses.copiedBy(outside[0]) !== null } as const,
+            symptom: {
+              kind: 'lost',
+              copied: losses.copiedBy(outside[0]) !== null,
+              atUs: history.endUs[outside[0]] ?? 0,
+            } as const,
             severity:
               mostSevere(outside.map((index) => losses.storage.ofWrite(account, index)))
                 .contradiction ?? null,

@@ -134,12 +134,12 @@ describe('with a ledger', () => {
     ]);
     const miscounted = { kind: 'inconsistent-values' };
     const lost = { kind: 'lost', copied: false };
-    expect(continuity.symptoms).toEqual([miscounted, lost, miscounted, miscounted]);
+    expect(continuity.symptoms).toMatchObject([miscounted, lost, miscounted, miscounted]);
     const same = [op('a', 1, 9), op('b', 2, 9)];
     const twice = judged(same, [begun, ledger(['a', 'b']), value(2)]);
-    expect(twice.continuity.symptoms).toEqual([{ kind: 'duplicate-value' }]);
+    expect(twice.continuity.symptoms).toMatchObject([{ kind: 'duplicate-value' }]);
     const again = judged([op('a', 1, 1), op('b', 2, 1)], [begun, ledger(['b']), value(1)]);
-    expect(again.continuity.symptoms).toEqual([miscounted, { ...lost, followed: true }]);
+    expect(again.continuity.symptoms).toMatchObject([miscounted, { ...lost, followed: true }]);
     expect(continuity.observed).toBe(
       `1 acknowledged increments lost: ${drop('c (3.000-3.001 s) got 1')}`,
     );

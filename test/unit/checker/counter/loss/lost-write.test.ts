@@ -47,7 +47,7 @@ test('its symptom tells that a replica had copied it', () => {
     ...lossesOf(run, accounts, []),
     copiedBy,
   });
-  expect(symptoms).toEqual([{ kind: 'lost', copied: true }]);
+  expect(symptoms).toEqual([{ kind: 'lost', copied: true, atUs: expect.any(Number) }]);
 });
 
 test.each([
