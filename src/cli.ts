@@ -16,7 +16,10 @@ async function main(argv: readonly string[]): Promise<number> {
   switch (invocation.command) {
     case 'help': {
       const { helpText } = await import('./cli/help.ts');
-      process.stdout.write(helpText(invocation.about));
+      const { paint } = await import('./cli/colour.ts');
+      process.stdout.write(
+        helpText(invocation.about, (text) => paint(process.stdout, 'heading', text)),
+      );
       return 0;
     }
     case 'version': {

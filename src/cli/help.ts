@@ -1,4 +1,9 @@
 import { faultTable } from '../fault/catalogue.ts';
+import { assertFields } from '../plan/assert-fields.ts';
+import { faultFields } from '../plan/fault-fields.ts';
+import { providerFields } from '../plan/provider-fields.ts';
+import { setupFields } from '../plan/setup-fields.ts';
+import { workloadFields } from '../plan/workload-fields.ts';
 import {
   type CommandName,
   type CommandSpec,
@@ -9,12 +14,41 @@ import {
 
 const width = 100;
 
+/** Styles the title of a section. */
+type Heading = (text: string) => string;
+
+/** What each example does, and its flags. They hold for `run` and `plan` alike. */
+export const examples: readonly (readonly [string, string])[] = [
+  ['Delete a master of the shipped Redis Cluster, without Docker', '--provider embedded'],
+  ['Test your own manifests on kind', '--provider kind --manifests k8s/'],
+  ['Test a Helm chart', '--provider kind --chart charts/redis --values prod.yaml'],
+  [
+    'Partition a Sentinel master three times',
+    '--topology sentinel --fault partition --failovers 3',
+  ],
+  ['Fail on a write outage over 10 s or any lost write', '--outage-budget 10s --loss strict'],
+];
+
+/** The topics of the plan's flags, in the order of the help. Any other flag is general. */
+const topics: readonly (readonly [string, object])[] = [
+  ['Where it runs', providerFields],
+  ['Redis under test', setupFields],
+  ['Fault injection', faultFields],
+  ['Load', workloadFields],
+  ['Pass criteria', assertFields],
+];
+const generalTopic = 'Output and general';
+
+function topicOf({ plan }: FlagSpec): string {
+  return topics.find(([, fields]) => plan !== null && plan in fields)?.[0] ?? generalTopic;
+}
+
 /**
  * What `help`, `--help` and `COMMAND --help` print; `command` is null for the help of the whole
  * program.
  */
-export function helpText(command: CommandName | null): string {
-  return command === null ? programHelp() : commandHelp(command, commands[command]);
+export function helpText(command: CommandName | null, heading: Heading = (text) => text): string {
+  return command === null ? programHelp() : commandHelp(command, commands[command], heading);
 }
 
 function programHelp(): string {
@@ -38,7 +72,9 @@ function programHelp(): string {
   ].join('\n');
 }
 
-function commandHelp(name: CommandName, spec: CommandSpec): string {
+function commandHelp(name: CommandName, spec: CommandSpec, heading: Heading): string {
+  const section = (title: string, lines: readonly string[]) => ['', heading(`${title}:`), ...lines];
+  const takesPlan = name === 'run' || name === 'plan';
   const flags = spec.flags.length > 0 ? ' [FLAGS]' : '';
   const choices = spec.operands.flatMap(({ name: operand, choices: words }) =>
     words ? [`${operand}: ${words.join(', ')}`] : [],
@@ -48,10 +84,27 @@ function commandHelp(name: CommandName, spec: CommandSpec): string {
     '',
     ...wrap(`${spec.summary.charAt(0).toUpperCase()}${spec.summary.slice(1)}.`, width),
     ...choices.flatMap((line) => wrap(line, width)),
-    ...(spec.flags.length > 0 ? ['', ...table(spec.flags.map(flagRow))] : []),
-    ...(name === 'run' || name === 'plan'
-      ? ['', 'Faults:', '', ...table(faultTable), '', 'Flags override the plan file.']
-      : []),
+    ...(takesPlan
+      ? [
+          'Flags override the plan file.',
+          ...section(
+            'Examples',
+            examples.flatMap(([what, line]) => [
+              `  # ${what}`,
+              `  redis-k8s-chaos ${name} ${line}`,
+            ]),
+          ),
+          ...[...topics.map(([title]) => title), generalTopic].flatMap((title) =>
+            section(
+              title,
+              table(spec.flags.filter((flag) => topicOf(flag) === title).map(flagRow)),
+            ),
+          ),
+          ...section('Faults', table(faultTable)),
+        ]
+      : spec.flags.length > 0
+        ? section('Flags', table(spec.flags.map(flagRow)))
+        : []),
     '',
   ].join('\n');
 }
@@ -67,7 +120,12 @@ function flagRow(flag: FlagSpec): [string, string] {
   const value = flag.placeholder === null ? '' : ` ${flag.placeholder}`;
   const defaultText =
     flag.defaultText === null || flag.placeholder === null ? '' : ` (default: ${flag.defaultText})`;
-  const choices = flag.choices ? `: ${flag.choices.join(', ')}` : '';
+  const listedBelow = faultTable.every(([name]) => flag.choices?.includes(name));
+  const choices = listedBelow
+    ? ': one of the faults below, or none'
+    : flag.choices
+      ? `: ${flag.choices.join(', ')}`
+      : '';
   return [`--${flag.name}${value}`, `${flag.description}${choices}${defaultText}`];
 }
 

@@ -1,6 +1,7 @@
-import { progressTime } from '../model/duration.ts';
+import { formatMs, progressTime } from '../model/duration.ts';
 import { printable } from '../model/printable.ts';
-import type { Progress } from '../run/watch/progress.ts';
+import type { Awaited, Progress } from '../run/watch/progress.ts';
+import { paint } from './colour.ts';
 
 interface ProgressOptions {
   readonly stream: NodeJS.WriteStream;
@@ -10,71 +11,114 @@ interface ProgressOptions {
 }
 
 /**
- * On a terminal: one line that changes while a phase runs, and one finished line a phase.
+ * On a terminal: a few lines that are redrawn while a phase runs, and one finished line per phase.
  * Elsewhere: plain lines.
  */
 export function openProgress(options: ProgressOptions): Progress {
   if (options.quiet) return { phase() {}, say() {}, status() {}, end() {} };
-  const shown = options.stream.isTTY ? liveProgress(options) : plainProgress(options);
-  const oneLine = (text: string) => printable(text.replaceAll('\n', ' '));
+  const { stream } = options;
+  const live = stream.isTTY && process.env.TERM !== 'dumb';
+  const shown = live ? liveProgress(options) : plainProgress(options);
+  const oneLine = (text: string) => printable(text.replaceAll(/[\n\t]/g, ' '));
   return {
-    phase: (name) => shown.phase(oneLine(name)),
-    say: (text) => shown.say(printable(text)),
+    phase: (label) => shown.phase(oneLine(label)),
+    say: (text, tone) => shown.say(tone ? paint(stream, tone, printable(text)) : printable(text)),
     status: (text) => shown.status(oneLine(text)),
+    waiting: ({ what, timeoutMs }) => shown.waiting?.({ what: oneLine(what), timeoutMs }),
     pulse: (text) => shown.pulse?.(oneLine(text)),
     end: () => shown.end(),
   };
 }
 
+/** Most waits end at once, and would only lengthen a log. */
+const logWaitAfterMs = 2000;
+
 function plainProgress({ stream, elapsedMs }: ProgressOptions): Progress {
+  const say = (text: string) => stream.write(`${progressTime(elapsedMs())}    ${text}\n`);
   return {
-    phase: (name) => stream.write(`${progressTime(elapsedMs())}  ${name}\n`),
-    say: (text) => stream.write(`${progressTime(elapsedMs())}    ${text}\n`),
+    phase: (label) => stream.write(`${progressTime(elapsedMs())}  ${label}\n`),
+    say,
     status() {},
+    waiting({ what, timeoutMs }) {
+      const text = `waiting for ${what} (up to ${formatMs(timeoutMs)})`;
+      const timer = setTimeout(() => say(text), logWaitAfterMs).unref();
+      return { [Symbol.dispose]: () => clearTimeout(timer) };
+    },
     end() {},
   };
 }
 
-const redrawEveryMs = 80;
+const redrawEveryMs = 200;
+const barCells = 12;
+/** The width of the time column and the indent after it. */
+const indent = ' '.repeat(11);
+
+/** `███░░░░░░░░░ 15.0s of up to 1m0s`. Host stalls extend a deadline, so the bar may stay full. */
+function deadlineBar(waitedMs: number, timeoutMs: number): string {
+  const filled = Math.min(barCells, Math.floor((barCells * waitedMs) / Math.max(1, timeoutMs)));
+  const bar = '█'.repeat(filled).padEnd(barCells, '░');
+  return `${bar} ${formatMs(waitedMs)} of up to ${formatMs(timeoutMs)}`;
+}
 
 function liveProgress({ stream, elapsedMs }: ProgressOptions): Progress {
-  let phase = '';
+  let phase: { readonly label: string; readonly beginMs: number } | null = null;
   let status = '';
   let pulse = '';
-  let drawnMs = Number.NEGATIVE_INFINITY;
-  const clear = '\r\x1b[2K';
-  const draw = (force: boolean) => {
-    const now = elapsedMs();
-    if (!force && now - drawnMs < redrawEveryMs) return;
-    drawnMs = now;
-    const line = `${progressTime(now)}  ${phase}${status ? `: ${status}` : ''}${pulse ? ` | ${pulse}` : ''}`;
-    stream.write(`${clear}${line.slice(0, Math.max(20, (stream.columns || 80) - 1))}`);
+  /** Waits may overlap; the oldest is shown. */
+  const waits = new Set<Awaited & { readonly beginMs: number }>();
+  let rowsDrawn = 0;
+  let timer: NodeJS.Timeout | undefined;
+
+  const liveRows = (): string[] => {
+    if (phase === null) return [];
+    const nowMs = elapsedMs();
+    const [wait] = waits;
+    // A row that wraps could not be erased.
+    const clip = (row: string) => row.slice(0, Math.max(1, (stream.columns || 80) - 1));
+    const bar = wait ? `  ${deadlineBar(nowMs - wait.beginMs, wait.timeoutMs)}` : '';
+    const details = [wait ? `waiting for ${wait.what}` : '', status, pulse].filter(Boolean);
+    return [
+      paint(stream, 'heading', clip(`${progressTime(nowMs)}  ${phase.label}${bar}`)),
+      ...details.map((text) => paint(stream, 'dim', clip(`${indent}${text}`))),
+    ];
   };
-  const finishLine = () => {
-    if (phase !== '') stream.write(`${clear}${progressTime(elapsedMs())}  ${phase} done\n`);
+  /** Replaces the live rows; `finished` stays above them. */
+  const draw = (finished = '') => {
+    const erase = `\r\x1b[2K${'\x1b[1A\x1b[2K'.repeat(Math.max(0, rowsDrawn - 1))}`;
+    const rows = liveRows();
+    rowsDrawn = rows.length;
+    stream.write(`${erase}${finished}${rows.join('\n')}`);
+  };
+  const line = (text: string) => `${paint(stream, 'dim', progressTime(elapsedMs()))}  ${text}\n`;
+  const switchPhase = (next: typeof phase) => {
+    const took = phase && paint(stream, 'dim', `(${formatMs(elapsedMs() - phase.beginMs)})`);
+    const finished = phase ? line(`${phase.label} ${took}`) : '';
+    phase = next;
+    status = '';
+    pulse = '';
+    draw(finished);
   };
   return {
-    phase(name) {
-      finishLine();
-      phase = name;
-      status = '';
-      draw(true);
+    phase(label) {
+      switchPhase({ label, beginMs: elapsedMs() });
+      timer ??= setInterval(() => draw(), redrawEveryMs).unref();
     },
-    say(text) {
-      stream.write(`${clear}${progressTime(elapsedMs())}    ${text}\n`);
-      draw(true);
-    },
+    say: (text) => draw(line(`  ${text}`)),
     status(text) {
       status = text;
-      draw(false);
+    },
+    waiting(awaited) {
+      const wait = { ...awaited, beginMs: elapsedMs() };
+      waits.add(wait);
+      return { [Symbol.dispose]: () => void waits.delete(wait) };
     },
     pulse(text) {
       pulse = text;
-      draw(true);
     },
     end() {
-      finishLine();
-      phase = '';
+      clearInterval(timer);
+      timer = undefined;
+      if (phase !== null) switchPhase(null);
     },
   };
 }

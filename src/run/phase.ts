@@ -1,7 +1,31 @@
 import type { PhaseName } from '../model/event/lifecycle.ts';
 import type { RunContext } from './context.ts';
 
-/** Runs one step of the story and records its beginning and its end, even when it fails. */
+/** What the user reads for each phase. The report folder stores the names. */
+const labels: Readonly<Record<PhaseName, string>> = {
+  provision: 'preparing the cluster',
+  steps: 'running the set-up steps',
+  deploy: 'deploying',
+  ready: 'waiting for the Redis pods',
+  connect: 'connecting to Redis',
+  form: 'forming the topology',
+  settle: 'waiting for replicas to sync',
+  page: "finding the app's counter",
+  'load-before': 'measuring baseline load',
+  snapshot: 'saving server state',
+  inject: 'injecting the fault',
+  observe: 'observing the fault',
+  heal: 'ending the fault',
+  recover: 'waiting for recovery',
+  'load-after': 'measuring load after recovery',
+  window: 'confirming stability',
+  drain: 'stopping the load',
+  audit: 'verifying acknowledged writes',
+  report: 'writing the report',
+  dispose: 'cleaning up',
+};
+
+/** Runs one step of the scenario and records its beginning and its end, even when it fails. */
 export async function phase<T>(
   context: Pick<RunContext, 'recorder' | 'progress'>,
   name: PhaseName,
@@ -9,7 +33,7 @@ export async function phase<T>(
   faultId?: string,
 ): Promise<T> {
   const of = faultId === undefined ? {} : { faultId };
-  context.progress.phase(name);
+  context.progress.phase(faultId === undefined ? labels[name] : `${faultId}: ${labels[name]}`);
   context.recorder.record({ kind: 'phase', name, edge: 'begin', ...of });
   try {
     return await step();

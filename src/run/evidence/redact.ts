@@ -76,7 +76,8 @@ function redactFields<E extends EventBody | Violation>(event: E, redact: Redact)
 export function redactProgress(progress: Progress, redact: Redact): Progress {
   return {
     phase: (name) => progress.phase(name),
-    say: (text) => progress.say(redact(text)),
+    say: (text, tone) => progress.say(redact(text), tone),
+    waiting: (awaited) => progress.waiting?.({ ...awaited, what: redact(awaited.what) }),
     status: (text) => progress.status(redact(text)),
     pulse: (text) => progress.pulse?.(redact(text)),
     end: () => progress.end(),

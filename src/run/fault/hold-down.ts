@@ -76,13 +76,9 @@ async function awaitPromotions(
       return null; // the checker finds the same in the events
     });
     allPromoted &&= promoted !== null;
-    progress.say(
-      restarted
-        ? `${target.pod}: its container restarted, so no failover is needed`
-        : promoted === null
-          ? `no promotion within ${timeoutMs} ms`
-          : `promoted: ${promoted}`,
-    );
+    if (restarted) progress.say(`${target.pod}: its container restarted, so no failover is needed`);
+    else if (promoted !== null) progress.say(`promoted: ${promoted}`);
+    else progress.say(`promotion is failing: no promotion within ${formatMs(timeoutMs)}`, 'bad');
   }
   return allPromoted;
 }

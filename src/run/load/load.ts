@@ -2,7 +2,7 @@ import { loadNeeds } from '../../checker/guards/load.ts';
 import { DeadlineError } from '../../model/errors.ts';
 import { isTooSlow, throwIfTooSlow } from '../../workload/page-pattern.ts';
 import { InsufficientLoad, type RunContext } from '../context.ts';
-import { startPulse } from '../watch/pulse.ts';
+import { announceOutages, startPulse } from '../watch/pulse.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
 import type { Page } from './find-page.ts';
 import type { RunKeys } from './keys.ts';
@@ -18,11 +18,17 @@ export interface RunLoad extends Load {
 /**
  * Starts the plan's load through the LoadBalancer and writes its history into the report folder.
  */
-export async function startLoad(context: RunContext, keys: RunKeys, page: Page): Promise<RunLoad> {
+export async function startLoad(
+  context: RunContext,
+  keys: RunKeys,
+  page: Page,
+  outageBudgetMs: number | null = null,
+): Promise<RunLoad> {
   const { plan, recorder } = context;
   const { path, pattern, headers } = page;
   const repeated = watchRepeatedValues();
   const pulse = startPulse(context.progress, () => recorder.world);
+  const announceOutage = announceOutages(context.progress, outageBudgetMs);
   const load = await startRecordedLoad({
     origin: page.origin,
     load: plan.load,
@@ -34,8 +40,14 @@ export async function startLoad(context: RunContext, keys: RunKeys, page: Page):
     nowUs: recorder.nowUs,
     onOperation: (operation) => {
       context.history.add(operation);
+      const known = repeated.first;
       repeated.add(operation);
+      // Only the checker can tell whether the fault was allowed to lose these writes.
+      if (known === null && repeated.first !== null) {
+        context.progress.say(`counter-continuity is at risk: ${repeated.first}`, 'open');
+      }
       pulse.add(operation);
+      announceOutage(operation);
     },
     onSample: (sample) => recorder.record({ kind: 'generator', ...sample }),
   });

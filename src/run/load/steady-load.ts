@@ -1,5 +1,7 @@
+import { budgetSlackMs } from '../../rules/outage-budget.ts';
 import { InsufficientLoad, type TopologyContext } from '../context.ts';
 import { readInitialCounters, writeCanaries } from '../evidence/audit.ts';
+import { timingOf } from '../fault/fault-timing.ts';
 import { awaitSteadyPods } from '../setup/start/settle.ts';
 import type { Page } from './find-page.ts';
 import type { RunKeys } from './keys.ts';
@@ -21,7 +23,10 @@ export async function steadyLoad(
   await context.observer.setClients(keys.clients);
   await writeCanaries(context, keys);
   await readInitialCounters(context, keys);
-  const load = await startLoad(context, keys, page);
+  const { promotion } = timingOf(context);
+  const budgetMs =
+    context.plan.assert.outageBudgetMs ?? (promotion && promotion.highMs + budgetSlackMs);
+  const load = await startLoad(context, keys, page, budgetMs);
   try {
     await awaitBaselineLoad(context, load);
     await awaitSteadyPods(context);

@@ -1,15 +1,21 @@
-/**
- * What somebody who watches the run is told: on a terminal in lines that change, elsewhere in plain
- * lines.
- */
+/** A wait with a deadline, as the user sees it. */
+export interface Awaited {
+  /** Completes "waiting for". */
+  readonly what: string;
+  readonly timeoutMs: number;
+}
+
+/** Live output of a run: lines that are redrawn on a terminal, plain lines elsewhere. */
 export interface Progress {
   /** A phase of the run began. */
-  phase(name: string): void;
-  /** Something happened that is worth a line of its own. */
-  say(text: string): void;
-  /** What the current phase is doing or waiting for; replaces the previous status. */
+  phase(label: string): void;
+  /** Prints a line of its own. A tone marks a check that is failing or at risk. */
+  say(text: string, tone?: 'bad' | 'open'): void;
+  /** What the current phase is doing or last saw; replaces the previous status. */
   status(text: string): void;
-  /** The state of load and servers once a second, for those who watch live. */
+  /** Shows the wait until the result is disposed. */
+  waiting?(awaited: Awaited): Disposable | undefined;
+  /** The state of load and servers, once a second. */
   pulse?(text: string): void;
   end(): void;
 }

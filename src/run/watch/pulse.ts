@@ -1,3 +1,4 @@
+import { formatMs } from '../../model/duration.ts';
 import type { Operation } from '../../model/operation.ts';
 import type { WorldState } from '../../topology/state.ts';
 import type { Progress } from './progress.ts';
@@ -8,36 +9,59 @@ interface Pulse extends Disposable {
 
 const everyMs = 1000;
 
-/** Shows once a second the request rate, the latency and the masters, for those who watch live. */
+/** Shows the request rate, the latency and the masters once a second. */
 export function startPulse(progress: Progress, world: () => WorldState): Pulse {
   let latenciesMs: number[] = [];
-  let others = 0;
+  let failed = 0;
   const timer = setInterval(() => {
-    progress.pulse?.(pulseText({ latenciesMs, others }, mastersOf(world())));
+    progress.pulse?.(pulseText({ latenciesMs, failed }, mastersOf(world())));
     latenciesMs = [];
-    others = 0;
+    failed = 0;
   }, everyMs);
   timer.unref();
   return {
     add({ outcome, intendedUs, endUs }) {
       if (outcome === 'ok') latenciesMs.push((endUs - intendedUs) / 1000);
-      else others++;
+      else failed++;
     },
     [Symbol.dispose]: () => clearInterval(timer),
   };
 }
 
-/** `197 ok/s, 3 not; half within 4 ms; master redis-1, redis-2`. */
+/**
+ * Returns a listener that announces, once per outage, a key without an acknowledged write for
+ * longer than the budget. The checker may still excuse it, so the check is only at risk.
+ */
+export function announceOutages(progress: Pick<Progress, 'say'>, budgetMs: number | null) {
+  const lastAckUs = new Map<string, number>();
+  const overBudget = new Set<string>();
+  return ({ key, outcome, endUs }: Pick<Operation, 'key' | 'outcome' | 'endUs'>): void => {
+    if (outcome === 'ok') {
+      lastAckUs.set(key, endUs);
+      overBudget.delete(key);
+    } else if (budgetMs !== null && endUs - (lastAckUs.get(key) ?? endUs) > budgetMs * 1000) {
+      if (overBudget.size === 0) {
+        const text = `no write to ${key} acknowledged for over ${formatMs(budgetMs)}`;
+        progress.say(`outage-within-budget is at risk: ${text}`, 'open');
+      }
+      overBudget.add(key);
+    }
+  };
+}
+
+/** `197 ok/s, 3 failed/s; p50 4 ms; masters redis-1, redis-2`. */
 export function pulseText(
-  load: { readonly latenciesMs: readonly number[]; readonly others: number },
+  load: { readonly latenciesMs: readonly number[]; readonly failed: number },
   masters: readonly string[],
 ): string {
   const sorted = load.latenciesMs.toSorted((a, b) => a - b);
-  const middle = sorted[Math.floor(sorted.length / 2)];
+  const p50Ms = sorted[Math.floor(sorted.length / 2)];
   return [
-    `${sorted.length} ok/s${load.others > 0 ? `, ${load.others} not` : ''}`,
-    ...(middle === undefined ? [] : [`half within ${Math.ceil(middle)} ms`]),
-    masters.length > 0 ? `master ${masters.join(', ')}` : 'no master',
+    `${sorted.length} ok/s${load.failed > 0 ? `, ${load.failed} failed/s` : ''}`,
+    ...(p50Ms === undefined ? [] : [`p50 ${Math.ceil(p50Ms)} ms`]),
+    masters.length > 0
+      ? `${masters.length === 1 ? 'master' : 'masters'} ${masters.join(', ')}`
+      : 'no master',
   ].join('; ');
 }
 

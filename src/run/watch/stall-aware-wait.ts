@@ -9,10 +9,12 @@ const maxDeadlineFactor = 2;
 /** `moreMs` is for other reasons than stalls. */
 type StallAwareWait = Omit<WaitOptions, 'signal' | 'clock'>;
 
-type WaitContext = Pick<RunContext, 'recorder' | 'clock' | 'signal'>;
+type WaitContext = Pick<RunContext, 'recorder' | 'clock' | 'signal'> &
+  Partial<Pick<RunContext, 'progress'>>;
 
 /**
- * Like `waitFor`, but stalls of the machine do not count towards the deadline.
+ * Like `waitFor`, but stalls of the machine do not count towards the deadline, and the user sees
+ * what is awaited.
  * @throws DeadlineError naming what was awaited and what was seen last; the signal's reason when
  * aborted
  */
@@ -24,7 +26,8 @@ export async function waitExcludingStalls<T>(
   const { signal, clock } = context;
   const extension = stallExtension(context, wait.timeoutMs);
   const moreMs = () => extension() + (wait.moreMs?.() ?? 0);
-  return waitFor({ ...wait, signal, clock, moreMs }, poll);
+  using _shown = context.progress?.waiting?.(wait);
+  return await waitFor({ ...wait, signal, clock, moreMs }, poll);
 }
 
 /**

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseArguments } from '../../../src/cli/arguments.ts';
 import { commandNames, commands, planFlags } from '../../../src/cli/commands.ts';
-import { helpText } from '../../../src/cli/help.ts';
+import { examples, helpText } from '../../../src/cli/help.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 
 const parse = (line: string) => parseArguments(line === '' ? [] : line.split(' '));
@@ -101,6 +101,22 @@ describe('parseArguments', () => {
 });
 
 describe('helpText', () => {
+  it.each([
+    ['Where it runs', 'provider'],
+    ['Redis under test', 'manifests'],
+    ['Fault injection', 'fault'],
+    ['Load', 'rate'],
+    ['Pass criteria', 'outage-budget'],
+    ['Output and general', 'json'],
+  ])('lists under "%s" the flag --%s', (topic, flag) => {
+    const sections = helpText('run').split('\n\n');
+    expect(sections.find((text) => text.startsWith(`${topic}:`))).toContain(`\n  --${flag} `);
+  });
+
+  it.each(examples)('has an example that parses: %s', (_, flags) => {
+    expect(parse(`run ${flags}`).command).toBe('run');
+  });
+
   it('names every command', () => {
     for (const name of commandNames) expect(helpText(null)).toContain(`  ${name}`);
   });

@@ -1,73 +1,117 @@
-import { expect, test } from 'vitest';
+import { PassThrough } from 'node:stream';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { openProgress } from '../../../src/cli/progress.ts';
 
-/**
- * Goal: a person sees where a run is, and a log stays short. Method: the same run told to a terminal
- * and to a pipe, with a clock of its own.
- */
-function told(isTTY: boolean, columns = 60, quiet = false): string {
+beforeEach(() => {
+  vi.useFakeTimers({ now: 0 });
+  vi.stubEnv('TERM', 'xterm');
+  vi.stubEnv('NO_COLOR', '1');
+  vi.stubEnv('FORCE_COLOR', undefined);
+});
+afterEach(() => {
+  vi.useRealTimers();
+  vi.unstubAllEnvs();
+});
+
+function open(isTTY: boolean, columns = 70, quiet = false) {
   let written = '';
-  let nowMs = 0;
-  const write = (text: string) => {
-    written += text;
-    return true;
+  const stream = Object.assign(new PassThrough(), {
+    isTTY,
+    columns,
+    getColorDepth: () => (process.env.NO_COLOR ? 1 : 8),
+    write(text: string) {
+      written += text;
+      return true;
+    },
+  }) as unknown as NodeJS.WriteStream;
+  /** The rows that a terminal shows after it has obeyed the erase codes. */
+  const screen = () => {
+    const rows: string[] = [];
+    for (const frame of written.split('\r\x1b[2K')) {
+      const parts = frame.split('\x1b[1A\x1b[2K');
+      rows.splice(-parts.length);
+      rows.push(...(parts.at(-1) ?? '').split('\n'));
+    }
+    return rows;
   };
-  const stream = { isTTY, columns, write } as unknown as NodeJS.WriteStream;
-  const progress = openProgress({ stream, quiet, elapsedMs: () => nowMs });
-  progress.phase('deploy');
-  for (const ready of [1, 2, 3]) {
-    nowMs += 1000;
-    progress.status(`${ready} of 6 pods are ready`);
-  }
-  progress.say('nobody formed the cluster: it is formed now');
-  nowMs = 12_300;
-  progress.phase('inject');
-  progress.pulse?.('200 ok/s; half within 5 ms; master redis-cluster-0, redis-cluster-1');
-  nowMs = 20_000;
-  progress.end();
-  return written;
+  const progress = openProgress({ stream, quiet, elapsedMs: () => Date.now() });
+  return { progress, screen, written: () => written };
 }
 
-test('a pipe, CI or an agent gets one line for each phase and message, and nothing that moves', () => {
-  expect(told(false)).toBe(
-    [
-      '   0.0s  deploy',
-      '   3.0s    nobody formed the cluster: it is formed now',
-      '  12.3s  inject',
-      '',
-    ].join('\n'),
-  );
-});
-
-test('a terminal has one line that changes, with time, state and pulse, and keeps a line a phase', () => {
-  const written = told(true);
-  const drawn = written.split('\r\x1b[2K');
-  expect(drawn).toContain('   2.0s  deploy: 2 of 6 pods are ready');
-  expect(drawn.find((line) => line.includes('200 ok/s'))).toMatch(/^ {2}12\.3s {2}inject \| 200/);
-  expect(drawn.filter((line) => line.endsWith('\n'))).toEqual([
-    '   3.0s    nobody formed the cluster: it is formed now\n',
-    '  12.3s  deploy done\n',
-    '  20.0s  inject done\n',
+test('a pipe gets a line for each phase, message and long wait, without control codes', () => {
+  const { progress, written } = open(false);
+  progress.phase('deploying');
+  progress.waiting?.({ what: 'a quick answer', timeoutMs: 5000 })?.[Symbol.dispose]();
+  progress.waiting?.({ what: 'the pods', timeoutMs: 30_000 });
+  progress.status('2 of 6 pods are ready');
+  vi.advanceTimersByTime(3000);
+  progress.say('promotion is failing', 'bad');
+  progress.end();
+  expect(written().split('\n')).toEqual([
+    '   0.0s  deploying',
+    '   2.0s    waiting for the pods (up to 30.0s)',
+    '   3.0s    promotion is failing',
+    '',
   ]);
-  // a line that wraps could not be taken back
-  for (const line of drawn) if (!line.endsWith('\n')) expect(line.length).toBeLessThan(60);
 });
 
-test('quiet is quiet', () => {
-  expect(told(true, 60, true)).toBe('');
+test('a terminal shows the wait and its deadline, then keeps one line per phase', () => {
+  const { progress, screen } = open(true);
+  progress.phase('deploying');
+  const wait = progress.waiting?.({ what: 'the pods', timeoutMs: 12_000 });
+  progress.status('2 of 6 pods are ready');
+  progress.pulse?.('x'.repeat(200));
+  vi.advanceTimersByTime(3000);
+  expect(screen()).toEqual([
+    '   3.0s  deploying  ███░░░░░░░░░ 3.0s of up to 12.0s',
+    '           waiting for the pods',
+    '           2 of 6 pods are ready',
+    `           ${'x'.repeat(58)}`,
+  ]);
+  progress.say('formed');
+  wait?.[Symbol.dispose]();
+  progress.phase('cleaning up');
+  vi.advanceTimersByTime(1000);
+  progress.end();
+  vi.advanceTimersByTime(1000);
+  expect(screen()).toEqual([
+    '   3.0s    formed',
+    '   3.0s  deploying (3.0s)',
+    '   4.0s  cleaning up (1.0s)',
+    '',
+  ]);
+});
+
+test.each([
+  ['a terminal', true, {}, true],
+  ['a terminal with NO_COLOR', true, { NO_COLOR: '1' }, false],
+  ['a pipe', false, {}, false],
+  ['a pipe with FORCE_COLOR', false, { FORCE_COLOR: '1' }, true],
+])('colour on %s', (_, isTTY, env: Record<string, string>, coloured) => {
+  vi.stubEnv('NO_COLOR', undefined);
+  for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
+  const { progress, written } = open(isTTY);
+  progress.say('failing', 'bad');
+  expect(written().includes('\x1b[31mfailing')).toBe(coloured);
+});
+
+test('--quiet prints no progress', () => {
+  const { progress, written } = open(true, 70, true);
+  progress.phase('deploying');
+  progress.say('formed');
+  progress.end();
+  expect(written()).toBe('');
 });
 
 test.each([true, false])('text of a pod is printed as text (terminal: %s)', (isTTY) => {
-  let written = '';
-  const write = (text: string) => {
-    written += text;
-  };
-  const stream = { isTTY, columns: 200, write } as unknown as NodeJS.WriteStream;
-  const progress = openProgress({ stream, quiet: false, elapsedMs: () => 0 });
+  const { progress, written } = open(isTTY, 200);
   const text = '\u001b]0;title\u0007 ##[error]x';
+  progress.phase('deploying');
   progress.status(text);
   progress.pulse?.(text);
-  progress.say(text);
-  expect(written).toContain('\\u001b]0;title\\u0007 ##\\[error]x');
-  for (const raw of ['\u001b]', '\u0007', '##[']) expect(written).not.toContain(raw);
+  progress.waiting?.({ what: text, timeoutMs: 5000 });
+  progress.say(text, 'bad');
+  vi.advanceTimersByTime(3000);
+  expect(written()).toContain('\\u001b]0;title\\u0007 ##\\[error]x');
+  for (const raw of ['\u001b]', '\u0007', '##[']) expect(written()).not.toContain(raw);
 });

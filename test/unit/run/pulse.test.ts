@@ -1,10 +1,26 @@
 import { expect, test } from 'vitest';
-import { pulseText } from '../../../src/run/watch/pulse.ts';
+import { announceOutages, pulseText } from '../../../src/run/watch/pulse.ts';
 
-test('tells rate, latency and who is master, and what is missing of them', () => {
-  const load = { latenciesMs: [9, 2.2, 4.1], others: 0 };
+test('shows rate, p50 latency and masters, and omits the latency without a success', () => {
+  const load = { latenciesMs: [9, 2.2, 4.1], failed: 0 };
   expect(pulseText(load, ['redis-0', 'redis-1'])).toBe(
-    '3 ok/s; half within 5 ms; master redis-0, redis-1',
+    '3 ok/s; p50 5 ms; masters redis-0, redis-1',
   );
-  expect(pulseText({ latenciesMs: [], others: 7 }, [])).toBe('0 ok/s, 7 not; no master');
+  expect(pulseText({ latenciesMs: [], failed: 7 }, [])).toBe('0 ok/s, 7 failed/s; no master');
+});
+
+test('announces each outage once, when it exceeds the budget', () => {
+  const lines: string[] = [];
+  const add = announceOutages({ say: (text) => lines.push(text) }, 5000);
+  const at = (s: number, outcome: 'ok' | 'rejected') => {
+    for (const key of ['a', 'b']) add({ key, outcome, endUs: s * 1e6 });
+    return lines.length;
+  };
+  expect([at(1, 'ok'), at(6, 'rejected'), at(7, 'rejected'), at(8, 'rejected')]).toEqual([
+    0, 0, 1, 1,
+  ]);
+  expect([at(9, 'ok'), at(10, 'rejected'), at(15, 'rejected')]).toEqual([1, 1, 2]);
+  expect(lines[0]).toBe(
+    'outage-within-budget is at risk: no write to a acknowledged for over 5.0s',
+  );
 });

@@ -119,9 +119,25 @@ export async function awaitHealthy(
   const stillMs = stallExtension(context, timeoutMs);
   using health = trackHealth(context, expectation);
   let coveredFromUs = startUs;
+  const what =
+    forMs > 0 ? `the set-up to stay healthy for ${formatMs(forMs)}` : 'the set-up to be healthy';
+  const announced = new Set<string>();
+  const announce = (state: 'is failing' | 'is at risk') => {
+    // A server that was not observed proves nothing against the set-up.
+    const proven = health.violations.filter(({ code }) => code !== 'UNSEEN' && code !== 'UNKNOWN');
+    for (const [check, ofCheck] of Map.groupBy(proven, ({ check }) => check)) {
+      const lead = `${check} ${state}`;
+      if (announced.has(lead)) continue;
+      announced.add(lead);
+      context.progress.say(
+        `${lead}: ${summarise(ofCheck)}`,
+        state === 'is failing' ? 'bad' : 'open',
+      );
+    }
+  };
   return await waitExcludingStalls(
     context,
-    { what: 'the set-up to be healthy', timeoutMs: timeoutMs + forMs + 1000, everyMs: 20 },
+    { what, timeoutMs: timeoutMs + forMs + 1000, everyMs: 20 },
     () => {
       const { violations, healthySinceUs } = health;
       const nowUs = recorder.nowUs();
@@ -137,10 +153,13 @@ export async function awaitHealthy(
       context.progress.status(
         violations.length > 0 ? summarise(violations) : `healthy for ${formatMs(healthyForMs)}`,
       );
+      // A relapse after recovery fails its check only if it lasts.
+      if (forMs > 0) announce('is at risk');
       if (healthySinceUs !== null && healthyForMs >= forMs) return { done: true, value: true };
       // A set-up that became healthy before the deadline is watched for the whole window.
       const waitedMs = (nowUs - startUs) / 1000;
       if (healthySinceUs === null && waitedMs >= timeoutMs && waitedMs >= timeoutMs + stillMs()) {
+        announce('is failing');
         return { done: true, value: false };
       }
       return { done: false, seen: summarise(violations) };

@@ -81,3 +81,39 @@ test('stops restarting at the deadline, and ignores gaps for a zero window', asy
   expect(await watched({ listed: (s) => s > 0 }, 10_000, 20_000)).toBeLessThanOrEqual(31);
   expect(await watched({ listed: between(0, 8) }, 0)).toBe(0);
 });
+
+test('announces a failing check once, at the deadline', async () => {
+  let nowUs = 0;
+  const clock: Clock = {
+    nowUs: () => nowUs,
+    wallMs: () => nowUs / 1000,
+    sleep: async (ms) => {
+      nowUs += ms * 1000;
+    },
+  };
+  const recorder = openRecorder(clock, 0, { write: () => {} } as unknown as NdjsonWriter);
+  for (const index of indices) {
+    recorder.record({ kind: 'pod', part: 'redis', pod: podState(index, ipOf(0)), turn: 1 });
+    recorder.record({ ...viewEvent(index, 0, now, undefined), turn: 1 } as EventBody);
+  }
+  const expectation = expectationOf(recorder.world);
+  const announced = async () => {
+    const lines: string[] = [];
+    const progress = { status: () => {}, say: (text: string) => lines.push(text) };
+    const { signal } = new AbortController();
+    const context = { topology: clusterTopology, recorder, clock, signal, progress };
+    expect(await awaitHealthy(context as unknown as TopologyContext, expectation, 0, 200)).toBe(
+      false,
+    );
+    return lines;
+  };
+  recorder.record({
+    kind: 'pod',
+    part: 'redis',
+    pod: { ...podState(5, ipOf(0)), ready: false },
+    turn: 2,
+  });
+  expect(await announced()).toEqual([
+    expect.stringMatching(/^topology-converged is failing: .*redis-5/),
+  ]);
+});
