@@ -1,5 +1,6 @@
 import { exitCodes } from '../model/verdict.ts';
 import { runProcess } from '../platform/process.ts';
+import { findProgram } from '../provider/embedded/agent/image/tools.ts';
 import { probeEmbedded } from '../provider/embedded/probe.ts';
 
 interface Diagnosis {
@@ -29,11 +30,14 @@ export async function doctorCommand(
 
 async function diagnoseEmbedded(signal: AbortSignal): Promise<Diagnosis> {
   const probe = await probeEmbedded(signal);
+  const busybox = findProgram('busybox')
+    ? 'busybox is installed'
+    : 'busybox is not installed, which matters only to pods that call nc, nslookup or ping (Debian: apt-get install busybox-static)';
   return probe.ok
     ? {
         provider: 'embedded',
         ok: true,
-        detail: 'namespaces, links, rules and mounts work',
+        detail: `namespaces, links, rules and mounts work; ${busybox}`,
         remedy: null,
       }
     : { provider: 'embedded', ok: false, detail: probe.reason, remedy: probe.remedy };

@@ -188,6 +188,7 @@ export class NodeProcess {
 
   #receive(message: FromAgent): void {
     if (message.kind === 'log') this.#log(message.line);
+    else if (message.kind === 'fatal') this.#fail(message.reason);
     else if (message.kind === 'ready') this.#ready?.resolve(undefined);
     else if (message.kind === 'reply') this.#pending.get(message.id)?.resolve(message.reply);
     else if (message.kind === 'failure') {

@@ -94,4 +94,6 @@ export type FromAgent =
   | { readonly kind: 'ready' }
   | { readonly kind: 'reply'; readonly id: number; readonly reply: unknown }
   | { readonly kind: 'failure'; readonly id: number | null; readonly error: RemoteError }
+  /** The run cannot go on; every call fails with this reason from now on. */
+  | { readonly kind: 'fatal'; readonly reason: string }
   | { readonly kind: 'log'; readonly line: string };

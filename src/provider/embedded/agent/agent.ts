@@ -85,7 +85,11 @@ async function startNode(options: AgentOptions): Promise<CallHandlers> {
     store,
     tools,
     rootless,
-    images: new ImageStore({ tools, rootless }),
+    images: new ImageStore({
+      tools,
+      rootless,
+      onToolFailure: (reason) => tell({ kind: 'fatal', reason }),
+    }),
     podAddresses: new AddressPool(podCidr, 5),
     fifos: new FifoPool(tools),
     machines: new Machines(options.nodeLoss, () => performance.now()),

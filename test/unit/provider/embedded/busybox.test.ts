@@ -1,13 +1,21 @@
 import { spawn } from 'node:child_process';
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { busyboxPrograms } from '../../../../src/provider/embedded/agent/image/busybox.ts';
+import {
+  busyboxPrograms,
+  failurePipe,
+} from '../../../../src/provider/embedded/agent/image/busybox.ts';
+import { findProgram } from '../../../../src/provider/embedded/agent/image/tools.ts';
 
-/** Goal: what init containers wait with says what busybox says. Method: the scripts themselves, against a server and a resolver of ours. */
+/** Goal: the network tools accept what those of the images accept. Method: the scripts, with the host's busybox, on loopback. */
 const folder = mkdtempSync(join(tmpdir(), 'busybox-'));
+const libexec = '/usr/local/libexec/image';
+const busybox = findProgram('busybox');
+if (busybox) symlinkSync(busybox, join(folder, 'nc'));
+const needs = busybox ? '' : ' (skipped: apt-get install busybox-static)';
 let server: Server;
 let port = 0;
 beforeAll(async () => {
@@ -22,8 +30,8 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-function run(script: string, own: string, words: readonly string[], input = '') {
-  const text = script.replaceAll(/\/usr\/local\/libexec\/image\/\w+/g, own);
+function run(script: string, words: readonly string[], input = '') {
+  const text = script.replaceAll(libexec, folder);
   return new Promise<{ code: number | null; out: string }>((resolve) => {
     const child = spawn('sh', ['-c', text, 'sh', ...words], { stdio: ['pipe', 'pipe', 'ignore'] });
     let out = '';
@@ -36,11 +44,12 @@ function run(script: string, own: string, words: readonly string[], input = '') 
   });
 }
 
-describe('nc', () => {
+describe.skipIf(!busybox)(`nc${needs}`, () => {
   const nc = (words: readonly string[], input = '') =>
-    run(busyboxPrograms(process.execPath, null).nc.script, process.execPath, words, input);
-  test('-z says whether somebody listens', async () => {
+    run(busyboxPrograms(null, busybox).nc.script, words, input);
+  test('-z tells whether the port is open', async () => {
     expect(await nc(['-z', '-w', '2', '127.0.0.1', String(port)])).toEqual({ code: 0, out: '' });
+    expect(await nc(['127.0.0.1', String(port), '-vz'])).toEqual({ code: 0, out: '' });
     expect(await nc(['-zw2', '127.0.0.1', '1'])).toEqual({ code: 1, out: '' });
   });
   test('carries a command there and its answer back', async () => {
@@ -51,8 +60,8 @@ describe('nc', () => {
   });
 });
 
-describe('nc as the server of a page', () => {
-  /** What a visitor is told; he comes as soon as somebody listens. */
+describe.skipIf(!busybox)(`nc as a web server${needs}`, () => {
+  /** The response to one request, sent as soon as the port is open. */
   async function visit(at: number): Promise<string> {
     for (;;) {
       const answer = await new Promise<string | null>((resolve) => {
@@ -75,11 +84,11 @@ describe('nc as the server of a page', () => {
     await new Promise((resolve) => probe.close(resolve));
     return free;
   }
-  const nc = busyboxPrograms(process.execPath, null).nc.script;
+  const nc = busyboxPrograms(null, busybox).nc.script;
 
-  test('-l gives what it has to one visitor, and ends', async () => {
+  test('-l sends its input to one client and exits', async () => {
     const at = await freePort();
-    const ended = run(nc, process.execPath, ['-l', '-p', String(at)], 'HTTP/1.0 200 OK\n\n7\n');
+    const ended = run(nc, ['-l', '-p', String(at)], 'HTTP/1.0 200 OK\n\n7\n');
     expect(await visit(at)).toBe('HTTP/1.0 200 OK\n\n7\n');
     expect(await ended).toEqual({ code: 0, out: 'GET / HTTP/1.1\r\n\r\n' });
   });
@@ -87,7 +96,7 @@ describe('nc as the server of a page', () => {
     const at = await freePort();
     const handler = 'read -r verb path rest; read -r _; echo "$0 $verb $path"';
     const words = ['-lkp', String(at), '-e', 'sh', '-c', handler, 'page'];
-    const text = nc.replaceAll(/\/usr\/local\/libexec\/image\/\w+/g, process.execPath);
+    const text = nc.replaceAll(libexec, folder);
     const child = spawn('sh', ['-c', text, 'sh', ...words], { stdio: 'ignore' });
     try {
       expect(await visit(at)).toBe('page GET /\n');
@@ -98,31 +107,23 @@ describe('nc as the server of a page', () => {
   });
 });
 
-describe('nslookup', () => {
-  /** Knows one name, by its whole length or as the C library finds it in the search domains. */
-  function lookup(version: string, name: string) {
-    const getent = join(folder, 'getent');
-    const text = `#!/bin/sh
-case "$2" in
-  redis.default.svc.cluster.local. | redis.default) echo "10.0.0.7 STREAM whole.name"; echo "10.0.0.7 DGRAM" ;;
-  *) exit 2 ;;
-esac
-`;
-    writeFileSync(getent, text);
-    chmodSync(getent, 0o755);
-    const script = busyboxPrograms(process.execPath, version).nslookup?.script ?? '';
-    return run(script, getent, [name]);
-  }
-  test('of today finds a whole name, and none with a dot in the search domains', async () => {
-    const found = await lookup('1.36', 'redis.default.svc.cluster.local');
-    expect(found.code).toBe(0);
-    expect(found.out).toContain('\nAddress: 10.0.0.7\n');
-    expect((await lookup('1.36', 'redis.default')).code).toBe(1);
-  });
-  test('of 1.28 asks the C library', async () => {
-    const found = await lookup('1.28', 'redis.default');
-    expect(found.code).toBe(0);
-    expect(found.out).toContain('Address 1: 10.0.0.7 whole.name\n');
-    expect((await lookup('1.28', 'mysql.default')).code).toBe(1);
-  });
+test('nslookup of 1.28 asks the C library, so it needs no busybox', async () => {
+  const getent = join(folder, 'getent');
+  const text = '#!/bin/sh\n[ "$2" = redis.default ] && echo "10.0.0.7 STREAM whole.name"\n';
+  writeFileSync(getent, text, { mode: 0o755 });
+  const script = busyboxPrograms('1.28', null).nslookup.script.replace(
+    `${libexec}/nslookup`,
+    getent,
+  );
+  const found = await run(script, ['redis.default']);
+  expect(found.code).toBe(0);
+  expect(found.out).toContain('Address 1: 10.0.0.7 whole.name\n');
+  expect((await run(script, ['mysql.default'])).code).toBe(1);
+});
+
+test.each(['nc', 'nslookup', 'ping'] as const)('%s reports a missing busybox', async (name) => {
+  const pipe = join(folder, failurePipe);
+  rmSync(pipe, { force: true });
+  expect((await run(busyboxPrograms('1.36', null)[name].script, ['127.0.0.1'])).code).toBe(127);
+  expect(readFileSync(pipe, 'utf8')).toBe('busybox\n');
 });

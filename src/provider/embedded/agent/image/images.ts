@@ -1,6 +1,9 @@
-import { existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, openSync, realpathSync, writeFileSync } from 'node:fs';
+import { Socket } from 'node:net';
 import { dirname, join } from 'node:path';
+import { runCommand } from '../container/command.ts';
 import { folders, mountAll } from '../kubelet/node-files.ts';
+import { failurePipe, toolFailures } from './busybox.ts';
 import { type ImageBase, imageName, type Match, matchImage, publicNames } from './image-match.ts';
 import { launcherScript } from './launcher.ts';
 import { type Programs, programsFor } from './programs.ts';
@@ -33,6 +36,8 @@ export interface Image {
 interface ImageOptions {
   readonly tools: Tools;
   readonly rootless: boolean;
+  /** Called when a pod uses a tool that this machine cannot provide. */
+  readonly onToolFailure: (message: string) => void;
 }
 
 /** Prepares each image once and remembers it, also when its program cannot be found. */
@@ -75,6 +80,7 @@ export class ImageStore {
       writeFileSync(target, '');
       binds.push(`${fstabPath(realpathSync(file))} ${target} none bind,ro 0 0`);
     }
+    if (match.busybox) await this.#watchToolFailures(join(own, failurePipe));
     const launcher = launcherScript(programs.entrypoint, !this.#options.rootless);
     writeFileSync(join(bin, 'docker-entrypoint.sh'), launcher, { mode: 0o755 });
     await mountAll(this.#options.tools, binds);
@@ -90,6 +96,16 @@ export class ImageStore {
       younger: programs.younger,
       base: baseOf(match),
     };
+  }
+
+  /** A named pipe can be written on a read-only mount, and by any user of the container. */
+  async #watchToolFailures(pipe: string): Promise<void> {
+    await runCommand(this.#options.tools.mkfifo, ['-m', '622', pipe]);
+    // Opened for writing too, so that it does not end when a writer closes it.
+    new Socket({ fd: openSync(pipe, 'r+'), writable: false }).on('data', (chunk) => {
+      const failure = Object.entries(toolFailures).find(([key]) => chunk.includes(key));
+      if (failure) this.#options.onToolFailure(failure[1]);
+    });
   }
 }
 

@@ -34,7 +34,7 @@ export async function programsFor(match: Match, rootless: boolean): Promise<Prog
   const version = match.family === 'shell' ? match.version : null;
   return {
     ...programs,
-    files: { ...busyboxPrograms(process.execPath, version), ...programs.files },
+    files: { ...busyboxPrograms(version, findProgram('busybox')), ...programs.files },
   };
 }
 
