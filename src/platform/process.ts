@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { constants } from 'node:os';
 import { InfrastructureError } from '../model/errors.ts';
 
 export interface ProcessResult {
@@ -105,5 +106,5 @@ function tail(chunks: readonly Buffer[]): string {
 }
 
 function signalNumber(signal: NodeJS.Signals | null): number {
-  return signal === 'SIGKILL' ? 9 : signal === 'SIGTERM' ? 15 : signal === 'SIGINT' ? 2 : 1;
+  return signal === null ? 1 : constants.signals[signal];
 }
