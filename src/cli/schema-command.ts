@@ -1,7 +1,7 @@
+import { reportJsonSchema } from '../model/schema/report.ts';
 import { planSchema } from '../plan/schema.ts';
-import { reportSchema } from '../report/schema/report.ts';
 
 /** `schema plan|report`: the JSON Schema (2020-12). */
 export function schemaText(of: 'plan' | 'report'): string {
-  return `${JSON.stringify(of === 'plan' ? planSchema : reportSchema, null, 2)}\n`;
+  return `${JSON.stringify(of === 'plan' ? planSchema : reportJsonSchema(), null, 2)}\n`;
 }

@@ -1,66 +1,10 @@
-import type { FaultClass, FaultName, HoldMode } from './fault.ts';
-import type { CheckId } from './finding.ts';
-import type { TargetSpec } from './target.ts';
+import type { Plan } from './plan.ts';
 
 /** One fault of a plan with all defaults filled in. Times are ms unless the name says otherwise. */
-export interface FaultStep {
-  readonly fault: FaultName;
-  /** Null leaves the choice to the fault. */
-  readonly target: TargetSpec | null;
-  readonly hold: HoldMode;
-  /** Null means the default (`holdAfterPromotionMs`). */
-  readonly awayMs: number | null;
-  /** Null uses the pod's own terminationGracePeriodSeconds. */
-  readonly graceSeconds: number | null;
-  /** The pause before the fault, to which the seed may add. */
-  readonly pauseMs: number;
-  /** Checks that are expected to fail after it. */
-  readonly mustFail: readonly CheckId[];
-  /** Whether it begins while the step before it is active. Left out: no. */
-  readonly overlap?: boolean;
-}
+export type FaultStep = NonNullable<FaultPlan['steps']>[number];
 
 /** The faults of a plan. */
-export interface FaultPlan {
-  readonly name: FaultName;
-  readonly hold: HoldMode;
-  /**
-   * How long a held victim stays down after its replica was promoted, ms; null means the default
-   * (`holdAfterPromotionMs`).
-   */
-  readonly awayMs: number | null;
-  /** Null uses the pod's own terminationGracePeriodSeconds. */
-  readonly graceSeconds: number | null;
-  /** How many failovers, one after the other; null means as many as the topology needs. */
-  readonly failovers: number | null;
-  /**
-   * The target; null leaves the choice to the fault. Old versions left out this field and all that
-   * follow, up to `keepGoing`.
-   */
-  readonly target?: TargetSpec | null;
-  /** Several faults, taken in turn; when empty, the one above. */
-  readonly steps?: readonly FaultStep[];
-  /** How often all steps are repeated. */
-  readonly repetitions?: number;
-  /**
-   * Faults go on until this much time has passed since the load was steady, min; null when their
-   * number is given.
-   */
-  readonly minutes?: number | null;
-  /** From the second fault on, the seed adds a pause of up to this length, ms. */
-  readonly jitterMs?: number;
-  /** The images to which an upgrade rolls the servers. */
-  readonly toImages?: readonly { readonly from: string; readonly to: string }[];
-  /**
-   * The Deployment of the operator that a fault scales down; null, or left out by old versions,
-   * when the run should find it.
-   */
-  readonly operator?: string | null;
-  /** Whether the run goes on with more faults after a contradiction. */
-  readonly keepGoing?: boolean;
-  readonly assertOnly: boolean;
-  readonly claims: readonly FaultClass[];
-}
+export type FaultPlan = Plan['faults'];
 
 /**
  * The steps of a plan in order. A plan without steps has a single one, made from its other fields.

@@ -1,3 +1,5 @@
+import type { FaultRecord } from './fault.ts';
+
 /** The target of a fault, chosen from what the servers say at the last moment. */
 export type TargetSpec =
   | { readonly kind: 'master-of'; readonly key: string }
@@ -21,13 +23,7 @@ export type AimedRole = 'master' | 'replica' | 'either' | 'sentinel';
 export type Aims = 'master' | 'replica' | 'either' | 'any' | 'itself';
 
 /** A choice that the seed made. */
-export interface Draw {
-  /** The group that it was drawn from: `masters`, `replicas of redis-cluster-0`, `servers`. */
-  readonly of: string;
-  /** The pods that it was drawn from, sorted by name. */
-  readonly among: readonly string[];
-  readonly drawn: string;
-}
+export type Draw = NonNullable<FaultRecord['draws']>[number];
 
 /** The last slot of a cluster (cluster-spec). */
 export const lastSlot = 16_383;

@@ -2,9 +2,9 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeError, UsageError } from '../../model/errors.ts';
 import type { Report } from '../../model/report.ts';
+import { firstViolation } from '../../model/schema/nodes.ts';
+import { comparedParts } from '../../model/schema/report.ts';
 import { toolVersion } from '../../platform/tool-version.ts';
-import { misfit } from '../../report/misfit.ts';
-import { comparedSchema } from '../../report/schema/report.ts';
 import { judgeAgain } from '../stored/judge-stored.ts';
 import { migrateReport } from '../stored/migrate.ts';
 
@@ -32,7 +32,7 @@ export function readStoredReport(reportDir: string): Report {
  */
 export function readWholeReport(reportDir: string): Report {
   const report = readStoredReport(reportDir);
-  const lack = misfit(comparedSchema, report);
+  const lack = firstViolation(comparedParts, report);
   if (lack !== null) {
     throw new UsageError(
       `${join(reportDir, 'report.json')} is not a complete report: ${lack}; name a folder as a run wrote it`,

@@ -10,7 +10,7 @@ import { mergeCommand } from '../../../src/cli/merge-command.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
 import { checkIds } from '../../../src/model/finding.ts';
 import type { Report } from '../../../src/model/report.ts';
-import { reportSchema } from '../../../src/report/schema/report.ts';
+import { reportJsonSchema } from '../../../src/model/schema/report.ts';
 import { compareFolders } from '../../../src/run/evidence/compare-folders.ts';
 
 /**
@@ -65,7 +65,7 @@ const merge = (...reportDirs: string[]) =>
 const compare = (base: string, head: string) =>
   compareCommand({ base, head, thresholdPercent: 20, markdown: false, json: false });
 const verdicts = ({ checks }: Report) => checks.map(({ id, verdict }) => `${id} ${verdict}`);
-const validate = new Ajv2020.default({ strict: true, allErrors: true }).compile(reportSchema);
+const validate = new Ajv2020.default({ strict: true, allErrors: true }).compile(reportJsonSchema());
 
 describe.each(releases)('a report of %s', (name, exitCode) => {
   test('keeps its verdict, that of each check, and its figures', () => {

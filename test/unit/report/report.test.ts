@@ -4,13 +4,14 @@ import { reasonsOf } from '../../../src/checker/compose.ts';
 import { evaluate } from '../../../src/checker/evaluate.ts';
 import type { FaultTarget } from '../../../src/model/fault.ts';
 import type { Report } from '../../../src/model/report.ts';
+import { firstViolation } from '../../../src/model/schema/nodes.ts';
+import { comparedParts, reportJsonSchema } from '../../../src/model/schema/report.ts';
 import { headline } from '../../../src/report/answers.ts';
 import { buildReport, timeShares } from '../../../src/report/build.ts';
 import { causesOf } from '../../../src/report/causes.ts';
 import { besideEarlier } from '../../../src/report/compare/beside-earlier.ts';
 import { checkList } from '../../../src/report/html/check-list.ts';
 import { junitXml } from '../../../src/report/junit-xml.ts';
-import { reportSchema } from '../../../src/report/schema/report.ts';
 import { summaryMarkdown } from '../../../src/report/summary-markdown.ts';
 import { summaryText } from '../../../src/report/summary-text.ts';
 import { type ScriptOptions, scriptRun } from '../checker/script.ts';
@@ -46,7 +47,9 @@ const noPromotion: ScriptOptions = {
 };
 
 describe('report.json', () => {
-  const validate = new Ajv2020.default({ strict: true, allErrors: true }).compile(reportSchema);
+  const validate = new Ajv2020.default({ strict: true, allErrors: true }).compile(
+    reportJsonSchema(),
+  );
 
   test.each([
     ['a healthy run', {}],
@@ -105,7 +108,7 @@ describe('report.json', () => {
       walk(items, `${path}[]`);
       for (const child of (anyOf ?? []) as unknown[]) walk(child, path);
     };
-    walk(reportSchema, '');
+    walk(reportJsonSchema(), '');
     expect(undescribed).toEqual([]);
   });
 
@@ -365,5 +368,24 @@ describe('junit.xml', () => {
     };
     const xml = junitXml({ ...report, checks: [nasty] });
     expect(xml).toContain('a&lt;b&gt;&amp;&quot;c&quot;\uFFFD\uFFFD[31m\uFFFD');
+  });
+});
+
+describe('validation of a stored report', () => {
+  const report = reportOf();
+  const violation = (changes: object) => firstViolation(comparedParts, { ...report, ...changes });
+
+  test('accepts fields and names that a later version adds', () => {
+    const checks = [{ ...report.checks[0], id: 'a-later-check', later: 1 }];
+    expect(violation({ checks, later: true })).toBeNull();
+  });
+
+  test.each([
+    [{ operations: undefined }, '/operations is missing'],
+    [{ reasons: ['fine', 7] }, '/reasons/1 must be of type string'],
+    [{ verdict: 'maybe' }, '/verdict must be one of pass, fail, inconclusive, error'],
+    [{ operations: { ...report.operations, ok: -1 } }, '/operations/ok must be at least 0'],
+  ])('names the place and the problem (%#)', (changes, message) => {
+    expect(violation(changes)).toBe(message);
   });
 });

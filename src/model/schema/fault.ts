@@ -1,0 +1,85 @@
+import { faultNames } from './names.ts';
+import {
+  closedSet,
+  list,
+  migrated,
+  number,
+  object,
+  oneOf,
+  optional,
+  orNull,
+  text,
+} from './nodes.ts';
+
+export const recoveryMode = oneOf(
+  ['promoted', 'restarted', 'wiped', 'drifted', 'unrecovered'],
+  'How the set-up recovered. promoted: a replica took over; restarted: the master came back with its data; wiped: without it; drifted: other servers form the shards now',
+);
+
+const moment = (what: string) =>
+  orNull(number(`${what}, ms since run start; null: it did not happen`));
+
+const timeline = object('Moments of one victim', {
+  injectedMs: moment('We had injected the fault'),
+  lastAckMs: moment(
+    'Last success of the observer’s own INCR on the victim’s slots before the outage',
+  ),
+  stoppedMs: moment('The container’s exit'),
+  suspectedMs: moment('A peer first flags the victim as fail?'),
+  failedMs: moment('A peer first flags the victim as fail'),
+  promotedMs: moment('A replica says that it is now the master of the victim’s slots'),
+  switchedMs: migrated(moment('A majority of the Sentinels name the new master')),
+  firstAckMs: moment('First success of the observer’s own INCR after the outage'),
+  firstOkMs: moment('First success through the LoadBalancer on the victim’s slots'),
+  endpointMs: moment('No Service leads to the victim’s old address any more'),
+  podReadyMs: moment('The victim’s pod is ready again'),
+  redundantMs: moment('As many replicas are in sync as before'),
+});
+
+const target = object('The victim, as it was right before the fault', {
+  pod: text('Pod name'),
+  uid: text('Pod uid'),
+  container: optional(text('Container that runs the server')),
+  server: optional(text('Id of the server: POD_UID/CONTAINER')),
+  shard: optional(orNull(text('Shard that the server belongs to; null: none'))),
+  members: optional(
+    list(text('Pod name'), 'Pods of that shard, when several masters share one set of Sentinels'),
+  ),
+  runId: optional(text('run_id of the process; left out in cluster mode')),
+  nodeId: orNull(text('Redis node id; null outside cluster mode')),
+  ip: text('Pod address'),
+  role: oneOf(
+    ['master', 'slave', 'sentinel', 'proxy'],
+    'Role that it reported; proxy: no server, but in front of them',
+  ),
+  slots: orNull(
+    list(text('Slot range such as 0-5460'), 'Slots it owned; null outside cluster mode'),
+  ),
+});
+
+const draw = object('A choice that the seed made', {
+  of: text('What was chosen from'),
+  among: list(text('Pod name'), 'All candidates, sorted'),
+  drawn: text('Pod name'),
+});
+
+export const fault = object('One victim of one fault', {
+  id: text('Fault id'),
+  name: oneOf(faultNames, 'Fault'),
+  hold: oneOf(['auto', 'none'], 'Whether the pod was kept down'),
+  target,
+  mode: recoveryMode,
+  timeline,
+  predictedMs: orNull(
+    object('Predicted promotion, counted from the container’s exit', {
+      lowMs: number('Lower end, ms'),
+      highMs: number('Upper end, ms'),
+    }),
+  ),
+  oldIp: orNull(text('Address of the pod before')),
+  newIp: orNull(text('Address of the pod after')),
+  verdict: optional(
+    closedSet(['pass', 'fail', 'inconclusive'], 'The worst result of the checks of this fault'),
+  ),
+  draws: optional(list(draw, 'The choices that the seed made')),
+});

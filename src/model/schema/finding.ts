@@ -1,0 +1,47 @@
+import { checkIds, verdictStepIds } from './names.ts';
+import { closedSet, flag, list, object, oneOf, optional, text } from './nodes.ts';
+
+const standings = ['pass', 'fail', 'inconclusive', 'excused'] as const;
+
+const adjustment = object('A change that one step made', {
+  step: oneOf(verdictStepIds, 'Verdict step'),
+  from: oneOf(standings, 'Result before the step'),
+  to: oneOf(standings, 'Result after the step; excused: reported, but decides nothing'),
+});
+
+export const warning = object('A risk that the run saw but did not provoke', {
+  id: text('Stable id of the warning'),
+  message: text('What was seen, and why it is a risk'),
+  evidence: list(text('A line that a person can verify'), 'Evidence'),
+});
+
+export const finding = object('What one check found', {
+  id: oneOf(checkIds, 'Check'),
+  verdict: closedSet(['pass', 'fail', 'inconclusive'], 'Result of the check'),
+  expected: text('What must hold'),
+  observed: text('What was seen'),
+  evidence: list(text('A line that a person can verify'), 'Evidence, the newest or worst first'),
+  faultId: optional(text('The fault that the check is about; left out for the whole run')),
+  cause: optional(
+    object('For a failed check: its cause; left out when it is unknown', {
+      id: text('Stable id of the cause, as listed in docs/causes.md'),
+    }),
+  ),
+  why: optional(text('For a failed check: the known cause that it matches')),
+  note: optional(text('Something worth knowing although the check holds')),
+  adjustments: optional(
+    list(adjustment, 'The verdict steps that changed what the check saw, in order'),
+  ),
+  contradiction: optional(
+    oneOf(
+      ['sure', 'possible'],
+      'A contradiction, which no claim excuses; possible: unless the storage was lost with the fault',
+    ),
+  ),
+  unanswered: optional(flag('Inconclusive because the set-up did not answer')),
+  starved: optional(flag('Inconclusive because the host of the run stalled')),
+  expectedRed: optional(
+    flag('Failed as expected by the claims or the plan, so it does not decide the verdict'),
+  ),
+  asPlanned: optional(flag('Failed because the plan asks for it, or together with such a check')),
+});

@@ -1,0 +1,50 @@
+export { checkIds, verdictStepIds } from '../finding.ts';
+
+// The names that plans and reports contain. They are apart from the schemas so that using them does
+// not load zod.
+
+export const providerNames = ['embedded', 'kind', 'kubeconfig'] as const;
+
+export const topologyNames = [
+  'cluster',
+  'cluster-auth',
+  'cluster-dns',
+  'cluster-tls',
+  'standalone',
+  'sentinel',
+  'sentinel-claims',
+  'sentinel-proxy',
+] as const;
+
+/** `app` is the user's internal app, and `redis` the Services of a shipped topology. */
+export const exposables = ['app', 'redis'] as const;
+
+export const faultNames = [
+  'master-delete',
+  'replica-delete',
+  'proxy-delete',
+  'shard-delete',
+  'all-delete',
+  'pod-zero',
+  'two-masters',
+  'delete-with-claim',
+  'rolling-restart',
+  'image-upgrade',
+  'process-kill',
+  'process-pause',
+  'partition',
+  'partition-reset',
+  'bus-partition',
+  'node-stop',
+  'node-drain',
+  'loss',
+  'dns',
+  'maxmemory',
+  'reshard',
+  'scale',
+  'operator-away',
+  'noop',
+  'none',
+] as const;
+
+export const faultClasses = ['one-pod', 'majority', 'shard', 'all'] as const;

@@ -1,0 +1,208 @@
+import type { TargetSpec } from '../target.ts';
+import {
+  checkIds,
+  exposables,
+  faultClasses,
+  faultNames,
+  providerNames,
+  topologyNames,
+} from './names.ts';
+import {
+  count,
+  flag,
+  list,
+  migrated,
+  migratedList,
+  number,
+  object,
+  oneOf,
+  openUnion,
+  optional,
+  orNull,
+  text,
+} from './nodes.ts';
+
+/** Where to find a password. */
+type PasswordSource =
+  | { readonly kind: 'env'; readonly variable: string }
+  | { readonly kind: 'secret'; readonly name: string; readonly key: string };
+
+/**
+ * Where to find a certificate: in a Secret that the servers mount (`auto`), a key in one of the
+ * manifests' Secrets, or a file.
+ */
+export type CertificateSource =
+  | { readonly kind: 'auto' }
+  | { readonly kind: 'secret'; readonly name: string; readonly key: string }
+  | { readonly kind: 'file'; readonly path: string };
+
+/** Where to find a certificate and its private key: two keys in a Secret, or two files. */
+export type KeyPairSource =
+  | {
+      readonly kind: 'secret';
+      readonly name: string;
+      readonly certificate: string;
+      readonly key: string;
+    }
+  | { readonly kind: 'file'; readonly certificate: string; readonly key: string };
+
+const image = object('An image and its replacement', {
+  from: text('Name in the manifests'),
+  to: text('Name that runs instead'),
+});
+
+const passwordSource = (title: string) =>
+  openUnion<PasswordSource>(object(title, { kind: oneOf(['env', 'secret'], 'Kind of source') }));
+
+const certificate = (title: string) =>
+  object(title, { kind: oneOf(['auto', 'secret', 'file'], 'Kind of source') });
+
+const awaited = object('An object and its condition', {
+  kind: text('Kind'),
+  name: text('Name'),
+  condition: text('Condition that is True'),
+});
+
+const setupStep = object('Something installed before the set-up', {
+  manifests: optional(text('Path of manifests')),
+  chart: optional(text('Helm chart')),
+  command: optional(text('Command for a shell')),
+  values: optional(list(text('File'), 'Values of the chart')),
+  set: optional(list(text('KEY=VALUE'), 'Single values of the chart')),
+  waitFor: optional(list(awaited, 'What had to be ready before the next step')),
+});
+
+const target = openUnion<TargetSpec>(
+  object('The victim to choose', {
+    kind: text('Form of the target, such as master-of'),
+    key: optional(text('Key of master-of and replica-of')),
+    slot: optional(count('Slot of master-of-slot and replica-of-slot, number')),
+    name: optional(text('Pod name of pod')),
+  }),
+);
+
+const step = object('One fault of several', {
+  fault: oneOf(faultNames, 'Fault'),
+  target: orNull(target),
+  hold: oneOf(['auto', 'none'], 'Whether a deleted pod is kept down until a promotion'),
+  awayMs: orNull(number('How long a held pod stays down after the promotion, ms')),
+  graceSeconds: orNull(number('Grace period of deletes, s; null: the pod’s own')),
+  pauseMs: number('Pause before the fault, ms'),
+  mustFail: list(oneOf(checkIds, 'Check'), 'Checks that must fail after it'),
+  overlap: optional(flag('Whether it began while the step before it was in force')),
+});
+
+/** The plan as it was carried out, with all defaults filled in. */
+export const plan = object('The plan as carried out', {
+  provider: object('Where it ran', {
+    name: oneOf([...providerNames, 'auto'], 'Provider asked for'),
+    nodes: count('Nodes of the cluster, number'),
+    notReadyAfterMs: orNull(number('Silence before a lost node is NotReady, ms; null: 40 s')),
+    evictAfterMs: orNull(number('From NotReady to the deletion of its pods, ms; null: 300 s')),
+    nodeImage: orNull(text('kind node image')),
+    kindVersion: orNull(text('kind version')),
+    kubeconfig: orNull(text('Path of the kubeconfig')),
+    context: orNull(text('Context used')),
+    allowContext: orNull(text('Context that the user allowed')),
+    namespace: orNull(text('Namespace worked in')),
+    loadImages: list(text('Image name'), 'Local images loaded into the nodes'),
+    expose: optional(
+      list(
+        oneOf(exposables, 'The user’s internal app, or the Services of a shipped topology'),
+        'What was given a LoadBalancer on request',
+      ),
+    ),
+    sourceRanges: optional(list(text('CIDR'), 'Addresses that the added LoadBalancers admit')),
+    serviceAnnotations: optional(list(text('KEY=VALUE'), 'Annotations of the added LoadBalancers')),
+  }),
+  setup: object('What was deployed', {
+    topology: orNull(oneOf(topologyNames, 'Topology; null: read from the servers')),
+    manifests: orNull(text('Path of the user’s manifests; null: the shipped ones')),
+    chart: orNull(text('Helm chart')),
+    values: migratedList(
+      text('File'),
+      'Values of the chart; a list, except in reports of the first release',
+    ),
+    set: optional(list(text('KEY=VALUE'), 'Single values of the chart')),
+    releaseName: optional(text('Name of the chart’s release')),
+    images: list(image, 'Replaced images'),
+    nodeTimeoutMs: orNull(number('Node timeout of the shipped manifests, ms')),
+    storageClass: optional(text('StorageClass of the shipped manifests’ claims')),
+    form: oneOf(['auto', 'tool', 'self'], 'Who forms the cluster'),
+    auth: orNull(passwordSource('Where the password comes from, never the password')),
+    authUser: optional(orNull(text('ACL user to log in as; null: the default user'))),
+    sentinelAuth: optional(orNull(passwordSource('Where the Sentinels’ own password comes from'))),
+    tls: optional(
+      orNull(
+        openUnion<CertificateSource>(
+          certificate('Where the CA of the servers’ certificates is; null: no TLS'),
+        ),
+      ),
+    ),
+    tlsClient: optional(
+      orNull(
+        openUnion<KeyPairSource>(certificate('Where our own certificate and key are; null: none')),
+      ),
+    ),
+    selector: orNull(text('Label selector of the Redis pods')),
+    container: optional(
+      orNull(text('Container of the Redis pods that runs the server; null: found')),
+    ),
+    port: optional(orNull(count('Port of the Redis servers; null: found'))),
+    existing: optional(flag('Whether the set-up existed already')),
+    steps: optional(list(setupStep, 'What was installed before it')),
+  }),
+  faults: object('The faults to inject', {
+    name: oneOf(faultNames, 'Fault'),
+    hold: oneOf(['auto', 'none'], 'Whether a deleted pod is kept down until a promotion'),
+    awayMs: migrated(
+      orNull(
+        number(
+          'How long a held pod stays down after the promotion, ms; null: 5 s or the node timeout',
+        ),
+      ),
+    ),
+    graceSeconds: orNull(number('Grace period of deletes, s; null: the pod’s own')),
+    failovers: orNull(count('Faults, one after the other, number; null: as the topology needs')),
+    assertOnly: flag('Whether the run only checks and changes nothing'),
+    claims: list(oneOf(faultClasses, 'Fault class'), 'Classes that the set-up claims to survive'),
+    target: optional(orNull(target)),
+    steps: optional(list(step, 'Faults done in turn; empty: the one above')),
+    repetitions: optional(count('How often the steps are done, number')),
+    minutes: optional(orNull(number('How long faults are injected, min'))),
+    jitterMs: optional(number('Longest random wait before a fault, ms')),
+    toImages: optional(list(image, 'Images that an upgrade changes the servers to')),
+    operator: optional(orNull(text('Deployment of the operator; null: found'))),
+    keepGoing: optional(flag('Whether faults go on after a contradiction')),
+  }),
+  load: object('The load', {
+    rate: number('Requests over all keys, 1/s'),
+    requestTimeoutMs: number('Timeout of a request, ms'),
+    maxInFlight: count('Highest number of requests in flight, number'),
+    service: orNull(text('LoadBalancer Service of the user’s app')),
+    pattern: orNull(text('Regular expression for the number on the user’s page')),
+    port: migrated(orNull(text('Port of that Service, name or number; null: found'))),
+    path: migrated(orNull(text('Path of the user’s page; null: /'))),
+    key: migrated(orNull(text('Key that the user’s page counts under; null: found'))),
+    through: optional(text('Service at which our own app is a plain client')),
+    waitReplicas: optional(count('Replicas that our own app waits for, number')),
+    pods: optional(count('Pods of our own app, number')),
+  }),
+  assert: object('What had to hold', {
+    outageBudgetMs: orNull(
+      number('Longest outage allowed, ms; null: the prediction’s upper end + 3 s'),
+    ),
+    greenWithinMs: optional(
+      orNull(
+        number(
+          'Longest time until the set-up is healthy, ms; null: 60 s and what the pods’ probes allow',
+        ),
+      ),
+    ),
+    loss: oneOf(['strict', 'window'], 'Whether any acknowledged write may be lost'),
+    mustFail: optional(list(oneOf(checkIds, 'Check'), 'Checks that must fail for the run to pass')),
+  }),
+  seed: number('Seed of all choices'),
+  reportDir: text('Report folder'),
+  keep: oneOf(['always', 'on-failure', 'never'], 'When the set-up is kept'),
+});

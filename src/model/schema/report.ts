@@ -1,0 +1,134 @@
+import { statistics, stopModeComparison, trials } from './failovers.ts';
+import { fault } from './fault.ts';
+import { finding, warning } from './finding.ts';
+import { checkIds, providerNames, topologyNames } from './names.ts';
+import {
+  closedSet,
+  constant,
+  count,
+  flag,
+  jsonSchemaOf,
+  list,
+  migrated,
+  number,
+  object,
+  oneOf,
+  optional,
+  orNull,
+  text,
+} from './nodes.ts';
+import { plan } from './plan.ts';
+
+const operations = object('The results of the requests', {
+  attempted: count('Requests started, number'),
+  ok: count('Acknowledged, number'),
+  rejected: count('Certainly not applied, number'),
+  indeterminate: count('Without a known outcome, number'),
+  lost: count('Acknowledged and missing from the ledger, or else from the total, number'),
+  lostExact: optional(flag('False when lost is only a lower bound')),
+  phantom: count('Rejected but in the ledger, number'),
+  duplicate: count('More than once in the ledger, or else surplus increments, number'),
+  duplicateExact: optional(flag('False when duplicate is only a lower bound')),
+  stale: count('Acknowledged with a number that was already passed, number'),
+  finalCounter: orNull(number('Final value of the counter; null: it could not be read')),
+  latencyUs: object('Latency of acknowledged requests, from their scheduled start', {
+    p50: orNull(number('Median, µs')),
+    p95: orNull(number('95th percentile, µs')),
+    p99: orNull(number('99th percentile, µs')),
+    max: orNull(number('Largest, µs')),
+  }),
+  longestOutageMs: orNull(
+    number('Longest time without an acknowledged write of any one key at the LoadBalancer, ms'),
+  ),
+});
+
+const environment = object('What it ran on', {
+  provider: oneOf(providerNames, 'Provider'),
+  kubernetes: text('Version of Kubernetes; embedded for the embedded provider'),
+  redis: text('Version of the servers, as INFO gives it'),
+  topology: oneOf([...topologyNames, 'unknown'], 'Topology'),
+  fidelity: list(text('One line'), 'Fields without effect, mapped images, missing fidelity'),
+  host: object('The machine of the harness', {
+    platform: text('Platform'),
+    cpus: count('CPUs, number'),
+    node: text('Version of Node.js'),
+  }),
+  clockErrorMs: orNull(number('Largest possible error between the observer’s clock and ours, ms')),
+});
+
+/** The parts that comparing and merging need. Every version writes them, except `warnings`. */
+const compared = {
+  tool: object('The program that wrote the report', {
+    version: text('Version of redis-k8s-chaos'),
+    checks: optional(list(oneOf(checkIds, 'Check'), 'All checks that this version has')),
+  }),
+  run: object('Which run', {
+    id: text('Run id'),
+    seed: number('Seed of all choices'),
+    startedAt: text('Wall-clock time of run start, ISO 8601'),
+    wallMs: number('Length of the run, ms'),
+  }),
+  environment,
+  verdict: closedSet(['pass', 'fail', 'inconclusive', 'error'], 'The verdict'),
+  reasons: list(text('One reason'), 'Reasons for the verdict, the decisive one first'),
+  checks: list(finding, 'The results of the checks; one that does not apply is absent'),
+  faults: list(
+    fault,
+    'The faults in order, with an entry for each victim; victims of the same fault have the same id',
+  ),
+  operations,
+  warnings: optional(list(warning, 'Risks; they change the exit code only with --fail-on warning')),
+};
+export const comparedParts = object('The parts of a report that are compared', {
+  ...compared,
+  plan: object('What was asked', {
+    faults: object('Faults', { name: text('Fault') }),
+    load: object('Load', { rate: number('Requests a second') }),
+  }),
+});
+
+/** The content of report.json. */
+export const report = object(
+  'Report of one run. Times are ms since run start unless stated otherwise',
+  {
+    schemaVersion: constant(1, 'Version of this format'),
+    ...compared,
+    plan,
+    statistics: orNull(statistics),
+    trials: migrated(trials),
+    beside: optional(orNull(stopModeComparison)),
+    notApplicable: optional(
+      list(
+        oneOf(checkIds, 'Check'),
+        'In the output of `check`: the checks that were added after the version that wrote the report',
+      ),
+    ),
+    evidence: list(
+      object('One file', {
+        file: text(
+          'Path below the report folder; report.json#/PART for a part of report.json itself',
+        ),
+        sha256: text(
+          'SHA-256 of its bytes in hexadecimal; for a part of report.json, of its JSON with sorted keys and no spaces',
+        ),
+      }),
+      'The evidence for the verdict, as the run wrote it',
+    ),
+    phases: list(
+      object('One phase', {
+        name: text('Phase'),
+        beginMs: number('Begin, ms since run start'),
+        endMs: number('End, ms since run start'),
+      }),
+      'The phases of the run, in the order in which they began',
+    ),
+    time: object('How the time was spent', {
+      redisMs: number('Redis forming, syncing, failing over, recovering, ms'),
+      windowsMs: number('Observation before and after the faults, ms'),
+      clusterMs: number('Creating the cluster and getting the pods ready, ms'),
+      toolMs: number('The rest, which the tool itself needed, ms'),
+    }),
+  },
+);
+
+export const reportJsonSchema = () => jsonSchemaOf(report, 'Report of redis-k8s-chaos');
