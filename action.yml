@@ -10,7 +10,7 @@ inputs:
     description: 'plan file; the inputs below override it'
     required: false
   provider:
-    description: 'where it runs (auto: embedded if this machine can run it, otherwise kind): auto, embedded, kind, kubeconfig (default: kind)'
+    description: 'the Kubernetes to run on (auto: embedded if this machine can run it, otherwise kind): auto, embedded, kind, kubeconfig (default: kind)'
     required: false
   nodes:
     description: 'nodes of the kind cluster or of embedded; the first of several is the control plane (default: 1)'
@@ -34,7 +34,7 @@ inputs:
     description: 'context in the kubeconfig (default: the current one)'
     required: false
   allow-context:
-    description: 'the context where things may be broken on purpose; kubeconfig needs it'
+    description: 'the context in which faults may be injected; required with kubeconfig'
     required: false
   namespace:
     description: 'the one namespace to work in'
@@ -52,7 +52,7 @@ inputs:
     description: 'kubeconfig: give your internal app or the shipped Redis Services a LoadBalancer, one a line: app, redis'
     required: false
   topology:
-    description: 'what is tested: cluster, cluster-auth, cluster-dns, cluster-tls, standalone, sentinel, sentinel-claims, sentinel-proxy (default: cluster; with manifests, read from the servers)'
+    description: 'the Redis topology to test: cluster, cluster-auth, cluster-dns, cluster-tls, standalone, sentinel, sentinel-claims, sentinel-proxy (default: cluster; with manifests, read from the servers)'
     required: false
   manifests:
     description: 'your own manifests: a file, a folder, a glob, a kustomization or - for standard input, one a line (default: the shipped ones)'
@@ -109,7 +109,7 @@ inputs:
     description: 'test what already runs in --namespace on your own cluster, instead of deploying it (default: false; true with assert-only on your own cluster)'
     required: false
   fault:
-    description: 'what is done to it (master-delete: the master that owns hits): master-delete, replica-delete, proxy-delete, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, process-kill, process-pause, partition, partition-reset, bus-partition, node-stop, node-drain, loss, dns, maxmemory, reshard, scale, operator-away, noop, none (default: master-delete)'
+    description: 'the fault to inject (master-delete: the master that owns hits): master-delete, replica-delete, proxy-delete, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, process-kill, process-pause, partition, partition-reset, bus-partition, node-stop, node-drain, loss, dns, maxmemory, reshard, scale, operator-away, noop, none (default: master-delete)'
     required: false
   hold:
     description: 'whether a deleted pod is kept down until its replica is promoted, and a while longer: auto, none (default: auto)'
@@ -121,10 +121,10 @@ inputs:
     description: 'grace period of the delete; 0 forces it (default: the pod''s own)'
     required: false
   failovers:
-    description: 'how many faults, one after the other (default: 1; 3 with Sentinels)'
+    description: 'number of faults to inject in sequence (default: 1; 3 with Sentinels)'
     required: false
   target:
-    description: 'which server is hit, chosen at the last moment: master-of:KEY, master-of-slot:N, replica-of:KEY, replica-of-slot:N, any-master, each-master, any-replica, random, sentinel, pod:NAME (default: the fault''s own; with several faults, the master of the next shard each time)'
+    description: 'the target server, resolved just before the fault: master-of:KEY, master-of-slot:N, replica-of:KEY, replica-of-slot:N, any-master, each-master, any-replica, random, sentinel, pod:NAME (default: the fault''s own; with several faults, the master of the next shard each time)'
     required: false
   beside:
     description: 'another fault after the first one, on the same set-up, to compare how long writes stop (process-kill: without a shutdown): master-delete, replica-delete, proxy-delete, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, process-kill, process-pause, partition, partition-reset, bus-partition, node-stop, node-drain, loss, dns, maxmemory, reshard, scale, operator-away, noop, none'
@@ -139,13 +139,13 @@ inputs:
     description: 'how often the steps of a plan file are repeated (default: 1)'
     required: false
   minutes:
-    description: 'inject faults, one after the other, for so many minutes of load'
+    description: 'keep injecting faults for this many minutes of load'
     required: false
   jitter:
     description: 'longest random wait before each fault but the first; the seed draws it (default: 1s)'
     required: false
   keep-going:
-    description: 'go on with the next fault even when the counters already contradict each other (default: false)'
+    description: 'continue with the next fault even after a consistency violation (default: false)'
     required: false
   assert-only:
     description: 'check a running set-up and change nothing (default: false)'
@@ -154,28 +154,28 @@ inputs:
     description: 'what the set-up claims to survive (a list); after other faults an outage is excused, but never a lost write, a duplicate or two owners: one-pod, majority, shard, all (default: one-pod; for cluster-dns and sentinel-claims also all)'
     required: false
   rate:
-    description: 'requests a second over all keys (default: 200)'
+    description: 'requests per second over all keys (default: 200)'
     required: false
   request-timeout:
-    description: 'how long one request may take (default: 1s)'
+    description: 'timeout of one request (default: 1s)'
     required: false
   max-in-flight:
     description: 'highest number of requests in flight; when it is reached, the generator falls behind (default: 10000)'
     required: false
   through:
-    description: 'our app knows this Service alone, such as redis-master, and asks no Sentinel (default: the proxy, else the Sentinels, else a Service of the servers)'
+    description: 'the built-in app connects only to this Service, such as redis-master, and not to the Sentinels (default: the proxy, else the Sentinels, else a Service of the servers)'
     required: false
   wait-replicas:
-    description: 'our app acknowledges a write only when so many replicas have it (WAIT)'
+    description: 'the built-in app acknowledges a write only when this many replicas have it (WAIT)'
     required: false
   load-pods:
-    description: 'how many pods of our app carry the load (default: 2)'
+    description: 'number of pods of the built-in app (default: 2)'
     required: false
   service:
     description: 'your own app''s Service (default: hit-counter-lb)'
     required: false
   pattern:
-    description: 'finds the number on your own app''s page with its first group (default: our own app''s)'
+    description: 'regular expression whose first group is the counter on your own app''s page (default: our own app''s)'
     required: false
   service-port:
     description: 'the port of your own app''s Service that has the page, by name or number (default: the one whose page counts)'
@@ -190,13 +190,13 @@ inputs:
     description: 'longest time without an acknowledged write (default: the prediction''s upper end + 3s)'
     required: false
   green-within:
-    description: 'longest time until all is green: at first, and again after each fault (default: 60s and what the pods'' probes allow)'
+    description: 'how long the set-up may take to become healthy, at the start and after each fault (default: 60s and what the pods'' probes allow)'
     required: false
   loss:
     description: 'which acknowledged writes may be lost: those of the fault''s window, or none: window, strict (default: window)'
     required: false
   must-fail:
-    description: 'checks that must be red (a list); the run passes only if they are: topology-formed, promotion, ip-rewrite, identity-kept, topology-converged, slots-covered, replication-restored, one-owner, counter-continuity, no-duplicates, linearizable, outage-within-budget, data-kept, auth-enforced, single-master, sentinels-agree, no-ghosts, endpoint-follows-master, metrics'
+    description: 'checks that are expected to fail (a list); the run passes only if they do: topology-formed, promotion, ip-rewrite, identity-kept, topology-converged, slots-covered, replication-restored, one-owner, counter-continuity, no-duplicates, linearizable, outage-within-budget, data-kept, auth-enforced, single-master, sentinels-agree, no-ghosts, endpoint-follows-master, metrics'
     required: false
   seed:
     description: 'the same seed makes the same choices (default: random, printed)'

@@ -23,7 +23,7 @@ const perLevel = 9;
 const messageLimit = 4096;
 
 /**
- * One annotation for each check that is not green: an error for a failure, a warning for too little
+ * One annotation for each check that did not pass: an error for a failure, a warning for too little
  * evidence, a notice for a failure that the plan's claims do not cover. The report's warnings
  * follow. Those above the limit are only counted.
  */
@@ -76,7 +76,7 @@ function annotationOf(check: Finding): Annotation {
   ];
   return {
     level: check.verdict === 'inconclusive' ? 'warning' : check.expectedRed ? 'notice' : 'error',
-    title: `${check.id}${of}${check.expectedRed ? `: red, as ${check.asPlanned ? 'the plan says' : 'this fault makes it'}` : ''}`,
+    title: `${check.id}${of}${check.expectedRed ? `: failed, as ${check.asPlanned ? 'the plan expects' : 'expected for this fault'}` : ''}`,
     message: cut(parts.join('\n')),
   };
 }

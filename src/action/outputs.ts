@@ -52,7 +52,7 @@ export function setOutputs(outputs: Partial<ActionOutputs>): void {
   for (const [name, value] of Object.entries(outputs)) core.setOutput(name, value);
 }
 
-/** Null when nobody looked or could count: such a run must not read like one that lost nothing. */
+/** Null when losses were not or could not be counted: such a run must not read like one that lost nothing. */
 function knownLosses(report: Report): number | null {
   const { count, exact } = lostTally(report);
   const lost = lostWrites(report);

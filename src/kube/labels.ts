@@ -14,7 +14,7 @@ interface RunLabelOptions {
   /** The only namespace that the run works in. */
   readonly namespace: string;
   /**
-   * `allow` when the cluster is ours and will be deleted as a whole; `refuse` on somebody's
+   * `allow` when the cluster is ours and will be deleted as a whole; `refuse` on the user's
    * cluster, where others may use such an object, so that it could not be removed.
    */
   readonly clusterScoped: 'allow' | 'refuse';

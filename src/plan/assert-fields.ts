@@ -19,7 +19,8 @@ export const assertFields = {
     placeholder: 'DURATION',
     codec: duration(),
     defaultText: "60s and what the pods' probes allow",
-    description: 'longest time until all is green: at first, and again after each fault',
+    description:
+      'how long the set-up may take to become healthy, at the start and after each fault',
     of: (plan) => plan.assert.greenWithinMs ?? null,
   },
   loss: {
@@ -37,7 +38,7 @@ export const assertFields = {
     placeholder: 'CHECKS',
     codec: listOf(choice(checksThatFail)),
     defaultText: null,
-    description: 'checks that must be red (a list); the run passes only if they are',
+    description: 'checks that are expected to fail (a list); the run passes only if they do',
     of: (plan) => plan.assert.mustFail ?? null,
   },
 } satisfies Partial<PlanFieldsOf<PlanFieldId>>;

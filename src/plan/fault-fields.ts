@@ -26,7 +26,7 @@ export const faultFields = {
     placeholder: 'NAME',
     codec: choice(faultNames),
     defaultText: defaultFault,
-    description: `what is done to it (${defaultFault}: the master that owns hits)`,
+    description: `the fault to inject (${defaultFault}: the master that owns hits)`,
     of: (plan) => plan.faults.name,
   },
   hold: {
@@ -63,7 +63,7 @@ export const faultFields = {
     placeholder: 'N',
     codec: integer(1, 1000),
     defaultText: '1; 3 with Sentinels',
-    description: 'how many faults, one after the other',
+    description: 'number of faults to inject in sequence',
     of: (plan) => plan.faults.failovers,
   },
   target: {
@@ -72,7 +72,7 @@ export const faultFields = {
     placeholder: 'WHO',
     codec: target(),
     defaultText: "the fault's own; with several faults, the master of the next shard each time",
-    description: `which server is hit, chosen at the last moment: ${targetForms.join(', ')}`,
+    description: `the target server, resolved just before the fault: ${targetForms.join(', ')}`,
     of: (plan) => plan.faults.target ?? null,
   },
   steps: {
@@ -81,8 +81,7 @@ export const faultFields = {
     placeholder: null,
     codec: steps(),
     defaultText: null,
-    description:
-      'several faults, done in turn; a step takes over from faults what it does not set itself',
+    description: 'a sequence of faults; a step inherits from faults what it does not set',
     of: (plan) => plan.faults.steps?.map(givenOf) ?? null,
   },
   beside: {
@@ -129,7 +128,7 @@ export const faultFields = {
     placeholder: 'M',
     codec: positive(10_080),
     defaultText: null,
-    description: 'inject faults, one after the other, for so many minutes of load',
+    description: 'keep injecting faults for this many minutes of load',
     of: (plan) => plan.faults.minutes ?? null,
   },
   jitterMs: {
@@ -147,7 +146,7 @@ export const faultFields = {
     placeholder: null,
     codec: flag(),
     defaultText: 'false',
-    description: 'go on with the next fault even when the counters already contradict each other',
+    description: 'continue with the next fault even after a consistency violation',
     of: (plan) => plan.faults.keepGoing ?? null,
   },
   assertOnly: {

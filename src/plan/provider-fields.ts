@@ -12,7 +12,8 @@ export const providerFields = {
     placeholder: 'NAME',
     codec: choice(['auto', ...providerNames]),
     defaultText: 'auto',
-    description: 'where it runs (auto: embedded if this machine can run it, otherwise kind)',
+    description:
+      'the Kubernetes to run on (auto: embedded if this machine can run it, otherwise kind)',
     of: (plan) => plan.provider.name,
   },
   nodes: {
@@ -85,7 +86,7 @@ export const providerFields = {
     placeholder: 'NAME',
     codec: text(),
     defaultText: null,
-    description: 'the context where things may be broken on purpose; kubeconfig needs it',
+    description: 'the context in which faults may be injected; required with kubeconfig',
     of: (plan) => plan.provider.allowContext,
   },
   namespace: {

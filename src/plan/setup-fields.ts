@@ -13,7 +13,7 @@ export const setupFields = {
     placeholder: 'NAME',
     codec: choice(topologyNames),
     defaultText: 'cluster; with --manifests, read from the servers',
-    description: 'what is tested',
+    description: 'the Redis topology to test',
     of: (plan) => plan.setup.topology,
   },
   manifests: {

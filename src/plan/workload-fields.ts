@@ -10,7 +10,7 @@ export const workloadFields = {
     placeholder: 'N',
     codec: positive(100_000),
     defaultText: '200',
-    description: 'requests a second over all keys',
+    description: 'requests per second over all keys',
     of: (plan) => plan.load.rate,
   },
   requestTimeoutMs: {
@@ -19,7 +19,7 @@ export const workloadFields = {
     placeholder: 'DURATION',
     codec: duration(),
     defaultText: '1s',
-    description: 'how long one request may take',
+    description: 'timeout of one request',
     of: (plan) => plan.load.requestTimeoutMs,
   },
   maxInFlight: {
@@ -38,7 +38,8 @@ export const workloadFields = {
     placeholder: 'SERVICE',
     codec: dnsLabel,
     defaultText: 'the proxy, else the Sentinels, else a Service of the servers',
-    description: 'our app knows this Service alone, such as redis-master, and asks no Sentinel',
+    description:
+      'the built-in app connects only to this Service, such as redis-master, and not to the Sentinels',
     of: (plan) => plan.load.through ?? null,
   },
   waitReplicas: {
@@ -47,7 +48,8 @@ export const workloadFields = {
     placeholder: 'N',
     codec: integer(1, 100),
     defaultText: null,
-    description: 'our app acknowledges a write only when so many replicas have it (WAIT)',
+    description:
+      'the built-in app acknowledges a write only when this many replicas have it (WAIT)',
     of: (plan) => plan.load.waitReplicas ?? null,
   },
   loadPods: {
@@ -56,7 +58,7 @@ export const workloadFields = {
     placeholder: 'N',
     codec: integer(1, 20),
     defaultText: '2',
-    description: 'how many pods of our app carry the load',
+    description: 'number of pods of the built-in app',
     of: (plan) => plan.load.pods ?? null,
   },
   service: {
@@ -77,7 +79,7 @@ export const workloadFields = {
       test: isCounterPattern,
     }),
     defaultText: "our own app's",
-    description: "finds the number on your own app's page with its first group",
+    description: "regular expression whose first group is the counter on your own app's page",
     of: (plan) => plan.load.pattern,
   },
   port: {

@@ -3,7 +3,7 @@ import type { Connection } from '../redis/connection.ts';
 import { openConnection } from '../redis/open-connection.ts';
 import type { Login } from './logins.ts';
 
-/** A connection for somebody who asks one server again and again, one question at a time. */
+/** A connection for polling one server, one command at a time. */
 export interface KeptConnection {
   /** The reply; null when the server is down, frozen or refuses. The next question connects anew. */
   ask(argv: readonly string[]): Promise<unknown>;

@@ -34,7 +34,7 @@ export function loginsOf(env: Environment): Logins {
   return { data, sentinel };
 }
 
-/** The same without the password, to see what the server tells strangers. */
+/** The same without the password, to see what the server tells unauthenticated clients. */
 export function withoutPassword({ tls }: Login): Login {
   return { password: null, tls: tls ?? null };
 }

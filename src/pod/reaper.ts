@@ -15,7 +15,7 @@ interface Held {
 
 /**
  * Releases the run's holds when nobody has renewed its lease for SILENCE_MS, because a runner that
- * died must not leave a pod terminating for ever on somebody's cluster. The time is measured here,
+ * died must not leave a pod terminating for ever on the user's cluster. The time is measured here,
  * so that clocks need not agree.
  */
 export async function startReaper(

@@ -21,7 +21,7 @@ export const capabilitiesOf: Readonly<Record<ProviderName, ReadonlySet<Capabilit
     'node-power',
     'workload-scale',
   ]),
-  // Nothing that acts on a node, because we must not enter somebody's machines. No `claim-delete`
-  // and no `own-data`, because we must never delete or move somebody's data.
+  // Nothing that acts on a node, because we must not enter the user's machines. No `claim-delete`
+  // and no `own-data`, because we must never delete or move the user's data.
   kubeconfig: new Set<Capability>(['hold']),
 };

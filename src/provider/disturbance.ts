@@ -84,15 +84,15 @@ export function cutTable(
 ): string {
   const table = tableOf(name);
   // Our own reset would pass the other chain and be dropped there, so resets are let through.
-  const deed =
+  const statement =
     answer === 'reset'
       ? 'tcp flags & rst != rst counter name hit reject with tcp reset'
       : 'counter name hit drop';
   // Packets from a pod to itself never leave it.
-  const deeds = (edge: 'saddr' | 'daddr') =>
+  const statements = (edge: 'saddr' | 'daddr') =>
     percent === undefined
-      ? [deed]
-      : ['counter name seen', `numgen random mod 100 < ${percent} ${deed}`].map(
+      ? [statement]
+      : ['counter name seen', `numgen random mod 100 < ${percent} ${statement}`].map(
           (one) => `${edge === 'saddr' ? 'iifname' : 'oifname'} != "lo" ${one}`,
         );
   const transport = answer === 'reset' ? 'tcp' : 'meta l4proto { tcp, udp } th';
@@ -103,7 +103,7 @@ export function cutTable(
           ? [peers]
           : ['sport', 'dport'].map((end) => `${peers}${transport} ${end} { ${ports.join(', ')} } `),
       )
-      .flatMap((match) => deeds(edge).map((one) => `    ${match}${one}`))
+      .flatMap((match) => statements(edge).map((one) => `    ${match}${one}`))
       .join('\n');
   return `create table inet ${table}
 table inet ${table} {

@@ -2,7 +2,7 @@ import type { AwaitedObject, SetupStep } from '../../model/plan.ts';
 import { type Codec, listOf, paths, text } from './codec.ts';
 import { stepList } from './maps.ts';
 
-const deeds = ['manifests', 'chart', 'command'] as const;
+const stepKinds = ['manifests', 'chart', 'command'] as const;
 
 /**
  * `setup.steps`: what is created before the set-up, in this order; each step is awaited before the
@@ -37,10 +37,10 @@ export function setupSteps(): Codec<readonly SetupStep[]> {
 }
 
 function conflict(step: Readonly<Record<string, unknown>>): string | null {
-  const given = deeds.filter((deed) => (step[deed] ?? null) !== null);
+  const given = stepKinds.filter((kind) => (step[kind] ?? null) !== null);
   if (given.length !== 1) {
     const got = given.length === 0 ? 'none of them' : given.join(' and ');
-    return `expected a step with one of ${deeds.join(', ')}, got ${got}`;
+    return `expected a step with one of ${stepKinds.join(', ')}, got ${got}`;
   }
   const ofChart = ['values', 'set'].find((key) => (step[key] ?? null) !== null);
   return ofChart !== undefined && given[0] !== 'chart' ? `${ofChart} goes with a chart` : null;

@@ -47,7 +47,7 @@ export function steps(): Codec<readonly StepValues[]> {
       mustFail: {
         key: 'mustFail',
         codec: listOf(choice(checksThatFail)),
-        description: 'Checks that must be red after it; any other outcome fails the run',
+        description: 'Checks that must fail after it; any other outcome fails the run',
       },
     },
     { aliases: { name: 'fault' } },

@@ -68,7 +68,7 @@ function codec<T>(of: {
     toYaml: of.write,
     join: null,
     names: null,
-    secret: true, // somebody may give the key itself
+    secret: true, // a user may pass the key itself by mistake
     hint: () => '',
   };
 }

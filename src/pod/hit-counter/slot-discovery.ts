@@ -32,6 +32,6 @@ async function ask(connection: Connection): Promise<Discovered | null> {
     const ranges = parseClusterSlots(await connection.send(['CLUSTER', 'SLOTS']));
     return ranges.length > 0 ? { ranges, host: connection.address.host } : null;
   } catch {
-    return null; // refused, not formed yet, or gone: somebody else is asked
+    return null; // refused, not formed yet, or gone: the next server is asked
   }
 }

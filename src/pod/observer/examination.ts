@@ -7,7 +7,7 @@ export interface ServerOffset {
   readonly offset: number;
 }
 
-/** How a server of one kind is looked at again and again on one connection. */
+/** How a server of one kind is polled on one connection. */
 export interface Examination {
   /**
    * Asks everything that a view needs. Returns a reply for each question; a failed one has its

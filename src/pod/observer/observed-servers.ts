@@ -154,10 +154,10 @@ export class ObservedServers {
   #tellLooks(): void {
     const nowUs = this.#options.clock.nowUs();
     const looks = [...this.#watches].flatMap(([uid, watch]) => {
-      const lookedUs = watch.takeLookedUs();
+      const polledUs = watch.takePolledUs();
       const turn = this.#turns.get(uid);
-      if (lookedUs === null || turn === undefined) return [];
-      return [{ uid, turn, agoUs: nowUs - lookedUs }];
+      if (polledUs === null || turn === undefined) return [];
+      return [{ uid, turn, agoUs: nowUs - polledUs }];
     });
     const runDelay = this.#runDelay();
     if (looks.length > 0) this.#log.append({ kind: 'looks', looks, runDelay }, nowUs);

@@ -14,7 +14,7 @@ import {
 import { isReplyError } from '../../redis/outcome.ts';
 import type { Examination, ServerOffset } from './examination.ts';
 
-/** What the view of a Sentinel says that was looked at as a data server. */
+/** The error in the view of a Sentinel that was polled as a data server. */
 export const gotSentinel = 'expected a data server, got a Sentinel';
 
 /**

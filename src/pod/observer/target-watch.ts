@@ -43,7 +43,7 @@ export class TargetWatch {
   view: NodeView | null = null;
   readonly #options: WatchOptions;
   readonly #on: WatchListeners;
-  #lookedUs: number | null = null;
+  #polledUs: number | null = null;
   readonly #stop = new AbortController();
   #connection: Connection | null = null;
   #examination: Examination | null = null;
@@ -82,10 +82,10 @@ export class TargetWatch {
   }
 
   /** When the latest look ended, whatever it saw; null when there was none since the last call. */
-  takeLookedUs(): number | null {
-    const lookedUs = this.#lookedUs;
-    this.#lookedUs = null;
-    return lookedUs;
+  takePolledUs(): number | null {
+    const polledUs = this.#polledUs;
+    this.#polledUs = null;
+    return polledUs;
   }
 
   async #run(): Promise<void> {
@@ -94,9 +94,9 @@ export class TargetWatch {
     while (!this.#stop.signal.aborted) {
       const startUs = clock.nowUs();
       await this.#look();
-      this.#lookedUs = clock.nowUs();
-      const apartMs = (this.#lookedUs - endedUs) / 1000;
-      endedUs = this.#lookedUs;
+      this.#polledUs = clock.nowUs();
+      const apartMs = (this.#polledUs - endedUs) / 1000;
+      endedUs = this.#polledUs;
       if (apartMs > pollMs + lateMs && !this.#stop.signal.aborted) this.#on.late();
       const leftMs = pollMs - (clock.nowUs() - startUs) / 1000;
       await clock.sleep(Math.max(1, leftMs), this.#stop.signal).catch(() => {}); // told to stop

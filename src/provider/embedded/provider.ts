@@ -74,7 +74,9 @@ export async function openEmbedded(options: EmbeddedOptions): Promise<Provider> 
         before,
         restore: async (until) => {
           const now = await agent.call('scaleDeployment', { deployment, replicas: before }, until);
-          return [replicas, before].includes(now) ? null : `somebody has scaled it to ${now}`;
+          return [replicas, before].includes(now)
+            ? null
+            : `it was scaled to ${now} outside this run`;
         },
       };
     },

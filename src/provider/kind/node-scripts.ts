@@ -42,7 +42,7 @@ export function beginScript(
   healAfterMs: number,
 ): string {
   const file = fileOf(name);
-  const [find, heal, deed] = partsOf(name, target, disturbance);
+  const [find, heal, inject] = partsOf(name, target, disturbance);
   return `set -e
 ${find}
 [ ! -e ${file} ] || { echo "${name} is in force already" >&2; exit 1; }
@@ -51,7 +51,7 @@ ${heal}
 rm -f ${file} ${file}.pids
 HEAL
 systemd-run --quiet --collect --unit=${name} --on-active=${Math.ceil(healAfterMs / 1000)}s --timer-property=AccuracySec=100ms /bin/sh ${file}
-${deed}
+${inject}
 `;
 }
 

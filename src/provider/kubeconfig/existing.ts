@@ -15,11 +15,11 @@ export interface ExistingOptions {
   readonly namespace: string | null;
   /** The Secrets that the plan names. No others are read. */
   readonly secrets: readonly string[];
-  /** Whether something will be broken, and not only looked at. */
+  /** Whether the run injects faults; false for assert-only. */
   readonly breaks: boolean;
 }
 
-/** What runs on somebody's cluster, without the objects that others of them created. */
+/** What runs on the user's cluster, without the objects that others of them created. */
 export interface Existing {
   readonly namespace: string;
   readonly objects: readonly KubeObject[];

@@ -52,7 +52,7 @@ interface RunUndo extends Undo {
 }
 
 /**
- * Works in one namespace on somebody's cluster and touches only what has the run's label.
+ * Works in one namespace on the user's cluster and touches only what has the run's label.
  * @throws UsageError for a context that --allow-context does not name, before anything is touched
  */
 export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiProvider> {
@@ -140,7 +140,7 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
   }
 }
 
-/** Deletes what a run from the journal left on somebody's cluster. Idempotent. */
+/** Deletes what a run from the journal left on the user's cluster. Idempotent. */
 export async function undoKubeconfigRun(undo: Undo, signal: AbortSignal): Promise<void> {
   const { kind, kubeconfig, context } = undo as RunUndo;
   if (kind !== 'kubeconfig-run') {

@@ -11,10 +11,10 @@ export interface Endpoint {
 }
 
 /**
- * For a Service behind a proxy on the host, which accepts connections even if nobody is behind it.
+ * For a Service behind a proxy on the host, which accepts connections even if it has no backend.
  */
 export interface ProxiedEndpoint extends Endpoint {
-  /** Whether the proxy leads to somebody. */
+  /** Whether the proxy has a backend. */
   readonly behind: () => Promise<boolean>;
 }
 
@@ -51,7 +51,7 @@ const nobodyBehindMs = 15_000;
 const probe = { timeoutMs: 1000, settleMs: 100 };
 
 /**
- * Waits until a LoadBalancer Service has an address that answers from here. If nobody is behind it
+ * Waits until a LoadBalancer Service has an address that answers from here. If it has no backend
  * (kube-proxy refuses connections without a ready endpoint), the address is returned after a while
  * all the same, because an app that does not become ready is the set-up's fault and not the
  * address's.

@@ -46,7 +46,7 @@ export async function ensureNamespace(
   );
 }
 
-/** On somebody's cluster we may not be allowed to read namespaces. It must then exist already. */
+/** On the user's cluster we may not be allowed to read namespaces. It must then exist already. */
 async function isThere(
   connection: KubeConnection,
   name: string,

@@ -37,7 +37,7 @@ export function ownPods(
     const found = await find(pod, signal);
     if (found === null || (await owns(found, signal))) return;
     throw new InfrastructureError(
-      `refused to ${action} pod ${pod.name} in namespace ${namespace}: neither the pod nor its owner has this run's label, so it belongs to somebody else`,
+      `refused to ${action} pod ${pod.name} in namespace ${namespace}: neither the pod nor its owner has this run's label, so this run does not own it`,
     );
   };
   return {

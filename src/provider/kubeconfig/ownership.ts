@@ -16,7 +16,7 @@ const mostSteps = 5;
 export type Ownership = (object: KubeObject, signal: AbortSignal) => Promise<boolean>;
 
 /**
- * On somebody's cluster an object belongs to the run if it has the run's label, or if its owners
+ * On the user's cluster an object belongs to the run if it has the run's label, or if its owners
  * lead to one that has. What an operator creates for a custom resource of ours lacks our label.
  * (ownerReferences; metav1: an owner is identified by its uid.) Anything else in the namespace
  * belongs to others, even if it looks like a Redis pod.

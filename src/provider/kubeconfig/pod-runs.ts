@@ -26,7 +26,7 @@ export async function podRuns(
   await waitFor({ what, timeoutMs, everyMs: 200, signal, clock }, async () => {
     const found = await getObject(connection, namespace, knownResource('Pod'), name, signal);
     if (found === null)
-      throw new InfrastructureError(`pod ${name} is gone: somebody else deleted it`);
+      throw new InfrastructureError(`pod ${name} is gone: it was deleted outside this run`);
     const pod = podState(found);
     if (pod.ready) return { done: true, value: undefined };
     const obstacle = obstacleOf(pod);

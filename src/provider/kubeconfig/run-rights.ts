@@ -8,7 +8,7 @@ import type { KubeObject } from '../../model/kube-object.ts';
 const own = ['get', 'list', 'create', 'patch', 'delete'] as const;
 
 /**
- * The rights that a run needs to create its set-up in somebody's namespace: to create, change and
+ * The rights that a run needs to create its set-up in the user's namespace: to create, change and
  * remove each kind of its objects, and to read pods, execute commands in them, forward ports to
  * them and delete them.
  */

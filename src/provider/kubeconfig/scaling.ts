@@ -77,7 +77,7 @@ export async function undoScale(undo: Undo, signal: AbortSignal): Promise<void> 
   await onItsCluster(record, signal, (connection, limit) => putBack(connection, record, limit));
 }
 
-/** Restores the number unless somebody else has changed it since. */
+/** Restores the number unless it was changed outside this run. */
 async function putBack(
   connection: KubeConnection,
   { namespace, deployment, replicas: { before, ours } }: ScaleUndo,
@@ -85,7 +85,7 @@ async function putBack(
 ): Promise<string | null> {
   const now = await replicasOf(connection, namespace, deployment, signal);
   if (now === null) return 'it is gone';
-  if (now !== ours) return now === before ? null : `somebody has scaled it to ${now}`;
+  if (now !== ours) return now === before ? null : `it was scaled to ${now} outside this run`;
   await setReplicas(connection, namespace, deployment, before, signal);
   return null;
 }

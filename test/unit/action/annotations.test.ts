@@ -37,7 +37,7 @@ test('not enough evidence is a warning, a red that is not claimed a notice', () 
   ]);
   expect(annotations.map(({ level, title }) => [level, title])).toEqual([
     ['warning', 'load-sufficient'],
-    ['notice', 'replication-restored: red, as this fault makes it'],
+    ['notice', 'replication-restored: failed, as expected for this fault'],
   ]);
 });
 

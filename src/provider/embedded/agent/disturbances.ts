@@ -60,7 +60,7 @@ export class Disturbances {
     place: Place,
   ): Promise<void> {
     if (this.#inForce.has(name)) throw new InfrastructureError(`${name} is in force already`);
-    const deed =
+    const action =
       disturbance.how === 'cut'
         ? await this.#cut(name, disturbance, place)
         : disturbance.how === 'pause'
@@ -69,9 +69,9 @@ export class Disturbances {
     const timer = setTimeout(() => {
       this.heal(name).catch((error: unknown) => this.#log(`${name}: ${describeError(error)}`));
     }, healAfterMs);
-    this.#inForce.set(name, { timer, proof: deed.proof, undo: deed.undo });
+    this.#inForce.set(name, { timer, proof: action.proof, undo: action.undo });
     try {
-      await deed.act();
+      await action.act();
     } catch (error) {
       await this.heal(name).catch(() => {});
       throw error;
@@ -95,7 +95,7 @@ export class Disturbances {
   /**
    * @throws InfrastructureError when the witness cannot connect to the victim even before the cut
    */
-  async #cut(name: string, disturbance: Cut, { network, witness }: Place): Promise<Deed> {
+  async #cut(name: string, disturbance: Cut, { network, witness }: Place): Promise<Action> {
     const { nsenter, nft } = this.#tools;
     const table = tableOf(name);
     const inside = (args: readonly string[], input = '') =>
@@ -130,11 +130,11 @@ export class Disturbances {
   }
 }
 
-interface Deed extends Omit<InForce, 'timer'> {
+interface Action extends Omit<InForce, 'timer'> {
   act(): Promise<void>;
 }
 
-function cordonOf({ node }: Place): Deed {
+function cordonOf({ node }: Place): Action {
   return {
     act: async () => node.set(true),
     proof: async () => ({
@@ -145,7 +145,7 @@ function cordonOf({ node }: Place): Deed {
   };
 }
 
-function pauseOf({ pid }: Place): Deed {
+function pauseOf({ pid }: Place): Action {
   const paused: number[] = [];
   return {
     act: async () => {

@@ -53,7 +53,7 @@ test('what somebody else has asked for since is left to him, and told', async ()
   const { scaling, state } = cluster(1);
   const scaled = await scaling.scale('operator', 0, signal);
   state.replicas = 3;
-  expect(await scaled.restore(signal)).toBe('somebody has scaled it to 3');
+  expect(await scaled.restore(signal)).toBe('it was scaled to 3 outside this run');
   expect(state.replicas).toBe(3);
 });
 

@@ -147,7 +147,7 @@ function createPod(
   revision: string,
 ): Pod | null {
   const name = `${set.metadata.name}-${ordinal}`;
-  if (store.get('Pod', name)) return null; // somebody else's pod has our name
+  if (store.get('Pod', name)) return null; // a pod of another owner has this name
   const claims = (set.spec.volumeClaimTemplates ?? []).map((template) => ({
     template,
     name: `${template.metadata.name}-${name}`,

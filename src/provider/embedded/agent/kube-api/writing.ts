@@ -96,9 +96,9 @@ export function deleteByApi(
 }
 
 /** Turns the errors for the tool into the API's own. */
-function refused(resource: ApiResource, name: string, deed: () => void): void {
+function refused(resource: ApiResource, name: string, write: () => void): void {
   try {
-    deed();
+    write();
   } catch (error) {
     if (!(error instanceof UsageError || error instanceof InfrastructureError)) throw error;
     const message = `${resource.kind} "${name}" is invalid: ${error.message}`;
