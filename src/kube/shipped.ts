@@ -142,7 +142,29 @@ export async function observerManifests(): Promise<KubeObject[]> {
 
 /** What `manifests TOPOLOGY` prints: the Redis part and the app. */
 export async function shippedTextWithApp(topology: TopologyName): Promise<string> {
-  return joined([await shippedText(topology), await readPart('hit-counter')]);
+  const app = withRedisSettings(await readPart('hit-counter'), topology);
+  return joined([await shippedText(topology), app]);
+}
+
+const viaSentinels = { REDIS_MODE: 'sentinel', REDIS_SENTINELS: 'redis-sentinel:26379' };
+
+/** How the app reaches each topology that is not a cluster, which its file is written for. */
+const appSettings: Readonly<Partial<Record<TopologyName, Readonly<Record<string, string>>>>> = {
+  standalone: { REDIS_MODE: 'single', REDIS_HOST: 'redis', REDIS_PORT: '6379' },
+  sentinel: viaSentinels,
+  'sentinel-claims': viaSentinels,
+  'sentinel-proxy': { REDIS_MODE: 'single', REDIS_HOST: 'redis-proxy', REDIS_PORT: '6379' },
+};
+
+/** Edits the text rather than the objects, so that its comments stay. */
+function withRedisSettings(app: string, topology: TopologyName): string {
+  const settings = appSettings[topology];
+  if (!settings) return app;
+  return app.replace(/(?:^( +)- name: REDIS_\w+\n +value: .*\n)+/m, (_, indent: string) =>
+    Object.entries(settings)
+      .map(([name, value]) => `${indent}- name: ${name}\n${indent}  value: '${value}'\n`)
+      .join(''),
+  );
 }
 
 async function partManifests(name: 'hit-counter' | 'observer'): Promise<KubeObject[]> {

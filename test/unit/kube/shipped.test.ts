@@ -94,6 +94,27 @@ describe('shippedManifests', () => {
     ]);
   });
 
+  it.each([
+    'standalone',
+    'sentinel',
+    'sentinel-claims',
+    'sentinel-proxy',
+  ] as const)('prints an app for %s that connects as the app of a run does', async (topology) => {
+    const theirs = await shippedManifests(topology, { nodeTimeoutMs: 2000, password: 'p' });
+    const redis = theirs.filter(({ kind }) => kind === 'StatefulSet');
+    const sentinels = topology === 'standalone' ? [] : redis;
+    const deployed = await ownAppObjects({ theirs, redis, sentinels, topology });
+    const printed = parseManifests(await shippedTextWithApp(topology), 'out');
+    const [expected, actual] = [deployed, printed].map((objects) =>
+      valueAt(
+        objects.findLast(({ kind }) => kind === 'Deployment'),
+        ['spec', 'template', 'spec', 'containers'],
+      ),
+    );
+    expect(JSON.stringify(actual)).toContain('REDIS_MODE');
+    expect(actual).toEqual(expected);
+  });
+
   it('prints the Redis part and the app as one text that loads', async () => {
     const names = parseManifests(await shippedTextWithApp('cluster'), 'out').map(
       ({ kind, metadata }) => `${kind} ${metadata.name}`,
