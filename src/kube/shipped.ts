@@ -146,7 +146,7 @@ export async function shippedTextWithApp(topology: TopologyName): Promise<string
   return joined([await shippedText(topology), app]);
 }
 
-const viaSentinels = { REDIS_MODE: 'sentinel', REDIS_SENTINELS: 'redis-sentinel:26379' };
+const viaSentinels = { REDIS_MODE: 'sentinel', REDIS_SENTINELS: 'redis-nodes:26379' };
 
 /** How the app reaches each topology that is not a cluster, which its file is written for. */
 const appSettings: Readonly<Partial<Record<TopologyName, Readonly<Record<string, string>>>>> = {

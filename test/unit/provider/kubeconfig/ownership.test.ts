@@ -109,7 +109,7 @@ test.each([
   for (const hold of [false, true]) {
     await expect(
       provider.deletePod(podOf(name), { graceSeconds: null, hold }, signal),
-    ).rejects.toThrow(/refused to delete pod .*somebody else/);
+    ).rejects.toThrow(/refused to delete pod .*this run does not own it/);
   }
   await expect(provider.evictPod(podOf(name), signal)).rejects.toThrow(/refused to evict/);
   expect(changes()).toEqual([]);
