@@ -1,12 +1,9 @@
 import { UsageError } from './errors.ts';
+import type { warning } from './schema/finding.ts';
+import type { TypeOf } from './schema/nodes.ts';
 
 /** A risk that the run saw but did not provoke. It never changes the verdict. */
-export interface Warning {
-  /** Stable; `checker/warnings/catalogue.ts` lists them. */
-  readonly id: string;
-  readonly message: string;
-  readonly evidence: readonly string[];
-}
+export type Warning = TypeOf<typeof warning>;
 
 /**
  * A risk that a check noticed while it judged something else. A warning that follows from the

@@ -1,5 +1,3 @@
-export { checkIds, verdictStepIds } from '../finding.ts';
-
 // The names that plans and reports contain. They are apart from the schemas so that using them does
 // not load zod.
 
@@ -48,3 +46,38 @@ export const faultNames = [
 ] as const;
 
 export const faultClasses = ['one-pod', 'majority', 'shard', 'all'] as const;
+
+/** The checks of docs/design/contract.md, in the order of the report. */
+export const checkIds = [
+  'topology-formed',
+  'fault-landed',
+  'load-sufficient',
+  'promotion',
+  'ip-rewrite',
+  'identity-kept',
+  'topology-converged',
+  'slots-covered',
+  'replication-restored',
+  'one-owner',
+  'counter-continuity',
+  'no-duplicates',
+  'linearizable',
+  'outage-within-budget',
+  'data-kept',
+  'auth-enforced',
+  'single-master',
+  'sentinels-agree',
+  'no-ghosts',
+  'endpoint-follows-master',
+  'metrics',
+  'expected-failure',
+] as const;
+
+/** The steps that may change what a check returned, in the order in which they apply. */
+export const verdictStepIds = [
+  'host-stall',
+  'missing-evidence',
+  'claims',
+  'earlier-damage',
+  'expected-failure',
+] as const;
