@@ -12,7 +12,7 @@ const consequences: ReadonlySet<CheckId> = new Set([
 /**
  * A fault that the plan does not claim to survive may leave the set-up broken, and the run goes on
  * with the next one. What fails then for the same reason says nothing about that one, so it is
- * undecided. A contradiction stays a failure.
+ * inconclusive. A contradiction stays a failure.
  */
 export function withEarlierDamage(
   findings: readonly Finding[],

@@ -4,7 +4,7 @@ import type { CheckId, Finding } from '../model/finding.ts';
 
 /**
  * Checks that are not asked for after faults of a class, whatever the plan claims. Without a
- * majority, a whole shard or all pods, nobody can be promoted, and the outage lasts as long as the
+ * majority, a whole shard or all pods, no replica can be promoted, and the outage lasts as long as the
  * hold. (The loss of one shard should not stop the others; outage.ts checks that.)
  */
 const suspended: Readonly<Record<FaultClass, readonly CheckId[]>> = {
@@ -37,7 +37,7 @@ export function isClaimed(name: FaultName, claims: readonly FaultClass[]): boole
  * Marks failures that the plan does not claim to survive: they are reported as expected and do not
  * decide. The same holds for checks that such a breakdown made impossible. A claim excuses only
  * unavailability. A contradiction stays a failure, one that may come from lost storage stays
- * undecided, and so does anything that nobody looked at.
+ * inconclusive, and so does anything that was not observed.
  */
 export function withClaims(
   finding: Finding,
@@ -59,7 +59,7 @@ export function isByDesign(check: CheckId, name: FaultName): boolean {
 }
 
 /**
- * An undecided check is excused only if some check really failed. Without any failure it is missing
+ * An inconclusive check is excused only if some check really failed. Without any failure it is missing
  * evidence, whatever the plan claims. The exception are checks that the fault makes fail by design.
  */
 export function withoutIdleExcuses(

@@ -27,13 +27,13 @@ const neverExcused: ReadonlySet<CheckId> = new Set([
  * A plan may expect that a set-up fails certain checks. If they fail, the run passes; if not, it
  * does not. Other failures are then reported next to them and decide nothing, except for a
  * contradiction that the plan does not name. `injected` are the ids of the faults that were
- * injected, and `takers` of those that are known to have lost data.
+ * injected, and `lossyFaultIds` of those that are known to have lost data.
  */
 export function withExpectedFailure(
   plan: Plan,
   injected: readonly string[],
   findings: readonly Finding[],
-  takers: readonly string[] = [],
+  lossyFaultIds: readonly string[] = [],
 ): Finding[] {
   const wanted = wantedOf(plan, injected);
   if (wanted.length === 0) return [...findings];
@@ -42,7 +42,7 @@ export function withExpectedFailure(
   const speaksOf = ({ check, faultId: wantedId }: Wanted, { id, faultId: about }: Finding) => {
     if (id !== check) return false;
     if (wantedId === null) return true;
-    const suspects = ofLosses.has(id) && takers.length > 0 ? takers : injected;
+    const suspects = ofLosses.has(id) && lossyFaultIds.length > 0 ? lossyFaultIds : injected;
     const faults = about === undefined ? suspects : [about];
     return faults.some((one) => areTogether(plan.faults, one, wantedId));
   };
@@ -55,7 +55,7 @@ export function withExpectedFailure(
     finding.verdict === 'fail' && wanted.some((want) => speaksOf(want, finding));
   const excused = (finding: Finding) =>
     named(finding) ||
-    (finding.contradiction !== 'sure' && !neverExcused.has(finding.id) && isBad(finding));
+    (finding.contradiction !== 'sure' && !neverExcused.has(finding.id) && hasNotPassed(finding));
   const others =
     verdict === 'pass'
       ? findings.map((finding) =>
@@ -78,7 +78,7 @@ export function wantsFailure({ assert, faults }: Plan): boolean {
 function wantedOf({ assert, faults }: Plan, injected: readonly string[]): readonly Wanted[] {
   const run = (assert.mustFail ?? []).map((check) => ({ check, faultId: null }));
   const steps = stepsOf(faults);
-  // A step whose fault was never injected still counts once, because nobody saw it fail.
+  // A step whose fault was never injected still counts once, because it was not seen to fail.
   const ids = new Set([...injected, ...steps.map((_, index) => faultId(index + 1))]);
   const ofSteps = [...ids].flatMap((id) =>
     (stepOfFault(faults, id)?.mustFail ?? []).map((check) => ({ check, faultId: id })),
@@ -90,7 +90,7 @@ function metBy(found: readonly Finding[], findings: readonly Finding[]): CheckVe
   if (found.some(({ verdict }) => verdict === 'fail')) return 'pass';
   if (found.some(({ verdict }) => verdict === 'inconclusive')) return 'inconclusive';
   // The run never got to this check, because another one failed or because the run ended early.
-  if (found.length === 0) return findings.some(isRed) ? 'fail' : 'inconclusive';
+  if (found.length === 0) return findings.some(hasFailed) ? 'fail' : 'inconclusive';
   return 'fail';
 }
 
@@ -121,8 +121,8 @@ function ownFinding(
 }
 
 const marks = { pass: 'red', fail: 'not red', inconclusive: 'undecided' } as const;
-const isRed = ({ verdict }: Finding) => verdict === 'fail';
-const isBad = ({ verdict }: Finding) => verdict !== 'pass';
+const hasFailed = ({ verdict }: Finding) => verdict === 'fail';
+const hasNotPassed = ({ verdict }: Finding) => verdict !== 'pass';
 
 function wantText({ check, faultId: id }: Wanted): string {
   return id === null ? check : `${check} after ${id}`;

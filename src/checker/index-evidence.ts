@@ -22,7 +22,7 @@ export function indexEvidence(evidence: Evidence): RunIndex {
     ? evidence.operations
     : historyOf(evidence.operations);
   const initial = ofKind(events, 'initial');
-  // A run that only looks ends after its look; its logs come later.
+  // An assert-only run ends after its observation window; its logs come later.
   const lookedUs = evidence.plan.faults.assertOnly ? phaseUs(events, 'window', 'end') : null;
   const endUs = lookedUs ?? lastLook(events);
   const topology = topologyOf(evidence.topology);
@@ -74,7 +74,7 @@ function lastLook(events: readonly RunEvent[]): number {
   return (end < 0 ? events.at(-1) : events[end - 1])?.atUs ?? 0;
 }
 
-/** The settings that the servers told, or those of the shipped manifests, or else a guess. */
+/** The settings that the servers reported, or those of the shipped manifests, or else a guess. */
 function settingsOf(
   topology: Topology,
   plan: Plan,
@@ -82,8 +82,8 @@ function settingsOf(
   before: WorldState | undefined,
 ): Settings {
   const world = before ?? worldAt(events, Number.POSITIVE_INFINITY);
-  const told = topology.readSettings(events, world);
-  if (told !== null) return told;
+  const reported = topology.readSettings(events, world);
+  if (reported !== null) return reported;
   const planned = plan.setup.nodeTimeoutMs;
   return planned === null ? topology.defaults : { silenceMs: planned, known: true };
 }

@@ -21,7 +21,7 @@ interface Part {
   readonly endPlace: number;
 }
 
-/** When a fault began, and its position in the events; a guess where nobody recorded it. */
+/** When a fault began, and its position in the events; a guess where it was not recorded. */
 interface Begin {
   readonly us: number;
   readonly place: number;

@@ -102,14 +102,14 @@ describe.concurrent('set-ups from the field', () => {
     expect(reasons.join('\n')).toContain('also incremented by others');
   });
 
-  test('host-names-preferred outlives one pod with a note, and not all of them', async () => {
+  test('host-names-preferred outlives one pod with a warning, and not all of them', async () => {
     const steps = [held, plain, { ...plain, fault: 'all-delete' }];
     const flags = ['--claims', 'one-pod,all', '--green-within', '20s'];
     const { report, output } = await run(fileOf('host-names-preferred'), steps, ...flags);
     const verdicts = Object.fromEntries(report.faults.map(({ id, verdict }) => [id, verdict]));
     expect(verdicts, output).toEqual({ f1: 'pass', f2: 'pass', f3: 'fail' });
     expect(redChecks(report), output).toContain('topology-converged');
-    expect(report.checks.find(({ id }) => id === 'ip-rewrite')?.note).toContain('host name');
+    expect(report.warnings?.map(({ id }) => id)).toContain('stale-announced-address');
   });
 
   test.each<[fault: string, flags: string[]]>([

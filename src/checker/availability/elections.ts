@@ -37,7 +37,7 @@ function failedElections(
 
 /**
  * Says that elections failed, if they explain an outage above a budget that only follows from the
- * prediction. A vote is lost now and then through nobody's fault, and the next one comes max(4 x
+ * prediction. A vote is lost now and then by chance, and the next one comes max(4 x
  * node timeout, 4 s) later. Sentinels lose it when each votes for itself, and repeat it after twice
  * their failover timeout. Null when no election failed, or when the outage is longer than that
  * explains.

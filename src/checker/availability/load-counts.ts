@@ -8,7 +8,7 @@ import type { Recovery } from '../structure/convergence.ts';
 export interface LoadCounts {
   /** Acknowledged requests before the fault, by key. */
   readonly before: ReadonlyMap<string, number>;
-  /** Requests from the injection until everything was green; null without load or injection. */
+  /** Requests from the injection until the recovery; null without load or injection. */
   readonly during: {
     readonly scheduled: number;
     readonly started: number;
@@ -17,7 +17,7 @@ export interface LoadCounts {
     /** How many the schedule had for these keys. */
     readonly victimsScheduled: number;
   } | null;
-  /** Acknowledged requests of all keys after everything was green; null when it never was. */
+  /** Acknowledged requests of all keys after the recovery; null without one. */
   readonly after: number | null;
 }
 

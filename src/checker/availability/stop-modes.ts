@@ -11,7 +11,7 @@ const noticeableMs = 500;
 
 /**
  * Compares masters that were told to stop with masters that were not, in the same run: how long
- * nobody could write to their slots, and how much of that time passed before the exit. Null unless
+ * their slots took no writes, and how much of that time passed before the exit. Null unless
  * the run has both.
  */
 export function compareStopModes(

@@ -3,7 +3,7 @@ import type { NodeView, ServerView } from '../../model/view.ts';
 import { type IndexedFault, ofKind, type RunIndex, type Takeover } from '../run-index.ts';
 
 /**
- * Failovers that no fault explains: somebody asked for one, or the others declared a silent server
+ * Failovers that no fault explains: one was started manually, or the others declared a silent server
  * failed.
  */
 export function takeovers({

@@ -45,10 +45,10 @@ export function momentsOf(
   };
 }
 
-/** Less than this may be the difference between two looks, µs. */
+/** Less than this may be the difference between two polls, µs. */
 const lookUs = 500_000;
 
-/** Whether a replica was promoted while the old master still ran, as with a failover that somebody asked for. */
+/** Whether a replica was promoted while the old master still ran, as with a manual failover. */
 export function isHandedOver({ promotedUs, stoppedUs }: Moments): boolean {
   return promotedUs !== null && stoppedUs !== null && stoppedUs - promotedUs > lookUs;
 }
@@ -62,7 +62,7 @@ export function hasTakenOver({ promotedUs, firstAckUs }: Moments): boolean {
 }
 
 /**
- * From the master's exit until a look before a replica took over or it took writes again; null when
+ * From the master's exit until one poll before a replica took over or it took writes again; null when
  * either end was not seen.
  */
 export function withoutMaster({ stoppedUs, promotedUs, firstAckUs }: Moments): Span | null {
@@ -131,9 +131,9 @@ function lastAnswerUs({ events }: RunIndex, fault: IndexedFault, { uid }: FaultT
 const undetected = { suspectedUs: null, failedUs: null };
 
 /**
- * When the victim was suspected and when it counted as failed. Each server is looked at by itself, so
- * an effect may be seen before its cause, and then dates that too: nobody fails a server that nobody
- * suspects, and a failure that shows within a look of the promotion is what led to it.
+ * When the victim was suspected and when it counted as failed. Each server is polled by itself, so
+ * an effect may be seen before its cause, and then dates that too: a server is suspected before
+ * it fails, and a failure that shows within one poll of the promotion is what led to it.
  */
 function detection(
   run: RunIndex,
@@ -172,7 +172,7 @@ export function promotionOf(
   fault: IndexedFault,
   target: FaultTarget,
 ): { readonly atUs: number; readonly uid: string } | null {
-  // If nobody can take over, it is the same server, even if its controller gave the new pod another
+  // If no replica can take over, it is the same server, even if its controller gave the new pod another
   // name.
   if (masteredShard(target) === null || timing.promotion === null) return null;
   if (traitsOf(fault.name).movesSlots) return null;
@@ -303,7 +303,7 @@ function podReady(run: RunIndex, fault: IndexedFault, target: FaultTarget): numb
 /** When replication was first as before again, after the fault had reduced it. */
 function redundant(parts: readonly ViolationSpan[]): number | null {
   const isShort = (part: ViolationSpan) => ofCheck(part, 'replication-restored').length > 0;
-  // While a pod cannot be seen, nobody can count the replicas.
+  // While a pod cannot be seen, the replicas cannot be counted.
   const isWhole = (part: ViolationSpan) =>
     !isShort(part) && part.violations.every(({ code }) => code !== 'UNSEEN' && code !== 'UNKNOWN');
   const broken = parts.findIndex(isShort);

@@ -1,7 +1,7 @@
 import type { Span } from '../../model/duration.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
-/** Between two echoes, one of the two clocks was set or stood still; `errorUs` says by how much. */
+/** Between two echoes, one of the two clocks was set or stopped; `errorUs` says by how much. */
 interface ClockStep extends Span {
   readonly errorUs: number;
 }

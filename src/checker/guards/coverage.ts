@@ -3,30 +3,30 @@ import type { RunEvent } from '../../model/event.ts';
 import { isLasting, podUidOf } from '../../topology/state.ts';
 
 /**
- * The periods for which nothing proves that anybody looked. A view of a server or pod stays valid
- * only while somebody goes on looking, and the evidence has a line that proves this every second
+ * The periods for which nothing proves that the observer was polling. A view of a server or pod stays valid
+ * only while polling goes on, and the evidence has a line that proves this every second
  * (PollCoverageEvent, ListedEvent).
  */
 export interface Coverage {
   /**
-   * By uid, from the first view of a server on: no look at it was completed, or a view is missing.
+   * By uid, from the first view of a server on: no poll of it was completed, or a view is missing.
    */
   readonly servers: ReadonlyMap<string, readonly Span[]>;
-  /** Nobody listed the Redis pods, or an event about one is missing. */
+  /** The Redis pods were not listed, or an event about one is missing. */
   readonly pods: readonly Span[];
-  /** No look at any server was completed. */
+  /** No poll of any server was completed. */
   readonly observer: readonly Span[];
 }
 
 /**
- * The reason given for evidence of an old version, which kept no proof although somebody must have
- * looked.
+ * The reason given for evidence of an old version, which kept no proof although its observer was
+ * polling.
  */
 export const noCoverage =
   'nothing proves that anybody looked all the time, because the evidence comes from an older version';
 
 /**
- * How long after one look the next may end, µs. A look may take 2 s before the server counts as
+ * How long after one poll the next may end, µs. A poll may take 2 s before the server counts as
  * unreachable, and the next begins 0.1 s later; the rest allows for a busy machine.
  */
 const lookPatienceUs = 2_500_000;
@@ -74,7 +74,7 @@ function unseenServers(
   events: readonly RunEvent[],
   endUs: number,
 ): ReadonlyMap<string, readonly Span[]> {
-  const told = new Map<string, Set<number>>();
+  const recordedTurns = new Map<string, Set<number>>();
   const sightings = new Map<string, Sighting[]>();
   const saw = (uid: string, sighting: Sighting) => {
     const known = sightings.get(uid);
@@ -84,14 +84,14 @@ function unseenServers(
   for (const event of events) {
     if (event.kind !== 'view' || event.turn === undefined) continue;
     const { uid } = event.view;
-    told.set(uid, (told.get(uid) ?? new Set()).add(event.turn));
+    recordedTurns.set(uid, (recordedTurns.get(uid) ?? new Set()).add(event.turn));
     saw(uid, { atUs: event.atUs, turn: event.turn });
   }
   for (const event of events) {
     if (event.kind !== 'looks') continue;
     for (const { uid, turn, agoUs } of event.looks) {
-      // A look that confirms a missing view confirms nothing.
-      if (told.get(uid)?.has(turn)) saw(uid, { atUs: event.atUs - agoUs, turn });
+      // A poll that confirms a missing view confirms nothing.
+      if (recordedTurns.get(uid)?.has(turn)) saw(uid, { atUs: event.atUs - agoUs, turn });
     }
   }
   // A view without a number was not written by the same version as the others.
@@ -107,7 +107,7 @@ function unseenServers(
   );
 }
 
-/** When each pod began to terminate or was gone, by uid. From then on nobody has to look at it. */
+/** When each pod began to terminate or was gone, by uid. From then on it need not be polled. */
 function leavings(events: readonly RunEvent[]): ReadonlyMap<string, number> {
   const left = new Map<string, number>();
   for (const event of events) {
@@ -120,7 +120,7 @@ function leavings(events: readonly RunEvent[]): ReadonlyMap<string, number> {
   return left;
 }
 
-/** `leftUs` is the time until which looks are required. */
+/** `leftUs` is the time until which polls are required. */
 function betweenSightings(
   sightings: readonly Sighting[],
   leftUs: number,
@@ -192,7 +192,7 @@ function unobserved(events: readonly RunEvent[], endUs: number): readonly Span[]
   for (const event of events) {
     if (event.kind !== 'looks' || event.looks.length === 0) continue;
     atOnce = Math.max(atOnce, event.looks.length);
-    // A look at a server that is gone takes 2 s. If there is only one server left, the next look
+    // A poll of a server that is gone takes 2 s. If there is only one server left, the next poll
     // may therefore come twice as late.
     const patienceUs = atOnce === 1 ? 2 * lookPatienceUs : lookPatienceUs;
     const newestUs = event.atUs - Math.min(...event.looks.map(({ agoUs }) => agoUs));
@@ -209,7 +209,7 @@ function unobserved(events: readonly RunEvent[], endUs: number): readonly Span[]
 }
 
 /**
- * The times in which there was nobody to look at: all Redis pods were terminating or gone, and no
+ * The times in which there was no server to poll: all Redis pods were terminating or gone, and no
  * new one was ready or seen yet.
  */
 function desertedTimes(events: readonly RunEvent[], endUs: number): readonly Span[] {

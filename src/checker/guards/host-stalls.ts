@@ -2,27 +2,27 @@ import { formatMs, type Span } from '../../model/duration.ts';
 import { longestStallUs, stalledUs } from '../../rules/host-stall.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
-/** The part of a story that tells about stalls. */
+/** The part of the evidence that records stalls. */
 export type StallEvidence = Pick<RunIndex, 'stalls'>;
 
-/** How long the machine stood still within a period, ms. */
+/** How long the host stalled within a period, ms. */
 export function stalledMs({ stalls }: StallEvidence, fromUs: number, toUs: number): number {
   return stalledUs(stalls, fromUs, toUs) / 1000;
 }
 
 /**
- * Explains that a standstill leaves something undecided, and what to do about it, as the end of a
- * sentence. `period` is what it is a part of, where the sentence has not just told that.
+ * Explains that a stall makes a result inconclusive, and what to do about it, as the end of a
+ * sentence. `period` is what it is a part of, where the sentence has not just named it.
  */
 export function stallText(ms: number, period = 'it'): string {
   return `the generator or the host stood still for ${formatMs(ms)} of ${period}; give the machine more CPU, a longer --node-timeout or a lower --rate`;
 }
 
-/** If the machine stood still for a fifth of a period, that explains what was slow in it. */
+/** If the host stalled for a fifth of a period, that explains what was slow in it. */
 const slowShare = 0.2;
 
 /**
- * Whether the machine stood still for so much of a period that this may explain whatever was slow.
+ * Whether the host stalled for so much of a period that this may explain whatever was slow.
  */
 export function stalledDuring(
   run: StallEvidence,

@@ -57,9 +57,9 @@ function outOfOrder({ beginUs, injectedUs, releaseUs, releasedUs }: IndexedFault
     ['let go', releaseUs],
     ['released', releasedUs],
   ] as const;
-  const told = stages.flatMap(([name, us]) => (us === null ? [] : [{ name, us }]));
-  const late = told.findIndex(({ us }, at) => us < (told[at - 1]?.us ?? us));
-  const [before, after] = [told[late - 1], told[late]];
+  const recorded = stages.flatMap(([name, us]) => (us === null ? [] : [{ name, us }]));
+  const late = recorded.findIndex(({ us }, at) => us < (recorded[at - 1]?.us ?? us));
+  const [before, after] = [recorded[late - 1], recorded[late]];
   return before && after
     ? `according to the record it was ${after.name} at ${momentText(after.us)}, before it was ${before.name} at ${momentText(before.us)}`
     : null;

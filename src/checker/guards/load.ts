@@ -25,7 +25,7 @@ interface LoadNeeds {
   readonly beforePerKey: number;
   /** Requests that really started for the victim's keys while it was away. */
   readonly duringVictim: number;
-  /** Acknowledged requests of all keys after everything was green. */
+  /** Acknowledged requests of all keys after the recovery. */
   readonly after: number;
 }
 
@@ -64,13 +64,13 @@ export function loadFinding(run: RunIndex, fault: IndexedFault, recovery: Recove
       unmet.length > 0
         ? [...unmet, ...answersBefore(run, fault)]
         : loadEvidence(run, recovery, counts),
-    ...beforeSigns(counts.before, needs),
+    ...beforeSymptoms(counts.before, needs),
     ...(untried === null || unmet.length > 0 ? {} : { note: untried }),
     faultId: fault.id,
   };
 }
 
-/** Which apps of the manifests nobody has tried, because ours took the load; null for none. */
+/** Which apps of the manifests were not tested, because ours took the load; null for none. */
 function untriedText({ events }: RunIndex): string | null {
   const untried = ofKind(events, 'app').at(-1)?.untried ?? [];
   if (untried.length === 0) return null;
@@ -90,14 +90,14 @@ export function loadWithoutFault(run: RunIndex): Finding | null {
   );
   const unmet = beforeGuards(before, needs);
   if (unmet.length === 0) return null;
-  const stillMs = stalledMs(run, run.load.fromUs, toUs);
+  const stallMs = stalledMs(run, run.load.fromUs, toUs);
   const answers = answersBefore(run, { beginUs: toUs });
-  // An error says more than that the machine was busy, unless it is that nobody answered in time.
+  // An error says more than that the machine was busy, unless it is a timeout.
   const starved =
     answers.length === 0
-      ? stillMs >= 1000
+      ? stallMs >= 1000
       : mostlyLate(run, toUs) && stalledDuring(run, run.load.fromUs, toUs);
-  const reason = [...(starved ? [stallText(stillMs)] : []), ...answers];
+  const reason = [...(starved ? [stallText(stallMs)] : []), ...answers];
   return {
     id: 'load-sufficient',
     verdict: 'inconclusive',
@@ -105,7 +105,7 @@ export function loadWithoutFault(run: RunIndex): Finding | null {
     observed: [unmet[0], 'nothing was broken', ...reason].join('; '),
     evidence: [...unmet, ...answers],
     ...(starved ? { starved } : {}),
-    ...beforeSigns(before, needs),
+    ...beforeSymptoms(before, needs),
   };
 }
 
@@ -150,7 +150,7 @@ function loadEvidence(run: RunIndex, recovery: Recovery, counts: LoadCounts): re
   ];
 }
 
-function beforeSigns(before: LoadCounts['before'], needs: LoadNeeds): Pick<Finding, 'symptoms'> {
+function beforeSymptoms(before: LoadCounts['before'], needs: LoadNeeds): Pick<Finding, 'symptoms'> {
   const few = [...before.values()].filter((count) => count < needs.beforePerKey);
   if (few.length === 0) return {};
   return { symptoms: few.map((acknowledged) => ({ kind: 'too-few-before', acknowledged })) };
@@ -193,7 +193,7 @@ function afterGuards(
   needs: LoadNeeds,
 ): string[] {
   if (after === null) {
-    // If it was never green, another check fails, and there is no time after it that could have
+    // If it never recovered, another check fails, and there is no time after it that could have
     // load.
     const deadlineUs = recoveryMs(run, fault) * 1000;
     const watched = recovery.baseUs !== null && fault.endUs - recovery.baseUs >= deadlineUs;

@@ -8,12 +8,12 @@ import { missingMetrics } from '../structure/metrics.ts';
 import { spanAt } from './coverage.ts';
 
 /**
- * For one check: which of the servers, shards and keys that it speaks of nobody looked at, in a few
+ * For one check: which of the servers, shards and keys that it covers were not observed, in a few
  * words each. A check of a single fault gets that fault.
  */
 type Missing = (run: RunIndex, fault: IndexedFault | null) => readonly string[];
 
-/** For checks whose green result already proves that somebody looked. */
+/** For checks whose pass already proves the observation. */
 const nothing: Missing = () => [];
 const before: Missing = (run, fault) => (fault ? unknownBefore(run, fault) : []);
 
@@ -22,7 +22,7 @@ const missing: Readonly<Record<CheckId, Missing>> = {
   'topology-formed': nothing, // judged over every live pod and every slot
   'fault-landed': (_, fault) => (fault ? unconfirmed(fault) : []),
   'load-sufficient': shardsWithoutLoad,
-  promotion: nothing, // somebody said it
+  promotion: nothing, // a server reported it
   'ip-rewrite': (run, fault) =>
     fault
       ? [
@@ -46,11 +46,11 @@ const missing: Readonly<Record<CheckId, Missing>> = {
   'no-ghosts': nothing,
   'endpoint-follows-master': nothing,
   metrics: missingMetrics,
-  'expected-failure': nothing, // judged by the reds themselves
+  'expected-failure': nothing, // judged by the other findings
 };
 
 /**
- * Makes a green finding inconclusive when not everything was looked at, because the rest might
+ * Makes a pass inconclusive when not everything was observed, because the rest might
  * fail.
  */
 export function requireCoverage(run: RunIndex, finding: Finding): Finding {
@@ -73,11 +73,11 @@ export function requireCoverage(run: RunIndex, finding: Finding): Finding {
 /**
  * Servers that were not known right before the fault. Nothing about them can then be "as before".
  */
-function unknownBefore({ coverage: proof }: RunIndex, fault: IndexedFault): readonly string[] {
+function unknownBefore({ coverage }: RunIndex, fault: IndexedFault): readonly string[] {
   const known = fault.expectation.ids;
   const hidden = livePods(fault.before).filter(
     ({ name, uid }) =>
-      !known.has(name) || spanAt(proof?.servers.get(uid) ?? [], fault.beginUs) !== null,
+      !known.has(name) || spanAt(coverage?.servers.get(uid) ?? [], fault.beginUs) !== null,
   );
   const shards = fault.expectation.shards.length === 0 ? ['a shard before the fault'] : [];
   return [...hidden.map(({ name }) => `${name} right before the fault`), ...shards];
@@ -112,7 +112,7 @@ function ownApp(run: RunIndex): boolean {
   return ofKind(run.events, 'app').every(({ own }) => own);
 }
 
-/** The pods that must be asked at the end; null when nobody can tell. */
+/** The pods that must be asked at the end; null when they are unknown. */
 function podsAtTheEnd(run: RunIndex): readonly string[] | null {
   if (run.coverage && spanAt(run.coverage.pods, run.endUs) !== null) return null;
   const world: WorldState = worldAt(run.events, run.endUs);
@@ -144,7 +144,7 @@ function canaryKeys(run: RunIndex): readonly string[] {
   return [...new Set(reads.map(({ key }) => key))];
 }
 
-/** Canaries that nobody saw before the fault, and shards without one. */
+/** Canaries that were not read before the fault, and shards without one. */
 function unplanted(run: RunIndex): readonly string[] {
   const keys = canaryKeys(run);
   const planted = new Set(

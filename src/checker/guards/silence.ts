@@ -7,7 +7,7 @@ import { spansWithin } from './coverage.ts';
 export const maxBlindMs = 2000;
 
 /**
- * Only for the time in which somebody had to look: from this fault to the next, and not during the
+ * Only for the time in which polling was required: from this fault to the next, and not during the
  * drain.
  */
 export function observerGuards(run: RunIndex, fault: IndexedFault): string[] {
@@ -28,7 +28,7 @@ export function observerGuards(run: RunIndex, fault: IndexedFault): string[] {
 }
 
 /**
- * The times in which the observer was silent, and those for which nothing proves that it looked,
+ * The times in which the observer was silent, and those for which nothing proves that it polled,
  * because an observer that never comes back reports nothing.
  */
 function blindTimes(run: RunIndex, fromUs: number, toUs: number): readonly Span[] {
@@ -41,18 +41,18 @@ function blindTimes(run: RunIndex, fromUs: number, toUs: number): readonly Span[
 }
 
 /**
- * The times from which nothing came. When only our connection to the observer stood still, it kept
- * what it saw and told it later: a look within a silence ends it.
+ * The times from which nothing came. When only our connection to the observer stalled, it kept
+ * what it saw and reported it later: a poll within a silence ends it.
  */
 export function silences({ events }: Pick<RunIndex, 'events'>): readonly Span[] {
   const silent = ofKind(events, 'blind');
   if (silent.length === 0) return [];
-  const looks = ofKind(events, 'looks')
+  const polls = ofKind(events, 'looks')
     .filter((event) => event.looks.length > 0)
     .map(({ atUs, looks }) => atUs - Math.min(...looks.map(({ agoUs }) => agoUs)))
     .sort((a, b) => a - b);
   return silent.flatMap(({ fromUs, toUs }) => {
-    const within = looks.filter((us) => us > fromUs && us < toUs);
+    const within = polls.filter((us) => us > fromUs && us < toUs);
     return [fromUs, ...within].map((us, index) => ({ fromUs: us, toUs: within[index] ?? toUs }));
   });
 }

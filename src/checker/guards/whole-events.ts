@@ -19,7 +19,7 @@ const mostBackUs = 1_000_000;
 
 /**
  * Why the events cannot be complete: their numbers have gaps, the end is missing, or time goes
- * back. A missing line may have contradicted a green result. Null when nothing is wrong, and for
+ * back. A missing line may have contradicted a pass. Null when nothing is wrong, and for
  * evidence of versions that did not number them.
  */
 export function missingEvents(events: readonly RunEvent[]): string | null {

@@ -15,7 +15,7 @@ const apartS = 0.05;
 /**
  * Why the history cannot be complete. The load follows a schedule, so the number of requests is
  * known, and the generator recorded every second how many it had started. If the history differs, a
- * number that nobody received may belong to a missing line, and so may a time without an
+ * number that no request received may belong to a missing line, and so may a time without an
  * acknowledgement. Null when everything agrees.
  */
 export function missingRequests(run: Counted): string | null {
@@ -31,12 +31,12 @@ export function missingRequests(run: Counted): string | null {
   }
   if (!numbered) return null;
   const slack = Math.max(2, plan.load.rate * apartS);
-  let told = 0;
+  let counted = 0;
   for (const sample of samples) {
-    told += sample.started;
+    counted += sample.started;
     const held = firstFrom(history.startUs, sample.atUs, true);
-    if (Math.abs(held - told) <= slack) continue;
-    return `by ${momentText(sample.atUs)} the generator had counted ${told} started requests and the history has ${held}: lines are missing, or their times come from different clocks`;
+    if (Math.abs(held - counted) <= slack) continue;
+    return `by ${momentText(sample.atUs)} the generator had counted ${counted} started requests and the history has ${held}: lines are missing, or their times come from different clocks`;
   }
   return null;
 }
@@ -54,7 +54,7 @@ function scheduledOf({ size, endUs, latencyUs }: History, rate: number): number 
   return Math.round(((lastUs - firstUs) * rate) / 1e6) + 1;
 }
 
-/** Requests that ended before they started, which nobody can have measured. */
+/** Requests that ended before they started, which no clock can have measured. */
 export function impossibleTimes({ history }: Pick<RunIndex, 'history'>): readonly string[] {
   const { size, startUs, endUs } = history;
   let count = 0;

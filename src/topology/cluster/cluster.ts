@@ -17,7 +17,7 @@ import { livePods, type WorldState } from '../state.ts';
 import type { FaultObservation, Formed, Settings, Timing, Topology } from '../topology.ts';
 import { foreignAddresses } from './announced.ts';
 import { clusterChecks } from './checks.ts';
-import { disksUnread, withAddressNote, withDisk, withHostNameNote } from './disk.ts';
+import { disksUnread, withAddressNote, withDisk, withStaleAddressRisk } from './disk.ts';
 import { expectationOf, shardsOf } from './expectation.ts';
 import { violations } from './invariants.ts';
 import {
@@ -125,7 +125,7 @@ export const clusterTopology: Topology = {
       ? withDisk(
           observation,
           snapshots,
-          withHostNameNote(observation, withAddressNote(observation, finding)),
+          withStaleAddressRisk(observation, withAddressNote(observation, finding)),
         )
       : finding,
   missingEvidence: (id, observation, snapshots) =>

@@ -64,16 +64,16 @@ export function withAddressNote(fault: FaultObservation, finding: Finding): Find
     : finding;
 }
 
-/** Adds a note when clients get host names and an address next to them is stale. */
-export function withHostNameNote(fault: FaultObservation, finding: Finding): Finding {
+/** Reports a risk when clients get host names and an address next to them is stale. */
+export function withStaleAddressRisk(fault: FaultObservation, finding: Finding): Finding {
   if (finding.verdict !== 'pass') return finding;
   const stale = staleAddressesWithHostNames(clusterSnapshot(fault.after, fault.expectation));
   if (stale.length === 0) return finding;
   const more = stale.length > 1 ? ` (and ${stale.length - 1} more)` : '';
-  const note = `clients get host names, which lead to the right pods, but ${stale[0]}${more}, which is stale: clients that read addresses there are misled`;
+  const message = `clients get host names, which lead to the right pods, but ${stale[0]}${more}, which is stale: clients that read addresses there are misled`;
   return {
     ...finding,
-    note: finding.note === undefined ? note : `${finding.note}; ${note}`,
+    risks: [...(finding.risks ?? []), { id: 'stale-announced-address', message }],
     evidence: [...finding.evidence, ...stale].slice(0, 12),
   };
 }

@@ -9,7 +9,7 @@ import {
   disksUnread,
   withAddressNote,
   withDisk,
-  withHostNameNote,
+  withStaleAddressRisk,
 } from '../../../src/topology/cluster/disk.ts';
 import type { FaultObservation } from '../../../src/topology/topology.ts';
 import { podState } from '../checker/script-cluster.ts';
@@ -166,17 +166,19 @@ describe('an unread nodes.conf', () => {
 describe('clients that get host names', () => {
   const stale = (...indexes: readonly number[]) =>
     indexes.reduce((now, index) => saying(index, { ip: '9.9.9.9' }, named(index, now)), well);
-  const noted = (after: typeof well, base = finding) => withHostNameNote(looked(after), base);
+  const noted = (after: typeof well, base = finding) => withStaleAddressRisk(looked(after), base);
   const line = (index: number) => `redis-${index} lists itself at 9.9.9.9:6379 in CLUSTER NODES`;
-  test('are not misled by a stale address next to them, which is worth a note', () => {
+  test('are not misled by a stale address next to them, which is a warning', () => {
     expect(noted(stale())).toBe(finding);
     expect(noted(named(0))).toBe(finding);
     expect(noted(saying(0, { ip: '9.9.9.9' }))).toBe(finding);
     expect(noted(changed(0, () => ({ nodes: [] }), named(0)))).toBe(finding);
-    expect(noted(stale(0)).note).toContain(`but ${line(0)}, which is stale`);
-    expect(noted(stale(0, 1)).note).toContain(`but ${line(0)} (and 1 more), which is stale`);
+    expect(noted(stale(0)).risks?.[0]?.message).toContain(`but ${line(0)}, which is stale`);
+    expect(noted(stale(0, 1)).risks?.[0]?.message).toContain(
+      `but ${line(0)} (and 1 more), which is stale`,
+    );
     expect(noted(stale(0)).evidence).toEqual(['a', line(0)]);
-    expect(noted(stale(0), { ...finding, note: 'slow' }).note).toMatch(/^slow; clients get/);
+    expect(noted(stale(0), { ...finding, note: 'slow' }).note).toBe('slow');
     const many = { ...finding, evidence: Array.from({ length: 12 }, () => 'a') };
     expect(noted(stale(0), many).evidence).toEqual(many.evidence);
     const red: Finding = { ...finding, verdict: 'fail' };

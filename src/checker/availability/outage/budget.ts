@@ -9,7 +9,7 @@ import type { VictimDowntime } from './victim-downtime.ts';
 /**
  * How long an outage may last, ms: what the plan says, or what is predicted and some slack. Where a
  * master was hit and no promotion is expected, the same budget applies; where every master stays,
- * only the slack does. Of faults that overlap it is the longest, because nobody can tell whose
+ * only the slack does. Of faults that overlap it is the longest, because it is unknown whose
  * outage it was. Null where nothing can be predicted.
  */
 export function budgetOf(

@@ -17,8 +17,8 @@ export function errorsInGap({ history }: Pick<RunIndex, 'history'>, gap: Gap): s
 }
 
 /**
- * The part of a gap in which visitors were let through to the app and got an error. A limit on
- * visitors refused the others, so nobody knows how they would have fared. The whole gap where there
+ * The part of a gap in which requests were let through to the app and got an error. A rate
+ * limit refused the others, so it is unknown how they would have fared. The whole gap where there
  * is no such limit.
  */
 export function admittedPartOfGap({ history }: Pick<RunIndex, 'history'>, gap: Gap): Span {

@@ -17,11 +17,11 @@ const leastNewShare = 0.02;
 const muchFewer = 4;
 /** This many failures in each half of the time are no coincidence. */
 const leastFailures = 10;
-/** The largest share of the time for which the machine may have stood still. */
-const mostStill = 0.1;
+/** The largest share of the time for which the host may have stalled. */
+const maxStalledShare = 0.1;
 
 /**
- * Makes `outage-within-budget` fail when all servers are as before and some visitors are served, but
+ * Makes `outage-within-budget` fail when all servers are as before and some requests are served, but
  * others are refused or get no answer from beginning to end. No key is then without acknowledged
  * writes, so no gap shows it.  Other findings stay as
  * they are.
@@ -37,31 +37,32 @@ export function withPersistentErrors(
   const { history, load } = run;
   const toUs = Math.min(fault.endUs, load.toUs);
   const middleUs = (greenUs + toUs) / 2;
-  const before = visitsIn(history, load.fromUs, run.faults[0]?.beginUs ?? fault.beginUs);
+  const before = requestsIn(history, load.fromUs, run.faults[0]?.beginUs ?? fault.beginUs);
   const usual = oftenFailed(before);
-  const visits = (fromUs: number, untilUs: number) =>
-    withoutLimits(visitsIn(history, fromUs, untilUs), usual);
-  const halves = [visits(greenUs, middleUs), visits(middleUs, toUs)];
-  const end = visits((middleUs + toUs) / 2, toUs);
+  const requests = (fromUs: number, untilUs: number) =>
+    withoutLimits(requestsIn(history, fromUs, untilUs), usual);
+  const halves = [requests(greenUs, middleUs), requests(middleUs, toUs)];
+  const end = requests((middleUs + toUs) / 2, toUs);
   const lasts = (counts: (error: string) => boolean, share: number) =>
     halves.every((half) => failures(half, counts) >= Math.max(leastFailures, share * half.asked)) &&
     failures(end, counts) >= Math.max(leastFailures / 2, share * end.asked);
   const refuses = (error: string) => !isTimeout(error);
-  const share = (some: Visits) => failures(some, refuses) / Math.max(1, some.asked);
+  const share = (some: RequestCounts) => failures(some, refuses) / Math.max(1, some.asked);
   const isNew = share(before) * muchFewer < Math.min(...halves.map(share));
   const isRefused = lasts(refuses, isNew ? leastNewShare : leastShare);
   if (!isRefused && !lasts(() => true, leastShare)) return finding;
-  // Where everybody is served first and nobody at the end, that is an outage, which has a length.
+  // Where every request is served first and none at the end, that is an outage, which has a length.
   const served = [...halves, end].map((some) => some.asked - failures(some, () => true));
   if (served.at(-1) === 0 && served.some((count) => count > 0)) return finding;
 
   const counts = isRefused ? refuses : () => true;
-  const sum = (of: (half: Visits) => number) => halves.reduce((all, half) => all + of(half), 0);
+  const sum = (of: (half: RequestCounts) => number) =>
+    halves.reduce((all, half) => all + of(half), 0);
   const errors = [...new Set(halves.flatMap((half) => [...half.errors.keys()]))].filter(counts);
   const forMs = (toUs - greenUs) / 1000;
   const what = isRefused ? 'refused' : 'not served';
   const observed = `${sum((half) => failures(half, counts))} of ${sum(({ asked }) => asked)} requests were ${what} (${errors.join(', ')}) in the ${formatMs(forMs)} after everything was green`;
-  const turnedAway = {
+  const common = {
     id: 'outage-within-budget',
     expected: finding?.expected ?? 'visitors are served again once everything is green',
     evidence: halves.map(
@@ -79,10 +80,10 @@ export function withPersistentErrors(
   const limit =
     'they were before the first fault too, as under a rate limit; run again with a lower --rate';
   return {
-    ...turnedAway,
+    ...common,
     verdict: 'fail',
     observed,
-    symptoms: [signOf(errors)],
+    symptoms: [symptomOf(errors)],
     dependsOnHost: hostDependencies({ fromUs: greenUs, toUs }, isPlain),
     ...(isLimited ? { missingEvidence: limit } : {}),
   };
@@ -90,30 +91,30 @@ export function withPersistentErrors(
 
 /** A busy host makes requests late, and an app may answer with an error when its own are. */
 function hostDependencies(period: Span, isPlain: boolean): readonly HostDependency[] {
-  const slackMs = (mostStill * (period.toUs - period.fromUs)) / 1000;
+  const slackMs = (maxStalledShare * (period.toUs - period.fromUs)) / 1000;
   const stall = { kind: 'deadline', period, slackMs } as const;
   return isPlain ? [stall] : [stall, { kind: 'cpu-pressure', period, process: 'app' }];
 }
 
-function signOf(errors: readonly string[]): Symptom {
+function symptomOf(errors: readonly string[]): Symptom {
   const how = errors.every(isTimeout) ? 'silence' : errors.includes('READONLY') ? 'replica' : null;
   return how === null ? { kind: 'persistent-errors' } : { kind: 'persistent-errors', by: how };
 }
 
-/** Both an outage and a limit on visitors are answered with it. */
+/** Both an outage and a rate limit are answered with it. */
 const unavailable = 'http-503';
 
-interface Visits {
+interface RequestCounts {
   readonly asked: number;
   /** How often each error was the answer. */
   readonly errors: ReadonlyMap<string, number>;
 }
 
-function failures({ errors }: Visits, counts: (error: string) => boolean): number {
+function failures({ errors }: RequestCounts, counts: (error: string) => boolean): number {
   return [...errors].reduce((sum, [error, count]) => sum + (counts(error) ? count : 0), 0);
 }
 
-function visitsIn(history: History, fromUs: number, toUs: number): Visits {
+function requestsIn(history: History, fromUs: number, toUs: number): RequestCounts {
   const errors = new Map<string, number>();
   let asked = 0;
   for (let index = firstFrom(history.startUs, fromUs); index < history.size; index++) {
@@ -126,7 +127,7 @@ function visitsIn(history: History, fromUs: number, toUs: number): Visits {
   return { asked, errors };
 }
 
-function oftenFailed({ asked, errors }: Visits): ReadonlySet<string> {
+function oftenFailed({ asked, errors }: RequestCounts): ReadonlySet<string> {
   const often = [...errors].filter(
     ([, count]) => count >= leastFailures && count >= leastShare * asked,
   );
@@ -134,11 +135,14 @@ function oftenFailed({ asked, errors }: Visits): ReadonlySet<string> {
 }
 
 /**
- * A limit on visitors is the app's own wish, and says nothing about Redis. It tells them to come
+ * A rate limit is the app's own choice, and says nothing about Redis. It tells clients to come
  * back later, with 429 or, where it did so before the first fault too, with 503.
  */
-function withoutLimits(visits: Visits, usual: ReadonlySet<string>): Visits {
+function withoutLimits(requests: RequestCounts, usual: ReadonlySet<string>): RequestCounts {
   const isLimit = (error: string) =>
     error === rateLimited || (error === serviceUnavailable && usual.has(error));
-  return { ...visits, errors: new Map([...visits.errors].filter(([error]) => !isLimit(error))) };
+  return {
+    ...requests,
+    errors: new Map([...requests.errors].filter(([error]) => !isLimit(error))),
+  };
 }

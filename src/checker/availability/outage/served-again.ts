@@ -8,12 +8,12 @@ import { type VictimDowntime, victimKeys } from './victim-downtime.ts';
 
 /**
  * An app may wait longer each time before it reconnects, but not this long without a single served
- * visitor, ms.
+ * request, ms.
  */
 export const servedAgainMs = 15_000;
 
 /**
- * When nobody takes over, the outage lasts as long as the master is away and has no budget. It ends
+ * When no replica takes over, the outage lasts as long as the master is away and has no budget. It ends
  * when the master takes the observer's writes again, and from then on the app must find it. Null
  * when that moment is not known.
  */
@@ -55,8 +55,8 @@ export function servedAgain(
 }
 
 /**
- * `outage-within-budget` after a fault whose outage has no budget, because nobody was left to take
- * over: red when the app does not find the masters although all of them take writes again. Null
+ * `outage-within-budget` after a fault whose outage has no budget, because no replica was left to take
+ * over: a failure when the app does not find the masters although all of them take writes again. Null
  * when it does, and when a busy machine may explain that it does not.
  */
 export function neverServedAgain(

@@ -32,7 +32,7 @@ export function outageSymptomOf(outage: LongOutage): Symptom | null {
 }
 
 /**
- * Whether the app served nobody until the victim was back, although it had the time to find the new
+ * Whether the app served no request until the victim was back, although it had the time to find the new
  * master. A healthy client learns of it only when the Sentinels name it, a second or so after the
  * promotion, so a victim that was released sooner than that shows nothing about the client.
  */

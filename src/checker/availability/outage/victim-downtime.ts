@@ -38,7 +38,7 @@ export function victimDowntimeOf(
 }
 
 /**
- * When a new pod with a victim's name answered although nobody had released it, because somebody
+ * When a new pod with a victim's name answered although the run had not released it, because something
  * else removed the hold.
  */
 function backBeforeUs(
@@ -65,7 +65,7 @@ function isOfPod(server: string, pod: string): boolean {
 }
 
 /**
- * Why nobody can say what fails only while a server is missing: the victim came back sooner than
+ * Why the run cannot show what fails only while a server is missing: the victim came back sooner than
  * the plan says (an old report, an interrupted run). Null when it was away long enough.
  */
 export function downtimeTooShort(
