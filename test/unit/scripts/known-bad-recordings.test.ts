@@ -25,17 +25,11 @@ function judgedAgain(name: string): Report {
   return judged;
 }
 
-const isRecorded = (name: string) => readdirSync(recordingsFolder).includes(`${name}.json.br`);
-
-test.each(
-  entries.filter(({ name }) => isRecorded(name)),
-)('$name fails $failingCheck for its own reason', (entry) => {
+test.each(entries)('$name fails $failingCheck for its own reason', (entry) => {
   expect(entryMismatch(entry, judgedAgain(entry.name))).toBeNull();
 });
 
-test.each(
-  controlNames.filter((name) => isRecorded(controlRunName(name))),
-)('the control "%s" passes', (name) => {
+test.each(controlNames)('the control "%s" passes', (name) => {
   expect(controlMismatch(name, judgedAgain(controlRunName(name)))).toBeNull();
 });
 
