@@ -102,14 +102,14 @@ function ownFinding(
     met.filter((one) => one.verdict === of).map(({ want }) => wantText(want));
   const [unmet, open] = [names('fail'), names('inconclusive')];
   const observed = {
-    pass: `red, as the plan says: ${names('pass').join(', ')}`,
-    fail: `not red, though the plan says so: ${unmet.join(', ')}`,
-    inconclusive: `nobody can say whether it fails: ${open.join(', ')}`,
+    pass: `failed as the plan expects: ${names('pass').join(', ')}`,
+    fail: `did not fail, although the plan expects it: ${unmet.join(', ')}`,
+    inconclusive: `the run does not show whether it fails: ${open.join(', ')}`,
   };
   return {
     id: 'expected-failure',
     verdict,
-    expected: `red: ${met.map(({ want }) => wantText(want)).join(', ')}`,
+    expected: `a failure of: ${met.map(({ want }) => wantText(want)).join(', ')}`,
     observed: observed[verdict],
     evidence: met.map((one) => `${wantText(one.want)}: ${marks[one.verdict]}`),
     ...(verdict === 'pass'
@@ -120,7 +120,7 @@ function ownFinding(
   };
 }
 
-const marks = { pass: 'red', fail: 'not red', inconclusive: 'undecided' } as const;
+const marks = { pass: 'failed', fail: 'did not fail', inconclusive: 'inconclusive' } as const;
 const hasFailed = ({ verdict }: Finding) => verdict === 'fail';
 const hasNotPassed = ({ verdict }: Finding) => verdict !== 'pass';
 

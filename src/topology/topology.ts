@@ -6,6 +6,7 @@ import type { TopologyName } from '../model/plan.ts';
 import type { PodState } from '../model/pod.ts';
 import type { NodeView } from '../model/view.ts';
 import type { Violation } from '../model/violation.ts';
+import type { Risk } from '../model/warning.ts';
 import type { CheckViolation, WorldState } from './state.ts';
 
 /** Servers that hold the same data; one of them, the master, takes the writes. */
@@ -123,6 +124,8 @@ export interface StructuralCheck {
   applies?(expectation: Expectation): boolean;
   /** Verifiable evidence for a check that passed. */
   evidence(observation: Pick<FaultObservation, 'after' | 'expectation'>): readonly string[];
+  /** A risk that remains although the check passed; null when there is none. */
+  risk?(observation: Pick<FaultObservation, 'after' | 'expectation'>): Risk | null;
   /** A note on a check that passed; null when there is none. */
   note?(observation: Pick<FaultObservation, 'after' | 'expectation'>): string | null;
 }

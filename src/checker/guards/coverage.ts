@@ -23,7 +23,7 @@ export interface Coverage {
  * polling.
  */
 export const noCoverage =
-  'nothing proves that anybody looked all the time, because the evidence comes from an older version';
+  'nothing proves that the observer polled all the time, because the evidence comes from an older version';
 
 /**
  * How long after one poll the next may end, µs. A poll may take 2 s before the server counts as

@@ -1,7 +1,7 @@
 import type { Finding } from '../../model/finding.ts';
 import type { Risk } from '../../model/warning.ts';
 import type { RunIndex } from '../run-index.ts';
-import { appRestarts, unpersistedMasters } from './detectors.ts';
+import { appRestarts, staleSentinelReplicas, unpersistedMasters } from './detectors.ts';
 
 /** One time that the run saw a risk. */
 export interface Occurrence {
@@ -46,6 +46,7 @@ export const warningCatalogue: Readonly<
   },
   'stale-sentinel-replicas': {
     summary: 'the Sentinels still list a replica at an address that no pod of the set-up has',
+    detect: staleSentinelReplicas,
   },
   'sentinel-reset': {
     summary: 'a Sentinel forgot its replicas or peers for a while, as after SENTINEL RESET',

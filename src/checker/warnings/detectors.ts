@@ -40,6 +40,17 @@ export function appRestarts(run: RunIndex, findings: readonly Finding[]) {
   });
 }
 
+/** Replicas that the Sentinels list at an old address, which `no-ghosts` tolerates. */
+export function staleSentinelReplicas(run: RunIndex, findings: readonly Finding[]) {
+  const check = run.topology.checks.find(({ id }) => id === 'no-ghosts');
+  return faultsThatPassed('no-ghosts', run, findings).flatMap((fault) => {
+    const risk = check?.risk?.(fault);
+    return risk
+      ? { message: risk.message, evidence: [`SENTINEL REPLICAS after fault ${fault.id}`] }
+      : [];
+  });
+}
+
 function faultsThatPassed(
   check: CheckId,
   run: RunIndex,

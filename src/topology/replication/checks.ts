@@ -1,4 +1,5 @@
 import type { CheckId } from '../../model/finding.ts';
+import type { Risk } from '../../model/warning.ts';
 import type { Expectation, FaultObservation, StructuralCheck } from '../topology.ts';
 import { staleReplicas } from './sentinels.ts';
 import { masterGroups, reportedMasters } from './shards.ts';
@@ -12,7 +13,7 @@ type EvidenceOf = (
 interface Check {
   readonly expected: string;
   readonly evidence: EvidenceOf;
-  readonly note?: (snapshot: ReplicationSnapshot) => string | null;
+  readonly risk?: (snapshot: ReplicationSnapshot) => Risk | null;
   readonly applies?: (expectation: Expectation) => boolean;
 }
 
@@ -59,11 +60,11 @@ const withSentinels: Readonly<Partial<Record<CheckId, Check>>> = {
   'no-ghosts': {
     expected:
       'every Sentinel lists each replica and each other Sentinel once, with no stale entries',
-    note: (snapshot) => {
+    risk: (snapshot) => {
       const stale = staleReplicas(snapshot);
-      return stale.length === 0
-        ? null
-        : `the Sentinels still list a replica at ${stale.join(', ')}, which no pod has any more: they skip it, and only SENTINEL RESET removes it; an unrelated Redis that gets that address may be made a replica of this master (replica-announce-ip with the pod's host name leaves none behind)`;
+      if (stale.length === 0) return null;
+      const message = `the Sentinels still list a replica at ${stale.join(', ')}, which no pod has any more: they skip it, and only SENTINEL RESET removes it; an unrelated Redis that gets that address may be made a replica of this master (replica-announce-ip with the pod's host name leaves none behind)`;
+      return { id: 'stale-sentinel-replicas', message };
     },
     evidence: (snapshot) =>
       snapshot.sentinels.flatMap(({ label, reply }) =>
@@ -102,12 +103,12 @@ function toStructuralChecks(
   checks: Readonly<Partial<Record<CheckId, Check>>>,
 ): readonly StructuralCheck[] {
   return (Object.entries(checks) as (readonly [CheckId, Check])[]).map(
-    ([id, { expected, evidence, applies, note }]) => ({
+    ([id, { expected, evidence, applies, risk }]) => ({
       id,
       expected,
       ...(applies ? { applies } : {}),
-      ...(note
-        ? { note: ({ after, expectation }) => note(replicationSnapshot(after, expectation)) }
+      ...(risk
+        ? { risk: ({ after, expectation }) => risk(replicationSnapshot(after, expectation)) }
         : {}),
       evidence: (observation) =>
         evidence(replicationSnapshot(observation.after, observation.expectation), observation),

@@ -41,7 +41,7 @@ describe('a plan that says that the set-up must fail', () => {
     const run = judge({ plan: asking('topology-converged') });
     expect(run.verdict).toBe('fail');
     expect(check(run, 'expected-failure').observed).toBe(
-      'not red, though the plan says so: topology-converged',
+      'did not fail, although the plan expects it: topology-converged',
     );
   });
   test('one that fails otherwise is a fail', () => {

@@ -147,10 +147,10 @@ test('a stale replica entry is a note, not a failure', () => {
   const world = worldOf(0, { sentinels: [0, 1, 2].map((i) => sentinelView(i, 0, stale)) });
   expect(wrong(world)).toEqual([]);
   const check = sentinel.checks.find(({ id }) => id === 'no-ghosts');
-  expect(check?.note?.({ after: world, expectation })).toContain(
+  expect(check?.risk?.({ after: world, expectation })?.message).toContain(
     'a replica at 10.9.9.9:6379, which',
   );
-  expect(check?.note?.({ after: worldOf(), expectation })).toBeNull();
+  expect(check?.risk?.({ after: worldOf(), expectation })).toBeNull();
 });
 
 describe('violations', () => {

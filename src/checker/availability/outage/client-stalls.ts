@@ -12,7 +12,7 @@ const leastSilentUs = 1_000_000;
 const leastRequests = 10;
 
 /**
- * Adds to the run's stalls the times in which only its own app stood still. On a busy host
+ * Adds to the run's stalls the times in which only its own app stalled. On a busy host
  * even keys of unaffected shards were not acknowledged, while the observer's own writes to all
  * these shards were. So the app's pods got no CPU, which no sample shows. A user's app may itself
  * be at fault, so for that nothing is excused.

@@ -26,7 +26,7 @@ export function withOpenEnd(
   const [worst] = gaps;
   if (!worst) return finding;
   const keys = gaps.map(({ key }) => key).join(', ');
-  const text = `when the load ended, no request for ${keys} had been served for ${formatMs((worst.toUs - worst.fromUs) / 1000)} (answers: ${errorsInGap(run, worst)}), and nobody saw for how long that went on`;
+  const text = `when the load ended, no request for ${keys} had been served for ${formatMs((worst.toUs - worst.fromUs) / 1000)} (answers: ${errorsInGap(run, worst)}), and the length of that outage is unknown`;
   return { ...finding, missingEvidence: text, evidence: [text, finding.observed] };
 }
 

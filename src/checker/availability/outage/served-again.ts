@@ -29,7 +29,7 @@ export function servedAgain(
     const endUs = ends[firstFrom(ends, firstAckUs)] ?? Number.POSITIVE_INFINITY;
     return { key, endUs: endUs > untilUs ? null : endUs };
   });
-  const expected = 'visitors are served again once the master takes writes again';
+  const expected = 'requests are served again once the master takes writes again';
   const never = served.filter(({ endUs }) => endUs === null).map(({ key }) => key);
   const forMs = (untilUs - firstAckUs) / 1000;
   if (never.length > 0) {

@@ -19,7 +19,7 @@ test('if only one of two named checks fails, that one is marked as planned and n
 
 test('a step that was never injected is expected to fail under its own number', () => {
   const [own] = withExpectedFailure(inSteps({ mustFail: ['promotion'] }), [], []);
-  expect(own?.evidence).toEqual(['promotion after f1: undecided']);
+  expect(own?.evidence).toEqual(['promotion after f1: inconclusive']);
 });
 
 test.each([

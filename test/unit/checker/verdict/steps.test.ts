@@ -18,16 +18,15 @@ test('host-stall makes a long outage on a stalled host inconclusive', () => {
   expect(outage).not.toHaveProperty('dependsOnHost');
 });
 
-test('missing-evidence makes a pass inconclusive when an event is missing', () => {
-  const evidence = evidenceOf(storedRun('cluster'));
-  const events = evidence.events.toSpliced(100, 1);
-  expect(findingOf({ ...evidence, events }, 'promotion')?.adjustments).toEqual([
+test('missing-evidence makes a pass inconclusive when the outage ended only with the victim’s return', () => {
+  const evidence = evidenceOf(storedRun('partition'));
+  expect(findingOf(evidence, 'outage-within-budget')?.adjustments).toEqual([
     { step: 'missing-evidence', from: 'pass', to: 'inconclusive' },
   ]);
 });
 
 test('claims excuses a failure after a fault that the plan does not claim to survive', () => {
-  const { findings } = evaluate(evidenceOf(storedRun('two-masters')));
+  const { findings } = evaluate(evidenceOf(storedRun('wiped-sentinel')));
   const excused = findings.filter(({ expectedRed }) => expectedRed);
   expect(excused.length).toBeGreaterThan(0);
   for (const { adjustments } of excused)
