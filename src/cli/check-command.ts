@@ -1,12 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { printable, printableJson } from '../model/printable.ts';
+import { printableJson } from '../model/printable.ts';
 import type { Report } from '../model/report.ts';
 import { exitCodeFor } from '../model/verdict.ts';
 import type { FailOn } from '../model/warning.ts';
-import { reportFiles, summaryText } from '../report/summary-text.ts';
+import { reportFiles } from '../report/summary-text.ts';
 import { readStoredReport } from '../run/evidence/stored-reports.ts';
 import { judgeAgain } from '../run/stored/judge-stored.ts';
+import { printSummary } from './print-summary.ts';
 
 /**
  * `check REPORT_DIR`: judges the stored evidence again with the code that judged the run, so
@@ -22,11 +23,8 @@ export function checkCommand(invocation: {
   const { reportDir } = invocation;
   const report = judgeStored(reportDir);
   const files = reportFiles.filter((file) => existsSync(join(reportDir, file)));
-  process.stdout.write(
-    invocation.json
-      ? printableJson(report)
-      : printable(summaryText(report, reportDir, undefined, files)),
-  );
+  if (invocation.json) process.stdout.write(printableJson(report));
+  else printSummary(report, reportDir, null, files);
   return exitCodeFor(report, invocation.failOn);
 }
 

@@ -6,7 +6,7 @@ import type { FailOn } from '../model/warning.ts';
 import { type MergedReport, mergeReports } from '../report/merge/merge.ts';
 import { countsText, mergedMarkdown } from '../report/merge/merged-markdown.ts';
 import { mergedPage } from '../report/merge/merged-page.ts';
-import { provenLines } from '../report/statistics-lines.ts';
+import { failoverLines } from '../report/statistics-lines.ts';
 import { warningLines } from '../report/warning-text.ts';
 import { openReportFolder } from '../run/evidence/report-folder.ts';
 import { reportsBelow } from '../run/evidence/stored-reports.ts';
@@ -63,7 +63,7 @@ function mergedText(merged: MergedReport, reportDir: string): string {
   const lines = [
     `${verdict.toUpperCase()}  ${countsText(merged)}`,
     ...reasons.slice(0, 20).map((reason) => `  ${reason}`),
-    ...(statistics === null ? [] : provenLines(statistics).map((line) => `  ${line}`)),
+    ...(statistics === null ? [] : failoverLines(statistics).map((line) => `  ${line}`)),
     ...warningLines(merged.warnings),
     '',
     `report: ${reportDir}/report.html, merged.json, summary.md`,

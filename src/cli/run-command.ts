@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import { InterruptedError, WriteError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
-import { printable, printableJson } from '../model/printable.ts';
+import { printableJson } from '../model/printable.ts';
 import { exitCodeFor, exitCodes } from '../model/verdict.ts';
 import type { FailOn } from '../model/warning.ts';
 import { systemClock } from '../platform/clock.ts';
 import { stateDir } from '../platform/state-dir.ts';
-import { summaryText } from '../report/summary-text.ts';
 import { launch, newRunId } from '../run/launch.ts';
 import { errorJson } from './error-json.ts';
+import { printSummary } from './print-summary.ts';
 import { openProgress } from './progress.ts';
 
 export interface RunOutput {
@@ -41,7 +41,7 @@ export async function runCommand(
     const error = failure === null ? {} : { error: errorJson(failure, log) };
     process.stdout.write(printableJson({ ...report, ...error }));
   } else {
-    process.stdout.write(printable(summaryText(result.report, plan.reportDir, result.lastTime)));
+    printSummary(result.report, plan.reportDir, result.lastTime);
   }
   if (result.failure instanceof WriteError) {
     process.stderr.write(`redis-k8s-chaos: ${result.failure.message}\n`);

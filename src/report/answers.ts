@@ -5,8 +5,9 @@ import { masteredShard, silentFromMs } from '../model/fault.ts';
 import type { Report } from '../model/report.ts';
 import type { Comparison, FigureChange } from './compare/compare.ts';
 import { type FigureId, lostWrites, outageDecided } from './compare/figures.ts';
-import { countedText, deedsText, deedText, outcomes, victimText } from './fault-words.ts';
+import { countedText, faultsText, faultText, outcomes, targetText } from './fault-text.ts';
 import { escapedCell } from './markdown.ts';
+import { plural } from './plural.ts';
 import { duplicateTally, lostTally, tallyText } from './tally.ts';
 
 /**
@@ -16,37 +17,45 @@ export function headline(report: Report): string {
   const done = [...Map.groupBy(report.faults, ({ id }) => id).values()];
   const [first] = done;
   if (!first) return withoutFault(report);
-  return done.length === 1 ? deedText(first) : deedsText(done);
+  return done.length === 1 ? faultText(first) : faultsText(done);
 }
 
 function withoutFault({ verdict, checks }: Report): string {
   if (verdict === 'error') return 'The run could not be completed';
-  if (verdict === 'inconclusive') return 'Too little was seen to break anything';
+  if (verdict === 'inconclusive') return 'No fault injected: not enough evidence';
   return checks.some(({ id, verdict: found }) => id === 'topology-formed' && found !== 'pass')
-    ? 'The set-up was not healthy to begin with'
-    : 'Checked without breaking anything';
+    ? 'The set-up was unhealthy before any fault'
+    : 'Checked without injecting a fault';
 }
 
-/** Each fault with all its victims: `two-masters of redis-0 and redis-1`. */
-export function faultsDone({
+/** Each fault with all its targets: `two-masters of redis-0 and redis-1`. */
+export function injectedFaults({
   faults,
 }: Report): readonly { readonly id: string; readonly name: string; readonly text: string }[] {
   return [...new Set(faults.map(({ id }) => id))].map((id) => {
-    const victims = faults.filter((record) => record.id === id);
-    const pods = victims.map(({ target }) => target.pod);
+    const targets = faults.filter((record) => record.id === id);
+    const pods = targets.map(({ target }) => target.pod);
     const listed = [pods.slice(0, -1).join(', '), ...pods.slice(-1)].filter((some) => some !== '');
-    const name = victims[0]?.name ?? '';
+    const name = targets[0]?.name ?? '';
     return { id, name, text: `${name} of ${listed.join(' and ')}` };
   });
 }
 
-/** One question on the first screen: the answer in a word or two, and the rest of the sentence. */
+export const answerLabels = {
+  verdict: 'Result',
+  target: 'Fault target',
+  outage: 'Write outage (RTO)',
+  losses: 'Acknowledged writes lost (RPO)',
+  trend: 'Slower than the previous run',
+} as const;
+
+/** One key figure on the first screen: the answer in a word or two, and its explanation. */
 export interface Answer {
-  readonly topic: 'verdict' | 'victim' | 'outage' | 'losses' | 'trend';
-  readonly question: string;
+  readonly topic: keyof typeof answerLabels;
+  readonly label: string;
   readonly answer: string;
   readonly more: string;
-  /** Left out when the answer is neither good nor bad: who was hit, for how long. */
+  /** Left out when the answer is neither good nor bad: the target, the outage. */
   readonly tone?: 'good' | 'bad' | 'open';
 }
 
@@ -55,105 +64,99 @@ export interface Answer {
  * none.
  */
 export function answers(report: Report, lastTime: Comparison | null): readonly Answer[] {
+  const trend = lastTime && slower(lastTime);
   return [
-    { topic: 'verdict', question: 'Did it pass?', ...passed(report) },
-    { topic: 'victim', question: 'What was hit?', ...whatWasHit(report) },
-    { topic: 'outage', question: 'How long no writes?', ...howLong(report) },
-    { topic: 'losses', question: 'Was a write lost?', ...whatWasLost(report) },
-    { topic: 'trend', question: 'Slower than last time?', ...slower(lastTime) },
+    { topic: 'verdict', label: answerLabels.verdict, ...result(report) },
+    { topic: 'target', label: answerLabels.target, ...faultTargets(report) },
+    { topic: 'outage', label: answerLabels.outage, ...writeOutage(report) },
+    { topic: 'losses', label: answerLabels.losses, ...writesLost(report) },
+    ...(trend ? [{ topic: 'trend', label: answerLabels.trend, ...trend } as const] : []),
   ];
 }
 
 /** The same as a list, for a summary. */
-export function answersMarkdown(told: readonly Answer[]): string {
-  return told
-    .map(({ question, answer, more }) => `- **${question}** ${escapedCell(`${answer}: ${more}`)}`)
+export function answersMarkdown(all: readonly Answer[]): string {
+  return all
+    .map(({ label, answer, more }) => `- **${label}** ${escapedCell(`${answer}: ${more}`)}`)
     .join('\n');
 }
 
-type Answered = Omit<Answer, 'topic' | 'question'>;
+type Answered = Omit<Answer, 'topic' | 'label'>;
 
-function passed({ checks, verdict }: Report): Answered {
+function result({ checks, verdict }: Report): Answered {
   const deciding = checks.filter(({ expectedRed }) => expectedRed !== true);
-  const count = (what: string) => deciding.filter((check) => check.verdict === what).length;
+  const share = (what: string) =>
+    `${deciding.filter((check) => check.verdict === what).length} of ${plural(deciding.length, 'check')}`;
   const excused = checks.length - deciding.length;
-  const apart = excused === 0 ? '' : `; ${excused} more red, as expected`;
+  const apart = excused === 0 ? '' : `; ${plural(excused, 'expected failure')}`;
   switch (verdict) {
     case 'pass':
-      return { answer: 'Yes', tone: 'good', more: `all ${deciding.length} checks hold${apart}` };
+      return { answer: 'Passed', tone: 'good', more: `${share('pass')} passed${apart}` };
     case 'fail':
-      return {
-        answer: 'No',
-        tone: 'bad',
-        more: `${count('fail')} of ${deciding.length} checks ${count('fail') === 1 ? 'is' : 'are'} red${apart}`,
-      };
+      return { answer: 'Failed', tone: 'bad', more: `${share('fail')} failed${apart}` };
     case 'inconclusive':
       return {
-        answer: 'Not known',
+        answer: 'Inconclusive',
         tone: 'open',
-        more: `${count('inconclusive')} of ${deciding.length} checks had not enough evidence`,
+        more: `${share('inconclusive')} lacked evidence`,
       };
     case 'error':
-      return {
-        answer: 'Not known',
-        tone: 'open',
-        more: 'the run could not be completed',
-      };
+      return { answer: 'Error', tone: 'open', more: 'the run could not be completed' };
   }
 }
 
-function whatWasHit(report: Report): Answered {
+function faultTargets(report: Report): Answered {
   const { faults } = report;
   const [first, ...others] = faults;
-  if (!first) return { answer: 'Nothing', more: 'no fault was injected' };
+  if (!first) return { answer: 'None', more: 'no fault was injected' };
   const pods = [...new Set(faults.map(({ target }) => target.pod))];
   if (others.length > 0) {
     const answer = pods.length === 1 ? first.target.pod : `${pods.length} pods`;
     const done = [...Map.groupBy(faults, ({ id }) => id).values()];
     return {
       answer,
-      more: done.length === 1 ? traitsOf(first.name).victimWas : deedsText(done).toLowerCase(),
+      more: done.length === 1 ? traitsOf(first.name).victimWas : faultsText(done).toLowerCase(),
     };
   }
   return {
     answer: first.target.pod,
-    more: `${victimText(first.target)}, ${traitsOf(first.name).victimWas}`,
+    more: `${targetText(first.target)}, ${traitsOf(first.name).victimWas}`,
   };
 }
 
-function howLong({ operations, faults, checks }: Report): Answered {
+function writeOutage({ operations, faults, checks }: Report): Answered {
   const { longestOutageMs } = operations;
-  if (longestOutageMs === null) return { answer: 'Not known', more: 'there was no load' };
+  if (longestOutageMs === null) return { answer: 'Not measured', more: 'there was no load' };
   if (faults.length === 0) {
-    const more = `nothing was broken; without a fault, no key went without a write for longer than ${formatMs(longestOutageMs)}`;
-    return { answer: 'Not known', tone: 'open', more };
+    const more = `no fault was injected; the longest gap between writes to a key was ${formatMs(longestOutageMs)}`;
+    return { answer: 'Not measured', tone: 'open', more };
   }
   if (!outageDecided(checks)) {
-    const seen = `${formatMs(longestOutageMs)} were seen, but the machine itself may have caused them`;
-    return { answer: 'Not known', tone: 'open', more: seen };
+    const seen = `${formatMs(longestOutageMs)} observed, but the host itself may have caused it`;
+    return { answer: 'Not measured', tone: 'open', more: seen };
   }
   const [first, ...others] = faults;
-  const way = others.length > 0 ? severalCameOut(faults) : first ? cameOut(first) : '';
+  const outcome = others.length > 0 ? outcomesText(faults) : first ? outcomeText(first) : '';
   return {
     answer: formatMs(longestOutageMs),
-    more: `the longest of any key${way ? `; ${way}` : ''}`,
+    more: `the longest of any key${outcome ? `; ${outcome}` : ''}`,
   };
 }
 
-function severalCameOut(faults: readonly FaultRecord[]): string {
+function outcomesText(faults: readonly FaultRecord[]): string {
   const [mode, ...others] = new Set(faults.map((fault) => fault.mode));
   return mode !== undefined && others.length === 0
     ? `${modeTexts[mode]} each time`
     : countedText(faults.map((fault) => outcomes[fault.mode]));
 }
 
-function cameOut({ mode, target, timeline }: FaultRecord): string {
+function outcomeText({ mode, target, timeline }: FaultRecord): string {
   const zeroMs = silentFromMs(timeline);
   if (mode === 'promoted' && timeline.promotedMs !== null && zeroMs !== null) {
     const afterMs = timeline.promotedMs - zeroMs;
     return afterMs > 0
       ? `a replica took over after ${formatMs(afterMs)}`
-      : 'a replica took over before it was gone';
+      : 'a replica took over before it exited';
   }
   if (mode === 'unrecovered' && masteredShard(target) === null) return 'it did not come back';
   return modeTexts[mode];
@@ -164,23 +167,23 @@ const modeTexts = {
   restarted: 'it came back in its old role',
   wiped: 'its data is gone',
   drifted: 'masters and replicas changed their roles',
-  unrecovered: 'nobody took its place',
+  unrecovered: 'no replica took over',
 } as const;
 
-function whatWasLost(report: Report): Answered {
+function writesLost(report: Report): Answered {
   const { operations: o, checks } = report;
   const continuity = checks.filter(({ id }) => id === 'counter-continuity');
   if (lostWrites(report) === null) {
-    return { answer: 'Not known', tone: 'open', more: 'it could not be judged' };
+    return { answer: 'Not measured', tone: 'open', more: 'the evidence is insufficient' };
   }
   const lost = lostTally(report);
   const twice =
-    o.duplicate === 0 ? '' : `; ${tallyText(duplicateTally(report), amount)} were applied twice`;
+    o.duplicate === 0 ? '' : `; ${tallyText(duplicateTally(report), amount)} applied twice`;
   if (o.lost === 0) {
-    const red = continuity.find(({ verdict }) => verdict === 'fail');
-    if (red) return { answer: 'Yes', tone: 'bad', more: `${red.observed}${twice}` };
+    const failed = continuity.find(({ verdict }) => verdict === 'fail');
+    if (failed) return { answer: 'Yes', tone: 'bad', more: `${failed.observed}${twice}` };
     const kept = lost.exact
-      ? `all ${amount(o.ok)} acknowledged writes are there`
+      ? `all ${amount(o.ok)} acknowledged writes were kept`
       : `the counter's total covers all ${amount(o.ok)} acknowledged writes, but without a ledger other increments can hide a loss`;
     const keysLost = checks.some(({ id, verdict }) => id === 'data-kept' && verdict === 'fail');
     if (keysLost) {
@@ -191,13 +194,13 @@ function whatWasLost(report: Report): Answered {
       };
     }
     return {
-      answer: lost.exact ? 'No' : 'None proven',
+      answer: lost.exact ? 'None' : 'None proven',
       tone: o.duplicate === 0 ? 'good' : 'bad',
       more: `${kept}${twice}`,
     };
   }
   const isAllowed = continuity.some(({ verdict }) => verdict === 'pass');
-  const allowed = isAllowed ? ', as many as such a fault may cost' : '';
+  const allowed = isAllowed ? ', within what this fault is allowed to lose' : '';
   return {
     answer: `${lost.exact ? '' : 'At least '}${amount(o.lost)} lost`,
     tone: isAllowed ? 'open' : 'bad',
@@ -210,25 +213,25 @@ function amount(count: number): string {
   return count.toLocaleString('en');
 }
 
-const briefly: Readonly<Record<FigureId, string>> = {
-  outage: 'no writes for',
-  promotion: 'new master after',
+const figureLabels: Readonly<Record<FigureId, string>> = {
+  outage: 'write outage',
+  promotion: 'promotion after',
   redundancy: 'all replicas in sync after',
-  latency: '95 % answered within',
+  latency: 'p95 latency',
   lost: 'lost',
 };
 
-function slower(comparison: Comparison | null): Answered {
-  if (comparison === null) return { answer: 'Not known', more: 'no earlier run to compare with' };
+/** Null when no time was measured in both runs. */
+function slower(comparison: Comparison): Answered | null {
   const times = comparison.figures.filter(
     ({ unit, base, head }) => unit === 'ms' && base !== null && head !== null,
   );
-  const beside = ({ id, base, head }: FigureChange) =>
-    `${briefly[id]} ${formatMs(head ?? 0)}, last time ${formatMs(base ?? 0)}`;
+  const changeText = ({ id, base, head }: FigureChange) =>
+    `${figureLabels[id]} ${formatMs(head ?? 0)}, previously ${formatMs(base ?? 0)}`;
   const worse = times.filter(({ regressed }) => regressed);
   const [first] = times;
-  if (!first) return { answer: 'Not known', more: 'no figure was measured in both runs' };
+  if (!first) return null;
   return worse.length > 0
-    ? { answer: 'Yes', tone: 'bad', more: worse.map(beside).join('; ') }
-    : { answer: 'No', tone: 'good', more: beside(first) };
+    ? { answer: 'Yes', tone: 'bad', more: worse.map(changeText).join('; ') }
+    : { answer: 'No', tone: 'good', more: changeText(first) };
 }

@@ -1,15 +1,15 @@
 import type { Finding } from '../model/finding.ts';
 import type { Report } from '../model/report.ts';
-import { faultsDone } from './answers.ts';
+import { injectedFaults } from './answers.ts';
 
 /**
  * junit.xml: one test suite for the run and one for each fault, with a test case for each check. A
- * failed check is a failure, an undecided one is skipped with its reason, and an infrastructure
+ * failed check is a failure, an inconclusive one is skipped with its reason, and an infrastructure
  * error is an error.
  */
 export function junitXml(report: Report): string {
   const faultIds = [...new Set(report.checks.flatMap(({ faultId }) => faultId ?? []))];
-  const faults = faultsDone(report);
+  const faults = injectedFaults(report);
   const suites = [
     suite(
       report,
@@ -54,9 +54,9 @@ function casesOf(findings: readonly Finding[], report?: Report): readonly TestCa
             ? 'failure'
             : 'skipped';
     const mark = expectedRed
-      ? `red, ${asPlanned ? 'as planned' : 'not claimed'}: `
+      ? `expected failure (${asPlanned ? 'planned' : 'not claimed'}): `
       : verdict === 'inconclusive'
-        ? 'undecided: '
+        ? 'inconclusive: '
         : '';
     const text = [
       `expected: ${expected}`,
@@ -67,7 +67,7 @@ function casesOf(findings: readonly Finding[], report?: Report): readonly TestCa
     return { name: id, result, message: `${mark}${observed}`, text: text.join('\n') };
   });
   if (report?.verdict !== 'error') return cases;
-  const message = report.reasons[0] ?? 'infrastructure trouble';
+  const message = report.reasons[0] ?? 'infrastructure error';
   return [
     ...cases,
     { name: 'infrastructure', result: 'error', message, text: report.reasons.join('\n') },

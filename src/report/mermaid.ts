@@ -14,9 +14,9 @@ export function faultGantt(fault: FaultRecord): string {
   const bars = [
     bar('no write to its keys', 'crit', t.lastAckMs, t.firstAckMs),
     bar('container gone, pod not ready', 'active', downMs, t.podReadyMs),
-    bar('suspected by a first server', 'active', t.suspectedMs, t.failedMs),
+    bar('suspected by a peer', 'active', t.suspectedMs, t.failedMs),
     bar('failed by majority, election', 'crit', t.failedMs, t.promotedMs),
-    bar('promoted, a replica short', 'active', t.promotedMs, t.redundantMs),
+    bar('promoted, degraded', 'active', t.promotedMs, t.redundantMs),
     bar('all replicas in sync', 'milestone', t.redundantMs, t.redundantMs),
   ].filter((line) => line !== '');
   if (bars.length === 0) return '';
@@ -38,8 +38,8 @@ function spanMs({ timeline }: FaultRecord): number {
   return Math.max(...moments) - Math.min(...moments);
 }
 
-/** Mermaid's own line is so pale that nobody sees it on white, and its chart higher than a summary needs. */
-const rateLook =
+/** Mermaid's default line is too pale on white, and its default chart too tall for a summary. */
+const rateTheme =
   '%%{init: {"xyChart": {"height": 260}, "themeVariables": {"xyChart": {"plotColorPalette": "#2f7ed8"}}}}%%';
 
 /** A chart of the acknowledged requests per second; '' without load. */
@@ -49,11 +49,11 @@ export function rateChart(rates: RateSlices): string {
   const most = Math.max(...ok);
   if (first === undefined || last === undefined || !(most > 0)) return '';
   return fenced([
-    rateLook,
+    rateTheme,
     'xychart-beta',
-    '    title "acknowledged requests a second"',
+    '    title "acknowledged requests per second"',
     `    x-axis "seconds of the run" ${first.toFixed(1)} --> ${last.toFixed(1)}`,
-    `    y-axis "a second" 0 --> ${Math.ceil(most * 1.1)}`,
+    `    y-axis "requests/s" 0 --> ${Math.ceil(most * 1.1)}`,
     `    line [${ok.map((value) => value.toFixed(0)).join(', ')}]`,
   ]);
 }

@@ -5,34 +5,52 @@ import type {
   Proportion,
   StageStatistics,
 } from '../model/report.ts';
+import { plural } from './plural.ts';
 
-/** What the failovers of a run prove together, for people. */
+/** The statistics of a run's failovers, for the terminal. */
 export function statisticsLines(statistics: FailoverStatistics): readonly string[] {
-  return [...provenLines(statistics), ...stageLines(statistics)];
+  return [...failoverLines(statistics), ...(statistics.stages ?? []).map(stageLine)];
 }
 
-/** How long each stage took, from one failover to the next. */
-export function stageLines({ stages = [] }: FailoverStatistics): readonly string[] {
-  return stages.map(stageLine);
-}
+/** With fewer trials the upper bound of a rate is above 10 %, and reads like a finding. */
+const minTrialsForBound = 30;
 
-/** How often a failover may fail, and how long one takes. */
-export function provenLines(statistics: FailoverStatistics): readonly string[] {
-  const { confidence, failovers, red, lossy, outageMs } = statistics;
-  const sure = `${Math.round(confidence * 100)} %`;
-  const share = ({ count, of, upper }: Proportion) => {
-    if (of === 0) return `none of ${failovers} is decided`;
-    const undecided = of < failovers ? ` (${failovers - of} more undecided)` : '';
-    return `${count} of ${of}${undecided}, so at most ${Number((upper * 100).toPrecision(2))} % of all (${sure} sure)`;
-  };
+function rates({ red, lossy }: FailoverStatistics): readonly (readonly [string, Proportion])[] {
   return [
-    `failovers with a red check: ${share(red)}`,
-    `failovers that lost an acknowledged write: ${share(lossy)}`,
-    ...(outageMs.max === null
-      ? []
-      : [
-          `longest outage of a failover: median ${quantileText(outageMs.p50)}${p95Text(outageMs.p95)}, worst ${formatMs(outageMs.max)}`,
-        ]),
+    ['failed a check', red],
+    ['lost an acknowledged write', lossy],
+  ];
+}
+
+function boundText({ upper }: Proportion, confidence: number): string {
+  return `at most ${Number((upper * 100).toPrecision(2))} % (${Math.round(confidence * 100)} % confidence)`;
+}
+
+export const detailsTitle = 'Stage durations and confidence bounds';
+
+/** What a summary folds away: the duration of each stage, and the upper bound of each rate. */
+export function detailLines(statistics: FailoverStatistics): readonly string[] {
+  const { stages = [], confidence } = statistics;
+  const bounds = rates(statistics)
+    .filter(([, { of }]) => of > 0)
+    .map(([what, rate]) => `true rate of failovers that ${what}: ${boundText(rate, confidence)}`);
+  return [...stages.map(stageLine), ...bounds];
+}
+
+/** How many failovers failed or lost a write, and how long their outages were. */
+export function failoverLines(statistics: FailoverStatistics): readonly string[] {
+  const { confidence, failovers, outageMs } = statistics;
+  const counts = rates(statistics).map(([what, rate]) => {
+    const { count, of } = rate;
+    if (of === 0) return `inconclusive whether any of ${plural(failovers, 'failover')} ${what}`;
+    const inconclusive = of < failovers ? ` (${failovers - of} more inconclusive)` : '';
+    const bound = of < minTrialsForBound ? '' : `; the true rate is ${boundText(rate, confidence)}`;
+    return `${count} of ${plural(of, 'failover')} ${what}${inconclusive}${bound}`;
+  });
+  if (outageMs.max === null) return counts;
+  return [
+    ...counts,
+    `write outage per failover: p50 ${quantileText(outageMs.p50)}${p95Text(outageMs.p95)}, max ${formatMs(outageMs.max)}`,
   ];
 }
 
@@ -49,14 +67,12 @@ function stageLine({ stage, count, meanMs, spreadMs, trendMs }: StageStatistics)
     trendMs === null
       ? ''
       : `; each time ${formatMs(Math.abs(trendMs))} ${trendMs < 0 ? 'shorter' : 'longer'}`;
-  return `${stageTexts[stage]}: ${formatMs(meanMs)} on average, ± ${formatMs(spreadMs)} (${count} times)${trend}`;
+  return `${stageTexts[stage]}: mean ${formatMs(meanMs)} ± ${formatMs(spreadMs)} (${plural(count, 'sample')})${trend}`;
 }
 
-/** With few failovers, this is just their worst. */
+/** With few failovers, p95 would only repeat the maximum. */
 function p95Text(quantile: OutageQuantile | null): string {
-  return quantile === null || quantile.high === null
-    ? ''
-    : `, 95th percentile ${quantileText(quantile)}`;
+  return quantile === null || quantile.high === null ? '' : `, p95 ${quantileText(quantile)}`;
 }
 
 function quantileText(quantile: OutageQuantile | null): string {

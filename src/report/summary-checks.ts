@@ -1,17 +1,18 @@
 import type { Finding } from '../model/finding.ts';
 import { escapedCell as cell, folded } from './markdown.ts';
+import { plural } from './plural.ts';
 import { adjustmentLines } from './warning-text.ts';
 
-export const marks = { pass: '✅ pass', fail: '❌ fail', inconclusive: '❔ undecided' } as const;
+export const marks = { pass: '✅ pass', fail: '❌ fail', inconclusive: '❔ inconclusive' } as const;
 
 /** Lines of evidence of one check. */
 const maxLines = 40;
 
-/** What is red or undecided as a table, with its evidence; what holds folded below it, once for all faults. */
+/** Failed and inconclusive checks as a table with evidence; passed checks folded, one row each. */
 export function checksMarkdown(findings: readonly Finding[]): string {
   if (findings.length === 0) return '';
   const several = new Set(findings.flatMap(({ faultId }) => faultId ?? [])).size > 1;
-  const held = findings.filter(({ verdict }) => verdict === 'pass');
+  const passed = findings.filter(({ verdict }) => verdict === 'pass');
   const others = findings.filter(({ verdict }) => verdict !== 'pass');
   const rows = others.map((finding) => {
     const { id, faultId, observed, expected } = finding;
@@ -27,23 +28,23 @@ export function checksMarkdown(findings: readonly Finding[]): string {
           evidence.slice(0, maxLines).map((line) => `- ${cell(line)}`),
         ),
   );
-  const heldRows = [...Map.groupBy(held, ({ id }) => id)].map(([id, same]) => {
+  const passedRows = [...Map.groupBy(passed, ({ id }) => id)].map(([id, same]) => {
     const [first] = same;
-    const observed = same.length === 1 ? first?.observed : `held ${same.length} times`;
+    const observed = same.length === 1 ? first?.observed : `passed ${same.length} times`;
     return `| ${marks.pass} | ${id} | ${cell(observed ?? '')} | ${cell(first?.expected ?? '')} |`;
   });
-  const count = `${held.length} check${held.length === 1 ? '' : 's'} that hold${held.length === 1 ? 's' : ''}`;
+  const count = `${plural(passed.length, 'check')} passed`;
   return [
     '### Checks',
     ...(rows.length > 0 ? [[...head, ...rows].join('\n')] : []),
     ...evidence,
-    ...(heldRows.length > 0 ? [folded(count, [...head, ...heldRows])] : []),
+    ...(passedRows.length > 0 ? [folded(count, [...head, ...passedRows])] : []),
   ].join('\n\n');
 }
 
 const head = ['| | check | observed | expected |', '|---|---|---|---|'];
 
 function markOf({ verdict, expectedRed, asPlanned }: Finding): string {
-  if (expectedRed) return `⚪ red, ${asPlanned ? 'as planned' : 'not claimed'}`;
+  if (expectedRed) return `⚪ expected failure (${asPlanned ? 'planned' : 'not claimed'})`;
   return marks[verdict];
 }

@@ -3,15 +3,16 @@ import type { FaultRecord } from '../model/fault.ts';
 import { masteredShard, silentFromMs, targetRoleText } from '../model/fault.ts';
 import type { Report } from '../model/report.ts';
 import { answers, answersMarkdown, headline } from './answers.ts';
-import { besideLines } from './beside-lines.ts';
 import { causesOf } from './causes.ts';
 import type { Comparison } from './compare/compare.ts';
-import { outcomes } from './fault-words.ts';
+import { environmentText } from './environment-text.ts';
+import { outcomes } from './fault-text.ts';
 import { escapedCell as cell, folded, withinLimit } from './markdown.ts';
 import { faultGantt, rateChart } from './mermaid.ts';
-import { mostTelling } from './most-telling.ts';
+import { mostRelevant } from './most-relevant.ts';
 import type { RateSlices } from './rate-slices.ts';
-import { provenLines, stageLines } from './statistics-lines.ts';
+import { detailLines, detailsTitle, failoverLines } from './statistics-lines.ts';
+import { stopModeLines } from './stop-mode-lines.ts';
 import { checksMarkdown, marks } from './summary-checks.ts';
 import { duplicateTally, lostTally, tallyText } from './tally.ts';
 import { timeText } from './time-text.ts';
@@ -20,11 +21,11 @@ import { warningsMarkdown } from './warning-text.ts';
 
 const maxLines = 40;
 
-/** Of a long campaign those are drawn that tell most: mermaid draws each on its reader's machine. */
+/** Limits the charts of a long campaign, because the reader's browser renders each one. */
 const maxCharts = 10;
 
 /** What the summary shows beyond the report itself; null when it is not available. */
-interface Surroundings {
+interface SummaryExtras {
   /** The load over time. */
   readonly rates: RateSlices | null;
   /** The comparison with the previous run. */
@@ -34,21 +35,22 @@ interface Surroundings {
 /** summary.md: first the answers and reasons, then the evidence. */
 export function summaryMarkdown(
   report: Report,
-  { rates, lastTime }: Surroundings = { rates: null, lastTime: null },
+  { rates, lastTime }: SummaryExtras = { rates: null, lastTime: null },
 ): string {
   const parts = [
     `## ${verdictMarks[report.verdict]}: ${cell(headline(report))}`,
     answersMarkdown(answers(report, lastTime)),
     causes(report),
     warningsMarkdown(report.warnings),
-    ...drawn(report),
+    ...faultCharts(report),
     rates === null ? '' : rateChart(rates),
     failovers(report),
     checksMarkdown(report.checks),
-    moments(report),
-    ends(report),
+    timelines(report),
+    stopModes(report),
     operations(report),
-    surroundings(report),
+    limitations(report),
+    footer(report),
   ];
   return withinLimit(`${parts.filter((part) => part !== '').join('\n\n')}\n`, 'report.json');
 }
@@ -56,34 +58,32 @@ export function summaryMarkdown(
 function causes(report: Report): string {
   const lines = causesOf(report);
   if (lines.length === 0) return '';
-  const shown = lines.slice(0, maxLines).map(({ text, checks: red }) => {
-    const ids = [...new Set(red.map(({ id }) => id))];
+  const shown = lines.slice(0, maxLines).map(({ text, checks }) => {
+    const ids = [...new Set(checks.map(({ id }) => id))];
     return `- ${cell(text)}${ids.length > 0 ? ` (${ids.join(', ')})` : ''}`;
   });
   const more = lines.length > maxLines ? [`- and ${lines.length - maxLines} more`] : [];
-  return [report.verdict === 'pass' ? '### Worth knowing' : '### Why', '', ...shown, ...more].join(
-    '\n',
-  );
+  return [report.verdict === 'pass' ? '### Notes' : '### Why', '', ...shown, ...more].join('\n');
 }
 
 const verdictMarks = {
   pass: '✅ Pass',
   fail: '❌ Fail',
-  inconclusive: '❔ Not enough evidence',
+  inconclusive: '❔ Inconclusive',
   error: '💥 Error',
 } as const;
 
-/** The fault that tells most in sight, the others folded. */
-function drawn({ faults }: Report): readonly string[] {
-  const [first, ...others] = mostTelling(faults, maxCharts).map(faultGantt).filter(Boolean);
+/** The chart of the most relevant fault; the others are folded. */
+function faultCharts({ faults }: Report): readonly string[] {
+  const [first, ...others] = mostRelevant(faults, maxCharts).map(faultGantt).filter(Boolean);
   if (first === undefined) return [];
   return others.length === 0
     ? [first]
-    : [first, folded('The other faults drawn', [others.join('\n\n')])];
+    : [first, folded('Charts of the other faults', [others.join('\n\n')])];
 }
 
-function moments({ faults }: Report): string {
-  return faults.length === 0 ? '' : folded('Every moment of each fault', faults.map(timeline));
+function timelines({ faults }: Report): string {
+  return faults.length === 0 ? '' : folded('Timeline of each fault', faults.map(timeline));
 }
 
 function timeline(fault: FaultRecord): string {
@@ -97,7 +97,7 @@ function timeline(fault: FaultRecord): string {
     '',
     `${cell(fault.target.pod)} was ${fault.target.role}${masteredShard(fault.target) === null ? '' : ` of ${cell(masteredShard(fault.target) ?? '')}`} at ${cell(fault.oldIp ?? 'an unknown address')}, and is now at ${cell(fault.newIp ?? 'no address')}.${low === null ? '' : ` Predicted promotion if it stays down: ${low} to ${high} after the exit.`}`,
     '',
-    `| moment | in the run | ${sinceText(fault)} |`,
+    `| event | in the run | ${sinceText(fault)} |`,
     '|---|---|---|',
     ...rows,
     '',
@@ -110,27 +110,29 @@ function predicted({ predictedMs }: FaultRecord) {
     : { low: null, high: null };
 }
 
-function ends({ beside }: Report): string {
+function stopModes({ beside }: Report): string {
   if (!beside) return '';
-  return ['### Told to stop, and not', '', ...besideLines(beside).map((line) => `- ${line}`)].join(
-    '\n',
-  );
+  return [
+    '### Graceful and abrupt shutdown',
+    '',
+    ...stopModeLines(beside).map((line) => `- ${line}`),
+  ].join('\n');
 }
 
-/** One line for each victim, so that the faults can be compared. */
+/** One line for each target, so that the faults can be compared. */
 function failoverRows(faults: Report['faults']): readonly string[] {
   const between = (from: number | null, to: number | null) =>
     from === null || to === null ? '–' : formatMs(Math.max(0, to - from));
   return [
-    '| | fault | victim | came out | new master after | writes again after | verdict |',
+    '| | fault | target | outcome | promoted after | writes resumed after | verdict |',
     '|---|---|---|---|---|---|---|',
     ...faults.map(({ id, name, target, mode, timeline, verdict, draws = [] }) => {
-      const drawn = draws.map(({ of, among }) => `, drawn of ${among.length} ${of}`).join('');
-      const victim = `${target.pod}, ${targetRoleText(target)}${drawn}`;
+      const drawn = draws.map(({ of, among }) => `, chosen out of ${among.length} ${of}`).join('');
+      const targetText = `${target.pod}, ${targetRoleText(target)}${drawn}`;
       const goneMs = silentFromMs(timeline);
       const promoted = between(goneMs, timeline.promotedMs);
       const served = between(goneMs, timeline.firstOkMs);
-      return `| ${id} | ${name} | ${cell(victim)} | ${outcomes[mode]} | ${promoted} | ${served} | ${verdict ? marks[verdict] : '–'} |`;
+      return `| ${id} | ${name} | ${cell(targetText)} | ${outcomes[mode]} | ${promoted} | ${served} | ${verdict ? marks[verdict] : '–'} |`;
     }),
   ];
 }
@@ -140,9 +142,9 @@ function failovers({ statistics, faults }: Report): string {
   const list = (lines: readonly string[]) => lines.map((line) => `- ${line}`);
   return [
     '### Failovers',
-    list(provenLines(statistics)).join('\n'),
+    list(failoverLines(statistics)).join('\n'),
     failoverRows(faults).join('\n'),
-    folded('How long each stage took', list(stageLines(statistics))),
+    folded(detailsTitle, list(detailLines(statistics))),
   ]
     .filter((part) => part !== '')
     .join('\n\n');
@@ -154,7 +156,7 @@ function operations(report: Report): string {
   return [
     '### Requests',
     '',
-    '| attempted | ok | rejected | unknown | lost | applied twice | applied though rejected | final counter |',
+    '| attempted | ok | rejected | indeterminate | lost | applied twice | rejected but applied | final counter |',
     '|---|---|---|---|---|---|---|---|',
     `| ${o.attempted} | ${o.ok} | ${o.rejected} | ${o.indeterminate} | ${tallyText(lostTally(report))} | ${tallyText(duplicateTally(report))} | ${o.phantom} | ${o.finalCounter ?? '–'} |`,
     '',
@@ -162,11 +164,19 @@ function operations(report: Report): string {
   ].join('\n');
 }
 
-function surroundings(report: Report): string {
-  const { environment: e, run } = report;
-  const lines = [
-    `Provider ${e.provider}, Kubernetes ${e.kubernetes}, Redis ${e.redis}, topology ${e.topology}, seed ${run.seed}.`,
-    timeText(report),
-  ];
+/** A longer list of limitations is folded. */
+const maxOpenLimitations = 5;
+
+/** What the run did not test, or tested differently from production. */
+function limitations({ environment: { fidelity } }: Report): string {
+  if (fidelity.length === 0) return '';
+  const lines = fidelity.map((line) => `- ${cell(line)}`);
+  return lines.length > maxOpenLimitations
+    ? folded('Limitations of this run', lines)
+    : ['### Limitations of this run', '', ...lines].join('\n');
+}
+
+function footer(report: Report): string {
+  const lines = [`${environmentText(report)}, seed ${report.run.seed}.`, timeText(report)];
   return lines.map(cell).join('\n');
 }

@@ -4,11 +4,12 @@ import { silentFromMs, targetRoleText } from '../model/fault.ts';
 import type { Finding } from '../model/finding.ts';
 import type { Report } from '../model/report.ts';
 import { answers, headline } from './answers.ts';
-import { besideLines } from './beside-lines.ts';
 import { causesOf } from './causes.ts';
 import type { Comparison } from './compare/compare.ts';
+import { environmentText } from './environment-text.ts';
 import { replayOf } from './replay.ts';
 import { statisticsLines } from './statistics-lines.ts';
+import { stopModeLines } from './stop-mode-lines.ts';
 import { duplicateTally, lostTally, tallyText } from './tally.ts';
 import { adjustmentLines, warningLines } from './warning-text.ts';
 
@@ -21,52 +22,94 @@ export const reportFiles: readonly string[] = [
   'events.ndjson',
 ];
 
+/** A line of the summary. A terminal colours its `mark`, with which the line begins. */
+export interface MarkedLine {
+  readonly mark: string;
+  readonly tone: 'good' | 'bad' | 'open' | 'heading' | 'dim';
+  readonly rest: string;
+}
+
+type Line = string | MarkedLine;
+
+const tones = { pass: 'good', fail: 'bad', inconclusive: 'open', error: 'bad' } as const;
+
+const heading = (mark: string): Line => ({ mark, tone: 'heading', rest: '' });
+
+function plain(line: Line): string {
+  return typeof line === 'string' ? line : `${line.mark}${line.rest}`;
+}
+
 /**
- * The end of a run for a terminal: each fault and each check first, and last, where it stays in sight, the verdict,
- * why, and the answers. `lastTime`: this run held against the one before; left out where nobody looked for one.
+ * The end of a run for a terminal: each fault with its checks, then the checks of the whole run,
+ * and last, where they stay on screen, the verdict, its causes and the key figures. `lastTime` is
+ * the comparison with the previous run.
  */
-export function summaryText(
+export function summaryLines(
   report: Report,
   reportDir: string,
-  lastTime?: Comparison | null,
+  lastTime: Comparison | null = null,
   files = reportFiles,
-): string {
-  const lines = [
+): readonly Line[] {
+  const checksByFault = Map.groupBy(report.checks, ({ faultId }) => faultId);
+  const targetsByFault = Map.groupBy(report.faults, ({ id }) => id);
+  const faultIds = new Set([
+    ...targetsByFault.keys(),
+    ...report.checks.flatMap(({ faultId }) => faultId ?? []),
+  ]);
+  return [
     '',
-    ...report.faults.flatMap(faultLines),
-    ...lossLines(report),
-    ...(report.statistics ? statisticsLines(report.statistics) : []),
-    ...(report.beside ? besideLines(report.beside) : []),
-    '',
-    ...report.checks.flatMap(checkLines),
+    ...[...faultIds].flatMap((id) => [
+      ...(targetsByFault.get(id)?.flatMap(faultLines) ?? [heading(id)]),
+      ...(checksByFault.get(id) ?? []).flatMap(checkLines),
+      '',
+    ]),
+    heading('Whole run'),
+    ...(checksByFault.get(undefined) ?? []).flatMap(checkLines),
     ...(report.notApplicable ?? []).map(
       (id) => `  n/a   ${id.padEnd(22)} not applicable: added after the version that made this run`,
     ),
     '',
+    ...lossLines(report),
+    ...(report.statistics ? statisticsLines(report.statistics) : []),
+    ...(report.beside ? stopModeLines(report.beside) : []),
+    '',
     ...verdictLines(report, lastTime),
     '',
-    environmentLine(report),
+    { mark: environmentLine(report), tone: 'dim', rest: '' },
     `report: ${reportDir}/${files.join(', ')}`,
   ];
-  return `${lines.join('\n')}\n`;
 }
 
-function verdictLines(report: Report, lastTime?: Comparison | null): string[] {
+/** The summary without colour. */
+export function summaryText(...args: Parameters<typeof summaryLines>): string {
+  return `${summaryLines(...args)
+    .map(plain)
+    .join('\n')}\n`;
+}
+
+function verdictLines(report: Report, lastTime: Comparison | null): Line[] {
+  const { verdict } = report;
   return [
-    `${report.verdict.toUpperCase()}  ${headline(report)}`,
+    { mark: verdict.toUpperCase(), tone: tones[verdict], rest: `  ${headline(report)}` },
     ...causeLines(report),
-    ...warningLines(report.warnings),
+    ...warningLines(report.warnings).map(markWarning),
     '',
     ...answerLines(report, lastTime),
   ];
 }
 
-function environmentLine({ environment: e, run }: Report): string {
-  return `${e.topology} on ${e.provider}, Redis ${e.redis}, seed ${run.seed}, ${formatMs(run.wallMs)}`;
+function markWarning(line: string): Line {
+  const mark = '  WARN';
+  return line.startsWith(mark) ? { mark, tone: 'open', rest: line.slice(mark.length) } : line;
+}
+
+function environmentLine(report: Report): string {
+  const { seed, wallMs } = report.run;
+  return `${environmentText(report)}, seed ${seed}, ${formatMs(wallMs)}`;
 }
 
 /** After a campaign in which everything failed, an issue needs no more than this. */
-const mostPasted = 5;
+const maxPastedChecks = 5;
 
 /**
  * The verdict as text for an issue or a chat: why, the answers, what the deciding checks saw, and
@@ -77,24 +120,28 @@ export function pastedText(report: Report, lastTime: Comparison | null): string 
     ({ verdict, expectedRed }) => verdict !== 'pass' && !expectedRed,
   );
   const replay = replayOf({ ...report.plan, seed: report.run.seed });
-  const reds = deciding.filter(({ verdict }) => verdict === 'fail');
-  const seen = (reds.length > 0 ? reds : deciding).slice(0, mostPasted).flatMap(checkLines);
+  const failed = deciding.filter(({ verdict }) => verdict === 'fail');
+  const seen = (failed.length > 0 ? failed : deciding)
+    .slice(0, maxPastedChecks)
+    .flatMap(checkLines);
   return [
     ...verdictLines(report, lastTime),
     '',
     ...(seen.length > 0 ? [...seen, ''] : []),
     environmentLine(report),
-    `again, ${replay.where}:`,
+    `To reproduce, run this ${replay.where}:`,
     `  ${replay.command}`,
-  ].join('\n');
+  ]
+    .map(plain)
+    .join('\n');
 }
 
-/** So many causes that checks found are told last; all of them stand at their checks. What is no check's is told whole. */
-const mostCauses = 5;
+/** Limits the causes repeated below the verdict. Reasons that come from no check are all shown. */
+const maxCauses = 5;
 
 function causeLines(report: Report): string[] {
   const causes = causesOf(report);
-  const later = new Set(causes.filter(({ checks }) => checks.length > 0).slice(mostCauses));
+  const later = new Set(causes.filter(({ checks }) => checks.length > 0).slice(maxCauses));
   const shown = causes
     .filter((cause) => !later.has(cause))
     .map(({ text, checks }) => {
@@ -104,19 +151,17 @@ function causeLines(report: Report): string[] {
   return later.size === 0 ? shown : [...shown, `  and ${later.size} more, above`];
 }
 
-function answerLines(report: Report, lastTime?: Comparison | null): string[] {
-  const told = answers(report, lastTime ?? null);
-  const width = Math.max(...told.map(({ question }) => question.length));
-  return told
-    .filter(({ topic }) => topic !== 'trend' || lastTime !== undefined)
-    .map(({ question, answer, more }) => `  ${question.padEnd(width)}  ${answer}: ${more}`);
+function answerLines(report: Report, lastTime: Comparison | null): string[] {
+  const all = answers(report, lastTime);
+  const width = Math.max(...all.map(({ label }) => label.length));
+  return all.map(({ label, answer, more }) => `  ${label.padEnd(width)}  ${answer}: ${more}`);
 }
 
 /**
  * Shows only what happened, and what was predicted and did not happen, because most faults end no
  * process and cause no promotion.
  */
-function faultLines(fault: FaultRecord): string[] {
+function faultLines(fault: FaultRecord): Line[] {
   const { timeline, target, oldIp, newIp } = fault;
   const zeroMs = silentFromMs(timeline);
   const after = (ms: number | null) => (ms === null || zeroMs === null ? '–' : signed(ms - zeroMs));
@@ -130,9 +175,11 @@ function faultLines(fault: FaultRecord): string[] {
     : '';
   const id = target.nodeId === null ? '' : `, node id ${target.nodeId.slice(0, 12)}…`;
   return [
-    `${fault.name} of ${target.pod}, ${target.role === 'master' ? '' : 'a '}${targetRoleText(target)}: ${fault.mode}${fault.verdict && fault.verdict !== 'pass' ? `, ${fault.verdict}` : ''}`,
+    heading(
+      `${fault.id}: ${fault.name} of ${target.pod}, ${target.role === 'master' ? '' : 'a '}${targetRoleText(target)}: ${fault.mode}${fault.verdict && fault.verdict !== 'pass' ? `, ${fault.verdict}` : ''}`,
+    ),
     ...(fault.draws ?? []).map(
-      ({ of, among }) => `  drawn       by the seed, of ${among.length} ${of}`,
+      ({ of, among }) => `  chosen      by the seed, out of ${among.length} ${of}`,
     ),
     ...(oldIp === newIp ? [] : [`  address     ${oldIp ?? '–'} → ${newIp ?? '–'}${id}`]),
     ...line('suspected', after(suspectedMs), suspectedMs),
@@ -155,16 +202,20 @@ function lossLines(report: Report): string[] {
   const { operations } = report;
   if (operations.attempted === 0) return ['no request was sent'];
   return [
-    `${operations.attempted} requests: ${operations.ok} acknowledged, ${operations.rejected} rejected, ${operations.indeterminate} unknown`,
-    `  ${tallyText(lostTally(report))} lost, ${tallyText(duplicateTally(report))} applied twice, ${operations.phantom} applied though rejected, ${operations.stale} got an older number; longest time without a write ${operations.longestOutageMs === null ? '–' : formatMs(operations.longestOutageMs)}`,
+    `${operations.attempted} ${operations.attempted === 1 ? 'request' : 'requests'}: ${operations.ok} acknowledged, ${operations.rejected} rejected, ${operations.indeterminate} indeterminate`,
+    `  ${tallyText(lostTally(report))} lost, ${tallyText(duplicateTally(report))} applied twice, ${operations.phantom} rejected but applied, ${operations.stale} stale${operations.longestOutageMs === null ? '' : `; longest write outage ${formatMs(operations.longestOutageMs)}`}`,
   ];
 }
 
 const marks = { pass: 'ok  ', fail: 'FAIL', inconclusive: '??  ' } as const;
 
-function checkLines(check: Finding): string[] {
-  const mark = check.verdict === 'fail' && check.expectedRed ? 'red*' : marks[check.verdict];
-  const line = `  ${mark}  ${check.id.padEnd(22)} ${check.observed}`;
+function checkLines(check: Finding): Line[] {
+  const excused = check.verdict === 'fail' && check.expectedRed;
+  const line: Line = {
+    mark: `  ${excused ? 'xfail' : `${marks[check.verdict]} `}`,
+    tone: excused ? 'open' : tones[check.verdict],
+    rest: ` ${check.id.padEnd(22)} ${excused ? 'expected failure: ' : ''}${check.observed}`,
+  };
   if (check.verdict === 'pass') return [line];
   return [
     line,
@@ -174,7 +225,7 @@ function checkLines(check: Finding): string[] {
       .filter((text) => text !== check.observed)
       .slice(0, 3)
       .map((text) => `        - ${text}`),
-    // why others are red stands with the verdict
+    // The causes of unexpected failures are printed with the verdict.
     ...(check.why && check.expectedRed ? [`        why: ${check.why}`] : []),
   ];
 }

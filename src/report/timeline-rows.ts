@@ -12,12 +12,12 @@ interface TimelineRow {
 }
 
 const labels: readonly (readonly [keyof FaultTimeline, string])[] = [
-  ['injectedMs', 'the fault begins'],
-  ['lastAckMs', 'last write to the victim’s keys'],
-  ['stoppedMs', 'its container has stopped'],
-  ['suspectedMs', 'a first server suspects it'],
-  ['failedMs', 'the servers agree that it failed'],
-  ['promotedMs', 'a replica is promoted'],
+  ['injectedMs', 'fault injected'],
+  ['lastAckMs', 'last write to the target’s keys'],
+  ['stoppedMs', 'container exited'],
+  ['suspectedMs', 'first suspected by a peer'],
+  ['failedMs', 'marked as failed by quorum'],
+  ['promotedMs', 'replica promoted'],
   ['switchedMs', 'most Sentinels name the new master'],
   ['firstAckMs', 'first write to its keys again'],
   ['firstOkMs', 'first write through the LoadBalancer'],
@@ -36,10 +36,10 @@ export function signedText(ms: number | null): string {
   return ms === null ? '–' : `${ms < 0 ? '−' : '+'}${formatMs(Math.abs(ms))}`;
 }
 
-/** The moments of a fault, in the order that they have when all goes well. */
+/** The events of a fault, in the order of a successful failover. */
 export function timelineRows({ timeline }: FaultRecord): readonly TimelineRow[] {
   const zeroMs = silentFromMs(timeline);
-  // without Sentinels nobody misses that row
+  // That row applies only to Sentinel.
   const shown = labels.filter(([key]) => key !== 'switchedMs' || typeof timeline[key] === 'number');
   return shown.map(([key, what]) => {
     const atMs = timeline[key];

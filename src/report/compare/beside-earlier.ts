@@ -1,7 +1,7 @@
 import type { Report } from '../../model/report.ts';
 import { type Comparison, compareReports, incomparable } from './compare.ts';
 
-/** By how many percent a figure may be worse than the base when nobody says otherwise. */
+/** By how many percent a figure may be worse than the base by default. */
 export const usualThresholdPercent = 20;
 
 /**

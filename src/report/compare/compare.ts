@@ -48,7 +48,7 @@ export interface Comparison {
 /**
  * Compares one run with one or several runs of a base. A figure has regressed when it is worse than
  * the base's worst run by more than the threshold and by more than healthy runs differ anyway. A
- * check has regressed when it passed in the base and fails now. What the new run left undecided is
+ * check has regressed when it passed in the base and fails now. What the new run left inconclusive is
  * no regression; its own verdict shows it.
  */
 export function compareReports(
@@ -56,7 +56,7 @@ export function compareReports(
   head: Report,
   thresholdPercent: number,
 ): Comparison {
-  // A victim that is held down longer is back in sync later, through no fault of the set-up.
+  // A target that is held down longer is back in sync later, through no fault of the set-up.
   const baseFigures = base.map((report) =>
     figuresOf(report).filter(
       ({ id }) => id !== 'redundancy' || awayText(report) === awayText(head),
@@ -167,11 +167,11 @@ function verdictOf(
   id: Finding['id'],
 ): { readonly verdict: CheckVerdict; readonly observed: string } | null {
   const found = checks.filter((finding) => finding.id === id);
-  const red = found.find(({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed);
+  const failed = found.find(({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed);
   const open = found.find(({ verdict, expectedRed }) => verdict === 'inconclusive' && !expectedRed);
-  const shown = red ?? open ?? found[0];
+  const shown = failed ?? open ?? found[0];
   if (!shown) return null;
-  return { verdict: red ? 'fail' : open ? 'inconclusive' : 'pass', observed: shown.observed };
+  return { verdict: failed ? 'fail' : open ? 'inconclusive' : 'pass', observed: shown.observed };
 }
 
 function differencesOf(base: Report, head: Report): readonly string[] {

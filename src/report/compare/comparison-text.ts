@@ -37,7 +37,7 @@ export function comparisonMarkdown(comparison: Comparison): string {
   return [
     `### ${headlineOf(comparison)}`,
     '',
-    '| | | base | now | up to |',
+    '| | | base | now | limit |',
     '|---|---|---|---|---|',
     ...rows,
     ...(differences.length > 0 ? ['', ...differences.map((line) => `- ${plain(line)}`)] : []),
@@ -62,7 +62,7 @@ function mark({ regressed }: FigureChange | CheckChange): string {
 }
 
 function limitText(figure: FigureChange): string {
-  return figure.limit === null ? '' : ` (up to ${amountText(figure, 'limit')})`;
+  return figure.limit === null ? '' : ` (limit ${amountText(figure, 'limit')})`;
 }
 
 /** An amount with the figure's unit. */

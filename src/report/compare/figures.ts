@@ -18,11 +18,11 @@ export interface Figure {
 }
 
 export const figureNames: Readonly<Record<FigureId, string>> = {
-  outage: 'longest time without an acknowledged write',
+  outage: 'write outage (RTO)',
   promotion: 'promotion after the exit',
   redundancy: 'replicas in sync again after the exit',
-  latency: '95th percentile of acknowledged requests',
-  lost: 'acknowledged writes lost',
+  latency: 'p95 latency of acknowledged requests',
+  lost: 'acknowledged writes lost (RPO)',
 };
 
 /** Latency varies by this much with the machine alone, ms. */
@@ -32,7 +32,7 @@ const latencySpreadMs = 10;
  * The figures of one report. The node timeout gives a range within which a failure is noticed and
  * voted on (cluster-spec: half a ping period and a random election delay), so promotions anywhere
  * in it are equal, and the outage and the time without a replica depend on it. If the outage was
- * undecided because the machine stood still, the times say nothing about the set-up and are left
+ * inconclusive because the host stalled, the times say nothing about the set-up and are left
  * out.
  */
 export function figuresOf(report: Report): readonly Figure[] {
@@ -89,7 +89,7 @@ export function outageDecided(checks: Report['checks']): boolean {
 
 /**
  * Whether acknowledged writes were lost; null when that could not be judged. An app without a ledger
- * may have lost some that nobody can count: then it is true although `operations.lost` is 0.
+ * may have lost some that cannot be counted: then it is true although `operations.lost` is 0.
  */
 export function lostWrites({ operations, checks }: Report): boolean | null {
   if (operations.lost > 0) return true;

@@ -2,12 +2,12 @@ import type { Finding } from '../../model/finding.ts';
 import { adjustmentLines } from '../warning-text.ts';
 import { html, type Markup, nothing } from './markup.ts';
 
-const marks = { pass: 'ok', fail: 'FAIL', inconclusive: 'undecided' } as const;
+const marks = { pass: 'ok', fail: 'FAIL', inconclusive: 'inconclusive' } as const;
 
 /** The most rows for a campaign in which everything failed; the rest is only counted. */
-const mostRows = 120;
+const maxRows = 120;
 /** Up to this many faults of a passed check are listed one by one. */
-const mostTold = 20;
+const maxListedFaults = 20;
 
 /** The decisive findings come first. */
 function rank({ verdict, expectedRed }: Finding): number {
@@ -30,46 +30,68 @@ function layoutOf(findings: readonly Finding[]): Layout {
   const sorted = findings.toSorted((a, b) => rank(a) - rank(b));
   const isFolded = ({ verdict, faultId }: Finding) =>
     several && verdict === 'pass' && faultId !== undefined;
-  const single = sorted.filter((finding) => !isFolded(finding)).slice(0, mostRows);
+  const single = sorted.filter((finding) => !isFolded(finding)).slice(0, maxRows);
   const folded = [...Map.groupBy(sorted.filter(isFolded), ({ id }) => id).values()];
   const anchorOf = numbered();
   const named = single.map((finding) => {
     const { id, faultId } = finding;
     return [finding, anchorOf(several && faultId ? `${id}-${faultId}` : id)] as const;
   });
-  const ofFolded = folded.flatMap((held) => {
-    const anchor = anchorOf(held[0]?.id ?? '');
-    return held.map((finding) => [finding, anchor] as const);
+  const ofFolded = folded.flatMap((passed) => {
+    const anchor = anchorOf(passed[0]?.id ?? '');
+    return passed.map((finding) => [finding, anchor] as const);
   });
   return { single, folded, several, anchors: new Map([...named, ...ofFolded]) };
 }
 
-/** The address in the page of what a check found; of a row that is not shown, the whole list's. */
+/** The link to a finding's row, or to the list when the row is not shown. */
 export function linksToChecks(findings: readonly Finding[]): (finding: Finding) => string {
   const { anchors } = layoutOf(findings);
   return (finding) => `#${anchors.get(finding) ?? 'checks'}`;
 }
 
+const isFailure = (finding: Finding) => rank(finding) === 0;
+
+/** The failed checks with their evidence unfolded, for the top of the page. */
+export function failedCheckList(findings: readonly Finding[]): Markup {
+  const layout = layoutOf(findings);
+  const rows = singleRows(layout, isFailure);
+  return rows.length === 0 ? nothing : section('failed-checks', 'Failed checks', rows, nothing);
+}
+
 /**
- * Every check with what was expected and observed. Its evidence unfolds below it, and is already
- * open for failures. A check that passed after each of several faults takes one row.
+ * The checks that `failedCheckList` leaves out, with what was expected and observed. A check that
+ * passed after each of several faults takes one row.
  */
 export function checkList(findings: readonly Finding[]): Markup {
   if (findings.length === 0) return nothing;
-  const { single, folded, several, anchors } = layoutOf(findings);
-  const anchorOf = (finding: Finding | undefined) => (finding && anchors.get(finding)) ?? '';
+  const layout = layoutOf(findings);
   const rows = [
-    ...single.map((finding) =>
-      row(finding, anchorOf(finding), (several && finding.faultId) || null),
-    ),
-    ...folded.map((held) => foldedRow(held, anchorOf(held[0]))),
+    ...singleRows(layout, (finding) => !isFailure(finding)),
+    ...layout.folded.map((passed) => foldedRow(passed, anchorIn(layout, passed[0]))),
   ];
-  const left = findings.length - anchors.size;
-  const more = left > 0 ? html`<p>${left} more are in report.json.</p>` : nothing;
-  return html`<section id="checks" tabindex="-1"><h2>Checks</h2><table><thead><tr><th scope="col">verdict</th><th scope="col">check</th><th scope="col">observed</th><th scope="col">expected</th></tr></thead><tbody>${rows}</tbody></table>${more}</section>`;
+  const left = findings.length - layout.anchors.size;
+  const more = left > 0 ? html`<p>${left} more in report.json.</p>` : nothing;
+  return section('checks', findings.some(isFailure) ? 'Other checks' : 'Checks', rows, more);
 }
 
-/** A fault with several victims has one finding for each, so repeated names get a number. */
+function anchorIn({ anchors }: Layout, finding: Finding | undefined): string {
+  return (finding && anchors.get(finding)) ?? '';
+}
+
+function singleRows(layout: Layout, include: (finding: Finding) => boolean): readonly Markup[] {
+  return layout.single
+    .filter(include)
+    .map((finding) =>
+      row(finding, anchorIn(layout, finding), (layout.several && finding.faultId) || null),
+    );
+}
+
+function section(id: string, title: string, rows: readonly Markup[], footer: Markup): Markup {
+  return html`<section id="${id}" class="checks" tabindex="-1"><h2>${title}</h2><table><thead><tr><th scope="col">verdict</th><th scope="col">check</th><th scope="col">observed</th><th scope="col">expected</th></tr></thead><tbody>${rows}</tbody></table>${footer}</section>`;
+}
+
+/** A fault with several targets has one finding for each, so repeated names get a number. */
 function numbered(): (name: string) => string {
   const taken = new Map<string, number>();
   return (name) => {
@@ -81,30 +103,35 @@ function numbered(): (name: string) => string {
 
 function row(finding: Finding, anchor: string, fault: string | null): Markup {
   const { id, verdict, expectedRed, asPlanned, expected, observed, evidence, why, note } = finding;
-  const mark = expectedRed ? (asPlanned ? 'red, as planned' : 'red, not claimed') : marks[verdict];
+  const mark = expectedRed
+    ? `expected failure (${asPlanned ? 'planned' : 'not claimed'})`
+    : marks[verdict];
   const lines = evidence.map((line) => html`${line}\n`);
   const open = verdict === 'fail' && !expectedRed ? ' open' : '';
   const changes = adjustmentLines(finding).map(
     (line) => html`<br><span class="dim">${line}</span>`,
   );
-  const said = html`${observed}${why ? html`<br><b>${why}</b>` : nothing}${note ? html`<br>${note}` : nothing}${changes}`;
-  const told =
+  const summary = html`${observed}${why ? html`<br><b>${why}</b>` : nothing}${note ? html`<br>${note}` : nothing}${changes}`;
+  const observedCell =
     lines.length > 0
-      ? html`<details${{ markup: open }}><summary>${said}</summary><pre>${lines}</pre></details>`
-      : said;
-  return html`<tr id="${anchor}" tabindex="-1"><td class="${expectedRed ? 'inconclusive' : verdict}">${mark}</td><th scope="row"><a href="#${anchor}">${id}</a>${fault === null ? '' : ` (${fault})`}</th><td>${told}</td><td>${expected}</td></tr>`;
+      ? html`<details${{ markup: open }}><summary>${summary}</summary><pre>${lines}</pre></details>`
+      : summary;
+  return html`<tr id="${anchor}" tabindex="-1"><td class="${expectedRed ? 'inconclusive' : verdict}">${mark}</td><th scope="row"><a href="#${anchor}">${id}</a>${fault === null ? '' : ` (${fault})`}</th><td>${observedCell}</td><td>${expected}</td></tr>`;
 }
 
-function foldedRow(held: readonly Finding[], anchor: string): Markup {
-  const [first] = held;
+function foldedRow(passed: readonly Finding[], anchor: string): Markup {
+  const [first] = passed;
   if (!first) return nothing;
-  const lines = held
-    .slice(0, mostTold)
+  const lines = passed
+    .slice(0, maxListedFaults)
     .map(
       ({ faultId = '', observed, note }) =>
         html`${faultId}: ${observed}${note ? `; ${note}` : ''}\n`,
     );
-  const more = held.length > mostTold ? `and ${held.length - mostTold} more, in report.json` : '';
-  const times = held.length === 1 ? `after ${first.faultId ?? ''}` : `${held.length} times`;
-  return html`<tr id="${anchor}" tabindex="-1"><td class="pass">${marks.pass}</td><th scope="row"><a href="#${anchor}">${first.id}</a></th><td><details><summary>held ${times}</summary><pre>${lines}${more}</pre></details></td><td>${first.expected}</td></tr>`;
+  const more =
+    passed.length > maxListedFaults
+      ? `and ${passed.length - maxListedFaults} more, in report.json`
+      : '';
+  const times = passed.length === 1 ? `after ${first.faultId ?? ''}` : `${passed.length} times`;
+  return html`<tr id="${anchor}" tabindex="-1"><td class="pass">${marks.pass}</td><th scope="row"><a href="#${anchor}">${first.id}</a></th><td><details><summary>passed ${times}</summary><pre>${lines}${more}</pre></details></td><td>${first.expected}</td></tr>`;
 }

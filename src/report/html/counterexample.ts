@@ -2,7 +2,7 @@ import type { KeyAccount } from '../../checker/counter/accounting.ts';
 import { type History, type OpIndex, outcomeCodes } from '../../checker/history.ts';
 import { html, type Markup, nothing } from './markup.ts';
 
-/** The few requests that show a counter's contradiction to anybody. */
+/** The few requests that show a counter's contradiction. */
 interface Counterexample {
   readonly key: string;
   readonly says: string;
@@ -13,7 +13,7 @@ interface Counterexample {
 
 /** How many requests of the same key are shown before and after a wrong one. */
 const neighbours = 3;
-const mostKeys = 3;
+const maxKeys = 3;
 
 /** One for each of the first keys whose numbers or ledger contain a contradiction. */
 export function counterexamples(
@@ -32,7 +32,7 @@ export function counterexamples(
       const requests = [...new Set(near)].sort((a, b) => a - b);
       return [{ key, says, requests, wrong: new Set(wrong) }];
     })
-    .slice(0, mostKeys);
+    .slice(0, maxKeys);
 }
 
 function contradictionOf({ lost, duplicate, phantom, stale }: KeyAccount, history: History) {
@@ -45,14 +45,17 @@ function contradictionOf({ lost, duplicate, phantom, stale }: KeyAccount, histor
   }
   const [once] = duplicate;
   if (once !== undefined) return { says: 'One request was applied twice.', wrong: [once] };
-  const [ghost] = phantom;
-  if (ghost !== undefined) {
-    return { says: 'One request was refused, and applied all the same.', wrong: [ghost] };
+  const [rejected] = phantom;
+  if (rejected !== undefined) {
+    return { says: 'One request was rejected but applied.', wrong: [rejected] };
   }
   const [gone] = lost;
   return gone === undefined
     ? { says: '', wrong: [] }
-    : { says: `One request got ${value(gone)}, and nobody has it any more.`, wrong: [gone] };
+    : {
+        says: `One request got ${value(gone)}, but that write is missing from the final state.`,
+        wrong: [gone],
+      };
 }
 
 const width = 1100;

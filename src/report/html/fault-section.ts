@@ -8,7 +8,7 @@ import { faultChartSvg } from './chart/fault-chart.ts';
 import { lanesOf } from './chart/lanes.ts';
 import { type Point, pointOf, requestPoints } from './chart/request-points.ts';
 import { timeAxis } from './chart/time-axis.ts';
-import { longestSilence } from './longest-silence.ts';
+import { longestOutage } from './longest-outage.ts';
 import { html, type Markup, nothing, trusted } from './markup.ts';
 import { table } from './table.ts';
 
@@ -17,7 +17,7 @@ const beforeUs = 3_000_000;
 const afterUs = 5_000_000;
 const slices = 160;
 /** Up to this many contradictions are drawn one by one; beyond that they are only counted. */
-const mostContradictions = 2000;
+const maxContradictions = 2000;
 
 /**
  * One fault: its chart, and the stages of the outage next to the prediction. `dots` limits how many
@@ -46,7 +46,8 @@ export function anchorOf({ id, target }: FaultRecord): string {
 
 function chartOf(fault: FaultRecord, evidence: JoinedEvidence, dots: number): Markup {
   const { timeline } = fault;
-  if (timeline.injectedMs === null) return html`<p>The fault was not done: nothing to draw.</p>`;
+  if (timeline.injectedMs === null)
+    return html`<p>The fault was not injected, so there is no chart.</p>`;
   try {
     const last = Object.values(timeline).reduce<number>((most, ms) => Math.max(most, ms ?? 0), 0);
     const axis = timeAxis(
@@ -59,7 +60,7 @@ function chartOf(fault: FaultRecord, evidence: JoinedEvidence, dots: number): Ma
     const svg = faultChartSvg({
       ...axis,
       timeline,
-      silence: longestSilence(evidence.run, fault.id),
+      silence: longestOutage(evidence.run, fault.id),
       points,
       contradictions: contradictions.drawn,
       rates: rateSlices(evidence.run.history, span, slices),
@@ -70,7 +71,7 @@ function chartOf(fault: FaultRecord, evidence: JoinedEvidence, dots: number): Ma
         ? ` ${points.drawn} of ${points.total} requests are drawn: a dot that would lie on another is left out.`
         : '';
     return html`<div class="scroll chart" tabindex="0" role="img" aria-label="Requests, rate and the role of each server over the time of ${fault.id}; the table below has its moments">${trusted(svg)}</div>
-<figcaption>Each dot is a request; its time counts from when it was due.${thinned} ${contradictions.total > mostContradictions ? `Of ${contradictions.total} requests that were lost, or applied twice or though rejected, the first ${mostContradictions} are drawn.` : 'Requests that were lost, or applied twice or though rejected, are all drawn.'}</figcaption>`;
+<figcaption>Each dot is a request; its time counts from when it was due.${thinned} ${contradictions.total > maxContradictions ? `Of ${contradictions.total} requests that were lost, or applied twice or though rejected, the first ${maxContradictions} are drawn.` : 'Requests that were lost, or applied twice or though rejected, are all drawn.'}</figcaption>`;
   } catch (error) {
     return html`<p>The chart could not be drawn: ${error instanceof Error ? error.message : String(error)}. Everything it shows is in events.ndjson and history.ndjson.</p>`;
   }
@@ -85,7 +86,7 @@ function contradictionsIn({ accounts, run: { history } }: JoinedEvidence, span: 
       for (const index of requests) {
         const us = history.startUs[index] ?? 0;
         if (us < span.fromUs || us > span.toUs) continue;
-        if (total++ < mostContradictions) drawn.push(pointOf(history, index));
+        if (total++ < maxContradictions) drawn.push(pointOf(history, index));
       }
     }
   }
@@ -116,10 +117,10 @@ function outageTable(fault: FaultRecord): Markup {
   const unpromoted =
     predictedMs === null || fault.timeline.promotedMs !== null
       ? nothing
-      : html`<p class="dim">Had it stayed away, its replica would have taken over ${rangeText(predictedMs)} after the exit.</p>`;
+      : html`<p class="dim">Had it stayed down, its replica would have taken over ${rangeText(predictedMs)} after the exit.</p>`;
   return html`${table(
-    'The outage taken apart',
-    ['moment', 'in the run', sinceText(fault), 'predicted', 'after the one before'],
+    'Outage timeline',
+    ['event', 'in the run', sinceText(fault), 'predicted', 'since previous event'],
     lines,
   )}${never}${unpromoted}`;
 }

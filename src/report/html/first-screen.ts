@@ -3,18 +3,19 @@ import type { FaultRecord } from '../../model/fault.ts';
 import { silentFromMs } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
 import { answers, headline } from '../answers.ts';
-import { besideLines } from '../beside-lines.ts';
 import { causesOf } from '../causes.ts';
 import type { Comparison } from '../compare/compare.ts';
-import { outcomes } from '../fault-words.ts';
-import { mostTelling } from '../most-telling.ts';
-import { provenLines, stageLines } from '../statistics-lines.ts';
+import { environmentText } from '../environment-text.ts';
+import { outcomes } from '../fault-text.ts';
+import { mostRelevant } from '../most-relevant.ts';
+import { detailLines, detailsTitle, failoverLines } from '../statistics-lines.ts';
+import { stopModeLines } from '../stop-mode-lines.ts';
 import { pastedText } from '../summary-text.ts';
 import { answerCards } from './answer-cards.ts';
 import { linksToChecks } from './check-list.ts';
 import { anchorOf } from './fault-section.ts';
 import { html, type Markup, nothing } from './markup.ts';
-import { recoveryBar, wholeMs } from './recovery-bar.ts';
+import { recoveryBar, recoveryMs } from './recovery-bar.ts';
 import { table } from './table.ts';
 import { warningList } from './warning-list.ts';
 
@@ -23,7 +24,7 @@ const fewCauses = 3;
 const maxCauses = 20;
 /** How many rows of the recovery table are shown at once; the others unfold below them. */
 const fewRows = 8;
-const mostRows = 250;
+const maxRows = 250;
 
 /** The faults that have a section of their own further down. */
 type Drawn = Pick<ReadonlyMap<FaultRecord, unknown>, 'has'>;
@@ -33,14 +34,14 @@ type Drawn = Pick<ReadonlyMap<FaultRecord, unknown>, 'has'>;
  * ended.
  */
 export function firstScreen(report: Report, lastTime: Comparison | null, drawn: Drawn): Markup {
-  const { verdict, environment: e, run } = report;
+  const { verdict, run } = report;
   return html`<header>
 <h1><span class="verdict ${verdict}">${verdict.toUpperCase()}</span> ${headline(report)}</h1>
 ${causes(report)}
 ${answerCards(answers(report, lastTime))}
 ${warningList(report.warnings)}
 ${recoveries(report, drawn)}
-<p class="dim">${e.topology} on ${e.provider}, Redis ${e.redis}, Kubernetes ${e.kubernetes}; run ${run.id}, seed ${run.seed}, ${wallClockText(run.startedAt)}, took ${formatMs(run.wallMs)}</p>
+<p class="dim">${environmentText(report)}; run ${run.id}, seed ${run.seed}, ${wallClockText(run.startedAt)}, took ${formatMs(run.wallMs)}</p>
 <details><summary>The verdict as text, to paste into an issue</summary><pre class="whole">${pastedText(report, lastTime)}</pre></details>
 </header>`;
 }
@@ -68,79 +69,79 @@ function causes(report: Report): Markup {
     lines.length > fewCauses
       ? html`<details><summary>${all.length - fewCauses} more</summary><ul class="plain">${lines.slice(fewCauses)}${more}</ul></details>`
       : nothing;
-  const title = report.verdict === 'pass' ? 'Worth knowing' : 'Why';
+  const title = report.verdict === 'pass' ? 'Notes' : 'Why';
   return html`<div class="why ${report.verdict}"><h2>${title}</h2><ul class="plain">${lines.slice(0, fewCauses)}</ul>${others}</div>`;
 }
 
 function recoveries({ faults, statistics, beside, checks }: Report, drawn: Drawn): Markup {
   if (faults.length === 0) return nothing;
-  const red = checks.filter(
+  const failed = checks.filter(
     ({ id, verdict }) => id === 'replication-restored' && verdict === 'fail',
   );
-  const staysShort = ({ id, timeline }: FaultRecord) =>
-    timeline.redundantMs === null && red.some(({ faultId }) => faultId === id);
-  const shown = faults.length <= fewRows ? faults : mostTelling(faults, fewRows);
+  const staysDegraded = ({ id, timeline }: FaultRecord) =>
+    timeline.redundantMs === null && failed.some(({ faultId }) => faultId === id);
+  const shown = faults.length <= fewRows ? faults : mostRelevant(faults, fewRows);
   // What never ended goes on to the right edge, so it needs room behind the longest.
-  const room = faults.some(staysShort) ? 1.3 : 1;
-  const longestMs = room * faults.reduce((most, fault) => Math.max(most, wholeMs(fault)), 1);
-  const layout = { longestMs, staysShort, drawn };
+  const room = faults.some(staysDegraded) ? 1.3 : 1;
+  const longestMs = room * faults.reduce((most, fault) => Math.max(most, recoveryMs(fault)), 1);
+  const layout = { longestMs, staysDegraded, drawn };
   const lines = [
-    ...(statistics ? provenLines(statistics) : []),
-    ...(beside ? besideLines(beside) : []),
+    ...(statistics ? failoverLines(statistics) : []),
+    ...(beside ? stopModeLines(beside) : []),
   ];
-  const told = lines.map((line) => html`<li>${line}</li>`);
-  const stages = (statistics ? stageLines(statistics) : []).map((line) => html`<li>${line}</li>`);
+  const items = lines.map((line) => html`<li>${line}</li>`);
+  const stages = (statistics ? detailLines(statistics) : []).map((line) => html`<li>${line}</li>`);
   const title =
     shown.length < faults.length
-      ? `Recovery of the ${shown.length} of ${faults.length} that went wrong or took longest, ${counted}`
+      ? `Recovery of the ${shown.length} of ${faults.length} faults that failed or took longest, ${counted}`
       : `Recovery, ${counted}`;
   const rest = faults.filter((fault) => !shown.includes(fault));
   const others =
     rest.length === 0
       ? nothing
-      : html`<details><summary>the other ${rest.length === 1 ? 'fault' : `${rest.length} faults`}</summary>${recoveryTable(null, rest.slice(0, mostRows), layout)}${rest.length > mostRows ? html`<p>${rest.length - mostRows} more are in report.json.</p>` : nothing}</details>`;
+      : html`<details><summary>the other ${rest.length === 1 ? 'fault' : `${rest.length} faults`}</summary>${recoveryTable(null, rest.slice(0, maxRows), layout)}${rest.length > maxRows ? html`<p>${rest.length - maxRows} more are in report.json.</p>` : nothing}</details>`;
   return html`${recoveryTable(title, shown, layout)}${others}
-${told.length > 0 ? html`<ul class="plain">${told}</ul>` : nothing}
-${stages.length > 0 ? html`<details><summary>How long each stage took</summary><ul class="plain">${stages}</ul></details>` : nothing}`;
+${items.length > 0 ? html`<ul class="plain">${items}</ul>` : nothing}
+${stages.length > 0 ? html`<details><summary>${detailsTitle}</summary><ul class="plain">${stages}</ul></details>` : nothing}`;
 }
 
-const counted = 'counted from when the victim was gone';
+const counted = 'measured from the loss of the target';
 /** Explains the colours of the bars in the column below it. */
-const barHead = html`<i class="silent"></i> no writes<br><i class="short"></i> a replica short`;
+const barHead = html`<i class="silent"></i> write outage<br><i class="short"></i> degraded`;
 
 interface Layout {
   readonly drawn: Drawn;
   readonly longestMs: number;
   /** Whether a replica was still missing at the end. */
-  readonly staysShort: (fault: FaultRecord) => boolean;
+  readonly staysDegraded: (fault: FaultRecord) => boolean;
 }
 
 function recoveryTable(
   title: string | null,
   faults: readonly FaultRecord[],
-  { longestMs, staysShort, drawn }: Layout,
+  { longestMs, staysDegraded, drawn }: Layout,
 ): Markup {
   const rows = faults.map((fault) => {
     const { timeline: t, target, verdict = 'pass' } = fault;
     const since = silentFromMs(t);
     const after = (ms: number | null) =>
       ms === null || since === null ? '–' : formatMs(Math.max(0, ms - since));
-    const out = verdict === 'pass' ? '' : verdict === 'fail' ? ' (red)' : ' (undecided)';
-    const victim = `${fault.id}: ${target.pod}`;
-    const link = drawn.has(fault) ? html`<a href="#${anchorOf(fault)}">${victim}</a>` : victim;
-    return html`<tr><th scope="row">${link}</th><td>${fault.name}</td><td class="${verdict === 'pass' ? 'plain' : verdict}">${outcomes[fault.mode]}${out}</td><td>${after(t.promotedMs)}</td><td>${predicted(fault)}</td><td>${after(t.firstOkMs)}</td><td>${staysShort(fault) ? 'never' : after(t.redundantMs)}</td><td class="bar">${recoveryBar(fault, longestMs, staysShort(fault))}</td></tr>`;
+    const out = verdict === 'pass' ? '' : verdict === 'fail' ? ' (failed)' : ' (inconclusive)';
+    const label = `${fault.id}: ${target.pod}`;
+    const link = drawn.has(fault) ? html`<a href="#${anchorOf(fault)}">${label}</a>` : label;
+    return html`<tr><th scope="row">${link}</th><td>${fault.name}</td><td class="${verdict === 'pass' ? 'plain' : verdict}">${outcomes[fault.mode]}${out}</td><td>${after(t.promotedMs)}</td><td>${predicted(fault)}</td><td>${after(t.firstOkMs)}</td><td>${staysDegraded(fault) ? 'never' : after(t.redundantMs)}</td><td class="bar">${recoveryBar(fault, longestMs, staysDegraded(fault))}</td></tr>`;
   });
   return table(
     title,
     [
-      ...['victim', 'fault', 'came out', 'new master', 'predicted', 'writes again'],
+      ...['target', 'fault', 'outcome', 'promoted', 'predicted', 'writes resumed'],
       ...['all replicas in sync', barHead],
     ],
     rows,
   );
 }
 
-/** A pod that was back before anybody could take over has no prediction to be held against. */
+/** The prediction does not apply to a pod that returned before a replica could be promoted. */
 function predicted({ predictedMs, hold, timeline }: FaultRecord): string {
   return predictedMs === null || (hold === 'none' && timeline.promotedMs === null)
     ? '–'

@@ -13,7 +13,7 @@ export function load(report: Report, history: History): Markup {
   const totals = html`<tr><td>${o.attempted}</td><td>${o.ok}</td><td>${o.rejected}</td><td>${o.indeterminate}</td><td>${tallyText(lostTally(report))}</td><td>${tallyText(duplicateTally(report))}</td><td>${o.phantom}</td><td>${o.stale}</td><td>${o.finalCounter}</td></tr>`;
   const { p50, p95, p99, max } = o.latencyUs;
   const whole = { what: 'the whole run', rate: null, p50, p95, p99, max };
-  const parts = history.size === 0 ? [] : stretches(faults, history);
+  const parts = history.size === 0 ? [] : periods(faults, history);
   const rows = [...parts, whole].map(
     (part) =>
       html`<tr><th scope="row">${part.what}</th><td>${part.rate}</td><td>${ms(part.p50)}</td><td>${ms(part.p95)}</td><td>${ms(part.p99)}</td><td>${ms(part.max)}</td></tr>`,
@@ -22,19 +22,19 @@ export function load(report: Report, history: History): Markup {
 ${table(
   null,
   [
-    ...['attempted', 'acknowledged', 'rejected', 'unknown', 'lost', 'applied twice'],
-    ...['applied though rejected', 'got an older number', 'final counter'],
+    ...['attempted', 'acknowledged', 'rejected', 'indeterminate', 'lost', 'applied twice'],
+    ...['rejected but applied', 'stale', 'final counter'],
   ],
   [totals],
 )}
 ${table(
-  'Acknowledged requests: how many a second, and how long from their intended start',
-  ['', 'a second', 'half within', '95 % within', '99 % within', 'longest'],
+  'Acknowledged requests: rate, and latency from the scheduled start',
+  ['', 'requests/s', 'p50', 'p95', 'p99', 'max'],
   rows,
 )}</section>`;
 }
 
-interface Stretch {
+interface Period {
   readonly what: string;
   readonly rate: number | null;
   readonly p50: number | null;
@@ -44,7 +44,7 @@ interface Stretch {
 }
 
 /** The times before the first fault, from there until the last one is over, and after that. */
-function stretches(faults: readonly FaultRecord[], history: History): readonly Stretch[] {
+function periods(faults: readonly FaultRecord[], history: History): readonly Period[] {
   const begins = faults.flatMap(({ timeline }) => timeline.injectedMs ?? []);
   const ends = faults.flatMap(({ timeline: { redundantMs, firstOkMs } }) =>
     redundantMs === null && firstOkMs === null ? [] : Math.max(redundantMs ?? 0, firstOkMs ?? 0),
@@ -55,13 +55,13 @@ function stretches(faults: readonly FaultRecord[], history: History): readonly S
   const last = history.startUs[history.size - 1] ?? 0;
   const toUs = ends.length === 0 ? last : Math.min(last, Math.max(...ends) * 1000);
   return [
-    stretch('before the fault', history, first, fromUs),
-    stretch('until all replicas were in sync again', history, fromUs, toUs),
-    stretch('after it', history, toUs, last + 1),
+    period('before the fault', history, first, fromUs),
+    period('until all replicas were in sync again', history, fromUs, toUs),
+    period('after it', history, toUs, last + 1),
   ].filter(({ p50 }) => p50 !== null);
 }
 
-function stretch(what: string, history: History, fromUs: number, toUs: number): Stretch {
+function period(what: string, history: History, fromUs: number, toUs: number): Period {
   const from = firstFrom(history.startUs, fromUs);
   const to = firstFrom(history.startUs, toUs);
   let acknowledged = 0;

@@ -5,38 +5,39 @@ import type { Report } from '../../model/report.ts';
 import { formatPlan } from '../../plan/format.ts';
 import { headline } from '../answers.ts';
 import type { Comparison } from '../compare/compare.ts';
-import { mostTelling } from '../most-telling.ts';
+import { mostRelevant } from '../most-relevant.ts';
+import { plural } from '../plural.ts';
 import { replayOf } from '../replay.ts';
 import { timeText } from '../time-text.ts';
-import { besideLastTime } from './beside-last-time.ts';
-import { checkList } from './check-list.ts';
+import { anomalousRequests } from './anomalous-requests.ts';
+import { checkList, failedCheckList } from './check-list.ts';
 import { documentOf } from './document.ts';
 import { faultSection } from './fault-section.ts';
 import { firstScreen } from './first-screen.ts';
 import { load } from './load-section.ts';
 import { html, type Markup, nothing } from './markup.ts';
 import { type NodeFile, nodeFiles } from './node-files.ts';
-import { requestStories } from './request-stories.ts';
+import { previousRunSection } from './previous-run-section.ts';
 
 export interface PageInput {
   readonly report: Report;
   readonly evidence: JoinedEvidence;
   readonly files: readonly NodeFile[];
-  /** The comparison with the previous run; null when none asked the same question. */
+  /** The comparison with the previous run; null when there is no comparable one. */
   readonly lastTime: Comparison | null;
 }
 
 /** The number of dots in all charts together; each takes about 15 bytes. */
 const allDots = 20_000;
-const mostDots = 4000;
+const maxDots = 4000;
 /** At most this many faults get a chart. The other faults of a long campaign are in the table. */
-const mostCharts = 12;
+const maxCharts = 12;
 /**
  * The size limit for all charts together, in characters. With a hundred pods a single chart is
  * already large, and the page should stay below 2 MB.
  */
-const chartsLetters = 900_000;
-const mostPhases = 100;
+const maxChartChars = 900_000;
+const maxPhases = 100;
 
 /** report.html. Its size does not grow with the run. */
 export function htmlPage({ report, evidence, files, lastTime }: PageInput): string {
@@ -44,12 +45,13 @@ export function htmlPage({ report, evidence, files, lastTime }: PageInput): stri
   const charts = chartsOf(report.faults, evidence);
   const undrawn = report.faults.length - charts.size;
   const main = html`${firstScreen(report, lastTime, charts)}
-${requestStories(accounts, run.history, run.events, report.checks)}
+${failedCheckList(report.checks)}
+${anomalousRequests(accounts, run.history, run.events, report.checks)}
 ${report.faults.flatMap((fault) => charts.get(fault) ?? [])}
-${undrawn > 0 ? html`<p>${undrawn} more faults have no chart here; their moments are in report.json.</p>` : nothing}
+${undrawn > 0 ? html`<p>No chart for ${plural(undrawn, 'more fault')}; report.json has every timeline.</p>` : nothing}
 ${checkList(report.checks)}
 ${load(report, run.history)}
-${lastTime === null ? nothing : besideLastTime(lastTime)}
+${lastTime === null ? nothing : previousRunSection(lastTime)}
 ${nodeFiles(files, report.faults.length === 1 ? (report.faults[0]?.target.pod ?? null) : null)}
 ${settings(report)}`;
   return documentOf(`${report.verdict.toUpperCase()}: ${headline(report)}`, main);
@@ -58,16 +60,16 @@ ${settings(report)}`;
 /** The charts of the most interesting faults. */
 function chartsOf(
   faults: readonly FaultRecord[],
-  told: JoinedEvidence,
+  evidence: JoinedEvidence,
 ): ReadonlyMap<FaultRecord, Markup> {
-  const telling = mostTelling(faults, mostCharts);
-  const dots = Math.min(mostDots, Math.floor(allDots / Math.max(1, telling.length)));
+  const relevant = mostRelevant(faults, maxCharts);
+  const dots = Math.min(maxDots, Math.floor(allDots / Math.max(1, relevant.length)));
   const charts = new Map<FaultRecord, Markup>();
-  let letters = 0;
-  for (const fault of telling) {
-    const chart = faultSection(fault, told, dots);
-    letters += chart.markup.length;
-    if (charts.size > 0 && letters > chartsLetters) break;
+  let chars = 0;
+  for (const fault of relevant) {
+    const chart = faultSection(fault, evidence, dots);
+    chars += chart.markup.length;
+    if (charts.size > 0 && chars > maxChartChars) break;
     charts.set(fault, chart);
   }
   return charts;
@@ -76,7 +78,7 @@ function chartsOf(
 function settings(report: Report): Markup {
   const { plan, environment, phases, tool } = report;
   const rows = phases
-    .slice(0, mostPhases)
+    .slice(0, maxPhases)
     .map(
       ({ name, beginMs, endMs }) =>
         html`<tr><th scope="row">${name}</th><td>${formatMs(beginMs)}</td><td>${formatMs(endMs - beginMs)}</td></tr>`,
@@ -84,11 +86,11 @@ function settings(report: Report): Markup {
   const replay = replayOf({ ...plan, seed: report.run.seed });
   const remarks = environment.fidelity.map((line) => html`<li>${line}</li>`);
   return html`<section id="settings" tabindex="-1"><h2>Settings, and how to run it again</h2>
-<p>Version ${tool.version}, Node ${environment.host.node} on ${environment.host.platform} with ${environment.host.cpus} processors. ${timeText(report)}</p>
+<p>Version ${tool.version}, Node ${environment.host.node} on ${environment.host.platform} with ${plural(environment.host.cpus, 'CPU')}. ${timeText(report)}</p>
 <p>Run this ${replay.where}:</p>
 <pre>${replay.command}</pre>
 <details><summary>plan.yaml</summary><pre>${formatPlan(plan)}</pre></details>
-<details><summary>phases</summary><table><thead><tr><th scope="col">phase</th><th scope="col">begun</th><th scope="col">took</th></tr></thead><tbody>${rows}</tbody></table>${phases.length > mostPhases ? html`<p>${phases.length - mostPhases} more are in report.json.</p>` : nothing}</details>
-${remarks.length > 0 ? html`<details><summary>what this provider does otherwise</summary><ul class="plain">${remarks}</ul></details>` : nothing}
+<details><summary>phases</summary><table><thead><tr><th scope="col">phase</th><th scope="col">start</th><th scope="col">duration</th></tr></thead><tbody>${rows}</tbody></table>${phases.length > maxPhases ? html`<p>${phases.length - maxPhases} more are in report.json.</p>` : nothing}</details>
+${remarks.length > 0 ? html`<details><summary>limitations of this run</summary><ul class="plain">${remarks}</ul></details>` : nothing}
 </section>`;
 }

@@ -2,8 +2,8 @@ import type { FaultRecord } from '../../model/fault.ts';
 import { silentFromMs } from '../../model/fault.ts';
 import { html, type Markup, nothing } from './markup.ts';
 
-/** When everything was whole again, ms after the victim was gone. */
-export function wholeMs({ timeline }: FaultRecord): number {
+/** The time to full recovery, ms after the loss of the target. */
+export function recoveryMs({ timeline }: FaultRecord): number {
   const fromMs = silentFromMs(timeline) ?? 0;
   return Math.max(0, (timeline.firstOkMs ?? 0) - fromMs, (timeline.redundantMs ?? 0) - fromMs);
 }
@@ -11,10 +11,10 @@ export function wholeMs({ timeline }: FaultRecord): number {
 /**
  * One fault as a bar, with one scale for all faults: red while there were no writes, grey while a
  * replica was missing. A master that is cut off goes on taking writes for a while, and a fault that
- * nobody noticed has no red at all. With `staysShort` a replica was missing to the end. The numbers are
+ * clients did not notice has no red at all. With `staysDegraded` a replica was missing to the end. The numbers are
  * next to it.
  */
-export function recoveryBar(fault: FaultRecord, longestMs: number, staysShort = false): Markup {
+export function recoveryBar(fault: FaultRecord, longestMs: number, staysDegraded = false): Markup {
   const { lastAckMs, firstOkMs } = fault.timeline;
   const fromMs = silentFromMs(fault.timeline);
   if (fromMs === null) return nothing;
@@ -25,7 +25,7 @@ export function recoveryBar(fault: FaultRecord, longestMs: number, staysShort = 
   const parts: readonly (readonly [string, number])[] = [
     ['', silentTo > silentFrom ? silentFrom : 0],
     ['silent', Math.max(0, silentTo - silentFrom)],
-    ['short', Math.max(0, (staysShort ? 100 : percent(wholeMs(fault))) - silentTo)],
+    ['short', Math.max(0, (staysDegraded ? 100 : percent(recoveryMs(fault))) - silentTo)],
   ];
   const drawn = parts
     .filter(([, width]) => width > 0)

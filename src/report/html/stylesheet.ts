@@ -18,7 +18,7 @@ a{color:inherit}p{margin:.5rem 0}p,li,h1,h2{overflow-wrap:anywhere}
 table{border-collapse:collapse;width:100%;margin:.6rem 0;font-variant-numeric:tabular-nums}.caption{margin:.8rem 0 -.4rem}header .wide :is(th,td){white-space:nowrap}
 th,td{text-align:left;vertical-align:top;padding:.25rem .6rem;border-bottom:1px solid var(--line)}thead th{color:var(--dim);font-weight:600}tbody th{font-weight:400}
 .wide,.scroll{overflow-x:auto}
-#checks td{overflow-wrap:anywhere}#checks td:first-child{white-space:nowrap;font-weight:600}#checks td:nth-child(3){width:50%}#checks tbody th{white-space:nowrap}
+.checks td{overflow-wrap:anywhere}.checks td:first-child{white-space:nowrap;font-weight:600}.checks td:nth-child(3){width:50%}.checks tbody th{white-space:nowrap}
 figure{margin:.6rem 0}.scroll svg{width:100%;min-width:760px;height:auto;display:block}
 .requests text{fill:currentColor;font-size:12px}.good rect{fill:#3b8f5a}.none rect{fill:#8c8c8c}.wrong rect{fill:#d6293e}.wrong text{font-weight:700}
 section{content-visibility:auto;contain-intrinsic-size:auto 50rem}details{margin:.2rem 0}summary{cursor:pointer}
@@ -28,6 +28,6 @@ mark{background:var(--mark);color:inherit}
 .sides{display:grid;grid-template-columns:1fr 1fr;gap:.6rem}
 ul.plain{margin:.2rem 0;padding-left:1.2rem}
 :target,section:focus{outline:2px solid var(--line);outline-offset:.4rem}
-@media(max-width:700px){header .wide :is(th,td){white-space:normal;padding:.25rem .3rem;font-size:.88rem}header .wide :is(td,th):is(:nth-child(2),:nth-child(5),:nth-child(8)){display:none}.answers{grid-template-columns:1fr;gap:.4rem}.answers div{border-top-width:1px;border-left:4px solid var(--line);padding:.3rem .7rem}.answers b{display:inline;font-size:1.1rem;margin-right:.3rem}.answers .good{border-left-color:var(--good)}.answers .bad{border-left-color:var(--bad)}.answers .open{border-left-color:var(--open)}.sides{grid-template-columns:1fr}#checks thead{display:none}#checks tr{display:block;border-bottom:1px solid var(--line);padding:.4rem 0}#checks td,#checks th{display:block;border:0;padding:.05rem 0}}
+@media(max-width:700px){header .wide :is(th,td){white-space:normal;padding:.25rem .3rem;font-size:.88rem}header .wide :is(td,th):is(:nth-child(2),:nth-child(5),:nth-child(8)){display:none}.answers{grid-template-columns:1fr;gap:.4rem}.answers div{border-top-width:1px;border-left:4px solid var(--line);padding:.3rem .7rem}.answers b{display:inline;font-size:1.1rem;margin-right:.3rem}.answers .good{border-left-color:var(--good)}.answers .bad{border-left-color:var(--bad)}.answers .open{border-left-color:var(--open)}.sides{grid-template-columns:1fr}.checks thead{display:none}.checks tr{display:block;border-bottom:1px solid var(--line);padding:.4rem 0}.checks td,.checks th{display:block;border:0;padding:.05rem 0}}
 @media print{section{content-visibility:visible}*{print-color-adjust:exact}@page{margin:12mm}html{font-size:9.5px}body{max-width:none;padding:0}.answers{grid-template-columns:repeat(5,1fr)}.wide,.scroll{overflow:visible}.scroll svg{min-width:0}figure,tr,.answers div{break-inside:avoid}h2{break-after:avoid}thead{display:table-header-group}}
 `;

@@ -7,6 +7,6 @@ export function table(
   rows: readonly Markup[],
 ): Markup {
   const columns = heads.map((head) => html`<th scope="col">${head}</th>`);
-  const told = caption === null ? nothing : html`<p class="caption">${caption}</p>`;
-  return html`${told}<div class="wide" tabindex="0" role="group" aria-label="${caption ?? heads.filter((head) => typeof head === 'string').join(', ')}"><table><thead><tr>${columns}</tr></thead><tbody>${rows}</tbody></table></div>`;
+  const captionMarkup = caption === null ? nothing : html`<p class="caption">${caption}</p>`;
+  return html`${captionMarkup}<div class="wide" tabindex="0" role="group" aria-label="${caption ?? heads.filter((head) => typeof head === 'string').join(', ')}"><table><thead><tr>${columns}</tr></thead><tbody>${rows}</tbody></table></div>`;
 }

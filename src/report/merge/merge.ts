@@ -129,13 +129,13 @@ function faultCounts(reports: readonly Report[]): MergedReport['faults'] {
 function reasonsOf(reports: readonly Report[]): readonly string[] {
   const said = reports.flatMap((report) => {
     const causes = causesOf(report);
-    // Next to a failure, undecided checks do not matter.
-    const red =
+    // Next to a failure, inconclusive checks do not matter.
+    const failed =
       report.verdict === 'fail'
         ? causes.filter(({ checks, expected }) => checks.length > 0 && !expected)
         : [];
     const { verdict, run } = report;
-    return (red.length > 0 ? red : causes).map(({ text }) => ({ text, verdict, run }));
+    return (failed.length > 0 ? failed : causes).map(({ text }) => ({ text, verdict, run }));
   });
   const causes = Map.groupBy(said, ({ verdict, text }) => `${verdict} ${text}`);
   return [...causes.values()].map((runs) => {

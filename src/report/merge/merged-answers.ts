@@ -1,42 +1,43 @@
 import { formatMs } from '../../model/duration.ts';
-import type { Answer } from '../answers.ts';
+import { type Answer, answerLabels } from '../answers.ts';
+import { plural } from '../plural.ts';
 import type { MergedReport } from './merge.ts';
 
 /** What a reader of many runs asks first. */
 export function mergedAnswers(merged: MergedReport): Answer[] {
   const { verdict, runs, counts } = merged;
-  const whole = counts.pass === runs.length;
+  const allPassed = counts.pass === runs.length;
   const outages = runs.flatMap(({ longestOutageMs }) => longestOutageMs ?? []);
   return [
     {
       topic: 'verdict',
-      question: 'Did they pass?',
-      answer: whole ? 'Yes' : verdict === 'fail' ? 'No' : 'Not known',
-      more: `${counts.pass} of ${runs.length} runs did`,
-      tone: whole ? 'good' : verdict === 'fail' ? 'bad' : 'open',
+      label: answerLabels.verdict,
+      answer: allPassed ? 'Passed' : verdict === 'fail' ? 'Failed' : 'Inconclusive',
+      more: `${counts.pass} of ${plural(runs.length, 'run')} passed`,
+      tone: allPassed ? 'good' : verdict === 'fail' ? 'bad' : 'open',
     },
-    { topic: 'victim', question: 'What was hit?', ...whatWasHit(merged) },
+    { topic: 'target', label: answerLabels.target, ...faultTargets(merged) },
     {
       topic: 'outage',
-      question: 'How long no writes?',
-      answer: outages.length === 0 ? 'Not known' : formatMs(Math.max(...outages)),
+      label: answerLabels.outage,
+      answer: outages.length === 0 ? 'Not measured' : formatMs(Math.max(...outages)),
       more: outages.length === 0 ? 'there was no load' : 'the longest of any run',
     },
-    { topic: 'losses', question: 'Was a write lost?', ...whatWasLost(merged) },
+    { topic: 'losses', label: answerLabels.losses, ...writesLost(merged) },
   ];
 }
 
-function whatWasHit({ faults }: MergedReport): Pick<Answer, 'answer' | 'more'> {
-  const named = Object.entries(faults).map(([name, count]) => `${name} ${count} ×`);
+function faultTargets({ faults }: MergedReport): Pick<Answer, 'answer' | 'more'> {
+  const named = Object.entries(faults).map(([name, count]) => `${count} × ${name}`);
   const all = Object.values(faults).reduce((sum, count) => sum + count, 0);
   return all === 0
-    ? { answer: 'Nothing', more: 'no fault was injected' }
-    : { answer: `${all} fault${all === 1 ? '' : 's'}`, more: named.join(', ') };
+    ? { answer: 'None', more: 'no fault was injected' }
+    : { answer: plural(all, 'fault'), more: named.join(', ') };
 }
 
-function whatWasLost({ runs, operations: o }: MergedReport): Omit<Answer, 'topic' | 'question'> {
+function writesLost({ runs, operations: o }: MergedReport): Omit<Answer, 'topic' | 'label'> {
   const lossy = runs.filter((run) => run.lostWrites === true);
-  const open = runs.filter((run) => run.lostWrites === null).length;
+  const inconclusive = runs.filter((run) => run.lostWrites === null).length;
   const written = `${o.ok.toLocaleString('en')} acknowledged writes`;
   if (lossy.length > 0) {
     const allowed = lossy.every(({ verdict }) => verdict === 'pass');
@@ -45,18 +46,18 @@ function whatWasLost({ runs, operations: o }: MergedReport): Omit<Answer, 'topic
         o.lost === 0
           ? 'Yes'
           : `${o.lostExact ? '' : 'At least '}${o.lost.toLocaleString('en')} lost`,
-      more: `of ${written}, in ${lossy.length} of ${runs.length} runs${allowed ? ', as many as such faults may cost' : ''}`,
+      more: `of ${written}, in ${lossy.length} of ${plural(runs.length, 'run')}${allowed ? ', within what these faults are allowed to lose' : ''}`,
       tone: allowed ? 'open' : 'bad',
     };
   }
-  return open > 0
+  return inconclusive > 0
     ? {
-        answer: 'Not known',
-        more: `${open} of ${runs.length} runs could not judge it`,
+        answer: 'Not measured',
+        more: `${inconclusive} of ${plural(runs.length, 'run')} lacked the evidence`,
         tone: 'open',
       }
     : o.lostExact
-      ? { answer: 'No', more: `all ${written} are there`, tone: 'good' }
+      ? { answer: 'None', more: `all ${written} were kept`, tone: 'good' }
       : {
           answer: 'None proven',
           more: `the counters' totals cover all ${written}, but without a ledger other increments can hide a loss`,

@@ -1,7 +1,7 @@
 import { formatMs } from '../../model/duration.ts';
 import { answersMarkdown } from '../answers.ts';
 import { escapedCell, folded, withinLimit } from '../markdown.ts';
-import { provenLines, stageLines } from '../statistics-lines.ts';
+import { detailLines, detailsTitle, failoverLines } from '../statistics-lines.ts';
 import { tallyText } from '../tally.ts';
 import { warningsMarkdown } from '../warning-text.ts';
 import type { MergedReport } from './merge.ts';
@@ -9,13 +9,13 @@ import { mergedAnswers } from './merged-answers.ts';
 
 const marks = { pass: '✅', fail: '❌', inconclusive: '❔', error: '💥' } as const;
 
-const mostReasons = 40;
+const maxReasons = 40;
 
 /** The first reasons, and how many there are besides. */
 export function shownReasons(reasons: readonly string[]): readonly string[] {
-  const more = reasons.length - mostReasons;
+  const more = reasons.length - maxReasons;
   if (more <= 0) return reasons;
-  return [...reasons.slice(0, mostReasons), `and ${more} more, in merged.json`];
+  return [...reasons.slice(0, maxReasons), `and ${more} more, in merged.json`];
 }
 
 const listed = (line: string) => `- ${line}`;
@@ -37,27 +37,27 @@ export function mergedMarkdown(merged: MergedReport): string {
       ? ''
       : [
           '### Failovers',
-          provenLines(statistics).map(listed).join('\n'),
-          folded('How long each stage took', stageLines(statistics).map(listed)),
+          failoverLines(statistics).map(listed).join('\n'),
+          folded(detailsTitle, detailLines(statistics).map(listed)),
         ]
           .filter((part) => part !== '')
           .join('\n\n'),
     [
       '### Runs',
       '',
-      '| verdict | seed | provider | Redis | fault | longest outage | lost | run |',
+      '| verdict | seed | provider | Redis | fault | write outage | lost | run |',
       '|---|---|---|---|---|---|---|---|',
       ...rows,
     ].join('\n'),
-    `${o.attempted} requests in all: ${o.ok} acknowledged, ${o.rejected} rejected, ${o.indeterminate} unknown; lost ${tallyText({ count: o.lost, exact: o.lostExact })}, applied twice ${tallyText({ count: o.duplicate, exact: o.duplicateExact })}, phantom ${o.phantom}.`,
+    `${o.attempted} requests in total: ${o.ok} acknowledged, ${o.rejected} rejected, ${o.indeterminate} indeterminate; lost ${tallyText({ count: o.lost, exact: o.lostExact })}, applied twice ${tallyText({ count: o.duplicate, exact: o.duplicateExact })}, rejected but applied ${o.phantom}.`,
   ];
   return withinLimit(`${parts.filter((part) => part !== '').join('\n\n')}\n`, 'merged.json');
 }
 
-/** Of a run that could not judge it, 0 would be a promise. */
+/** A run without the evidence must not show 0. */
 export function lostText({ lost, lostExact, lostWrites }: MergedReport['runs'][number]): string {
   if (lost > 0 || lostWrites === false) return tallyText({ count: lost, exact: lostExact });
-  return lostWrites === null ? 'not known' : 'yes';
+  return lostWrites === null ? 'not measured' : 'yes';
 }
 
 /** `20 runs: 18 pass, 1 fail, 1 inconclusive`. */

@@ -4,14 +4,14 @@ import { documentOf } from '../html/document.ts';
 import { html, nothing } from '../html/markup.ts';
 import { table } from '../html/table.ts';
 import { warningList } from '../html/warning-list.ts';
-import { provenLines, stageLines } from '../statistics-lines.ts';
+import { detailLines, detailsTitle, failoverLines } from '../statistics-lines.ts';
 import type { MergedReport } from './merge.ts';
 import { mergedAnswers } from './merged-answers.ts';
 import { countsText, lostText, shownReasons } from './merged-markdown.ts';
 
 const heads = [
   ...['verdict', 'run', 'seed', 'provider', 'Redis', 'fault'],
-  ...['longest outage', 'lost', 'why'],
+  ...['write outage', 'lost', 'why'],
 ];
 
 const item = (line: string) => html`<li>${line}</li>`;
@@ -25,14 +25,14 @@ export function mergedPage(merged: MergedReport): string {
     (run) =>
       html`<tr><td class="${run.verdict}">${run.verdict}</td><th scope="row">${run.id}</th><td>${run.seed}</td><td>${run.provider}</td><td>${run.redis}</td><td>${run.fault}</td><td>${run.longestOutageMs === null ? '–' : formatMs(run.longestOutageMs)}</td><td>${lostText(run)}</td><td>${run.reason}</td></tr>`,
   );
-  const stages = (statistics === null ? [] : stageLines(statistics)).map(item);
+  const stages = (statistics === null ? [] : detailLines(statistics)).map(item);
   const why = shownReasons(reasons).map(item);
   const main = html`<header>
 <h1><span class="verdict ${verdict}">${verdict.toUpperCase()}</span> ${countsText(merged)}</h1>
 ${why.length > 0 ? html`<div class="why ${verdict}"><h2>Why</h2><ul class="plain">${why}</ul></div>` : nothing}
 ${answerCards(mergedAnswers(merged))}
 ${warningList(merged.warnings)}
-${statistics === null ? nothing : html`<ul class="plain">${provenLines(statistics).map(item)}</ul>${stages.length === 0 ? nothing : html`<details><summary>How long each stage took</summary><ul class="plain">${stages}</ul></details>`}`}
+${statistics === null ? nothing : html`<ul class="plain">${failoverLines(statistics).map(item)}</ul>${stages.length === 0 ? nothing : html`<details><summary>${detailsTitle}</summary><ul class="plain">${stages}</ul></details>`}`}
 </header>
 <section><h2>Runs</h2>${table(null, heads, rows)}</section>`;
   return documentOf(`${verdict.toUpperCase()}: ${countsText(merged)}`, main);

@@ -31,7 +31,7 @@ test('worse than the baseline is an annotation, a table in the summary, and fals
   expect(runner.log()).toMatch(
     /^::error title=redis-k8s-chaos%3A worse than the baseline::.*outage/m,
   );
-  expect(runner.summary()).toContain('| ❌ worse | longest time without an acknowledged write |');
+  expect(runner.summary()).toContain('| ❌ worse | write outage (RTO) |');
 });
 
 test('not worse is the table alone', async () => {

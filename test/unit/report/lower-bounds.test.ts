@@ -32,7 +32,7 @@ test('the terminal, the summary and the page say "at least"', () => {
 test('only an exact 0 is printed as 0', () => {
   expect(summaryText(exact, 'r')).toContain(' 0 lost, 0 applied twice');
   expect(summaryText(unproven, 'r')).toContain('none proven lost, none proven applied twice');
-  expect([exact, unproven].map((one) => lossAnswer(one)?.answer)).toEqual(['No', 'None proven']);
+  expect([exact, unproven].map((one) => lossAnswer(one)?.answer)).toEqual(['None', 'None proven']);
 });
 
 test('the 0 of an earlier version beside a failed check is not exact', () => {

@@ -23,9 +23,9 @@ describe('the Gantt chart of a fault', () => {
     expect(names).toEqual([
       'no write to its keys',
       'container gone, pod not ready',
-      'suspected by a first server',
+      'suspected by a peer',
       'failed by majority, election',
-      'promoted, a replica short',
+      'promoted, degraded',
       'all replicas in sync',
     ]);
   });

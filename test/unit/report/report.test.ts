@@ -137,20 +137,20 @@ describe('a fault with several victims', () => {
     });
   const report = hitting([victim, second, third]);
 
-  test('is one fault in the headline and in junit.xml, with all its victims', () => {
+  test('is one fault in the headline and in junit.xml, with all its targets', () => {
     expect(headline(report)).toBe('3 pods lost with a whole node');
     expect(headline(hitting([victim, second]))).toBe('redis-0 and redis-1 lost with a whole node');
     expect(junitXml(report)).toContain(
       '<testsuite name="f1: node-stop of redis-0, redis-1 and redis-4"',
     );
   });
-  test('is told of each in the summary, the terminal and the page', () => {
+  test('names each target in the summary, the terminal and the page', () => {
     for (const { target } of report.faults) {
       expect(summaryMarkdown(report)).toContain(`### f1: node-stop of ${target.pod} (`);
       expect(summaryText(report, 'report')).toContain(`node-stop of ${target.pod}, `);
     }
   });
-  test('of whom one that owned nothing did not come back', () => {
+  test('reports a target without slots that did not come back', () => {
     const [, , gone] = report.faults;
     const lost = { ...report, faults: gone ? [{ ...gone, mode: 'unrecovered' as const }] : [] };
     expect(summaryMarkdown(lost)).toContain('; it did not come back');
@@ -163,7 +163,7 @@ describe('a fault with several victims', () => {
 
 describe('the terminal', () => {
   const report = reportOf();
-  test('tells the moments of a fault that there were, and a promotion that did not come', () => {
+  test('shows the events that happened, and a predicted promotion that did not', () => {
     const [fault] = report.faults;
     if (!fault) throw new Error('no fault');
     const never = { ...fault.timeline, suspectedMs: null, promotedMs: null };
@@ -177,7 +177,7 @@ describe('the terminal', () => {
       /^ {2}(promoted|address) /m,
     );
   });
-  test('says last the verdict and why, the first few causes only, and all that is no check’s', () => {
+  test('ends with the verdict, the first five causes and every reason that comes from no check', () => {
     const checks = report.checks.map((check) => ({
       ...check,
       verdict: 'inconclusive' as const,
@@ -189,9 +189,11 @@ describe('the terminal', () => {
     expect(why).toMatch(/^PASS {2}Master redis-0 deleted\n/);
     expect(why.match(/nobody looked at/g)).toHaveLength(5);
     expect(why).toMatch(/ {2}cannot clean up\n {2}and \d+ more, above$/);
-    expect(rest.join('\n')).toMatch(/Was a write lost\? .*\n(.*\n)+report: report\/report\.html/);
+    expect(rest.join('\n')).toMatch(
+      /Acknowledged writes lost \(RPO\) .*\n(.*\n)+report: report\/report\.html/,
+    );
   });
-  test('tells what is worth knowing of a pass, once a check, and nothing of it beside a red', () => {
+  test('shows the last note of each check in a passed run, and no notes in a failed one', () => {
     const [first, second, ...rest] = report.checks;
     if (!first || !second) throw new Error('the script has checks');
     const notes = ['one ghost', 'two ghosts'].map((note) => ({ ...first, note }));
@@ -218,7 +220,7 @@ describe('the terminal', () => {
     );
     expect(of('process-pause', 'process-kill', 'partition')).toBe('3 faults of 3 kinds');
   });
-  test('says once that the machine was too busy, with all checks that it left undecided', () => {
+  test('says once that the machine was too busy, with all checks that it left inconclusive', () => {
     const checks = report.checks.map((check, index) => ({
       ...check,
       ...(index < 4
@@ -233,40 +235,71 @@ describe('the terminal', () => {
       },
     ]);
   });
-  test('says whether it was slower than last time where somebody looked for a last time', () => {
-    expect(summaryText(report, 'report')).not.toContain('last time');
-    expect(summaryText(report, 'report', null)).toMatch(/Slower than last time\? +Not known: /);
+  test('compares with the previous run only when there is one', () => {
+    expect(summaryText(report, 'report')).not.toContain('previous run');
     const slow = { ...report.operations, longestOutageMs: 60_000 };
     const lastTime = besideEarlier([report], { ...report, operations: slow });
     expect(summaryText(report, 'report', lastTime)).toMatch(
-      /Slower than last time\? +Yes: no writes for 1m0s, last time 7\.5s/,
+      /Slower than the previous run +Yes: write outage 1m0s, previously 7\.5s/,
     );
   });
 });
 
+describe('the terminal summary', () => {
+  const report = reportOf();
+  test('groups the checks by fault', () => {
+    const faults = report.faults.flatMap((fault) => [fault, { ...fault, id: 'f2' }]);
+    const checks = report.checks.flatMap((check): Report['checks'] =>
+      check.id === 'promotion' ? [check, { ...check, faultId: 'f2', verdict: 'fail' }] : [check],
+    );
+    const [f1, f2, wholeRun] = summaryText({ ...report, faults, checks }, 'r')
+      .trim()
+      .split('\n\n');
+    expect(f1).toMatch(/^f1: master-delete .*\n {2}ok {4}promotion /s);
+    expect(f2).toMatch(/^f2: master-delete .*\n {2}FAIL {2}promotion /s);
+    expect(wholeRun).toMatch(/^Whole run\n.* counter-continuity /s);
+    expect(wholeRun).not.toContain('  promotion ');
+  });
+  test('leaves out what is unknown about the environment', () => {
+    const unknown = { topology: 'unknown', redis: 'unknown', kubernetes: 'unknown' } as const;
+    const environment = { ...report.environment, ...unknown, provider: 'kind' as const };
+    expect(summaryText({ ...report, environment }, 'r')).toMatch(/^kind, seed /m);
+  });
+});
+
 describe('summary.md', () => {
+  test('names the limitations of the run, such as load by port-forward', () => {
+    const report = reportOf();
+    const environment = { ...report.environment, fidelity: ['load goes by port-forward'] };
+    expect(summaryMarkdown({ ...report, environment })).toContain(
+      '### Limitations of this run\n\n- load goes by port-forward',
+    );
+  });
+
   test('answers first what a reader asks first', () => {
     const text = summaryMarkdown(reportOf());
     const head = text.split('\n').slice(0, 7).join('\n');
     expect(head).toContain('## ✅ Pass: Master redis-0 deleted');
-    expect(head).toContain('**Did it pass?** Yes: all 15 checks hold');
-    expect(head).toContain('**What was hit?** redis-0: master of slots 0-5460, deleted');
+    expect(head).toContain('**Result** Passed: 15 of 15 checks passed');
+    expect(head).toContain('**Fault target** redis-0: master of slots 0-5460, deleted');
     expect(head).toContain(
-      '**How long no writes?** 7.5s: the longest of any key; a replica took over after 7.4s',
+      '**Write outage (RTO)** 7.5s: the longest of any key; a replica took over after 7.4s',
     );
-    expect(head).toMatch(/\*\*Was a write lost\?\*\* No: all [\d,]+ acknowledged writes are there/);
-    expect(head).toContain('**Slower than last time?** Not known');
+    expect(head).toMatch(
+      /\*\*Acknowledged writes lost \(RPO\)\*\* None: all [\d,]+ acknowledged writes were kept/,
+    );
+    expect(head).not.toContain('previous run');
   });
 
   test('says what broke, and why, in a run that failed', () => {
     const text = summaryMarkdown(reportOf(noPromotion));
     expect(text).toContain('## ❌ Fail: ');
-    expect(text).toContain('**Did it pass?** No: 2 of 15 checks are red');
+    expect(text).toContain('**Result** Failed: 2 of 15 checks failed');
     expect(text).toMatch(/### Why\n\n- The replica did not stand for election.* \(promotion/);
     expect(text).toContain('| ❌ fail | promotion |');
   });
 
-  test('says once what was red by design, and that it was expected', () => {
+  test('lists an expected failure once, as expected', () => {
     const report = reportOf();
     const checks = report.checks.map((check) =>
       ['data-kept', 'no-duplicates'].includes(check.id)
@@ -274,12 +307,10 @@ describe('summary.md', () => {
         : check,
     );
     const text = summaryMarkdown({ ...report, checks, reasons: reasonsOf(checks) });
-    expect(text).toContain(
-      '### Worth knowing\n\n- As expected: No volume (no-duplicates, data-kept)\n\n',
-    );
+    expect(text).toContain('### Notes\n\n- As expected: No volume (no-duplicates, data-kept)\n\n');
   });
 
-  test('of a campaign shows the worst fault, and what held after each once', () => {
+  test('shows the worst fault of a campaign, and each passed check once', () => {
     const report = reportOf();
     const [fault] = report.faults;
     if (!fault) throw new Error('no fault');
@@ -294,10 +325,10 @@ describe('summary.md', () => {
     );
     const text = summaryMarkdown({ ...report, faults, checks });
     expect(text).toContain('## ✅ Pass: Master deleted 3 times');
-    const [seen = '', folded = ''] = text.split('<details><summary>The other faults drawn');
+    const [seen = '', folded = ''] = text.split('<details><summary>Charts of the other faults');
     expect(seen.match(/title f\d/g)).toEqual(['title f2']);
     expect(folded.match(/title f\d/g)).toEqual(['title f1', 'title f3']);
-    expect(text.match(/^\| ✅ pass \| promotion \| held 3 times/gm)).toHaveLength(1);
+    expect(text.match(/^\| ✅ pass \| promotion \| passed 3 times/gm)).toHaveLength(1);
   });
 
   test('text of others cannot break out of the table, nor make it too long for GitHub', () => {
@@ -352,7 +383,7 @@ describe('junit.xml', () => {
 
   test('what could not be decided is skipped, infrastructure trouble is an error', () => {
     const early = reportOf({ events: (events) => events.filter(({ atUs }) => atUs < 19e6) });
-    expect(junitXml(early)).toContain('<skipped message="undecided: ');
+    expect(junitXml(early)).toContain('<skipped message="inconclusive: ');
     const error = { ...reportOf(), verdict: 'error' as const, reasons: ['disk full'] };
     expect(junitXml(error)).toContain('<error message="disk full">');
   });

@@ -5,7 +5,7 @@ import type { FaultTimeline } from '../../../model/fault.ts';
 import type { RateSlices } from '../../rate-slices.ts';
 import type { LaneStretch } from './lanes.ts';
 import { lanesSeries } from './lanes-series.ts';
-import { bandsOf, silenceOf } from './outage-bands.ts';
+import { bandsOf, outageBand } from './outage-bands.ts';
 import type { Point, RequestPoints } from './request-points.ts';
 import { colours, faint, ink, laneHeight, leftMargin, rightMargin, width } from './style.ts';
 
@@ -151,7 +151,7 @@ function optionOf(
         large: false,
         symbol: 'diamond',
       },
-      { ...rate('acknowledged', colours.ok, rates.ok), ...silenceOf(chart.silence, fromS, toS) },
+      { ...rate('acknowledged', colours.ok, rates.ok), ...outageBand(chart.silence, fromS, toS) },
       rate('rejected', colours.rejected, rates.rejected),
       rate('unknown', colours.unknown, rates.unknown),
       lanesSeries(chart.lanes),

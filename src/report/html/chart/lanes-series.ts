@@ -22,7 +22,7 @@ export function lanesSeries(lanes: ReadonlyMap<string, readonly LaneStretch[]>) 
       const [x = 0, y = 0] = api.coord([api.value(0), api.value(2)]);
       const [end = 0] = api.coord([api.value(1), api.value(2)]);
       const state: LaneState = part?.state ?? 'gone';
-      const told = part ? `${state} ${part.address}` : '';
+      const caption = part ? `${state} ${part.address}` : '';
       const tall = laneHeight - 5;
       return {
         type: 'group' as const,
@@ -37,8 +37,8 @@ export function lanesSeries(lanes: ReadonlyMap<string, readonly LaneStretch[]>) 
             style: {
               // Text that does not fit would cover the next bar.
               text:
-                end - x > letterWidth * told.length
-                  ? told
+                end - x > letterWidth * caption.length
+                  ? caption
                   : end - x > letterWidth * state.length
                     ? state
                     : '',

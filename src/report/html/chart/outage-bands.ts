@@ -48,8 +48,8 @@ export function bandsOf({ timeline, fromS, toS }: OutageSpan) {
   };
 }
 
-/** The time in which nobody got a write to a key through. */
-export function silenceOf(silence: Gap | null, fromS: number, toS: number) {
+/** The band of a key's write outage. */
+export function outageBand(silence: Gap | null, fromS: number, toS: number) {
   if (silence === null) return {};
   const { key, fromUs, toUs } = silence;
   const name = `no write to ${key ?? 'any key'} for ${formatMs((toUs - fromUs) / 1000)}`;

@@ -15,7 +15,7 @@ export interface RequestPoints {
   readonly drawn: number;
 }
 
-/** With more columns nobody could distinguish the dots. */
+/** With more columns the dots would be indistinguishable. */
 const columns = 900;
 const rowsPerDecade = 40;
 

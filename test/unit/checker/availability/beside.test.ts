@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { compareStopModes } from '../../../../src/checker/availability/stop-modes.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { FaultName, FaultRecord, FaultTimeline } from '../../../../src/model/fault.ts';
-import { besideLines } from '../../../../src/report/beside-lines.ts';
+import { stopModeLines } from '../../../../src/report/stop-mode-lines.ts';
 import { victim } from '../script-plan.ts';
 
 /** Told at 10 s; the moments are ms after that. */
@@ -44,16 +44,16 @@ function record(
 const hook: RunEvent = { atUs: 1, kind: 'pre-stop', containers: ['redis'] };
 const lines = (events: readonly RunEvent[], ...faults: FaultRecord[]) => {
   const beside = compareStopModes({ events }, faults);
-  return beside === null ? null : besideLines(beside);
+  return beside === null ? null : stopModeLines(beside);
 };
 const kill = record('f2', 'process-kill', [0, 0, 1500]);
 
-describe('told to stop beside without a shutdown', () => {
+describe('graceful compared with abrupt shutdown', () => {
   test('both silences, and the difference', () => {
     expect(lines([], record('f1', 'master-delete', [200, 500, 3200]), kill)).toEqual([
-      'told to stop (master-delete; restarted): silent for 3.0s, 300ms of it before the exit',
-      'without a shutdown (process-kill; restarted): silent for 1.5s, 0ms of it before the exit',
-      'when told to stop, writes stop for 1.5s longer than without a shutdown',
+      'graceful shutdown (master-delete; restarted): write outage 3.0s, 300ms of it before the exit',
+      'abrupt shutdown (process-kill; restarted): write outage 1.5s, 0ms of it before the exit',
+      'with a graceful shutdown the outage is 1.5s longer than with an abrupt one',
     ]);
   });
   test('a hook that keeps writes away before the exit is told', () => {
@@ -67,7 +67,7 @@ describe('told to stop beside without a shutdown', () => {
   test('a hook that hands over first is not called slow, however long it takes to stop', () => {
     const handsOver = record('f1', 'master-delete', [100, 9000, 400]);
     expect(lines([hook], handsOver, kill)?.join()).not.toContain('makes it longer');
-    expect(lines([hook], handsOver, kill)?.[0]).toContain('silent for 300ms, 300ms of it before');
+    expect(lines([hook], handsOver, kill)?.[0]).toContain('write outage 300ms, 300ms of it before');
   });
   test('several of one kind: their mean', () => {
     const beside = compareStopModes({ events: [] }, [
@@ -81,8 +81,8 @@ describe('told to stop beside without a shutdown', () => {
   test('a silence too short to be seen is none of zero', () => {
     const unseen = record('f2', 'process-kill', [null, 0, null]);
     const told = lines([], record('f1', 'master-delete', [0, 0, 1000]), unseen);
-    expect(told?.[1]).toContain('silent for –');
-    expect(told?.[2]).toBe('one of the two silences was too short to be seen');
+    expect(told?.[1]).toContain('write outage –');
+    expect(told?.[2]).toBe('one of the two outages was too short to measure');
   });
   test('only masters are put side by side, and only where there are both', () => {
     expect(lines([], kill)).toBeNull();

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import { statisticsLines } from '../../../../src/report/statistics-lines.ts';
+import { detailLines, statisticsLines } from '../../../../src/report/statistics-lines.ts';
 import { scriptRun } from '../script.ts';
 import { times } from '../script-plan.ts';
 
@@ -61,10 +61,13 @@ describe('the statistics of several failovers', () => {
     // both bounds: 1 - 0.05^(1/2)
     expect(statistics?.red.upper).toBeCloseTo(0.7764, 4);
     expect(statistics && statisticsLines(statistics)).toEqual([
-      'failovers with a red check: 0 of 2, so at most 78 % of all (95 % sure)',
-      'failovers that lost an acknowledged write: 0 of 2, so at most 78 % of all (95 % sure)',
-      'longest outage of a failover: median 100ms, worst 7.5s',
+      '0 of 2 failovers failed a check',
+      '0 of 2 failovers lost an acknowledged write',
+      'write outage per failover: p50 100ms, max 7.5s',
     ]);
+    expect(statistics && detailLines(statistics)).toContain(
+      'true rate of failovers that failed a check: at most 78 % (95 % confidence)',
+    );
   });
 
   test('three lost writes of one failover make one lossy failover', () => {

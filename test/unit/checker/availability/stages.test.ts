@@ -81,7 +81,7 @@ describe('the stages of failovers', () => {
       stages: stageStatistics([samples]),
     };
     expect(statisticsLines(statistics).at(-1)).toBe(
-      'from the last write to the next one: 3.4s on average, ± 129ms (4 times); each time 100ms longer',
+      'from the last write to the next one: mean 3.4s ± 129ms (4 samples); each time 100ms longer',
     );
   });
 });

@@ -199,16 +199,12 @@ test('the worst of verdicts', () => {
 
 test('as text and as Markdown: golden', () => {
   const comparison = compareReports([withOutage(6000)], withOutage(20_000), 20);
-  expect(comparisonText(comparison)).toContain(
-    'Worse than the base: longest time without an acknowledged write\n',
-  );
+  expect(comparisonText(comparison)).toContain('Worse than the base: write outage (RTO)\n');
   expect(comparisonText(comparison)).toMatch(
-    /WORSE {2}longest time without an acknowledged write +6\.0s → 20\.0s \(up to 10\.0s\)/,
+    /WORSE {2}write outage \(RTO\) +6\.0s → 20\.0s \(limit 10\.0s\)/,
   );
   const markdown = comparisonMarkdown(comparison);
-  expect(markdown).toContain(
-    '| ❌ worse | longest time without an acknowledged write | 6.0s | 20.0s | 10.0s |',
-  );
+  expect(markdown).toContain('| ❌ worse | write outage (RTO) | 6.0s | 20.0s | 10.0s |');
   const newer = { ...base, environment: { ...base.environment, redis: '8|<b>' } };
   expect(comparisonMarkdown(compareReports([base], newer, 20))).toContain('8\\|\\<b\\>');
 });

@@ -58,16 +58,15 @@ function inputOf(
 }
 
 describe('report.html', () => {
-  test('answers on its first screen: verdict, victim, silence, loss, recovery beside prediction', () => {
+  test('answers on its first screen: verdict, target, outage, loss, recovery beside prediction', () => {
     const [first = ''] = pageOf().split('<section');
     for (const part of [
       'PASS',
       'Master redis-0 deleted',
-      'Did it pass?</dt><dd><b>Yes</b> all',
-      'What was hit?</dt><dd><b>redis-0</b> master of slots 0-5460, deleted',
-      'How long no writes?</dt><dd><b>7.',
-      'Was a write lost?</dt><dd><b>No</b> all',
-      'Slower than last time?</dt><dd><b>Not known</b>',
+      'Result</dt><dd><b>Passed</b>',
+      'Fault target</dt><dd><b>redis-0</b> master of slots 0-5460, deleted',
+      'Write outage (RTO)</dt><dd><b>7.',
+      'Acknowledged writes lost (RPO)</dt><dd><b>None</b> all',
       'predicted',
     ]) {
       expect(first).toContain(part);
@@ -76,9 +75,9 @@ describe('report.html', () => {
 
   test('says whether it is slower than last time, with both figures', () => {
     expect(pageOf({}, undefined, 100)).toMatch(
-      /Slower than last time\?<\/dt><dd><b>Yes<\/b>[^<]*last time 100ms/,
+      /Slower than the previous run<\/dt><dd><b>Yes<\/b>[^<]*previously 100ms/,
     );
-    expect(pageOf({}, undefined, 7000)).toContain('Slower than last time?</dt><dd><b>No</b>');
+    expect(pageOf({}, undefined, 7000)).toContain('Slower than the previous run</dt><dd><b>No</b>');
   });
 
   test('says in colour and in words what is bad, what is good and what is open', () => {
@@ -88,8 +87,17 @@ describe('report.html', () => {
       },
     });
     expect(wiped).toMatch(/class="why fail"><h2>Why/);
-    expect(wiped).toMatch(/class="bad"><dt>Was a write lost\?<\/dt><dd><b>\d+ lost/);
-    expect(pageOf()).toMatch(/class="good"><dt>Was a write lost\?<\/dt><dd><b>No/);
+    expect(wiped).toMatch(/class="bad"><dt>Acknowledged writes lost \(RPO\)<\/dt><dd><b>\d+ lost/);
+    expect(pageOf()).toMatch(/class="good"><dt>Acknowledged writes lost \(RPO\)<\/dt><dd><b>No/);
+  });
+
+  test('puts the failed checks first, and only in a run that has some', () => {
+    const page = pageOf({ promotedMs: null, releasedMs: 52_000, endMs: 130_000 });
+    const [, first = '', ...others] = page.split('<section');
+    expect(first).toMatch(/^ id="failed-checks".*id="check-promotion"/s);
+    expect(first).not.toContain('<td class="pass">');
+    expect(others.join()).not.toContain('id="check-promotion"');
+    expect(pageOf()).not.toContain('failed-checks');
   });
 
   test('each cause leads to the rows of its checks', () => {
@@ -126,7 +134,7 @@ describe('report.html', () => {
     expect(page.match(/<section id="fault-/g)).toHaveLength(12);
     expect(page).toContain('<section id="fault-f333-');
     expect(page.split('<section')[0]).toContain('the other 392 faults');
-    expect(page.match(/held 400 times/g)?.length).toBeGreaterThan(5);
+    expect(page.match(/passed 400 times/g)?.length).toBeGreaterThan(5);
     const missing = [...page.matchAll(/href="#([^"]+)"/g)].filter(
       ([, anchor]) => !page.includes(` id="${anchor}"`),
     );
@@ -211,18 +219,18 @@ describe('report.html', () => {
 
   test('marks the silence that the first screen tells, and not that of the observer’s probe', () => {
     const page = pageOf();
-    const [, told = ''] = /How long no writes\?<\/dt><dd><b>([^<]+)/.exec(page) ?? [];
+    const [, told = ''] = /Write outage \(RTO\)<\/dt><dd><b>([^<]+)/.exec(page) ?? [];
     expect(told).toMatch(/^7\.\ds$/);
     expect(page).toMatch(new RegExp(`no write to [^<]+ for ${told}<`));
   });
 
-  test('takes the outage apart, the promotion beside its prediction', () => {
-    const [, table = ''] = pageOf().split('The outage taken apart</p>');
+  test('shows the outage timeline, with the prediction next to the promotion', () => {
+    const [, table = ''] = pageOf().split('Outage timeline</p>');
     const cells = (row: string) =>
       [...row.matchAll(/<t[hd][^>]*>([^<]*)/g)].map(([, text]) => text);
-    const [promoted = ''] = /<tr><th scope="row">a replica is promoted<.*?<\/tr>/.exec(table) ?? [];
+    const [promoted = ''] = /<tr><th scope="row">replica promoted<.*?<\/tr>/.exec(table) ?? [];
     expect(cells(promoted)).toEqual([
-      'a replica is promoted',
+      'replica promoted',
       expect.stringMatching(/s$/),
       '+7.4s',
       '6.0s to 10.0s',

@@ -108,10 +108,12 @@ test('as Markdown and as a page: what went wrong first, nobody’s markup', () =
   expect(markdown).toContain('## ❌ 21 runs: 18 pass, 2 fail, 1 inconclusive');
   expect(markdown).not.toContain('<script>');
   expect(markdown.indexOf('| ❌ fail | 3 |')).toBeLessThan(markdown.indexOf('| ✅ pass | 0 |'));
-  expect(markdown).toContain('**Did they pass?** No: 18 of 21 runs did');
-  expect(markdown).toContain('**Was a write lost?** No: all 210 acknowledged writes are there');
+  expect(markdown).toContain('**Result** Failed: 18 of 21 runs passed');
+  expect(markdown).toContain(
+    '**Acknowledged writes lost (RPO)** None: all 210 acknowledged writes were kept',
+  );
   const page = mergedPage(merged);
-  expect(page).toContain('<dt>Was a write lost?</dt><dd><b>No</b>');
+  expect(page).toContain('<dt>Acknowledged writes lost (RPO)</dt><dd><b>None</b>');
   expect(page).not.toContain('<script>');
   expect(page).toContain('&lt;script&gt;');
 });
@@ -124,14 +126,14 @@ test('nothing was lost only where every run could tell', () => {
   };
   const told = (...reports: readonly Report[]) => {
     const markdown = mergedMarkdown(mergeReports(reports));
-    return /\*\*Was a write lost\?\*\* (.*)/.exec(markdown)?.[1];
+    return /\*\*Acknowledged writes lost \(RPO\)\*\* (.*)/.exec(markdown)?.[1];
   };
   const [good, open] = [found(1, 'pass'), found(2, 'inconclusive')];
-  expect(told(good, found(3, 'pass'))).toBe('No: all 20 acknowledged writes are there');
-  expect(told(good, open)).toBe('Not known: 1 of 2 runs could not judge it');
+  expect(told(good, found(3, 'pass'))).toBe('None: all 20 acknowledged writes were kept');
+  expect(told(good, open)).toBe('Not measured: 1 of 2 runs lacked the evidence');
   expect(told(good, open, found(3, 'fail', 4))).toMatch(/^At least 4 lost: .*, in 1 of 3 runs$/);
   expect(told(good, found(3, 'fail', 4))).toMatch(/^4 lost: .*, in 1 of 2 runs$/);
-  expect(told(good, found(3, 'pass', 4))).toMatch(/as many as such faults may cost$/);
+  expect(told(good, found(3, 'pass', 4))).toMatch(/within what these faults are allowed to lose$/);
   // an app without a ledger: some are missing, and nobody can count them
   expect(told(good, open, found(3, 'fail'))).toMatch(/^Yes: .*, in 1 of 3 runs$/);
   expect(mergedMarkdown(mergeReports([open]))).toContain('| not known | r2 |');
@@ -150,6 +152,6 @@ test('says what was done to them', () => {
   const killed = { ...faultOf({}), id: 'f2', name: 'process-kill' as const };
   const twice = { ...run(1), faults: [faultOf({}), faultOf({}), killed] };
   expect(mergedMarkdown(mergeReports([twice, run(2)]))).toContain(
-    '**What was hit?** 3 faults: master-delete 2 ×, process-kill 1 ×',
+    '**Fault target** 3 faults: 2 × master-delete, 1 × process-kill',
   );
 });

@@ -7,7 +7,7 @@ import { html, type Markup, nothing } from './markup.ts';
 import { table } from './table.ts';
 
 /** The most rows in all tables together; the rest is only counted. */
-const mostRows = 1000;
+const maxRows = 1000;
 const most = 200;
 /** A table with more rows than this is folded at first. */
 const fewRows = 12;
@@ -17,7 +17,7 @@ const kinds = ['lost', 'duplicate', 'phantom'] as const;
 const meanings: Readonly<Record<(typeof kinds)[number], string>> = {
   lost: 'acknowledged, and missing from the final counter’s history',
   duplicate: 'applied twice',
-  phantom: 'refused, and applied all the same',
+  phantom: 'rejected but applied',
 };
 
 /** The checks that fail when requests show a contradiction. */
@@ -32,15 +32,17 @@ const counterChecks: readonly Finding['id'][] = [
  * applied although rejected, or applied twice, with its time and server. If no check failed, the
  * losses are those that the fault may rightly cause.
  */
-export function requestStories(
+export function anomalousRequests(
   accounts: readonly KeyAccount[],
   history: History,
   events: readonly RunEvent[],
   findings: readonly Finding[],
 ): Markup {
-  const red = findings.some(({ id, verdict }) => counterChecks.includes(id) && verdict !== 'pass');
+  const violated = findings.some(
+    ({ id, verdict }) => counterChecks.includes(id) && verdict !== 'pass',
+  );
   const podOf = podNames(events);
-  const drawn = red
+  const drawn = violated
     ? drawCounterexamples(counterexamples(accounts, history), history, podOf)
     : nothing;
   const found = accounts.flatMap((account) =>
@@ -50,35 +52,35 @@ export function requestStories(
         : [{ key: account.key, meaning: meanings[kind], requests: account[kind] }],
     ),
   );
-  const rows = Math.min(most, Math.floor(mostRows / Math.max(1, found.length)));
+  const rows = Math.min(most, Math.floor(maxRows / Math.max(1, found.length)));
   const groups = found.map((one) => group(one, rows, history, podOf));
   if (groups.length === 0 && drawn === nothing) return nothing;
-  const title = red ? 'Requests that contradict' : 'Requests lost in the fault’s window';
+  const title = violated ? 'Consistency violations' : 'Requests lost in the fault’s window';
   return html`<section id="requests" tabindex="-1"><h2>${title}</h2>${drawn}${groups}</section>`;
 }
 
-interface Contradicting {
+interface AnomalyGroup {
   readonly key: string;
   readonly meaning: string;
   readonly requests: readonly OpIndex[];
 }
 
 function group(
-  { key, meaning, requests: found }: Contradicting,
+  { key, meaning, requests: found }: AnomalyGroup,
   most: number,
   history: History,
   podOf: (node: string | null) => string,
 ): Markup {
   const rows = found.slice(0, most).map((index) => {
-    const { id, from, to, answer, node } = tell(history, index);
+    const { id, from, to, answer, node } = describeRequest(history, index);
     return html`<tr><td>${id}</td><td>${from}</td><td>${to}</td><td>${answer}</td><td>${podOf(node)}</td></tr>`;
   });
   const more =
     found.length > most
       ? html`<p>${found.length - most} more are in history.ndjson: those whose id no ledger line has.</p>`
       : nothing;
-  const first = tell(history, found[0] ?? 0);
-  const last = tell(history, found.at(-1) ?? 0);
+  const first = describeRequest(history, found[0] ?? 0);
+  const last = describeRequest(history, found.at(-1) ?? 0);
   const span = found.length === 1 ? `at ${first.from} s` : `from ${first.from} s to ${last.to} s`;
   const open = found.length <= fewRows ? ' open' : '';
   return html`<details${{ markup: open }}><summary><b>${found.length}</b> of ${key} ${meaning}, ${span}</summary>${table(
@@ -88,7 +90,7 @@ function group(
   )}${more}</details>`;
 }
 
-function tell(history: History, index: OpIndex) {
+function describeRequest(history: History, index: OpIndex) {
   const { startUs, endUs, outcome, value, node, nodes, error, errors, ids } = history;
   const seconds = (us: number | undefined) => ((us ?? 0) / 1e6).toFixed(3);
   const ok = outcome[index] === outcomeCodes.ok;
@@ -114,7 +116,7 @@ function podNames(events: readonly RunEvent[]): (node: string | null) => string 
     if (server?.myId) names.set(server.myId, pod);
   }
   return (node) => {
-    if (node === null) return 'nobody said';
+    if (node === null) return 'not reported';
     const [id = '', address = ''] = node.split('@');
     return names.get(id) ?? names.get(address) ?? node;
   };

@@ -5,14 +5,14 @@ import {
 } from '../../checker/availability/outage/longest-gaps.ts';
 import type { RunIndex } from '../../checker/run-index.ts';
 
-/** A silence that is shorter than this is not worth a mark in a chart, µs. */
-const leastUs = 500_000;
+/** An outage that is shorter than this is not worth a mark in a chart, µs. */
+const minOutageUs = 500_000;
 
 /**
  * The longest time without an acknowledged write that belongs to a fault: the one that the first
- * screen tells. Null when clients noticed next to nothing.
+ * screen shows. Null when clients noticed next to nothing.
  */
-export function longestSilence(run: RunIndex, faultId: string): Gap | null {
+export function longestOutage(run: RunIndex, faultId: string): Gap | null {
   const fault = run.faults.find(({ id }) => id === faultId);
   const span = fault === undefined ? null : outageSpan(run, fault);
   if (span === null) return null;
@@ -20,5 +20,5 @@ export function longestSilence(run: RunIndex, faultId: string): Gap | null {
   const [longest] = longestGaps(run, span.fromUs, span.toUs).toSorted(
     (a, b) => lengthUs(b) - lengthUs(a),
   );
-  return longest && lengthUs(longest) >= leastUs ? longest : null;
+  return longest && lengthUs(longest) >= minOutageUs ? longest : null;
 }

@@ -1,8 +1,8 @@
 import { formatMs } from '../model/duration.ts';
 import type { Silence, StopModeComparison } from '../model/report.ts';
 
-/** Compares a graceful end with an abrupt one, for people. */
-export function besideLines({
+/** Compares a graceful shutdown with an abrupt one. */
+export function stopModeLines({
   graceful,
   abrupt,
   hooks,
@@ -12,13 +12,13 @@ export function besideLines({
     graceful.totalMs === null || abrupt.totalMs === null ? null : graceful.totalMs - abrupt.totalMs;
   const difference =
     more === null
-      ? 'one of the two silences was too short to be seen'
+      ? 'one of the two outages was too short to measure'
       : more === 0
-        ? 'both silences are equally long'
-        : `when told to stop, writes stop for ${formatMs(Math.abs(more))} ${more > 0 ? 'longer' : 'less'} than without a shutdown`;
+        ? 'both outages are equally long'
+        : `with a graceful shutdown the outage is ${formatMs(Math.abs(more))} ${more > 0 ? 'longer' : 'shorter'} than with an abrupt one`;
   return [
-    silenceLine('told to stop', graceful),
-    silenceLine('without a shutdown', abrupt),
+    outageLine('graceful shutdown', graceful),
+    outageLine('abrupt shutdown', abrupt),
     difference,
     ...(hookMs === null
       ? []
@@ -28,9 +28,9 @@ export function besideLines({
   ];
 }
 
-function silenceLine(how: string, silence: Silence): string {
+function outageLine(how: string, silence: Silence): string {
   const { faults, modes, count, totalMs, beforeMs } = silence;
   const times = count > 1 ? `, mean of ${count}` : '';
   const before = beforeMs === null ? '' : `, ${formatMs(beforeMs)} of it before the exit`;
-  return `${how} (${faults.join(', ')}; ${modes.join(', ')}${times}): silent for ${totalMs === null ? '–' : formatMs(totalMs)}${before}`;
+  return `${how} (${faults.join(', ')}; ${modes.join(', ')}${times}): write outage ${totalMs === null ? '–' : formatMs(totalMs)}${before}`;
 }

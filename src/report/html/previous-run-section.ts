@@ -6,7 +6,13 @@ import { html, type Markup, nothing } from './markup.ts';
 import { table } from './table.ts';
 
 /** Each figure next to that of the previous run, and each check with another result. */
-export function besideLastTime({ figures, checks, differences, latest, runs }: Comparison): Markup {
+export function previousRunSection({
+  figures,
+  checks,
+  differences,
+  latest,
+  runs,
+}: Comparison): Markup {
   const mark = (regressed: boolean) =>
     regressed ? html`<td class="fail">worse</td>` : html`<td class="pass">ok</td>`;
   const rows = [
@@ -21,10 +27,10 @@ export function besideLastTime({ figures, checks, differences, latest, runs }: C
   ];
   const others = differences.map((line) => html`<li>${line}</li>`);
   const than = runs === 1 ? 'the run' : `${runs} runs, the latest`;
-  return html`<section id="last-time" tabindex="-1"><h2>Beside last time</h2>
+  return html`<section id="last-time" tabindex="-1"><h2>Compared with the previous run</h2>
 ${table(
-  `Held against ${than} of ${wallClockText(latest)}`,
-  ['', 'figure or check', 'last time', 'now', 'up to'],
+  `Compared with ${than} of ${wallClockText(latest)}`,
+  ['', 'figure or check', 'previous', 'now', 'limit'],
   rows,
 )}${others.length > 0 ? html`<ul class="plain">${others}</ul>` : nothing}</section>`;
 }

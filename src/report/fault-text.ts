@@ -2,7 +2,7 @@ import { traitsOf } from '../fault/catalogue.ts';
 import type { FaultRecord, FaultTarget, RecoveryMode } from '../model/fault.ts';
 import { masteredShard } from '../model/fault.ts';
 
-/** How the set-up came out of a fault, in a word or two. */
+/** The outcome of a fault, in a word or two. */
 export const outcomes: Readonly<Record<RecoveryMode, string>> = {
   promoted: 'replica took over',
   restarted: 'came back as it was',
@@ -18,16 +18,16 @@ const roles = {
   proxy: 'Proxy',
 } as const;
 
-/** So many names are read in a headline. */
+/** A headline names at most this many pods. */
 const fewPods = 2;
 /** With more kinds of faults a headline only counts them. */
 const fewKinds = 2;
 
-/** `Master redis-0 deleted`, `6 pods restarted one by one`: one fault with all its victims. */
-export function deedText(victims: readonly FaultRecord[]): string {
-  const [first] = victims;
+/** `Master redis-0 deleted`, `6 pods restarted one by one`: one fault with all its targets. */
+export function faultText(targets: readonly FaultRecord[]): string {
+  const [first] = targets;
   if (!first) return '';
-  const pods = [...new Set(victims.map(({ target }) => target.pod))];
+  const pods = [...new Set(targets.map(({ target }) => target.pod))];
   const who =
     pods.length === 1
       ? `${roles[first.target.role]} ${first.target.pod}`
@@ -37,20 +37,20 @@ export function deedText(victims: readonly FaultRecord[]): string {
   return `${who} ${traitsOf(first.name).victimWas}`;
 }
 
-/** Several faults: `Master deleted 5 times`, `Pods frozen twice and killed`; two of two kinds each with its victims. */
-export function deedsText(faults: readonly (readonly FaultRecord[])[]): string {
+/** Several faults: `Master deleted 5 times`, `Pods frozen twice and killed`; two of two kinds each with its targets. */
+export function faultsText(faults: readonly (readonly FaultRecord[])[]): string {
   const kinds = Map.groupBy(
     faults.flatMap(([first]) => first?.name ?? []),
     (name) => name,
   );
   if (kinds.size > fewKinds) return `${faults.length} faults of ${kinds.size} kinds`;
-  if (kinds.size === faults.length) return faults.map(deedText).join('; ');
+  if (kinds.size === faults.length) return faults.map(faultText).join('; ');
   const [role, ...more] = new Set(faults.flat().map(({ target }) => target.role));
   const who = role !== undefined && more.length === 0 ? roles[role] : 'Pods';
-  const deeds = [...kinds].map(
+  const actions = [...kinds].map(
     ([name, { length }]) => `${traitsOf(name).victimWas}${timesText(length)}`,
   );
-  return `${who} ${deeds.join(' and ')}`;
+  return `${who} ${actions.join(' and ')}`;
 }
 
 function timesText(count: number): string {
@@ -64,8 +64,8 @@ export function countedText(words: readonly string[]): string {
     .join(', ');
 }
 
-/** `master of slots 0-5460`, `a replica`: what a victim was to the set-up. */
-export function victimText(target: FaultTarget): string {
+/** `master of slots 0-5460`, `a replica`: the role of a target. */
+export function targetText(target: FaultTarget): string {
   const shard = masteredShard(target);
   if (target.role === 'proxy') return 'a proxy';
   if (target.role === 'sentinel') return 'a Sentinel';

@@ -6,18 +6,18 @@ const ranks = { fail: 0, inconclusive: 1, pass: 2 } as const;
 /**
  * The `most` faults that interest readers first: those that failed, then those that took longest.
  */
-export function mostTelling(faults: readonly FaultRecord[], most: number): readonly FaultRecord[] {
+export function mostRelevant(faults: readonly FaultRecord[], most: number): readonly FaultRecord[] {
   const rank = ({ verdict = 'pass' }: FaultRecord) => ranks[verdict];
   return faults
-    .toSorted((a, b) => rank(a) - rank(b) || (silenceMs(b) ?? 0) - (silenceMs(a) ?? 0))
+    .toSorted((a, b) => rank(a) - rank(b) || (outageMs(b) ?? 0) - (outageMs(a) ?? 0))
     .slice(0, most);
 }
 
 /**
- * From the last write to the victim's slots to the next one, or else from its exit to the first
+ * From the last write to the target's slots to the next one, or else from its exit to the first
  * write; ms.
  */
-function silenceMs({ timeline }: FaultRecord): number | null {
+function outageMs({ timeline }: FaultRecord): number | null {
   const { lastAckMs, firstAckMs, firstOkMs } = timeline;
   if (lastAckMs !== null && firstAckMs !== null) return Math.max(0, firstAckMs - lastAckMs);
   const fromMs = silentFromMs(timeline);
