@@ -5,7 +5,7 @@ import { systemClock } from '../src/platform/clock.ts';
 import { readNdjson } from '../src/platform/ndjson/reader.ts';
 import { waitFor } from '../src/platform/wait.ts';
 import { startRecordedLoad } from '../src/run/load/recorded-load.ts';
-import { ownPattern } from '../src/workload/http-target.ts';
+import { hitCounterProtocol } from '../src/workload/hit-counter.ts';
 
 export interface OpenLoopRun {
   readonly origin: string;
@@ -44,7 +44,7 @@ export async function measureLateness(run: OpenLoopRun): Promise<Lateness> {
   await using load = await startRecordedLoad({
     origin: run.origin,
     load: { rate: run.ratePerSecond, requestTimeoutMs: 1000, maxInFlight: 10_000 },
-    app: { own: true, path: '/', pattern: ownPattern },
+    protocol: hitCounterProtocol(),
     keys: ['hits'],
     idPrefix: 'bench:',
     historyPath,

@@ -2,7 +2,8 @@ import { createRequire } from 'node:module';
 import type { Operation } from '../src/model/operation.ts';
 import { systemClock } from '../src/platform/clock.ts';
 import { openNdjson } from '../src/platform/ndjson/writer.ts';
-import { openHttpTarget, ownPath, ownPattern } from '../src/workload/http-target.ts';
+import { hitCounterProtocol } from '../src/workload/hit-counter.ts';
+import { openHttpTarget } from '../src/workload/http-target.ts';
 
 /** One client in closed loop: as many requests in flight as connections, all the time. */
 export interface ClientRun {
@@ -44,7 +45,7 @@ async function runAutocannon({ origin, connections, seconds }: ClientRun) {
 
 async function runTarget(run: ClientRun) {
   const { origin } = run;
-  const target = openHttpTarget({ origin, timeoutMs: 1000, pattern: ownPattern, pathOf: ownPath });
+  const target = openHttpTarget({ origin, timeoutMs: 1000, protocol: hitCounterProtocol() });
   const history = openNdjson(run.historyPath, (error) => {
     throw error;
   });

@@ -9,6 +9,8 @@ import type {
 } from '../model/report.ts';
 import type { CheckVerdict, Verdict } from '../model/verdict.ts';
 import type { Warning } from '../model/warning.ts';
+import { workloadOf } from '../workload/catalogue.ts';
+import type { Analysis } from '../workload/workload.ts';
 import { failoverStatistics } from './availability/failover-statistics.ts';
 import { failoverTrials } from './availability/failover-trials.ts';
 import { type FaultAccount, faultAccounts } from './availability/fault-account.ts';
@@ -19,15 +21,6 @@ import { appTrouble, hasOverlapped, killedAfterGrace } from './causes/ends.ts';
 import { hadNoRoom } from './causes/full-servers.ts';
 import { withWhy } from './causes/why.ts';
 import { compose } from './compose.ts';
-import { accountsOf, type KeyAccount } from './counter/accounting.ts';
-import { behindTotals } from './counter/behind-totals.ts';
-import { usesLedger } from './counter/bounds.ts';
-import { continuityFinding } from './counter/continuity.ts';
-import { duplicatesFinding } from './counter/duplicates.ts';
-import { linearizableFinding } from './counter/linearizability.ts';
-import { type Losses, lossesOf } from './counter/losses.ts';
-import { faultsCausingRollback } from './counter/rollback-faults.ts';
-import { totalsOf } from './counter/totals.ts';
 import { dataKeptFinding } from './data/data-kept.ts';
 import { lossWindow, stallWindows } from './data/loss-window.ts';
 import { oneOwnerFinding } from './data/one-owner.ts';
@@ -63,14 +56,13 @@ export interface Evaluation {
  * A run's evidence, sorted by time and joined with the ledgers. It is as large as the run was long,
  * so the checks and the page share one.
  */
-export interface JoinedEvidence {
+export interface JoinedEvidence extends Analysis {
   readonly run: RunIndex;
-  readonly accounts: readonly KeyAccount[];
 }
 
 export function joinEvidence(evidence: Evidence): JoinedEvidence {
   const run = indexEvidence(evidence);
-  return { run, accounts: accountsOf(run) };
+  return { run, ...workloadOf(run).analyse(run) };
 }
 
 /** Judges a run: plan, events and history in, findings out. */
@@ -82,16 +74,18 @@ export function evaluate(evidence: Evidence): Evaluation {
  * Judges a run by its joined evidence. Pure, so that a stored report can be judged again. A check
  * that the run never got to is left out; one that lacks evidence after a fault is inconclusive.
  */
-export function judge({ run, accounts }: JoinedEvidence): Evaluation {
+export function judge({ run, ...analysis }: JoinedEvidence): Evaluation {
   const formed = formedFinding(run);
   const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
   const dataKept = injected.length > 0 ? dataKeptFinding(run) : null;
-  const perFault = faultAccounts(run, accounts, dataKept);
+  const perFault = faultAccounts(run, analysis, dataKept);
   const windows = perFault.flatMap(({ fault, victims }) =>
     victims.flatMap((victim) => lossWindow(run, fault, victim) ?? []),
   );
-  const losses = lossesOf(run, accounts, [...windows, ...stallWindows(run)]);
-  const whole = injected.length > 0 ? wholeRun(run, accounts, losses, dataKept) : [];
+  const workload = analysis.check([...windows, ...stallWindows(run)], dataKept);
+  const whole = dataKept
+    ? [oneOwnerFinding(run), ...workload.findings, withUserKeys(dataKept, run)]
+    : [];
   const existing = isExisting(run);
   const wasObserved = existing
     ? phaseUs(run.events, 'window', 'begin') !== null
@@ -112,19 +106,19 @@ export function judge({ run, accounts }: JoinedEvidence): Evaluation {
   const after = applyVerdictSteps(observed, {
     run,
     perFault,
-    faultOf: responsibleFault(run, perFault, accounts),
-    lossyFaultIds: [...faultsCausingRollback(run, accounts)].map(({ id }) => id),
+    faultOf: responsibleFault(run, perFault, analysis.rollbacks),
+    lossyFaultIds: [...analysis.rollbacks].map(({ id }) => id),
   });
   // A failure that the evidence supports has a cause, whatever the plan then makes of it.
   const weighed = after['missing-evidence'];
-  const causes = explained(run, weighed, perFault, accounts);
+  const causes = explained(run, weighed, perFault, analysis.rollbacks);
   // The sort is stable, so the faults of one check stay in order.
   const findings = after['expected-failure']
     .map((finding, index) => forReport({ ...causes[index], ...finding }))
     .sort((a, b) => checkIds.indexOf(a.id) - checkIds.indexOf(b.id));
   const records = perFault.flatMap(({ victims }) => victims.map(({ record }) => record));
   // A failure that the plan asks for still counts as a failed failover.
-  const trials = failoverTrials(run, { accounts, losses }, after['earlier-damage'], records);
+  const trials = failoverTrials(run, workload, after['earlier-damage'], records);
   return {
     findings,
     warnings: warningsOf(run, weighed),
@@ -133,7 +127,7 @@ export function judge({ run, accounts }: JoinedEvidence): Evaluation {
       ...record,
       verdict: verdictOf(run.plan.faults, record.id, findings),
     })),
-    operations: totalsOf(run, accounts),
+    operations: analysis.totals(),
     statistics: failoverStatistics([trials]),
     trials,
     beside: compareStopModes(run, records),
@@ -151,21 +145,6 @@ function verdictOf(plan: FaultPlan, id: string, findings: readonly Finding[]): C
   return verdict === 'error' ? 'inconclusive' : verdict;
 }
 
-function wholeRun(
-  run: RunIndex,
-  accounts: readonly KeyAccount[],
-  losses: Losses,
-  dataKept: Finding | null,
-): readonly Finding[] {
-  return [
-    oneOwnerFinding(run),
-    behindTotals(continuityFinding(run, accounts, losses), run, accounts, dataKept),
-    duplicatesFinding(run, accounts),
-    linearizableFinding(run, accounts, losses),
-    ...(dataKept ? [withUserKeys(dataKept, run)] : []),
-  ];
-}
-
 /** A finding without the fields that only the checker needs. */
 function forReport(finding: Finding): Finding {
   const { symptoms, risks, dependsOnHost, missingEvidence, ...reported } = finding;
@@ -177,13 +156,14 @@ function explained(
   run: RunIndex,
   findings: readonly Finding[],
   perFault: readonly FaultAccount[],
-  accounts: readonly KeyAccount[],
+  rollbacks: Analysis['rollbacks'],
 ): Finding[] {
-  const accountOf = responsibleFault(run, perFault, accounts);
+  const accountOf = responsibleFault(run, perFault, rollbacks);
   const all = perFault.flatMap((account) => account.victims);
   const crowded = hadNoRoom(run);
   const writableReplica =
-    !usesLedger(run) && ofKind(run.events, 'snapshot').some((one) => one.writableReplica);
+    !workloadOf(run).keepsLedger &&
+    ofKind(run.events, 'snapshot').some((one) => one.writableReplica);
   return findings.map((finding) => {
     if (finding.verdict !== 'fail') return finding;
     const account = accountOf(finding);

@@ -1,9 +1,7 @@
 import type { CheckId, Finding } from '../model/finding.ts';
 import type { FaultAccount } from './availability/fault-account.ts';
-import type { KeyAccount } from './counter/accounting.ts';
-import { faultsCausingRollback } from './counter/rollback-faults.ts';
 import { isClaimed } from './expectations.ts';
-import type { RunIndex } from './run-index.ts';
+import type { IndexedFault, RunIndex } from './run-index.ts';
 
 /** Checks of the whole run that tell what is gone or too much. */
 const ofData: ReadonlySet<CheckId> = new Set([
@@ -22,13 +20,12 @@ const ofData: ReadonlySet<CheckId> = new Set([
 export function responsibleFault(
   run: RunIndex,
   perFault: readonly FaultAccount[],
-  accounts: readonly KeyAccount[],
+  rollbacks: ReadonlySet<IndexedFault>,
 ): (finding: Finding) => FaultAccount | undefined {
   const { claims } = run.plan.faults;
   const mustHold = ({ fault }: FaultAccount) => isClaimed(fault.name, claims);
   const last = perFault.at(-1);
-  const guilty = faultsCausingRollback(run, accounts);
-  const takers = perFault.filter(({ fault }) => guilty.has(fault));
+  const takers = perFault.filter(({ fault }) => rollbacks.has(fault));
   const taker = takers.find(mustHold) ?? takers.at(-1) ?? last;
   const claimed = perFault.find(mustHold) ?? last;
   return ({ id, verdict, faultId }) => {

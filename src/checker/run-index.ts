@@ -12,7 +12,7 @@ import { advance, emptyWorld, type WorldState } from '../topology/state.ts';
 import type { Expectation, Timing, Topology } from '../topology/topology.ts';
 import type { Ledgers } from './counter/ledgers.ts';
 import type { Coverage } from './guards/coverage.ts';
-import type { History } from './history.ts';
+import type { History, OpIndex } from './history.ts';
 
 /** The evidence for a verdict, in any order. */
 export interface Evidence {
@@ -140,6 +140,20 @@ export function concurrentFaults(
     fault,
     ...faults.filter((other) => other.id !== id && areTogether(plan.faults, other.id, id)),
   ];
+}
+
+/** The fault during which an operation ended, or the next one: it may lose a write made before it. */
+export function faultOfOperation(
+  { faults, history }: Pick<RunIndex, 'faults' | 'history'>,
+  index: OpIndex,
+): IndexedFault | undefined {
+  const endUs = history.endUs[index] ?? 0;
+  return faults.find((fault) => fault.endUs >= endUs) ?? faults.at(-1);
+}
+
+/** Whether the load went to an app that we deployed. */
+export function isOwnApp({ plan, events }: Pick<RunIndex, 'plan' | 'events'>): boolean {
+  return ofKind(events, 'app').at(-1)?.own ?? plan.load.pattern === null;
 }
 
 /** Whether the run only looked at an existing set-up. */

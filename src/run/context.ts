@@ -42,14 +42,6 @@ export interface TopologyContext extends ObservedContext {
 }
 
 /**
- * The user's app never showed a page with a counter, so nothing can be said about the fault. This
- * is neither a finding nor an error, but too little evidence.
- */
-export class NoCounterFound extends Error {
-  override readonly name = 'NothingToCount';
-}
-
-/**
  * The set-up under test is broken, so the scenario cannot continue. This is a finding, not an
  * error: the evidence is in the events, and the checker names the cause.
  */

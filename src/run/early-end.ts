@@ -1,6 +1,7 @@
 import { describeError } from '../model/errors.ts';
 import type { Violation } from '../model/violation.ts';
-import { InsufficientLoad, NoCounterFound, type RunContext, SetupBroken } from './context.ts';
+import { NoCounterFound } from '../workload/driver.ts';
+import { InsufficientLoad, type RunContext, SetupBroken } from './context.ts';
 import { withScriptCause } from './setup/start/script-cause.ts';
 
 /** Whether the scenario ended early for a reason that is itself a result. */

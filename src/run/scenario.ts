@@ -13,13 +13,11 @@ import { followFault } from './fault/follow-fault.ts';
 import { awaitLivenessProbes } from './fault/liveness-probes.ts';
 import { ownProxy, refuseForeignSentinels } from './find/foreign-servers.ts';
 import { refuseUnjoinedSetups } from './find/multiple-setups.ts';
-import { appPage } from './load/app-page.ts';
-import { chooseKeys, type RunKeys } from './load/keys.ts';
-import { awaitAcknowledgedLoad } from './load/load.ts';
-import { removeOwnKeys } from './load/own-keys.ts';
+import { chooseKeys, type RunKeys, removeOwnKeys } from './load/keys.ts';
+import { awaitAcknowledgedLoad, steadyLoad } from './load/load.ts';
+import { openWorkload } from './load/open-workload.ts';
 import { plainClients } from './load/plain-clients.ts';
 import type { Load } from './load/recorded-load.ts';
-import { steadyLoad } from './load/steady-load.ts';
 import { phase } from './phase.ts';
 import { connect } from './setup/start/connect.ts';
 import { deploy, watchAndObserve } from './setup/start/deploy.ts';
@@ -31,7 +29,7 @@ import { dialAnnounced } from './watch/announced.ts';
 
 /**
  * The whole job, from an empty cluster to the evidence. Each step is recorded as a phase. A step
- * that finds the set-up broken ends the story early, and what was seen until then is judged.
+ * that finds the set-up broken ends the scenario early, and what was seen until then is judged.
  */
 export async function runScenario(context: RunContext): Promise<void> {
   await phase(context, 'deploy', () => deploy(context));
@@ -61,23 +59,20 @@ export async function runScenario(context: RunContext): Promise<void> {
     return;
   }
   const proxy = await ownProxy(observed);
-  const page = await phase(context, 'page', () => appPage(observed, formedBy === 'tool'));
-  const { topology, recorder, setup, runId } = observed;
-  const given = { own: setup.app.own, key: page.key };
-  const keys = {
-    ...chooseKeys({ topology, world: recorder.world }, runId, setup.shipped, given),
-    clients: plainClients(observed, expectation, proxy),
-  };
+  const session = await phase(context, 'page', () => openWorkload(observed, formedBy === 'tool'));
+  const keys = chooseKeys(observed, session, plainClients(observed, expectation, proxy));
 
   try {
-    // It is drained before the keys are removed: what is still under way would make them again.
-    await using load = await phase(context, 'load-before', () => steadyLoad(observed, keys, page));
+    // The load is drained before the keys are removed, or requests in flight would recreate them.
+    await using load = await phase(context, 'load-before', () =>
+      steadyLoad(observed, keys, session),
+    );
     await campaign(observed, {
       failover: (number) => failover(observed, keys, load, expectation, number),
       contradiction: load.contradiction,
     });
     await phase(context, 'drain', () => load.drain());
-    await phase(context, 'audit', () => audit(observed, keys, load.acknowledged));
+    await phase(context, 'audit', () => audit(observed, keys, session, load.acknowledged));
   } finally {
     await removeOwnKeys(observed, keys);
   }
@@ -85,7 +80,7 @@ export async function runScenario(context: RunContext): Promise<void> {
 
 /**
  * One fault from beginning to end, with those that overlap it: snapshot, inject, watch, release the
- * holds, wait until all is green again, and see that it stays green.
+ * holds, wait until the set-up is healthy again, and confirm that it stays so.
  */
 async function failover(
   context: TopologyContext,
@@ -95,7 +90,8 @@ async function failover(
   number: number,
 ): Promise<void> {
   const faultId = faultIdOf(number);
-  const step = <T>(name: PhaseName, deed: () => Promise<T>) => phase(context, name, deed, faultId);
+  const step = <T>(name: PhaseName, action: () => Promise<T>) =>
+    phase(context, name, action, faultId);
   const record = async (when: 'before' | 'after', numbers: readonly number[]) => {
     for (const one of numbers) {
       const id = faultIdOf(one);

@@ -3,23 +3,25 @@ import { type Operation, type Outcome, serviceUnavailable } from '../model/opera
 /** How one request ended: the part of an Operation that the answer determines. */
 export type HttpAnswer = Pick<Operation, 'outcome' | 'value' | 'error' | 'node'>;
 
+export interface HttpResponse {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string | string[] | undefined>>;
+}
+
 /**
  * Our own app reports the outcome itself. For another app, a page with the number is an
  * acknowledgement, and any other 2xx answer has an unknown outcome. A 4xx refused the request; a
  * 5xx without a class may have come after the write.
  */
 export function classifyAnswer(
-  status: number,
-  headers: Readonly<Record<string, string | string[] | undefined>>,
-  body: string,
-  pattern: RegExp,
+  { status, headers }: HttpResponse,
+  value: number | null,
 ): HttpAnswer {
-  const said = one(headers['x-outcome']);
+  const reported = one(headers['x-outcome']);
   const node = one(headers['x-node']);
-  const value = numberOn(body, pattern);
   const outcome: Outcome =
-    said === 'ok' || said === 'rejected' || said === 'indeterminate'
-      ? said
+    reported === 'ok' || reported === 'rejected' || reported === 'indeterminate'
+      ? reported
       : status >= 200 && status < 300
         ? 'ok'
         : status >= 400 && status < 500
@@ -30,40 +32,9 @@ export function classifyAnswer(
       ? { outcome: 'indeterminate', value: null, error: 'no-number', node }
       : { outcome, value, error: null, node };
   }
-  const isLater = status === 503 && headers['retry-after'] !== undefined;
-  const error = one(headers['x-error']) ?? (isLater ? serviceUnavailable : `http-${status}`);
+  const hasRetryAfter = status === 503 && headers['retry-after'] !== undefined;
+  const error = one(headers['x-error']) ?? (hasRetryAfter ? serviceUnavailable : `http-${status}`);
   return { outcome, value: null, error, node };
-}
-
-/** The number in the pattern's first group (or in the whole match); null when there is none. */
-export function numberOn(body: string, pattern: RegExp): number | null {
-  const match = pattern.exec(body);
-  const digits = match ? wholeNumber(body, match).replaceAll(/[^\d]/g, '') : '';
-  return digits !== '' && Number.isSafeInteger(Number(digits)) ? Number(digits) : null;
-}
-
-const groupsAfter = /^(?:[,.'’\u00a0\u2009\u202f]\d{3})+(?!\d|[.,]\d)/;
-const groupsBefore =
-  /(?<![\d.,'’])\d{1,3}(?:[,.'’\u00a0\u2009\u202f]\d{3})*[,.'’\u00a0\u2009\u202f]$/;
-/** `999,999,999,999,` */
-const mostGroups = 16;
-
-/**
- * A pattern such as `(\d+) visits` was written when the number was small: in `1,234 visits` it
- * finds only 234, so the rest of the number is added. In JSON a comma separates two numbers, so
- * nothing is added there.
- */
-function wholeNumber(body: string, match: RegExpExecArray): string {
-  const found = match[1] ?? match[0];
-  if (found.length > 3 || !/^\d+$/.test(found) || /^\s*[[{]/.test(body)) return found;
-  const start = match.index + match[0].indexOf(found);
-  const end = start + found.length;
-  const after = groupsAfter.exec(body.slice(end, end + mostGroups))?.[0] ?? '';
-  const before =
-    found.length === 3
-      ? (groupsBefore.exec(body.slice(Math.max(0, start - mostGroups), start))?.[0] ?? '')
-      : '';
-  return `${before}${found}${after}`;
 }
 
 /**

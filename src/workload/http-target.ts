@@ -1,8 +1,6 @@
 import { type Dispatcher, Pool } from 'undici';
 import { afterSockets } from '../platform/after-sockets.ts';
-import { classifyAnswer, classifyFailure, type HttpAnswer } from './http-answer.ts';
-import { cookiesAfter, mostRedirects, nextPath, pageRequest } from './page-request.ts';
-import { pageText } from './page-text.ts';
+import { classifyFailure, type HttpAnswer, type HttpResponse } from './http-answer.ts';
 
 /** The app behind its LoadBalancer. */
 export interface HttpTarget {
@@ -11,30 +9,32 @@ export interface HttpTarget {
   close(): Promise<void>;
 }
 
+export interface HttpRequest {
+  readonly method: 'GET' | 'POST';
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+/** A workload's operations as HTTP. The target adds `x-op-id` to each request. */
+export interface HttpProtocol {
+  request(key: string): HttpRequest;
+  answer(response: HttpResponse, body: Buffer): HttpAnswer;
+  /** The request that follows a response after so many redirects; null when it is the answer. */
+  redirect?(sent: HttpRequest, response: HttpResponse, redirects: number): HttpRequest | null;
+}
+
 interface HttpTargetOptions {
   readonly origin: string;
   readonly timeoutMs: number;
-  /** Finds the counter's value on the page: its first group, or the whole match. */
-  readonly pattern: RegExp;
-  /**
-   * The page of a key: its path, or `POST /PATH`. Our own app has `/` for `hits` and `/?key=K` for
-   * other keys.
-   */
-  readonly pathOf: (key: string) => string;
-  /** What the app wants to see in each request, such as its own `host`. */
-  readonly headers?: Readonly<Record<string, string>>;
+  readonly protocol: HttpProtocol;
 }
-
-/** The text on the page according to docs/design/contract.md. */
-export const ownPattern = /I have been hit (\d+) times since deployment\./;
-export const ownPath = (key: string) => (key === 'hits' ? '/' : `/?key=${encodeURIComponent(key)}`);
 
 /**
  * Enough for every request of a second to have its own connection at the usual rates, so that a
- * slow request never delays the next. Without this limit, a standstill at thousands of requests a
+ * slow request never delays the next. Without this limit, a stall at thousands of requests a
  * second would open as many connections at once and overload the generator.
  */
-const mostConnections = 1024;
+const maxConnections = 1024;
 
 /**
  * Uses undici's lowest interface without a promise and a stream for each request, which takes less
@@ -42,7 +42,7 @@ const mostConnections = 1024;
  */
 export function openHttpTarget(options: HttpTargetOptions): HttpTarget {
   const pool = new Pool(options.origin, {
-    connections: mostConnections,
+    connections: maxConnections,
     pipelining: 1,
     keepAliveTimeout: 10_000,
     connect: { timeout: options.timeoutMs },
@@ -51,16 +51,14 @@ export function openHttpTarget(options: HttpTargetOptions): HttpTarget {
   });
   return {
     hit(key, opId, end) {
-      const headers = { ...options.headers, 'x-op-id': opId };
-      const { method, path } = pageRequest(options.pathOf(key));
-      const hit = new Hit(options, end, { pool, headers, path });
-      pool.dispatch({ method, path, headers, ...(method === 'POST' ? { body: '' } : {}) }, hit);
+      const { method, path, headers } = options.protocol.request(key);
+      new Hit(options, end, pool).send({ method, path, headers: { ...headers, 'x-op-id': opId } });
     },
     close: () => pool.destroy(),
   };
 }
 
-type Headers = Readonly<Record<string, string | string[] | undefined>>;
+type Headers = HttpResponse['headers'];
 
 class RequestTimeout extends Error {
   readonly code: 'timeout' | 'connect-timeout';
@@ -70,17 +68,11 @@ class RequestTimeout extends Error {
   }
 }
 
-/** Where a visitor is, who may be led on to the page with the number. */
-interface Visit {
-  readonly pool: Pool;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly path: string;
-}
-
-/** One request, with the redirects that it is answered by. Its time includes the wait for a connection. */
+/** One request, with its redirects. Its time includes the wait for a connection. */
 class Hit implements Dispatcher.DispatchHandler {
   readonly #options: HttpTargetOptions;
-  #visit: Visit;
+  readonly #pool: Pool;
+  #sent: HttpRequest | null = null;
   #redirects = 0;
   #end: ((answer: HttpAnswer) => void) | null;
   readonly #timer: NodeJS.Timeout;
@@ -90,11 +82,17 @@ class Hit implements Dispatcher.DispatchHandler {
   #headers: Headers = {};
   #body: Buffer[] = [];
 
-  constructor(options: HttpTargetOptions, end: (answer: HttpAnswer) => void, visit: Visit) {
+  constructor(options: HttpTargetOptions, end: (answer: HttpAnswer) => void, pool: Pool) {
     this.#options = options;
-    this.#visit = visit;
+    this.#pool = pool;
     this.#end = end;
     this.#timer = setTimeout(expire, options.timeoutMs, this);
+  }
+
+  send(request: HttpRequest): void {
+    this.#sent = request;
+    this.#body = [];
+    this.#pool.dispatch(request.method === 'POST' ? { ...request, body: '' } : request, this);
   }
 
   /**
@@ -131,22 +129,14 @@ class Hit implements Dispatcher.DispatchHandler {
   }
 
   onResponseEnd(): void {
-    if (this.#status >= 300 && this.#status < 400 && this.#isLedOn()) return;
-    const body = pageText(Buffer.concat(this.#body), this.#headers['content-encoding']);
-    this.#finish(classifyAnswer(this.#status, this.#headers, body, this.#options.pattern));
-  }
-
-  #isLedOn(): boolean {
-    const { pool, headers, path } = this.#visit;
-    const at = { origin: this.#options.origin, path, host: headers.host };
-    const next = nextPath(this.#status, this.#headers.location, at);
-    if (next === null || this.#redirects === mostRedirects || this.#end === null) return false;
-    this.#redirects++;
-    this.#body = [];
-    const cookie = cookiesAfter(headers.cookie ?? '', this.#headers['set-cookie']);
-    this.#visit = { pool, path: next, headers: cookie === '' ? headers : { ...headers, cookie } };
-    pool.dispatch({ method: 'GET', path: next, headers: this.#visit.headers }, this);
-    return true;
+    const { protocol } = this.#options;
+    const response = { status: this.#status, headers: this.#headers };
+    const next =
+      this.#sent && this.#end && protocol.redirect?.(this.#sent, response, this.#redirects);
+    if (next) {
+      this.#redirects++;
+      this.send(next);
+    } else this.#finish(protocol.answer(response, Buffer.concat(this.#body)));
   }
 
   onResponseError(_: Dispatcher.DispatchController, error: Error): void {
@@ -157,7 +147,7 @@ class Hit implements Dispatcher.DispatchHandler {
     clearTimeout(this.#timer);
     const end = this.#end;
     this.#end = null;
-    // What led on may have counted already, as a form does; a later error says nothing about it.
+    // The request that was redirected may have been applied, whatever the later error.
     const isUnknown = this.#redirects > 0 && answer.outcome === 'rejected';
     end?.(isUnknown ? { ...answer, outcome: 'indeterminate' } : answer);
   }

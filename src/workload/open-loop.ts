@@ -38,15 +38,13 @@ interface OpenLoop {
   drain(): Promise<void>;
 }
 
-const tooLate: HttpAnswer = {
-  ...{ outcome: 'rejected', value: null, error: notSent, node: null },
-};
+const tooLate: HttpAnswer = { outcome: 'rejected', value: null, error: notSent, node: null };
 
 /**
  * Sends requests at a fixed rate whether or not earlier ones were answered (an open loop), so that
  * an outage has the effect that users would see, and does not slow the generator down. The schedule
  * never shifts: a late start is recorded next to the intended one (no coordinated omission). After
- * a standstill of our own machine, requests that are too late are recorded as such and not sent.
+ * a stall of our own host, requests that are too late are recorded as such and not sent.
  * Sent all at once, they would open so many connections that nothing would be answered in time for
  * long after.
  */

@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { openHttpTarget, ownPath, ownPattern } from './http-target.ts';
+import { hitCounterProtocol } from './hit-counter.ts';
+import { openHttpTarget } from './http-target.ts';
 import { startOpenLoop } from './open-loop.ts';
 
 /** Below this many requests a second, code that runs for the first time is still fast enough. */
@@ -26,12 +27,7 @@ export async function warmUp(wantedRate: number, nowUs: () => number): Promise<v
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
   const origin = `http://127.0.0.1:${port}`;
-  const target = openHttpTarget({
-    origin,
-    timeoutMs: 1000,
-    pattern: ownPattern,
-    pathOf: ownPath,
-  });
+  const target = openHttpTarget({ origin, timeoutMs: 1000, protocol: hitCounterProtocol() });
   await new Promise<void>((resolve) => {
     let ended = 0;
     const loop = startOpenLoop({

@@ -36,6 +36,8 @@ const sideways: ReadonlySet<string> = new Set([
 ]);
 /** All of topology/ but the forming is pure, and the checker shares it with the live run. */
 const pureTopology = /^topology\/(?!.*\bform\.ts$)/;
+/** The pure half of the workloads: the port, the catalogue and each one's checks. */
+const pureWorkload = /^workload\/(workload\.ts$|catalogue\.ts$|[^/]+\/checks\/)/;
 const pure = ['model', 'checker', 'report', 'plan', 'rules'];
 
 interface Import {
@@ -72,7 +74,7 @@ function importsOf(file: string): Import[] {
 }
 
 function rankOf(file: string): number {
-  const folder = dirname(file);
+  const folder = pureWorkload.test(file) ? 'checker' : dirname(file);
   const rank = layers.findIndex((names) =>
     names.some((name) => folder === name || folder.startsWith(`${name}/`)),
   );
@@ -96,6 +98,8 @@ test('imports only point down the layers', () => {
       rankOf(from) <= layers.findIndex((names) => names.includes('checker'))
     )
       return false;
+    if ([from, to].every((file) => file.startsWith('checker/') || pureWorkload.test(file)))
+      return false;
     // a fault's file holds what it is to the checker and to readers, too (fault.ts, Nature)
     if (to === 'fault/catalogue.ts' && /^(checker|report)\//.test(from)) return false;
     if (sideways.has(`${dirname(from)} > ${dirname(to)}`)) return false;
@@ -114,6 +118,26 @@ test('what is true of one topology only stays in its folder: the catalogue and t
       !['topology/catalogue.ts', 'topology/form.ts'].includes(from)
     );
   });
+  expect(wrong.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
+});
+
+test('only the catalogue imports the folder of a workload', () => {
+  const workloadOf = (file: string) => /^workload\/([^/]+)\//.exec(file)?.[1];
+  const entering = own.filter(
+    ({ from, to }) => workloadOf(to) && workloadOf(from) !== workloadOf(to),
+  );
+  expect([...new Set(entering.map(({ from }) => from))].sort()).toEqual([
+    'workload/catalogue.ts',
+    'workload/drivers.ts',
+  ]);
+});
+
+test('availability and structure import nothing about counters', () => {
+  const wrong = own.filter(
+    ({ from, to }) =>
+      /^checker\/(availability|structure)\//.test(from) &&
+      /^(checker\/counter\/|workload\/(?!workload\.ts$))/.test(to),
+  );
   expect(wrong.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
 });
 
@@ -202,7 +226,9 @@ test('nobody reads what people are told: causes go by signs', () => {
 
 test('the pure folders import no side effects', () => {
   const isPure = (file: string) =>
-    pure.some((folder) => file.startsWith(`${folder}/`)) || pureTopology.test(file);
+    pure.some((folder) => file.startsWith(`${folder}/`)) ||
+    pureTopology.test(file) ||
+    pureWorkload.test(file);
   const wrong = imports.filter(
     ({ from, to, typeOnly }) =>
       isPure(from) &&

@@ -2,18 +2,13 @@ import type { FaultRecord } from '../../model/fault.ts';
 import { areTogether } from '../../model/fault-step.ts';
 import type { Finding } from '../../model/finding.ts';
 import type { FailoverTrials } from '../../model/report.ts';
-import type { KeyAccount } from '../counter/accounting.ts';
-import type { Losses } from '../counter/losses.ts';
+import type { WorkloadResult } from '../../workload/workload.ts';
 import type { OpIndex } from '../history.ts';
-import type { IndexedFault, RunIndex } from '../run-index.ts';
+import { faultOfOperation, type IndexedFault, type RunIndex } from '../run-index.ts';
 import { longestGaps, outageSpan } from './outage/longest-gaps.ts';
 import { stageSamples } from './stages.ts';
 
-/** What the run's counters showed. */
-interface Counted {
-  readonly accounts: readonly KeyAccount[];
-  readonly losses: Losses;
-}
+type Attribution = Omit<WorkloadResult, 'findings'>;
 
 /**
  * For each check, how many failovers of the run put it to the test and how many it failed. The unit
@@ -24,7 +19,7 @@ interface Counted {
  */
 export function failoverTrials(
   run: RunIndex,
-  { accounts, losses }: Counted,
+  workload: Attribution,
   findings: readonly Finding[],
   records: readonly FaultRecord[] = [],
 ): FailoverTrials {
@@ -36,20 +31,14 @@ export function failoverTrials(
     deciding.filter(
       ({ faultId }) => faultId !== undefined && areTogether(run.plan.faults, faultId, id),
     );
-  const blamed = blame(run, { accounts, losses }, whole);
+  const blamed = blame(run, workload, whole);
   const red = landed.filter((fault) => blamed.faults.has(fault.id) || own(fault).some(isRed));
   const good = whole.some(isUndecided)
     ? []
     : landed.filter((fault) => !red.includes(fault) && !own(fault).some(isUndecided));
   const reds = Math.min(landed.length, red.length + (blamed.nobody ? 1 : 0));
-  const lossy = faultsOf(
-    run,
-    accounts.flatMap(({ lost }) => lost),
-  );
-  // Without a ledger a failed check shows a loss, but not which failover caused it.
-  const unattributed =
-    accounts.some(({ ledger }) => ledger === null) && has(findings, 'counter-continuity', 'fail');
-  const counted = !unattributed && !has(findings, 'counter-continuity', 'inconclusive');
+  const lossy = faultsOf(run, workload.lost);
+  const counted = workload.knowsAllLosses(findings);
   const lossyCount = landed.filter(({ id }) => lossy.has(id)).length;
   return {
     failovers: landed.length,
@@ -79,40 +68,14 @@ function has(
  */
 function blame(
   run: RunIndex,
-  counted: Counted,
+  workload: Attribution,
   whole: readonly Finding[],
 ): { readonly faults: ReadonlySet<string>; readonly nobody: boolean } {
-  const shown = whole.filter(isRed).map((finding) => faultsOf(run, shownBy(run, finding, counted)));
+  const shown = whole.filter(isRed).map((finding) => faultsOf(run, workload.witnesses(finding.id)));
   return {
     faults: new Set(shown.flatMap((ids) => [...ids])),
     nobody: shown.some((ids) => ids.size === 0),
   };
-}
-
-/** The requests that show a failure of the whole run; empty when it is not about requests. */
-function shownBy(
-  run: RunIndex,
-  { id }: Finding,
-  { accounts, losses }: Counted,
-): readonly OpIndex[] {
-  if (id === 'no-duplicates') return accounts.flatMap(({ duplicate }) => duplicate);
-  if (id !== 'counter-continuity' && id !== 'linearizable') return [];
-  const { allowed, forbidden } = losses;
-  // One for each fault, or the many deep drops of one would hide those of another.
-  const shown = new Set<IndexedFault | undefined>();
-  const drops = accounts.flatMap(({ stale }) =>
-    stale.deepest(run.faults.length, ({ earlier, operation }) => {
-      const fault = faultOf(run, operation);
-      const isLeftOut = allowed.has(earlier) || allowed.has(operation) || shown.has(fault);
-      if (!isLeftOut) shown.add(fault);
-      return isLeftOut;
-    }),
-  );
-  return [
-    ...forbidden,
-    ...drops.map(({ operation }) => operation),
-    ...accounts.flatMap(({ phantom }) => phantom),
-  ];
 }
 
 /**
@@ -120,13 +83,7 @@ function shownBy(
  * it.
  */
 function faultsOf(run: RunIndex, indices: readonly OpIndex[]): ReadonlySet<string> {
-  return new Set(indices.flatMap((index) => faultOf(run, index)?.id ?? []));
-}
-
-function faultOf({ faults, history }: RunIndex, index: OpIndex): IndexedFault | undefined {
-  const endUs = history.endUs[index] ?? 0;
-  // A fault may lose a write that came a moment earlier, because the replica did not have it yet.
-  return faults.find((fault) => fault.endUs >= endUs) ?? faults.at(-1);
+  return new Set(indices.flatMap((index) => faultOfOperation(run, index)?.id ?? []));
 }
 
 function outageMs(run: RunIndex, fault: IndexedFault): number {

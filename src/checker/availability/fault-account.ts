@@ -1,8 +1,7 @@
 import { type FaultRecord, type FaultTarget, masteredShard } from '../../model/fault.ts';
 import type { Finding } from '../../model/finding.ts';
 import { successorOf } from '../../topology/successor.ts';
-import type { KeyAccount } from '../counter/accounting.ts';
-import { faultsCausingRollback } from '../counter/rollback-faults.ts';
+import type { DataEffects } from '../../workload/workload.ts';
 import { applies } from '../expectations.ts';
 import { spanAt } from '../guards/coverage.ts';
 import { landedFinding } from '../guards/landed.ts';
@@ -36,12 +35,12 @@ interface Victim {
 
 export function faultAccounts(
   run: RunIndex,
-  accounts: readonly KeyAccount[],
+  effects: DataEffects,
   dataKept: Finding | null,
 ): readonly FaultAccount[] {
   // Canaries are read only at the end, and the counters tell which fault took the data.
   const isGone = dataKept?.verdict === 'fail';
-  const guilty = isGone ? faultsCausingRollback(run, accounts) : null;
+  const guilty = isGone ? effects.rollbacks : null;
   const took = (fault: IndexedFault) =>
     guilty !== null && (guilty.size > 0 ? guilty.has(fault) : fault === run.faults.at(-1));
   return run.faults.map((fault) => {
@@ -49,7 +48,7 @@ export function faultAccounts(
     const victims = fault.targets.map((target): Victim => {
       const moments = momentsOf(run, fault, recovery.parts, target);
       const of = { target, moments, recovery };
-      return { target, moments, record: recordOf(run, fault, of, accounts, took(fault)) };
+      return { target, moments, record: recordOf(run, fault, of, effects, took(fault)) };
     });
     return { fault, recovery, victims, findings: findingsOf(run, fault, recovery, victims) };
   });
@@ -124,7 +123,7 @@ function recordOf(
   run: RunIndex,
   fault: IndexedFault,
   of: Pick<Victim, 'target' | 'moments'> & { readonly recovery: Recovery },
-  accounts: readonly KeyAccount[],
+  effects: DataEffects,
   tookCanaries: boolean,
 ): FaultRecord {
   const { target, moments } = of;
@@ -134,7 +133,7 @@ function recordOf(
     name: fault.name,
     hold: fault.hold,
     target,
-    mode: modeOf(run, fault, of, accounts, tookCanaries),
+    mode: modeOf(run, fault, of, effects, tookCanaries),
     timeline: timelineOf(moments),
     predictedMs: target.role === 'master' ? predictionOf(run, fault) : null,
     oldIp: target.ip || null,

@@ -3,9 +3,7 @@ import { masteredShard } from '../../model/fault.ts';
 import type { WorldState } from '../../topology/state.ts';
 import { successorOf } from '../../topology/successor.ts';
 import type { Shard } from '../../topology/topology.ts';
-import { firstFrom } from '../ascending.ts';
-import type { KeyAccount } from '../counter/accounting.ts';
-import type { OpIndex } from '../history.ts';
+import type { DataEffects } from '../../workload/workload.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
 import type { Recovery } from '../structure/convergence.ts';
 import type { Moments } from './timeline.ts';
@@ -27,7 +25,7 @@ export function modeOf(
     readonly moments: Moments;
     readonly recovery: Recovery;
   },
-  accounts: readonly KeyAccount[],
+  effects: Pick<DataEffects, 'wasWiped'>,
   tookCanaries: boolean,
 ): RecoveryMode {
   if (target.role === 'proxy') return proxiesAsBefore(fault, target) ? 'restarted' : 'unrecovered';
@@ -48,7 +46,7 @@ export function modeOf(
   const outageLasts = silentAtTheEnd || (moments.lastAckUs !== null && moments.firstAckUs === null);
   const served = shard === null || topology.served(fault.after, shard);
   if (outageLasts || !served) return 'unrecovered';
-  if (tookCanaries || isWiped(run, fault, target, accounts)) return 'wiped';
+  if (tookCanaries || (shard !== null && effects.wasWiped(fault, shard))) return 'wiped';
   // A split, or a shard without its replica, is not just another arrangement: it is broken, and
   // another check fails.
   const whole = recovery.parts.at(-1)?.violations.length === 0;
@@ -82,24 +80,6 @@ function proxiesAsBefore({ before, after }: IndexedFault, { uid }: FaultTarget):
       ({ pod }) => pod.ready && !pod.terminating && pod.owner?.name === owner?.name,
     ).length;
   return ready(after) >= ready(before);
-}
-
-/** Whether the victim's counters went back. */
-function isWiped(
-  run: RunIndex,
-  fault: IndexedFault,
-  target: FaultTarget,
-  accounts: readonly KeyAccount[],
-): boolean {
-  const shard = masteredShard(target);
-  const victims = accounts.filter(({ key }) => shard !== null && run.covers(shard, key));
-  const { endUs } = run.history;
-  const before = (index: OpIndex) => (endUs[index] ?? 0) <= fault.beginUs;
-  return victims.some(({ key, ledger, lost }) => {
-    const acked = firstFrom(run.acknowledgedUs(key), fault.beginUs, true);
-    // Everything acknowledged before the fault is gone, and not only the last writes.
-    return ledger?.reset || (acked > 0 && lost.filter(before).length === acked);
-  });
 }
 
 /** The same nodes form other shards, because a replica moved to another master. */

@@ -47,23 +47,11 @@ export interface KeyAccount {
 
 /**
  * How much higher the counter is than its ledger explains. Our app writes both in one transaction,
- * so these increments are somebody else's.
+ * so these increments are external.
  */
 export function aheadOfLedger({ ledger, final }: Pick<KeyAccount, 'ledger' | 'final'>): number {
   if (ledger === null || ledger.reset || final === null) return 0;
   return Math.max(0, final - ledger.base - ledger.entries.length);
-}
-
-/** Names the keys with such increments, because nobody can say what else was done to them. */
-export function externallyIncremented(accounts: readonly KeyAccount[]): readonly string[] {
-  return accounts.flatMap((account) => {
-    const count = aheadOfLedger(account);
-    return count === 0
-      ? []
-      : [
-          `something else incremented ${account.key} during the run: it is ${account.final}, but the app's own ledger explains only ${(account.final ?? 0) - count}`,
-        ];
-  });
 }
 
 /** The accounts of all keys of the load. */
@@ -149,7 +137,7 @@ function sortRequests(
   const duplicate: OpIndex[] = [];
   let applied = 0;
   for (const index of members) {
-    // If an id appears twice in the history, nobody can tell which of the two operations was
+    // If an id appears twice in the history, it is unknown which of the two operations was
     // applied.
     const found = times[ids.repeated > 0 ? ids.find(ids.idOf(index)) : index] ?? 0;
     if (found > 1) duplicate.push(index);

@@ -1,27 +1,38 @@
-import type { Finding } from '../../model/finding.ts';
+import type { Contradiction, Finding } from '../../model/finding.ts';
 import { acknowledgedBy } from '../data/loss-window.ts';
 import { shortened } from '../evidence.ts';
+import { spansWithin } from '../guards/coverage.ts';
 import { impossibleTimes } from '../guards/whole-history.ts';
-import { describe, type History, isAcknowledged, type OpIndex, outcomeCodes } from '../history.ts';
-import type { RunIndex, Takeover } from '../run-index.ts';
-import { externallyIncremented, type KeyAccount } from './accounting.ts';
+import { describe } from '../history.ts';
+import { type RunIndex, worldAt } from '../run-index.ts';
+import type { KeyAccount } from './accounting.ts';
 import { type Anomaly, findingsOf } from './anomaly.ts';
-import { boundsProblems, usesLedger } from './bounds.ts';
 import type { Losses } from './losses.ts';
-import { isRolledBack, isUncounted } from './rollback.ts';
-import { sinceReset } from './since-reset.ts';
 import { type Stale, staleReads } from './stale.ts';
-import { uninterruptedMaster } from './uninterrupted-master.ts';
-import { finalUnread, repeatedIds, unanswered, unreadLedgers } from './unread.ts';
+import { finalUnread, repeatedIds, unanswered } from './unread.ts';
+
+/** What a counter workload saw for `counter-continuity`. */
+interface Continuity {
+  readonly anomalies: readonly Anomaly[];
+  /** The severities of anomalies that are not listed. */
+  readonly severities?: readonly (Contradiction | null)[];
+  /** Observations that may be a loss or not. */
+  readonly suspicious: readonly Anomaly[];
+  /** Evidence that only this workload needs and lacks. */
+  readonly missing?: readonly string[];
+  /** Appended to the sentence of a pass. */
+  readonly caveat?: string;
+}
 
 /**
- * `counter-continuity`: every acknowledged increment is there, except for those that a fault may
- * cost, and no acknowledged number is followed by a smaller one.
+ * `counter-continuity`: every acknowledged increment is there, except within a loss window, and no
+ * acknowledged number is followed by a smaller one.
  */
-export function continuityFinding(
+export function continuityResult(
   run: RunIndex,
   accounts: readonly KeyAccount[],
   losses: Losses,
+  { anomalies, severities, suspicious, missing = [], caveat = '' }: Continuity,
 ): Finding {
   const windows = [...new Set(losses.windows.map(({ text }) => text))].join('; ');
   const result = findingsOf(
@@ -30,145 +41,34 @@ export function continuityFinding(
       ? 'no acknowledged increment is missing'
       : `none is missing except those acknowledged ${windows}`,
   );
-  if (run.history.size === 0) return result.undecided('there was no load');
-  const { resets, drops, missing, mismatches, bounds, graves, unsure } = redsOf(
-    run,
-    accounts,
-    losses,
-  );
-  const red = [
-    ...sinceBegunAnew(run, accounts, losses),
-    ...resets,
-    ...drops.slice(0, 1),
-    ...missing,
-    ...drops.slice(1),
-    ...mismatches,
-    ...bounds,
-  ];
-  if (red.length > 0) {
+  if (run.history.size === 0) return result.inconclusive(['there was no load'], []);
+  const [first] = anomalies;
+  if (first) {
     const count = losses.forbidden.length;
-    const first = red[0]?.text ?? '';
-    const observed = count > 0 ? `${count} acknowledged increments lost: ${first}` : first;
-    return result.red(observed, red, graves);
+    const prefix = count > 0 ? `${count} acknowledged increments lost: ` : '';
+    return result.fail(`${prefix}${first.text}`, anomalies, severities);
   }
-  if (unsure.length > 0) return result.undecided(unsure[0] ?? '', unsure);
-  const unknown = unknowns(run, accounts, losses);
-  if (unknown.length > 0) {
-    return { ...result.undecided(unknown[0] ?? '', unknown), ...unanswered(run, unknown) };
-  }
+  if (suspicious.length > 0) return result.inconclusive(suspicious.map(({ text }) => text));
+  const unknown = [
+    ...missing,
+    ...repeatedIds(run),
+    ...impossibleTimes(run),
+    ...accounts.filter(({ final }) => final === null).map(({ key }) => finalUnread(key)),
+    ...accounts
+      .filter(({ initial }) => initial === null)
+      .map(({ key }) => `the value of ${key} before the load was not read`),
+    ...losses.unverified,
+    ...(losses.clockError === null ? [] : [losses.clockError]),
+  ];
+  if (unknown.length > 0) return { ...result.inconclusive(unknown), ...unanswered(run, unknown) };
   const total = accounts.reduce((sum, { counts }) => sum + counts.ok, 0);
-  const kept = `all ${total} acknowledged increments are there`;
   const lines = shortened(accounts.map(sumLine));
   return losses.allowed.size === 0
-    ? result.pass(
-        usesLedger(run)
-          ? kept
-          : `${kept}; only the totals could be compared, because the app keeps no ledger`,
-        lines,
-      )
+    ? result.pass(`all ${total} acknowledged increments are there${caveat}`, lines)
     : result.pass(`${losses.allowed.size} of ${total} were lost, all within the fault's window`, [
         ...lines,
         ...losses.windows.map(({ faultId, text }) => `${faultId}: allowed ${text}`),
       ]);
-}
-
-/** What a fault that took the storage does not explain, because it came later. */
-function sinceBegunAnew(
-  run: RunIndex,
-  accounts: readonly KeyAccount[],
-  losses: Losses,
-): readonly Anomaly[] {
-  if (usesLedger(run) || losses.windows.length > 0) return [];
-  // An empty counter began at 0, and what is missing then is missing whatever it began with.
-  const anew = accounts.flatMap((account) => {
-    const since = sinceReset(run, account, losses.storage);
-    return since === null ? [] : [{ ...since, initial: 0 }];
-  });
-  const { drops, bounds } = redsOf(run, anew, losses);
-  return [...drops, ...bounds].map((red) => ({ ...red, severity: 'sure' }));
-}
-
-const miscounted = { kind: 'inconsistent-values' } as const;
-
-/** Everything that a counter which kept all acknowledged increments could not show, by kind. */
-function redsOf(run: RunIndex, accounts: readonly KeyAccount[], losses: Losses) {
-  const { history } = run;
-  const { storage } = losses;
-  const replaced = run.takeovers;
-  // Without its ledger nobody can tell which of a key's writes a fault lost within its window. What
-  // was acknowledged outside of every window must not be followed by a smaller number all the same.
-  const mayFork = losses.windows.length > 0;
-  const forked = mayFork ? accounts.filter(({ ledger }) => ledger === null) : [];
-  const outside = (account: KeyAccount): KeyAccount => ({
-    ...account,
-    stale: staleReads(
-      history,
-      account.members.filter((index) => !losses.mayCost(index)),
-    ),
-  });
-  const totals = (usesLedger(run) ? [] : boundsProblems(run, accounts).continuity).map(
-    ({ key, text }): Anomaly => ({ text, symptom: miscounted, severity: storage.ofKey(key) }),
-  );
-  const forbidden = accounts.flatMap((account) =>
-    account.lost
-      .filter((index) => !losses.allowed.has(index))
-      .map((index) => ({ index, account, severity: storage.ofWrite(account, index) })),
-  );
-  const graveOf = new Map(forbidden.map(({ index, severity }) => [index, severity]));
-  // A counter that lost a write gives its number again, which is as serious as the loss itself. So
-  // is any other drop.
-  const explained = ({ earlier, operation }: Stale) =>
-    [earlier, operation].some((index) => losses.allowed.has(index) || graveOf.has(index));
-  const drops = dropLines(
-    run,
-    accounts.map((account) => (forked.includes(account) ? outside(account) : account)),
-    losses,
-  );
-  // A page that reads from a late replica gives a number twice and loses nothing. Without a ledger
-  // the total alone can tell: if it holds, the order of the numbers is for `linearizable`.
-  const onlyRepeated = ({ symptom }: Anomaly) =>
-    symptom.kind === 'duplicate-value' && !mayFork && !usesLedger(run) && totals.length === 0;
-  const wentBack = accounts.some(
-    ({ ledger, stale }) => ledger !== null && stale.deepest(1, explained).length > 0,
-  );
-  return {
-    resets: accounts
-      .filter(({ ledger }) => ledger?.reset)
-      .map(
-        (account): Anomaly => ({
-          text: resetLine(account),
-          symptom: miscounted,
-          severity: storage.ofKey(account.key),
-        }),
-      ),
-    drops: drops.filter((drop) => !onlyRepeated(drop)),
-    graves: [...new Set(graveOf.values()), wentBack ? ('sure' as const) : null],
-    missing: forbidden.slice(0, 12).map(({ index, account, severity }): Anomaly => {
-      const copied = losses.copiedBy(index);
-      const by = replacedAfter(history, index, replaced);
-      const text = `${describe(history, index)} and is missing${copied ? `, though ${copied}` : ''}${by ? `; ${by.text}` : ''}`;
-      const symptom = {
-        kind: 'lost',
-        copied: copied !== null,
-        atUs: history.endUs[index] ?? 0,
-      } as const;
-      if (by) return { text, symptom: { ...symptom, replaced: true }, severity: severity };
-      return {
-        text,
-        symptom: isFollowed(run, account, index) ? { ...symptom, followed: true } : symptom,
-        severity: severity,
-      };
-    }),
-    mismatches: accounts
-      .flatMap((account) => finalMismatch(history, account))
-      .map((text): Anomaly => ({ text, symptom: miscounted, severity: 'sure' })),
-    bounds: mayFork ? [] : totals,
-    unsure: [
-      ...drops.filter(onlyRepeated),
-      ...dropLines(run, forked, losses),
-      ...(mayFork ? totals : []),
-    ].map(({ text }) => text),
-  };
 }
 
 /** `hits: 0 before + 540 in the ledger = 540; acknowledged 538, unknown 2, rejected 20`. */
@@ -179,61 +79,39 @@ function sumLine({ key, ledger, initial, final, counts }: KeyAccount): string {
   return `${key}: ${sum}; acknowledged ${counts.ok}, unknown ${counts.indeterminate}, rejected ${counts.rejected}`;
 }
 
-function unknowns(
+export const inconsistent = { kind: 'inconsistent-values' } as const;
+
+type DropSymptom = (account: KeyAccount, drop: Stale) => Anomaly['symptom'];
+
+/**
+ * The places where a counter went back. Without a ledger it is unknown which writes a loss window
+ * took, so a drop that touches a window is only suspicious.
+ * @param symptomOf names a drop that neither repeats a number nor happened on a running master
+ */
+export function dropsOf(
   run: RunIndex,
   accounts: readonly KeyAccount[],
   losses: Losses,
-): readonly string[] {
-  return [
-    ...externallyIncremented(accounts),
-    ...unreadLedgers(run, accounts),
-    ...repeatedIds(run),
-    ...impossibleTimes(run),
-    ...accounts.filter(({ final }) => final === null).map(({ key }) => finalUnread(key)),
-    ...accounts
-      .filter(({ initial }) => initial === null)
-      .map(({ key }) => `the value of ${key} before the load was not read`),
-    ...losses.unlooked,
-    ...(losses.clockTrouble === null ? [] : [losses.clockTrouble]),
-  ];
-}
-
-/**
- * Whether a later write of the same server survived, with no fault between the two. That
- * contradicts a failover or a restart, which lose only the last writes.
- */
-function isFollowed(
-  { history, faults }: RunIndex,
-  { ledger }: KeyAccount,
-  index: OpIndex,
-): boolean {
-  const lostUs = history.endUs[index] ?? 0;
-  const node = acknowledgedBy(history, index);
-  const untilUs = faults.find(({ beginUs }) => beginUs > lostUs)?.beginUs ?? Infinity;
-  const isLater = (entry: number) =>
-    entry >= 0 &&
-    (history.startUs[entry] ?? 0) > lostUs &&
-    (history.endUs[entry] ?? 0) < untilUs &&
-    isAcknowledged(history, entry) &&
-    acknowledgedBy(history, entry) === node;
-  return ledger?.entries.some(isLater) ?? false;
-}
-
-/** The unexplained failover after which an acknowledged write was missing. */
-function replacedAfter(
-  history: History,
-  index: OpIndex,
-  replaced: readonly Takeover[],
-): Takeover | undefined {
-  const node = acknowledgedBy(history, index);
-  return replaced.find((one) => one.node === node && (history.startUs[index] ?? 0) <= one.toUs);
+  symptomOf: DropSymptom = () => inconsistent,
+): { readonly certain: readonly Anomaly[]; readonly suspicious: readonly Anomaly[] } {
+  const mayFork = ({ ledger }: KeyAccount) => ledger === null && losses.windows.length > 0;
+  const outsideWindows = accounts.map((account) => {
+    if (!mayFork(account)) return account;
+    const members = account.members.filter((index) => !losses.mayCost(index));
+    return { ...account, stale: staleReads(run.history, members) };
+  });
+  return {
+    certain: deepestDrops(run, outsideWindows, losses, symptomOf),
+    suspicious: deepestDrops(run, accounts.filter(mayFork), losses, symptomOf),
+  };
 }
 
 /** Drops whose higher number was not lost within a window, the deepest first. */
-function dropLines(
+function deepestDrops(
   run: RunIndex,
   accounts: readonly KeyAccount[],
   { allowed, storage }: Losses,
+  symptomOf: DropSymptom,
 ): readonly Anomaly[] {
   const { history } = run;
   const depth = ({ earlier, operation }: Stale) =>
@@ -243,57 +121,54 @@ function dropLines(
     .flatMap((account) => account.stale.deepest(12, excused).map((drop) => ({ account, drop })))
     .sort((a, b) => depth(b.drop) - depth(a.drop))
     .map(({ account, drop }, place) => {
-      const now = describe(history, drop.operation);
-      const text = `${account.key} went back: ${now}, after ${describe(history, drop.earlier)}`;
-      // With a ledger, a drop that a loss explains can be told apart. Without one, the counter may
-      // have been started again.
+      const text = `${account.key} went back: ${describe(history, drop.operation)}, after ${describe(history, drop.earlier)}`;
+      // With a ledger, the loss behind a drop has its own severity. Without one, the counter may
+      // have been reset.
       const severity = account.ledger === null ? storage.ofKey(account.key) : null;
-      // The number of a lost write is free again, and nobody was answered without being counted.
-      const isFree = account.lost.includes(drop.earlier);
-      const atUs = history.endUs[drop.earlier] ?? 0;
+      const anomaly = (symptom: Anomaly['symptom'], more = ''): Anomaly => ({
+        text: `${text}${more}`,
+        symptom: { ...symptom, atUs: history.endUs[drop.earlier] ?? 0 },
+        severity,
+      });
       if (depth(drop) === 0) {
-        return {
-          text,
-          symptom: { kind: isFree ? 'inconsistent-values' : 'duplicate-value', atUs },
-          severity,
-        };
+        // The number of a lost write is free again, so its reuse is no uncounted request.
+        const isFree = account.lost.includes(drop.earlier);
+        return anomaly(isFree ? inconsistent : { kind: 'duplicate-value' });
       }
       // A page may come from a cache, so the counter itself must have gone back.
-      const isOld =
+      const mayBeCached =
         account.ledger === null && (account.final ?? 0) >= (history.value[drop.earlier] ?? 0);
-      const pod = place === 0 && !isOld ? uninterruptedMaster(run, account.key, drop) : null;
-      const symptom = isRolledBack(run, account, drop)
-        ? setBackSign(run, account, drop)
-        : miscounted;
+      const pod = place === 0 && !mayBeCached ? uninterruptedMaster(run, account.key, drop) : null;
       return pod === null
-        ? { text, symptom: { ...symptom, atUs }, severity }
-        : {
-            text: `${text}; ${pod} had kept running`,
-            symptom: { kind: 'decreased-without-restart' },
-            severity,
-          };
+        ? anomaly(symptomOf(account, drop))
+        : anomaly({ kind: 'decreased-without-restart' }, `; ${pod} had kept running`);
     });
 }
 
-function setBackSign(run: RunIndex, account: KeyAccount, drop: Stale): Anomaly['symptom'] {
-  return isUncounted(run, account, drop)
-    ? { kind: 'rolled-back', uncounted: true }
-    : { kind: 'rolled-back' };
-}
+/** By then the observer has seen which server answers, because one poll may take 2 s, µs. */
+const seenUs = 2_500_000;
 
-function resetLine({ key, initial, ledger }: KeyAccount): string {
-  return `${key} was started again: its ledger has only ${ledger?.entries.length ?? 0} entries, and the counter was ${initial} before the load`;
-}
-
-/** INCR and RPUSH are one transaction, so the counter and its ledger must agree. */
-function finalMismatch(history: History, { key, ledger, final }: KeyAccount): readonly string[] {
-  if (ledger === null || final === null) return [];
-  const implied = ledger.base + ledger.entries.length;
-  // The counter is read first, so a request that its client gave up on may arrive before the ledger
-  // is read. (Where the counter is ahead, the surplus is somebody else's: externallyIncremented.)
-  const late = ledger.entries.subarray(Math.max(0, final - ledger.base));
-  const unknown = (entry: number) =>
-    entry >= 0 && history.outcome[entry] === outcomeCodes.indeterminate;
-  if (late.every(unknown)) return [];
-  return [`${key} is ${final}, but its ledger makes it ${implied}`];
+/**
+ * The pod whose server took a key's writes before and after its number went back, without a restart
+ * between. A running Redis forgets nothing, so a client removed or overwrote the key. Null when
+ * another process answered, or when the server was not observed all that time.
+ */
+export function uninterruptedMaster(
+  run: RunIndex,
+  key: string,
+  { earlier, operation }: Stale,
+): string | null {
+  const { history, topology, events, coverage } = run;
+  // A server that is still ending takes writes while its successor owns the key already.
+  const was = acknowledgedBy(history, earlier);
+  const is = acknowledgedBy(history, operation);
+  if (was && is && was !== is) return null;
+  const fromUs = history.startUs[earlier] ?? 0;
+  const toUs = (history.endUs[operation] ?? 0) + seenUs;
+  const before = topology.ownerOf(worldAt(events, fromUs), key);
+  const after = topology.ownerOf(worldAt(events, toUs), key);
+  const runId = before?.view.server?.runId;
+  if (!before || runId === undefined || after?.view.server?.runId !== runId) return null;
+  const unseen = spansWithin(coverage?.servers.get(before.view.uid) ?? [], fromUs, toUs);
+  return unseen.length > 0 ? null : before.pod.name;
 }

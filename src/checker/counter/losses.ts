@@ -36,14 +36,14 @@ export interface Losses {
   /**
    * Losses in a window that decides nothing, or without known replication offsets, one line each.
    */
-  readonly unlooked: readonly string[];
+  readonly unverified: readonly string[];
   /** Whether the missing data may have gone with its storage. */
   readonly storage: Storage;
   /**
    * Why the clocks are too inexact for the windows; null when they are good enough or nothing
    * depends on them.
    */
-  readonly clockTrouble: string | null;
+  readonly clockError: string | null;
 }
 
 /** Assigns the lost writes to the windows of the faults. */
@@ -83,7 +83,7 @@ export function lossesOf(
     if (count > 0) unlooked.push(`${count} acknowledged increments were lost when ${doubt.text}`);
   }
   const known = errorUs !== null && errorUs <= maxClockErrorUs;
-  const trouble =
+  const clockText =
     errorUs === null
       ? "the observer's clock was never compared with ours, so the window of loss is not known"
       : `the clocks may differ by ${errorUs / 1000} ms, more than the ${maxClockErrorUs / 1000} ms that the window of loss allows`;
@@ -101,9 +101,9 @@ export function lossesOf(
           kept: lastKept(run.history, account, window),
         }))
         .filter(({ lost }) => lost.length > 0),
-    unlooked,
+    unverified: unlooked,
     storage: storageOf(run),
-    clockTrouble: windowOf.size > 0 && !known ? trouble : null,
+    clockError: windowOf.size > 0 && !known ? clockText : null,
   };
 }
 

@@ -1,15 +1,7 @@
 import type { Finding } from '../../model/finding.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
-import type { KeyAccount } from './accounting.ts';
-import { usesLedger } from './bounds.ts';
 
-/** The keys whose ledger should exist and was not read completely. */
-export function unreadLedgers(run: RunIndex, accounts: readonly KeyAccount[]): readonly string[] {
-  if (!usesLedger(run)) return [];
-  return accounts.filter(({ ledger }) => ledger === null).map(({ key }) => ledgerUnread(key));
-}
-
-const ledgerUnread = (key: string) => `the ledger of ${key} could not be read completely`;
+export const ledgerUnread = (key: string) => `the ledger of ${key} could not be read completely`;
 export const finalUnread = (key: string) => `the final value of ${key} could not be read`;
 
 /**

@@ -1,6 +1,6 @@
 import type { Finding } from '../../model/finding.ts';
 import type { Symptom } from '../../model/symptom.ts';
-import { externalRequestBound } from '../counter/external-requests.ts';
+import { workloadOf } from '../../workload/catalogue.ts';
 import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
 import { mostSevere } from '../structure/storage.ts';
@@ -108,7 +108,7 @@ function silence(reads: readonly Read[]): Finding | null {
  */
 function restlessness(run: RunIndex, byKey: ReadsByKey): Finding | null {
   const restless = [...byKey].filter(
-    ([key, reads]) => isMoving(reads) && (externalRequestBound(run, key)?.most ?? 0) === 0,
+    ([key, reads]) => isMoving(reads) && !workloadOf(run).mayBeShared(run, key),
   );
   if (restless.length === 0) return null;
   const text = `${restless.map(([key]) => key).join(', ')} still grew while it was read`;

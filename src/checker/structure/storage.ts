@@ -1,6 +1,5 @@
 import type { FaultTarget } from '../../model/fault.ts';
 import type { Contradiction, Finding } from '../../model/finding.ts';
-import type { KeyAccount } from '../counter/accounting.ts';
 import { isAcknowledged, type OpIndex } from '../history.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
@@ -11,7 +10,7 @@ import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
  */
 export interface Storage {
   /** For one lost write. If an earlier write survived, the storage did too. */
-  ofWrite(account: KeyAccount, lost: OpIndex): Contradiction | null;
+  ofWrite(account: { readonly key: string }, lost: OpIndex): Contradiction | null;
   /** For all data of a key. */
   ofKey(key: string): Contradiction | null;
 }

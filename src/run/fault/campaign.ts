@@ -4,6 +4,7 @@ import { formatMs } from '../../model/duration.ts';
 import { overlapping, stepOfNumber, stepsOf } from '../../model/fault-step.ts';
 import { hostStalls, stalledUs } from '../../rules/host-stall.ts';
 import { wantedFaults } from '../../topology/plain-delete.ts';
+import { workloadFor } from '../../workload/catalogue.ts';
 import { NoFaultTarget, type TopologyContext } from '../context.ts';
 
 /** The part of the run's context that a campaign needs. */
@@ -63,7 +64,8 @@ function end({ recorder, progress }: CampaignContext, text: string): void {
 /** Whether a planned fault may lose acknowledged writes, so that a counter may repeat a value. */
 function mayLoseWrites({ plan, setup }: CampaignContext): boolean {
   return (
-    !setup.app.own || stepsOf(plan.faults).some(({ fault }) => traitsOf(fault).losses !== 'none')
+    !workloadFor(setup.app).keepsLedger ||
+    stepsOf(plan.faults).some(({ fault }) => traitsOf(fault).losses !== 'none')
   );
 }
 

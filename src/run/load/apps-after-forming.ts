@@ -1,15 +1,10 @@
 import type { PodState } from '../../model/pod.ts';
+import { noticeMs } from '../../workload/driver.ts';
 import type { RunContext } from '../context.ts';
 import { awaitOtherPods } from '../setup/start/ready.ts';
 
 /**
- * How long an app that started before the cluster was formed may need to notice that it is now, ms.
- */
-export const noticeMs = 10_000;
-
-/**
- * Waits until the apps are ready after we formed the cluster. Those that do not notice are started
- * anew.
+ * Waits until the apps are ready after we formed the cluster. Those that do not notice are restarted.
  */
 export async function readyAfterForming(context: RunContext): Promise<void> {
   const { clock, signal } = context;
@@ -18,20 +13,24 @@ export async function readyAfterForming(context: RunContext): Promise<void> {
   while (unready().length > 0 && clock.nowUs() < endUs) await clock.sleep(100, signal);
   // One that has not run yet, for example during a slow pull, has not seen the unformed cluster.
   const late = unready().filter(hasRun);
-  if (late.length > 0) await reset(context, late, 'was not ready');
+  if (late.length > 0) await replacePods(context, late, 'was not ready');
   else await awaitOtherPods(context);
 }
 
-/** Replaces the pods of all the user's apps: the page's own may lead to another one. */
+/** Replaces the pods of all the user's apps: the one with the page may call another. */
 export const restartApps = (context: RunContext, how: string): Promise<void> =>
-  reset(context, appPods(context), how);
+  replacePods(context, appPods(context), how);
 
 /**
  * Replaces these pods and waits until the new ones are ready. Some clients read the cluster's map only
- * when they start (with node-redis, each request fails for ever), and who forms a cluster by hand starts
- * the app after it.
+ * when they start (with node-redis, each request fails for ever), and an operator who forms a cluster by hand
+ * starts the app after it.
  */
-async function reset(context: RunContext, pods: readonly PodState[], how: string): Promise<void> {
+async function replacePods(
+  context: RunContext,
+  pods: readonly PodState[],
+  how: string,
+): Promise<void> {
   const { recorder, progress, provider, signal } = context;
   const names = pods.map(({ name }) => name).join(', ');
   const text = `the app had started before the cluster was formed and ${how}, so it was started anew: ${names}`;

@@ -1,14 +1,16 @@
+import { describeError } from '../../model/errors.ts';
 import type { ClientRequest } from '../../pod/observer/observer-protocol.ts';
-import type { WorldState } from '../../topology/state.ts';
-import type { Topology } from '../../topology/topology.ts';
+import type { Session } from '../../workload/driver.ts';
+import type { TopologyContext } from '../context.ts';
 
 /**
  * The keys of one run: those of the load, the observer's probes, and the canaries that never
  * change. There is one of each for every shard.
  */
 export interface RunKeys {
-  /** `hits` comes first where it is ours. */
   readonly load: readonly string[];
+  /** The workload's keys that belong to this run alone. */
+  readonly own: readonly string[];
   readonly probes: readonly string[];
   readonly canaries: readonly string[];
   /** Plain clients that write to an address which leads to a master; each has a key of its own. */
@@ -17,23 +19,60 @@ export interface RunKeys {
   readonly aim: string;
 }
 
-/**
- * Chooses the keys so that every shard has one of each kind. Outside the shipped topologies all our
- * keys start with the run's prefix, so that our app never touches the user's `hits`.
- */
+/** Adds a probe and a canary on every shard to the workload's keys. */
 export function chooseKeys(
-  { topology, world }: { readonly topology: Topology; readonly world: WorldState },
-  runId: string,
-  shipped: boolean,
-  app: { readonly own: boolean; readonly key: string },
-): Omit<RunKeys, 'clients'> {
-  const shards = topology.shards(world);
-  const perShard = (prefix: string) => shards.map(({ name }) => topology.keyFor(prefix, name));
-  const load = perShard(`rkc:${runId}:`);
-  return {
-    load: app.own ? (shipped ? ['hits', ...load] : load) : [app.key],
-    probes: perShard(`rkc:${runId}:probe:`),
-    canaries: perShard(`rkc:${runId}:canary:`),
-    aim: app.key,
-  };
+  { topology, recorder, runId }: TopologyContext,
+  { keys, ownKeys, aim }: Session,
+  clients: readonly ClientRequest[],
+): RunKeys {
+  const shards = topology.shards(recorder.world);
+  const perShard = (kind: string) =>
+    shards.map(({ name }) => topology.keyFor(`rkc:${runId}:${kind}:`, name));
+  const [probes, canaries] = [perShard('probe'), perShard('canary')];
+  return { load: keys, own: ownKeys, probes, canaries, clients, aim };
+}
+
+/** The keys to delete. Probes come last, because one may write once more after it is stopped. */
+export function keysOfRun(keys: RunKeys): readonly string[] {
+  const clients = new Set(keys.clients.map(({ key }) => key));
+  return [...keys.own, ...keys.canaries, ...clients, ...keys.probes];
+}
+
+/**
+ * Where the servers outlive the run, our keys go with the observer's pod: so also after an
+ * interruption, and by `clean`. That pod has no successor that could take them for lost.
+ */
+export async function armKeyCleanup(
+  { observer, setup }: TopologyContext,
+  keys: RunKeys,
+): Promise<void> {
+  if (setup.observerPod !== null) await observer.setKeys(keysOfRun(keys));
+}
+
+/**
+ * Deletes our keys from a user's set-up after they were read; a shipped set-up is removed as a
+ * whole. A key that cannot be deleted is only a note, because the evidence is complete without it.
+ */
+export async function removeOwnKeys(context: TopologyContext, keys: RunKeys): Promise<void> {
+  const { observer, recorder, setup, runId } = context;
+  if (setup.shipped || context.signal.aborted) return;
+  const left: string[] = [];
+  const all = keysOfRun(keys);
+  try {
+    await observer.setProbes([]);
+    await observer.setClients([]);
+    for (const key of all) {
+      const owner = context.topology.ownerOf(recorder.world, key);
+      // UNLINK frees a long ledger in the background and does not block other commands (Redis 4.0).
+      const answer = owner ? await observer.ask(owner.address, ['UNLINK', key]) : null;
+      if (!answer?.ok) left.push(`${key} (${answer?.error.message ?? 'nobody owns it'})`);
+    }
+  } catch (error) {
+    left.push(describeError(error));
+  }
+  const text =
+    left.length === 0
+      ? `our ${all.length} keys rkc:${runId}:… were deleted`
+      : `not all of our keys rkc:${runId}:… could be deleted: ${left.join(', ')}`;
+  recorder.record({ kind: 'note', text });
 }

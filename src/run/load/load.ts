@@ -1,13 +1,16 @@
+import { timingOf } from '../fault/fault-timing.ts';
+import { budgetSlackMs } from '../../rules/outage-budget.ts';
 import { loadNeeds } from '../../checker/guards/load.ts';
 import { DeadlineError } from '../../model/errors.ts';
-import { isTooSlow, throwIfTooSlow } from '../../workload/page-pattern.ts';
-import { InsufficientLoad, type RunContext } from '../context.ts';
+import type { Session } from '../../workload/driver.ts';
+import { InsufficientLoad, type RunContext, type TopologyContext } from '../context.ts';
+import { writeCanaries } from '../evidence/audit.ts';
+import { awaitSteadyPods } from '../setup/start/settle.ts';
 import { announceOutages, startPulse } from '../watch/pulse.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
-import type { Page } from './find-page.ts';
-import type { RunKeys } from './keys.ts';
+import { armKeyCleanup, type RunKeys } from './keys.ts';
 import { type Load, startRecordedLoad } from './recorded-load.ts';
-import { watchRepeatedValues } from './repeated-values.ts';
+import { throwIfWritesRefused } from './refused-writes.ts';
 
 /** The load of a run, watched for contradictions while it goes on. */
 export interface RunLoad extends Load {
@@ -16,36 +19,53 @@ export interface RunLoad extends Load {
 }
 
 /**
+ * Writes the canaries and reads the workload's initial state; then starts the load and waits until
+ * every key has enough requests and every pod is steady.
+ */
+export async function steadyLoad(
+  context: TopologyContext,
+  keys: RunKeys,
+  session: Session,
+): Promise<RunLoad> {
+  await armKeyCleanup(context, keys);
+  await context.observer.setProbes(keys.probes);
+  await context.observer.setClients(keys.clients);
+  await writeCanaries(context, keys);
+  await session.readInitial();
+  const { promotion } = timingOf(context);
+  const budgetMs = context.plan.assert.outageBudgetMs ?? (promotion && promotion.highMs + budgetSlackMs);
+  const load = await startLoad(context, session, budgetMs);
+  try {
+    await awaitBaselineLoad(context, load);
+    await awaitSteadyPods(context);
+  } catch (error) {
+    await load.drain();
+    if (error instanceof InsufficientLoad) await throwIfWritesRefused(context);
+    throw error;
+  }
+  return load;
+}
+
+/**
  * Starts the plan's load through the LoadBalancer and writes its history into the report folder.
  */
-export async function startLoad(
-  context: RunContext,
-  keys: RunKeys,
-  page: Page,
-  outageBudgetMs: number | null = null,
-): Promise<RunLoad> {
+export async function startLoad(context: RunContext, session: Session, outageBudgetMs: number | null = null): Promise<RunLoad> {
   const { plan, recorder } = context;
-  const { path, pattern, headers } = page;
-  const repeated = watchRepeatedValues();
   const pulse = startPulse(context.progress, () => recorder.world);
   const announceOutage = announceOutages(context.progress, outageBudgetMs);
   const load = await startRecordedLoad({
-    origin: page.origin,
+    origin: session.origin,
     load: plan.load,
-    app: { own: context.setup.app.own, pattern, path, headers },
-    keys: keys.load,
+    protocol: session.protocol,
+    keys: session.keys,
     idPrefix: `${context.runId.slice(-5)}:`,
     historyPath: `${context.folder.path}/history.ndjson`,
     onWriteFailure: context.onWriteFailure,
     nowUs: recorder.nowUs,
     onOperation: (operation) => {
       context.history.add(operation);
-      const known = repeated.first;
-      repeated.add(operation);
-      // Only the checker can tell whether the fault was allowed to lose these writes.
-      if (known === null && repeated.first !== null) {
-        context.progress.say(`counter-continuity is at risk: ${repeated.first}`, 'open');
-      }
+      const risk = session.observe(operation);
+      if (risk !== null) context.progress.say(risk, 'open');
       pulse.add(operation);
       announceOutage(operation);
     },
@@ -58,9 +78,8 @@ export async function startLoad(
   return {
     ...load,
     [Symbol.asyncDispose]: stop,
-    // Pages that were not searched would look like an outage, so such a history is never judged.
-    drain: () => stop().then(() => throwIfTooSlow(pattern)),
-    contradiction: () => (isTooSlow(pattern) ? '--pattern takes too long' : repeated.first),
+    drain: () => stop().then(session.validate),
+    contradiction: session.contradiction,
   };
 }
 

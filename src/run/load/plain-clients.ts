@@ -17,7 +17,7 @@ export function plainClients(
   const { objects } = setup;
   if (sentinels.length === 0) return [];
   const redis = serversIn(objects);
-  const ways = [...masterServices].flatMap(([name, shard]) => {
+  const endpoints = [...masterServices].flatMap(([name, shard]) => {
     const service = objects.find(
       ({ kind, metadata }) => kind === 'Service' && metadata.name === name,
     );
@@ -26,8 +26,8 @@ export function plainClients(
   });
   const [only, ...others] = shards;
   // With several masters, nobody tells which one is behind the proxy.
-  if (proxy && only && others.length === 0) ways.push({ ...proxy, shard: only.name });
-  return ways.flatMap(({ name, port, shard }) =>
+  if (proxy && only && others.length === 0) endpoints.push({ ...proxy, shard: only.name });
+  return endpoints.flatMap(({ name, port, shard }) =>
     [false, true].map((stays) => ({
       address: `${name}:${port}`,
       key: topology.keyFor(`rkc:${runId}:client:`, shard),

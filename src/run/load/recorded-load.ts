@@ -2,7 +2,7 @@ import type { WriteError } from '../../model/errors.ts';
 import type { Operation } from '../../model/operation.ts';
 import type { LoadPlan } from '../../model/plan.ts';
 import { openNdjson } from '../../platform/ndjson/writer.ts';
-import { openHttpTarget, ownPath } from '../../workload/http-target.ts';
+import { type HttpProtocol, openHttpTarget } from '../../workload/http-target.ts';
 import { type GeneratorSample, startOpenLoop } from '../../workload/open-loop.ts';
 import { warmUp } from '../../workload/warm-up.ts';
 
@@ -17,12 +17,7 @@ export interface Load extends AsyncDisposable {
 interface RecordedLoadOptions {
   readonly origin: string;
   readonly load: Pick<LoadPlan, 'rate' | 'requestTimeoutMs' | 'maxInFlight'>;
-  readonly app: {
-    readonly own: boolean;
-    readonly pattern: RegExp;
-    readonly path: string;
-    readonly headers?: Readonly<Record<string, string>>;
-  };
+  readonly protocol: HttpProtocol;
   readonly keys: readonly string[];
   /** The prefix of the operation ids, unique to the run. */
   readonly idPrefix: string;
@@ -38,15 +33,13 @@ interface RecordedLoadOptions {
 
 /** The load generator with its HTTP target and its history, usable without a run. */
 export async function startRecordedLoad(options: RecordedLoadOptions): Promise<Load> {
-  const { app, load } = options;
+  const { protocol, load } = options;
   await warmUp(load.rate, options.nowUs);
   const history = openNdjson(options.historyPath, options.onWriteFailure);
   const target = openHttpTarget({
     origin: options.origin,
     timeoutMs: load.requestTimeoutMs,
-    pattern: app.pattern,
-    headers: app.headers ?? {},
-    pathOf: app.own ? ownPath : () => app.path,
+    protocol,
   });
   const loop = startOpenLoop({
     target,

@@ -7,7 +7,6 @@ import type { PodEvent } from '../../model/event/kube.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { isShipped, type Plan } from '../../model/plan.ts';
-import { ownPattern } from '../../workload/http-target.ts';
 import { refuseUnsuitableFault, withoutUnsupportedHolds } from '../fault/fault-needs.ts';
 import { operatorsIn } from '../find/operators.ts';
 import { newAccess } from './harness/access.ts';
@@ -102,7 +101,6 @@ export async function prepareSetup(
     app: {
       service: app.own ? runName(defaultAppService) : app.service,
       own: app.own,
-      pattern: plan.load.pattern === null ? ownPattern : new RegExp(plan.load.pattern),
     },
     token: access.token,
     observerService: runName(observerService),

@@ -25,8 +25,8 @@ export interface Setup {
    * there were no steps.
    */
   readonly before?: readonly KubeObject[];
-  /** The Service that the load goes to, and whether the app behind it is ours. */
-  readonly app: { readonly service: string; readonly own: boolean; readonly pattern: RegExp };
+  /** The Service that the load goes to, and whether we deploy the app behind it. */
+  readonly app: { readonly service: string; readonly own: boolean };
   /** Required on every request to the observer and the built-in app; never sent to a user's app. */
   readonly token: string;
   readonly observerService: string;

@@ -6,8 +6,9 @@ import { InfrastructureError } from '../../../src/model/errors.ts';
 import { resolvePlan } from '../../../src/plan/resolve.ts';
 import { systemClock } from '../../../src/platform/clock.ts';
 import type { Provider } from '../../../src/provider/provider.ts';
-import { InsufficientLoad, NoCounterFound, SetupBroken } from '../../../src/run/context.ts';
+import { InsufficientLoad, SetupBroken } from '../../../src/run/context.ts';
 import { runPlan } from '../../../src/run/run.ts';
+import { NoCounterFound } from '../../../src/workload/driver.ts';
 
 /** A wait that fails while the API server is down ends the run as an error, not as a finding. */
 async function endedBy(error: Error, list: () => Promise<never[]>) {

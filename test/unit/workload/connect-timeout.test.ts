@@ -2,8 +2,9 @@ import { spawn } from 'node:child_process';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { expect, test, vi } from 'vitest';
+import { hitCounterProtocol } from '../../../src/workload/hit-counter.ts';
 import type { HttpAnswer } from '../../../src/workload/http-answer.ts';
-import { openHttpTarget, ownPath, ownPattern } from '../../../src/workload/http-target.ts';
+import { openHttpTarget } from '../../../src/workload/http-target.ts';
 
 /**
  * Goal: a request whose connection is not made in time was never sent, and says so; one that was sent
@@ -32,8 +33,7 @@ test('no connection in time: rejected; connected and not answered: indeterminate
     const target = openHttpTarget({
       origin: `http://127.0.0.1:${port}`,
       timeoutMs,
-      pattern: ownPattern,
-      pathOf: ownPath,
+      protocol: hitCounterProtocol(),
     });
     const ended = Promise.all(
       Array.from(
@@ -78,8 +78,7 @@ test('what was answered in time while we stood still is answered, and late ones 
     const target = openHttpTarget({
       origin: `http://127.0.0.1:${port}`,
       timeoutMs,
-      pattern: ownPattern,
-      pathOf: ownPath,
+      protocol: hitCounterProtocol(),
     });
     const hit = (id: string) =>
       new Promise<HttpAnswer>((resolve) => target.hit('hits', id, resolve));

@@ -2,8 +2,11 @@ import { createServer, type Server, type ServerResponse } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer } from 'node:net';
 import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, test } from 'vitest';
+import { ownPattern } from '../../../src/workload/hit-counter.ts';
 import { classifyAnswer, type HttpAnswer } from '../../../src/workload/http-answer.ts';
-import { openHttpTarget, ownPath, ownPattern } from '../../../src/workload/http-target.ts';
+import { numberOn } from '../../../src/workload/http-counter/page/page-number.ts';
+import { pageProtocol } from '../../../src/workload/http-counter/page/page-request.ts';
+import { openHttpTarget } from '../../../src/workload/http-target.ts';
 
 /** Goal: every way a request can end gets its outcome. Method: real servers on loopback that fail so. */
 const closers: (() => void)[] = [];
@@ -12,12 +15,9 @@ afterEach(() => {
 });
 
 async function hitOnce(port: number, timeoutMs = 4000): Promise<HttpAnswer> {
-  const target = openHttpTarget({
-    origin: `http://127.0.0.1:${port}`,
-    timeoutMs,
-    pattern: ownPattern,
-    pathOf: ownPath,
-  });
+  const origin = `http://127.0.0.1:${port}`;
+  const protocol = pageProtocol({ origin, pattern: ownPattern, path: '/', headers: {} });
+  const target = openHttpTarget({ origin, timeoutMs, protocol });
   closers.push(() => void target.close());
   return new Promise((resolve) => target.hit('hits', 'a:1', resolve));
 }
@@ -100,7 +100,7 @@ describe('what becomes of a request', () => {
 
 describe('an answer without our headers', () => {
   const classify = (status: number, body: string) =>
-    classifyAnswer(status, {}, body, /(\d[\d,]*) visits/);
+    classifyAnswer({ status, headers: {} }, numberOn(body, /(\d[\d,]*) visits/));
   test('2xx with a number is ok', () => {
     expect(classify(200, '1,234 visits')).toMatchObject({ outcome: 'ok', value: 1234 });
   });
@@ -116,7 +116,7 @@ describe('an answer without our headers', () => {
   });
   test('503 that names a time to come back says so', () => {
     const error = (headers: Readonly<Record<string, string>>) =>
-      classifyAnswer(503, headers, '', /\d+/).error;
+      classifyAnswer({ status: 503, headers }, null).error;
     expect(error({})).toBe('http-503');
     expect(error({ 'retry-after': '1' })).toBe('http-503-retry-after');
   });
@@ -124,10 +124,8 @@ describe('an answer without our headers', () => {
 
 test('our app may say that an answer of any status was rejected', () => {
   const answer = classifyAnswer(
-    503,
-    { 'x-outcome': 'rejected', 'x-error': 'CLUSTERDOWN' },
-    '',
-    ownPattern,
+    { status: 503, headers: { 'x-outcome': 'rejected', 'x-error': 'CLUSTERDOWN' } },
+    null,
   );
   expect(answer).toMatchObject({ outcome: 'rejected', error: 'CLUSTERDOWN', value: null });
 });
@@ -143,7 +141,11 @@ describe('a page that counts on POST', () => {
     );
     const origin = `http://127.0.0.1:${port}`;
     const pattern = /(\d+) votes/;
-    const target = openHttpTarget({ origin, timeoutMs: 2000, pattern, pathOf: () => 'POST /vote' });
+    const target = openHttpTarget({
+      origin,
+      timeoutMs: 2000,
+      protocol: pageProtocol({ origin, pattern, path: 'POST /vote', headers: {} }),
+    });
     closers.push(() => void target.close());
     return new Promise((resolve) => target.hit('votes', 'a:1', resolve));
   }

@@ -1,9 +1,8 @@
 import type { Span } from '../../../model/duration.ts';
 import { masteredShards } from '../../../model/fault.ts';
 import { type HostStall, merged } from '../../../rules/host-stall.ts';
-import { usesLedger } from '../../counter/bounds.ts';
 import { isUnderCpuPressure } from '../../guards/host-stalls.ts';
-import { type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
+import { type IndexedFault, isOwnApp, ofKind, type RunIndex } from '../../run-index.ts';
 import { eachGap } from './gaps.ts';
 
 /** A shorter time without an acknowledgement may be a coincidence, µs. */
@@ -22,7 +21,7 @@ export function withClientStalls(
   { targets }: IndexedFault,
   { fromUs, toUs }: Span,
 ): readonly HostStall[] {
-  if (!usesLedger(run) || run.load === null) return run.stalls;
+  if (!isOwnApp(run) || run.load === null) return run.stalls;
   const hit = masteredShards(targets);
   const starved: HostStall[] = [];
   const everyUs = (1e6 * run.keys.length) / run.plan.load.rate;

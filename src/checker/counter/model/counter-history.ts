@@ -35,7 +35,7 @@ export interface CounterHistory {
    * The largest number of increments that others may have made, through the page or directly. They
    * are not in the history.
    */
-  readonly strangers?: number;
+  readonly externalIncrements?: number;
   /** Requests are missing from the history. They may have got the numbers that nobody else got. */
   readonly hasHoles?: boolean;
 }

@@ -1,4 +1,4 @@
-import type { Symptom } from '../../../model/symptom.ts';
+import type { CounterSymptom } from '../../../model/symptom.ts';
 import { describe, type History, type OpIndex, outcomeCodes } from '../../history.ts';
 import type { CounterHistory, DeadBranch } from './counter-history.ts';
 import { illegal, type Legality, legal } from './legality.ts';
@@ -32,7 +32,7 @@ export function checkBranch(
   const placed = lost
     .map((index) => ({ index, place: (history.value[index] ?? Number.NaN) - base - 1 }))
     .sort((a, b) => a.place - b.place);
-  const result = (words: readonly string[], symptom?: Symptom) => ({
+  const result = (words: readonly string[], symptom?: CounterSymptom) => ({
     legality: illegal(words, symptom),
     gaps: [],
   });
@@ -113,7 +113,7 @@ function gapsOf(
  * branches together, because a request is applied at most once.
  */
 export function checkFillers(
-  { history, members, strangers = 0 }: CounterHistory,
+  { history, members, externalIncrements = 0 }: CounterHistory,
   present: Uint8Array,
   gaps: readonly Gap[],
 ): Legality {
@@ -122,7 +122,7 @@ export function checkFillers(
     (index) => history.outcome[index] === outcomeCodes.indeterminate && present[index] === 0,
   );
   let used = 0;
-  let left = strangers;
+  let left = externalIncrements;
   for (const { boundUs, count, next } of [...gaps].sort((a, b) => a.boundUs - b.boundUs)) {
     let open = count;
     while (

@@ -1,4 +1,4 @@
-import type { Symptom } from '../../../model/symptom.ts';
+import type { CounterSymptom } from '../../../model/symptom.ts';
 
 /** Legal, or the smallest contradiction that was found, in words. */
 export type Legality =
@@ -7,7 +7,7 @@ export type Legality =
       readonly legal: false;
       readonly counterexample: readonly string[];
       /** The known cause that it points to. */
-      readonly symptom: Symptom;
+      readonly symptom: CounterSymptom;
     };
 
 export const legal: Legality = { legal: true };
@@ -15,7 +15,7 @@ export const legal: Legality = { legal: true };
 /** Without `symptom`, the numbers do not fit a single counter. */
 export function illegal(
   counterexample: readonly string[],
-  symptom: Symptom = { kind: 'inconsistent-values' },
+  symptom: CounterSymptom = { kind: 'inconsistent-values' },
 ): Legality {
   return { legal: false, counterexample, symptom };
 }

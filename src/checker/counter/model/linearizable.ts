@@ -29,7 +29,7 @@ export function checkCounter(counter: CounterHistory): Legality {
  * are in the ledger.
  */
 function checkLine(counter: CounterHistory, present: Uint8Array): Legality {
-  const { history, ledger, base, strangers = 0 } = counter;
+  const { history, ledger, base, externalIncrements = 0 } = counter;
   const { outcome, value, startUs, endUs } = history;
   const foreign = new Set<number>();
   // Increments by others that are in no ledger raise all later numbers.
@@ -52,7 +52,7 @@ function checkLine(counter: CounterHistory, present: Uint8Array): Legality {
     const right = base + place + 1;
     if (outcome[entry] !== outcomeCodes.ok) continue;
     const more = (value[entry] ?? Number.NaN) - right;
-    if (more >= ahead && more <= strangers) ahead = more;
+    if (more >= ahead && more <= externalIncrements) ahead = more;
     else {
       return illegal([
         `${describe(history, entry)}, but its place in the ledger makes it ${right}`,

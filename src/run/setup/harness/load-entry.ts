@@ -3,7 +3,7 @@ import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { didYouMean } from '../../../model/suggestion.ts';
-import { portsToTry } from '../../load/service-ports.ts';
+import { portsToTry } from '../../../workload/service-ports.ts';
 
 /**
  * The Service of the user's app; null when the manifests contain none.

@@ -7,7 +7,6 @@ import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { AwaitedObject, Plan, SetupStep } from '../../../model/plan.ts';
 import { usualCondition } from '../../../plan/codec/setup-steps.ts';
-import { ownPattern } from '../../../workload/http-target.ts';
 import type { Setup } from '../setup.ts';
 import type { Where } from '../source.ts';
 
@@ -93,7 +92,7 @@ function pendingSetup(
     ...{ topology: setup.topology, shipped: false, namespace, objects, applied: objects, remarks },
     existing: null,
     token: '',
-    app: { service: load.service ?? '', own: load.service === null, pattern: ownPattern },
+    app: { service: load.service ?? '', own: load.service === null },
     ...{ observerService: '', observerPod: null, redisPorts: new Map(), sentinelPorts: new Map() },
     ...{ selector: null, password: null, user: null, tls: false, sentinelPassword: null },
   };

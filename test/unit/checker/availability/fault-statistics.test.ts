@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { failoverStatistics } from '../../../../src/checker/availability/failover-statistics.ts';
 import { failoverTrials } from '../../../../src/checker/availability/failover-trials.ts';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
+import { attributionOf } from '../../../../src/checker/counter/analysis.ts';
 import { lossesOf } from '../../../../src/checker/counter/losses.ts';
 import type { LossWindow } from '../../../../src/checker/data/loss-window.ts';
 import type { IndexedFault } from '../../../../src/checker/run-index.ts';
@@ -59,7 +60,7 @@ describe('the statistics of failovers', () => {
     const drain = at(90_000, { kind: 'phase', name: 'drain', edge: 'begin' });
     const run = { ...storyOf([ledger, drain], operations), faults };
     const accounts = accountsOf(run);
-    const counted = { accounts, losses: lossesOf(run, accounts, windows) };
+    const counted = attributionOf(run, accounts, lossesOf(run, accounts, windows));
     return failoverStatistics([failoverTrials(run, counted, findings)]);
   };
   test('need two that landed', () => {
@@ -196,7 +197,7 @@ describe('the statistics of failovers', () => {
         observed: '',
         evidence: [],
       };
-      const counted = { accounts, losses: lossesOf(run, accounts, []) };
+      const counted = attributionOf(run, accounts, lossesOf(run, accounts, []));
       return failoverTrials(run, counted, [...landed, continuity], []).lossy;
     };
     expect(lossy('pass')).toEqual({ count: 0, of: 2 });

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { modeOf } from '../../../../src/checker/availability/recovery-mode.ts';
 import { type Moments, momentsOf } from '../../../../src/checker/availability/timeline.ts';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
+import { effectsOf } from '../../../../src/checker/counter/analysis.ts';
 import { type IndexedFault, worldAt } from '../../../../src/checker/run-index.ts';
 import type { Recovery } from '../../../../src/checker/structure/convergence.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
@@ -55,7 +56,7 @@ describe('the mode of a recovery', () => {
       moments: { ...noMoments, ...moments },
       recovery: extra.recovery ?? whole,
     };
-    return modeOf(run, fault, how, accountsOf(run), extra.tookCanaries ?? false);
+    return modeOf(run, fault, how, effectsOf(run, accountsOf(run)), extra.tookCanaries ?? false);
   };
 
   test('restarted or promoted', () => {
@@ -112,7 +113,7 @@ describe('the mode of a recovery', () => {
     const anew = storyOf([at(0, initial('hits', 100, 4, 4)), ledger(['x'])]);
     const fault = faultStory({ before, after: before, expectation: expectationOf(before) });
     const how = { target: victim, moments: noMoments, recovery: whole };
-    expect(modeOf(anew, fault, how, accountsOf(anew), false)).toBe('wiped');
+    expect(modeOf(anew, fault, how, effectsOf(anew, accountsOf(anew)), false)).toBe('wiped');
   });
   test('wiped when the canaries went with the fault', () => {
     expect(mode({}, {}, [], { tookCanaries: true })).toBe('wiped');
@@ -156,7 +157,13 @@ test('without Sentinels: promoted where a replica is the master now, restarted w
     const fault = faultStory({ before, after, expectation, targets: [target] });
     const timing = standaloneTopology.timing(standaloneTopology.defaults);
     const run = { ...storyOf([]), topology: standaloneTopology, timing, faults: [fault] };
-    return modeOf(run, fault, { target, moments: noMoments, recovery: whole }, [], false);
+    return modeOf(
+      run,
+      fault,
+      { target, moments: noMoments, recovery: whole },
+      effectsOf(run, []),
+      false,
+    );
   };
   expect(mode()).toBe('restarted');
   expect(mode(moved)).toBe('promoted');

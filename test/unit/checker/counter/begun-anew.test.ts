@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
-import { continuityFinding } from '../../../../src/checker/counter/continuity.ts';
 import { lossesOf } from '../../../../src/checker/counter/losses.ts';
 import { faultsCausingRollback } from '../../../../src/checker/counter/rollback-faults.ts';
-import { sinceReset } from '../../../../src/checker/counter/since-reset.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
+import { sinceReset } from '../../../../src/workload/http-counter/checks/since-reset.ts';
 import { at, faultStory, initial, lossWindowAt, request, storyOf } from '../small-story.ts';
+import { continuityFinding } from './checks.ts';
 
 /** Goal: with an app that keeps no ledger, what a counter lost is put down to the fault that emptied it. */
 const op = (second: number, value: number | null, change: Partial<Operation> = {}) =>

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
-import { behindTotals } from '../../../../src/checker/counter/behind-totals.ts';
 import type { Finding } from '../../../../src/model/finding.ts';
+import { behindTotals } from '../../../../src/workload/http-counter/checks/continuity.ts';
 import { at, request, storyOf } from '../small-story.ts';
 import { pageStory } from './page/page-story.ts';
 
@@ -24,7 +24,7 @@ const judged = (
     [at(0, { kind: 'app', own, service: 'shop', visitors: [], rest })],
     [request(), request({ id: 'b', outcome, value: outcome === 'ok' ? 2 : null })],
   );
-  return behindTotals(continuity, run, accountsOf(run), dataKept).verdict;
+  return behindTotals(continuity, accountsOf(run), dataKept).verdict;
 };
 
 test('a total that requests without an answer may have filled up proves nothing after a wipe', () => {
@@ -46,5 +46,5 @@ test('a total that is wrong stays red', () => {
 
 test('it tells how many requests had no answer', () => {
   const run = pageStory([request({ outcome: 'indeterminate', value: null })], 1);
-  expect(behindTotals(green, run, accountsOf(run), gone).observed).toContain('and 1 request');
+  expect(behindTotals(green, accountsOf(run), gone).observed).toContain('and 1 request');
 });

@@ -1,15 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
-import { boundsProblems, usesLedger } from '../../../../src/checker/counter/bounds.ts';
-import { continuityFinding } from '../../../../src/checker/counter/continuity.ts';
-import { duplicatesFinding } from '../../../../src/checker/counter/duplicates.ts';
-import { linearizableFinding } from '../../../../src/checker/counter/linearizability.ts';
 import { lossesOf } from '../../../../src/checker/counter/losses.ts';
 import type { LossWindow } from '../../../../src/checker/data/loss-window.ts';
 import type { RunIndex } from '../../../../src/checker/run-index.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
+import { workloadOf } from '../../../../src/workload/catalogue.ts';
+import { boundsProblems } from '../../../../src/workload/http-counter/checks/bounds.ts';
 import { at, faultStory, initial, lossWindowAt, request, storyOf } from '../small-story.ts';
+import { continuityFinding, duplicatesFinding, linearizableFinding } from './checks.ts';
 
 /** What the counters' three checks say of a handful of requests, in their words. */
 const op = (id: string, second: number, value: number | null, change: Partial<Operation> = {}) =>
@@ -132,14 +131,17 @@ describe('with a ledger', () => {
       drop('b (2.000-2.001 s) got 2'),
       drop('d (4.000-4.001 s) got 4'),
     ]);
-    const miscounted = { kind: 'inconsistent-values' };
-    const lost = { kind: 'lost', copied: false };
-    expect(continuity.symptoms).toMatchObject([miscounted, lost, miscounted, miscounted]);
+    const miscounted = { kind: 'inconsistent-values', atUs: 1_001_000 };
+    const lost = { kind: 'lost', copied: false, atUs: 4_001_000 };
+    expect(continuity.symptoms).toEqual([miscounted, lost, miscounted, miscounted]);
     const same = [op('a', 1, 9), op('b', 2, 9)];
     const twice = judged(same, [begun, ledger(['a', 'b']), value(2)]);
-    expect(twice.continuity.symptoms).toMatchObject([{ kind: 'duplicate-value' }]);
+    expect(twice.continuity.symptoms).toEqual([{ kind: 'duplicate-value', atUs: 1_001_000 }]);
     const again = judged([op('a', 1, 1), op('b', 2, 1)], [begun, ledger(['b']), value(1)]);
-    expect(again.continuity.symptoms).toMatchObject([miscounted, { ...lost, followed: true }]);
+    expect(again.continuity.symptoms).toEqual([
+      miscounted,
+      { ...lost, atUs: 1_001_000, followed: true },
+    ]);
     expect(continuity.observed).toBe(
       `1 acknowledged increments lost: ${drop('c (3.000-3.001 s) got 1')}`,
     );
@@ -355,7 +357,7 @@ describe('without a ledger', () => {
     expect(boundsProblems(run, [account])).toEqual({
       continuity: [],
       duplicates: [],
-      strangers: [],
+      external: [],
       unknown: [],
     });
     expect(boundsProblems(run, [{ ...account, initial: 0, final: null }]).continuity).toEqual([]);
@@ -366,13 +368,13 @@ describe('without a ledger', () => {
 
 test('whose app it is decides whether there is a ledger', () => {
   const uses = (pattern: string | null, ...bodies: EventBody[]) =>
-    usesLedger(
+    workloadOf(
       storyOf(
         bodies.map((body) => at(0, body)),
         [],
         (p) => ({ ...p, load: { ...p.load, pattern } }),
       ),
-    );
+    ).keepsLedger;
   expect(uses(null)).toBe(true);
   expect(uses('(\\d+)')).toBe(false);
   expect(uses(null, theirs)).toBe(false);

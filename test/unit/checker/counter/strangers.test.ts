@@ -1,13 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
-import { duplicatesFinding } from '../../../../src/checker/counter/duplicates.ts';
-import { externalRequestBound } from '../../../../src/checker/counter/external-requests.ts';
-import { linearizableFinding } from '../../../../src/checker/counter/linearizability.ts';
 import { lossesOf } from '../../../../src/checker/counter/losses.ts';
 import { oneOwnerFinding } from '../../../../src/checker/data/one-owner.ts';
 import type { AppEvent } from '../../../../src/model/event/counter.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
+import { externalRequestBound } from '../../../../src/workload/http-counter/checks/external-requests.ts';
 import { at, faultStory, initial, request, storyOf } from '../small-story.ts';
+import { duplicatesFinding, linearizableFinding } from './checks.ts';
 
 /** A page that has been hit at 1, 2, 3… s with these numbers, read before at 0 and after at 60 s. */
 const storyWith = (
@@ -89,7 +88,7 @@ describe('increments that somebody else made', () => {
   });
 
   test('but not where requests are missing from the record: then the surplus may be theirs', () => {
-    const told = { ...storyWith(6, [1, 4, 6], nobody), missing: 'lines are missing' };
+    const told = { ...storyWith(6, [1, 4, 6], nobody), historyIncomplete: 'lines are missing' };
     expect(duplicatesFinding(told, accountsOf(told))).toMatchObject({
       verdict: 'inconclusive',
       observed: expect.stringContaining('lines are missing'),
@@ -200,7 +199,7 @@ describe('increments that somebody else made', () => {
 
   test('what went on at rest goes on under load', () => {
     const crawled = { visitors: [], rest: { grown: 9, overMs: 10_000 } };
-    expect(externalRequestBound(storyWith(9, [], crawled), 'hits')?.most).toBe(78);
+    expect(externalRequestBound(storyWith(9, [], crawled), 'hits')?.max).toBe(78);
     expect(judged(60, [1, 20, 40], crawled).duplicates.note).toContain('grow by 9 in 10 s');
     expect(judged(90, [1, 20, 40], crawled).duplicates.verdict).toBe('inconclusive');
   });

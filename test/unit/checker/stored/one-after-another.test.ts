@@ -57,13 +57,13 @@ test('what nobody could count after the last is not known of the first either', 
     findings: [],
   });
   const both = [account('f1', 'master-delete'), account('f2', 'all-delete')];
-  const answers = responsibleFault(storyOf([]), both, []);
+  const answers = responsibleFault(storyOf([]), both, new Set());
   const of = (id: CheckId, more: Partial<Finding> = {}) =>
     answers({ ...red(id, undefined, more), verdict: 'inconclusive' })?.fault.id;
   expect(of('counter-continuity')).toBe('f1');
   expect(of('one-owner')).toBe('f2');
   expect(of('promotion', { faultId: 'f1' })).toBe('f1');
-  expect(responsibleFault(storyOf([]), [], [])(red('data-kept'))).toBeUndefined();
+  expect(responsibleFault(storyOf([]), [], new Set())(red('data-kept'))).toBeUndefined();
 });
 
 test('what one has broken for good says nothing about the next', () => {

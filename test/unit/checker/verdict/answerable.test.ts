@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
+import { faultsCausingRollback } from '../../../../src/checker/counter/rollback-faults.ts';
 import { responsibleFault } from '../../../../src/checker/responsible-fault.ts';
 import { faultStory, request, storyOf } from '../small-story.ts';
 import { finding } from './small-finding.ts';
@@ -17,7 +18,7 @@ describe('of four faults, the second and third of which set the counter back', (
     const run = { ...storyOf([], requests), faults };
     const recovery = { parts: [], baseUs: null, greenUs: null };
     const perFault = faults.map((fault) => ({ fault, recovery, victims: [], findings: [] }));
-    const accountOf = responsibleFault(run, perFault, accountsOf(run));
+    const accountOf = responsibleFault(run, perFault, faultsCausingRollback(run, accountsOf(run)));
     expect(accountOf(finding('data-kept', { verdict }))?.fault.id).toBe(id);
   });
 });

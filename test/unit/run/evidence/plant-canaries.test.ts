@@ -16,7 +16,14 @@ function plantRefused(word: string, user: string | null): Promise<void> {
     observer: { ask: async () => ({ ok: false, error }) },
   } as unknown as TopologyContext;
   const canaries = ['rkc:r:canary:0'];
-  return writeCanaries(context, { load: [], probes: [], canaries, clients: [], aim: 'hits' });
+  return writeCanaries(context, {
+    load: [],
+    own: [],
+    probes: [],
+    canaries,
+    clients: [],
+    aim: 'hits',
+  });
 }
 
 test.each([

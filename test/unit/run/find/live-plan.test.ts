@@ -30,7 +30,7 @@ const world: WorldState = {
   ),
 };
 const setup = {
-  app: { service: 'web', own: true, pattern: /./ },
+  app: { service: 'web', own: true },
   objects: [],
   redisPorts: new Map([['redis', 6379]]),
   sentinelPorts: new Map(),

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { TopologyContext } from '../../../../src/run/context.ts';
-import { keysOfRun, removeOwnKeys } from '../../../../src/run/load/own-keys.ts';
+import { keysOfRun, removeOwnKeys } from '../../../../src/run/load/keys.ts';
 import { clusterTopology } from '../../../../src/topology/cluster/cluster.ts';
 import { emptyWorld, type WorldState } from '../../../../src/topology/state.ts';
 import { podState, viewEvent } from '../../checker/script-cluster.ts';
@@ -12,14 +12,15 @@ import { ipOf } from '../../checker/script-plan.ts';
  */
 const keys = {
   load: ['hits', 'rkc:r1:1', 'rkc:r12:1'],
+  own: ['rkc:r1:1', '{rkc:r1:1}:ledger'],
   probes: ['rkc:r1:probe:1'],
   canaries: ['rkc:r1:canary:1'],
   clients: [{ address: 'redis-master:6379', key: 'rkc:r1:client:1', stays: true }],
   aim: 'hits',
 };
 
-test('our keys and their ledgers, never the user’s, nor another run’s', () => {
-  expect(keysOfRun(keys, 'r1')).toEqual([
+test('lists the workload’s own keys and the run’s, and no other key of the load', () => {
+  expect(keysOfRun(keys)).toEqual([
     'rkc:r1:1',
     '{rkc:r1:1}:ledger',
     'rkc:r1:canary:1',

@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest';
 import type { EventBody } from '../../../../src/model/event.ts';
 import { InsufficientLoad, type TopologyContext } from '../../../../src/run/context.ts';
-import { audit } from '../../../../src/run/evidence/audit.ts';
+import { readServices } from '../../../../src/run/evidence/audit.ts';
 import { awaitBaselineLoad } from '../../../../src/run/load/load.ts';
 import type { Load } from '../../../../src/run/load/recorded-load.ts';
+import { pageSession } from '../../../../src/workload/http-counter/driver.ts';
+import type { CountingPage } from '../../../../src/workload/http-counter/page/try-page.ts';
 import { plan } from '../../checker/script-plan.ts';
 
 /**
@@ -21,7 +23,6 @@ function countingTo(most: number) {
   const events: EventBody[] = [];
   const context = {
     plan: { ...plan, load: { ...plan.load, rate: 50 } },
-    setup: { app: { own: false } },
     signal: new AbortController().signal,
     clock: { nowUs, sleep },
     progress: { status: () => {} },
@@ -32,7 +33,10 @@ function countingTo(most: number) {
   return { stage: context, events, load: { acknowledged } as unknown as Load };
 }
 
-const keys = { load: ['hits'], probes: [], canaries: [], clients: [], aim: 'hits' };
+const readFinal = (context: TopologyContext, acknowledged: number) =>
+  pageSession(context, { ...readServices(context), restartApp: null }, {
+    key: 'hits',
+  } as CountingPage).readFinal(new Map([['hits', acknowledged]]));
 
 test('the fault waits for 200 acknowledged requests', async () => {
   const { stage: context, load } = countingTo(200);
@@ -47,7 +51,7 @@ test('with one less there is no fault', async () => {
 
 test('the audit reads a counter once late increments have landed', async () => {
   const { stage: context, events } = countingTo(2000);
-  await audit(context, keys, new Map([['hits', 2000]]));
+  await readFinal(context, 2000);
   expect(events).toMatchObject([{ kind: 'counter-read', value: 2000 }]);
 });
 
@@ -57,6 +61,6 @@ test.each([
 ])('after %i acknowledged of 2000 increments the audit measures others: %j', async (ok, idle) => {
   const { stage: context, events } = countingTo(2000);
   events.push({ kind: 'initial', key: 'hits', slot: 0, value: 0, ledger: 0 });
-  await audit(context, keys, new Map([['hits', ok]]));
+  await readFinal(context, ok);
   expect(events.filter(({ kind }) => kind === 'idle-growth')).toEqual(idle);
 });

@@ -22,7 +22,13 @@ import {
 /** Goal: how a victim came out of its fault where no promotion tells. */
 const mode = (target: FaultTarget, fault: Partial<IndexedFault>, run = sentinelStory()) => {
   const recovery = { parts: [], baseUs: null, greenUs: null };
-  return modeOf(run, sentinelFault(fault), { target, moments: unseenMoments, recovery }, [], false);
+  return modeOf(
+    run,
+    sentinelFault(fault),
+    { target, moments: unseenMoments, recovery },
+    { wasWiped: () => false },
+    false,
+  );
 };
 
 test.each<[string, string, Partial<PodState>]>([

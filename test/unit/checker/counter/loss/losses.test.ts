@@ -187,7 +187,7 @@ describe('what was lost is told apart', () => {
       allowed: [1, 2],
       forbidden: [3],
       groups: [[[1], [2]]],
-      clockTrouble: null,
+      clockError: null,
       error: 7,
     });
     expect([0, 1, 2, 3].map(told([7], windows).mayCost)).toEqual([false, true, true, false]);
@@ -202,21 +202,21 @@ describe('what was lost is told apart', () => {
     expect(asked).toEqual([208]);
   });
   test('the clocks may differ by up to 5 ms', () => {
-    expect(told([5000], windows).clockTrouble).toBeNull();
-    expect(told([10, 5001], windows).clockTrouble).toBe(
+    expect(told([5000], windows).clockError).toBeNull();
+    expect(told([10, 5001], windows).clockError).toBe(
       'the clocks may differ by 5.001 ms, more than the 5 ms that the window of loss allows',
     );
-    expect(told([], windows.slice(0, 1)).clockTrouble).toContain('never compared');
+    expect(told([], windows.slice(0, 1)).clockError).toContain('never compared');
     expect(told([], windows)).toMatchObject({
       allowed: [1, 2],
       error: null,
-      clockTrouble:
+      clockError:
         "the observer's clock was never compared with ours, so the window of loss is not known",
     });
   });
   test('also in a long window; what was measured before the first fault’s own echo is superseded', () => {
     const long = lossWindowAt({ fromUs: 195, toUs: 1_000_195 });
-    expect(told([5001], [long]).clockTrouble).toContain('more than the 5 ms');
+    expect(told([5001], [long]).clockError).toContain('more than the 5 ms');
     const echoes = [90_000, 20].map((us, second) => at(second * 1000, echo(us)));
     const run = { ...storyOf(echoes), faults: [faultStory()] };
     expect(clockErrorUs(run)).toBe(20);
@@ -234,12 +234,12 @@ describe('what was lost is told apart', () => {
       lossWindowAt({ fromUs: 195, toUs: 410, doubt: { fromUs, text: 'it stood still' } });
     expect(told([7], [window(310)])).toMatchObject({
       allowed: [1, 2, 3],
-      unlooked: ['1 acknowledged increments were lost when it stood still'],
+      unverified: ['1 acknowledged increments were lost when it stood still'],
     });
-    expect(told([7], [window(400)]).unlooked).toEqual([]);
+    expect(told([7], [window(400)]).unverified).toEqual([]);
   });
   test('and where nothing was lost in a window they do not matter', () => {
-    expect(told([], [])).toMatchObject({ forbidden: [1, 2, 3], groups: [[]], clockTrouble: null });
+    expect(told([], [])).toMatchObject({ forbidden: [1, 2, 3], groups: [[]], clockError: null });
   });
 });
 

@@ -1,11 +1,10 @@
 import { expect, test } from 'vitest';
 import { accountsOf } from '../../../../../src/checker/counter/accounting.ts';
-import { continuityFinding } from '../../../../../src/checker/counter/continuity.ts';
-import { linearizableFinding } from '../../../../../src/checker/counter/linearizability.ts';
 import { lossesOf } from '../../../../../src/checker/counter/losses.ts';
 import { clockErrorUs } from '../../../../../src/checker/data/loss-window.ts';
 import type { Operation } from '../../../../../src/model/operation.ts';
 import { at, faultStory, initial, lossWindowAt, request, storyOf } from '../../small-story.ts';
+import { continuityFinding, linearizableFinding } from '../checks.ts';
 import { finalRead } from '../page/page-story.ts';
 
 /** Goal: what is said of one write, acknowledged from 140 to 150 µs, that the ledger lacks. */
@@ -54,7 +53,7 @@ test.each([
   ['complete', 'fail', null],
   ['incomplete', 'inconclusive', 'a hole'],
 ])('numbers before it went to nobody, and the history is %s: %s', (_, verdict, missing) => {
-  const run = { ...losing(3), missing };
+  const run = { ...losing(3), historyIncomplete: missing };
   const accounts = accountsOf(run);
   expect(
     linearizableFinding(run, accounts, lossesOf(run, accounts, [lossWindowAt()])).verdict,

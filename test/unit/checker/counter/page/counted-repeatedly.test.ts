@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { accountsOf } from '../../../../../src/checker/counter/accounting.ts';
-import { duplicatesFinding } from '../../../../../src/checker/counter/duplicates.ts';
 import { at, request } from '../../small-story.ts';
+import { duplicatesFinding } from '../checks.ts';
 import { pageStory } from './page-story.ts';
 
 /**

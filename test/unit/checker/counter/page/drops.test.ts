@@ -1,15 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../../src/checker/counter/accounting.ts';
-import { continuityFinding } from '../../../../../src/checker/counter/continuity.ts';
-import { linearizableFinding } from '../../../../../src/checker/counter/linearizability.ts';
+import { uninterruptedMaster } from '../../../../../src/checker/counter/continuity.ts';
 import { lossesOf } from '../../../../../src/checker/counter/losses.ts';
-import { uninterruptedMaster } from '../../../../../src/checker/counter/uninterrupted-master.ts';
 import type { LossWindow } from '../../../../../src/checker/data/loss-window.ts';
 import type { RunIndex } from '../../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import { standaloneTopology } from '../../../../../src/topology/replication/replication.ts';
 import { podOf, serverView, unreachable } from '../../../topology/replication-world.ts';
 import { at, faultStory, lossWindowAt } from '../../small-story.ts';
+import { continuityFinding, linearizableFinding } from '../checks.ts';
 import { pageStory, visits } from './page-story.ts';
 
 /** Goal: what is said of a page whose number went back. */

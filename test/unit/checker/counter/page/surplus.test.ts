@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../../src/checker/counter/accounting.ts';
-import { duplicatesFinding } from '../../../../../src/checker/counter/duplicates.ts';
-import { externalRequestBound } from '../../../../../src/checker/counter/external-requests.ts';
-import { readsAfter } from '../../../../../src/checker/counter/reads-after.ts';
-import { mayBeResent } from '../../../../../src/checker/counter/resent.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import type { Operation } from '../../../../../src/model/operation.ts';
+import { externalRequestBound } from '../../../../../src/workload/http-counter/checks/external-requests.ts';
+import { readsAfter } from '../../../../../src/workload/http-counter/checks/linearizable.ts';
+import { mayBeResent } from '../../../../../src/workload/http-counter/checks/resent.ts';
 import { at, faultStory, initial, request, storyOf } from '../../small-story.ts';
+import { duplicatesFinding } from '../checks.ts';
 import { finalRead, pageStory, visits } from './page-story.ts';
 
 /** Goal: whose the increments are that no visit of ours explains. */

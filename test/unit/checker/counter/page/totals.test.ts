@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { accountsOf } from '../../../../../src/checker/counter/accounting.ts';
-import { totalsOf } from '../../../../../src/checker/counter/totals.ts';
 import type { Operation } from '../../../../../src/model/operation.ts';
 import { at, initial, request, storyOf } from '../../small-story.ts';
+import { totalsOf } from '../checks.ts';
 import { finalRead, visits } from './page-story.ts';
 
 /** The totals of a counter without a ledger that went from 100 to `final`; nobody else came. */

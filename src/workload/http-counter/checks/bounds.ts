@@ -1,0 +1,92 @@
+import type { KeyAccount } from '../../../checker/counter/accounting.ts';
+import { isAcknowledged } from '../../../checker/history.ts';
+import { ofKind, type RunIndex } from '../../../checker/run-index.ts';
+import type { Symptom } from '../../../model/symptom.ts';
+import { externalRequestBound } from './external-requests.ts';
+import { mayBeResent } from './resent.ts';
+import { surplusOfLoad } from './surplus.ts';
+
+interface Duplicates {
+  readonly text: string;
+  readonly symptom: Symptom;
+  /** The increments that neither one for each request nor others' traffic explains. */
+  readonly atLeast: number;
+}
+
+/** What the bounds alone prove, one line each. */
+interface BoundsProblems {
+  readonly continuity: readonly { readonly key: string; readonly text: string }[];
+  readonly duplicates: readonly Duplicates[];
+  /** Surplus that may come from others who request the page too. */
+  readonly external: readonly string[];
+  /** Surplus that may as well be requests that were applied twice. */
+  readonly unknown: readonly string[];
+}
+
+/**
+ * Checks a counter without a ledger: every acknowledged request adds one, one with an unknown
+ * outcome adds one or none, and a rejected one adds none. It never ends below a number that it
+ * gave. Hits of others (a kubelet probe, a crawler) are no duplicates.
+ */
+export function boundsProblems(run: RunIndex, accounts: readonly KeyAccount[]): BoundsProblems {
+  const continuity: { key: string; text: string }[] = [];
+  const duplicates: Duplicates[] = [];
+  const external: string[] = [];
+  const unexplained: string[] = [];
+  const missing = run.historyIncomplete;
+  const isExclusive = ofKind(run.events, 'app').some(({ exclusive }) => exclusive);
+  for (const account of accounts) {
+    const { key, counts, initial, final } = account;
+    if (initial === null || final === null) continue;
+    const { ok, indeterminate: unknown } = counts;
+    const grown = final - initial;
+    const highest = highestNumber(run, account);
+    if (grown < ok) {
+      const text = `${key} grew by ${grown}, and ${ok} increments were acknowledged`;
+      continuity.push({ key, text });
+    } else if (final < highest) {
+      const text = `${key} is ${final} at the end, and somebody had got ${highest}`;
+      continuity.push({ key, text });
+    }
+    const others = externalRequestBound(run, key);
+    const more = grown - ok - unknown;
+    if (more <= 0 && others !== null && others.seen > 0) {
+      external.push(
+        `${key} is also incremented by others (${others.text}), up to ${others.seen} times meanwhile`,
+      );
+    }
+    if (more > 0) {
+      const text = `${key} grew by ${grown}, more than the ${ok} acknowledged and ${unknown} unknown requests explain`;
+      const ofLoad = surplusOfLoad(run, account);
+      if (ofLoad > 0) {
+        duplicates.push({
+          text: `${text}; the surplus came all through the load, and others' traffic before and after it explains at most ${more - ofLoad}`,
+          symptom: { kind: 'counted-repeatedly' },
+          atLeast: ofLoad,
+        });
+      } else if (missing !== null) unexplained.push(`${text}; ${missing}`);
+      else if (others === null)
+        unexplained.push(`${text}; nobody checked who else requests the page`);
+      else {
+        const resent = more > others.seen ? mayBeResent(run, account) : 'no';
+        if (more <= others.seen || (more <= others.max && resent === 'no')) {
+          external.push(`${key} grew by ${more} more than the load explains: ${others.text}`);
+        } else if (isExclusive || resent === 'sure' || (more > others.max && resent === 'maybe')) {
+          const atLeast = Math.max(1, more - others.max);
+          duplicates.push({ text, symptom: { kind: 'excess-increments', unknown }, atLeast });
+        } else {
+          unexplained.push(`${text}; some were applied twice, or somebody else requested the page`);
+        }
+      }
+    }
+  }
+  return { continuity, duplicates, external, unknown: unexplained };
+}
+
+function highestNumber({ history }: RunIndex, { members }: KeyAccount): number {
+  return members.reduce(
+    (most, index) =>
+      isAcknowledged(history, index) ? Math.max(most, history.value[index] ?? 0) : most,
+    0,
+  );
+}

@@ -1,0 +1,56 @@
+import { ofKind, type RunIndex } from '../../../checker/run-index.ts';
+import type { PageProbe } from '../../../model/event/counter.ts';
+
+/** Others who may have incremented a key of the user's app, and how often at most. */
+interface ExternalRequests {
+  readonly max: number;
+  /** How many of them those explain who were seen, or are in the manifests. */
+  readonly seen: number;
+  /** For people: `readinessProbe of web/app`. */
+  readonly text: string;
+}
+
+/**
+ * How many requests a prober may make in addition to its schedule: when its pod starts, and at the
+ * edges of the period.
+ */
+const extraProbes = 2;
+
+/**
+ * Who was not seen in a short time may come all the same: with 95 % certainty not more often than
+ * this in another one of the same length.
+ */
+const ruleOfThree = 3;
+
+/**
+ * How many increments others may have made between the first and the last read of a key: the
+ * kubelet's probes of the page according to the manifests, the growth that was seen before the
+ * load, and as many as may have been missed there. Null when nobody looked (reports of an earlier
+ * version); zero for our own app and for a page that was ours alone.
+ */
+export function externalRequestBound(run: RunIndex, key: string): ExternalRequests | null {
+  const app = ofKind(run.events, 'app').at(-1);
+  if (app?.own || app?.exclusive) return { max: 0, seen: 0, text: '' };
+  if (app?.visitors === undefined || app.rest === undefined) return null;
+  const fromUs = ofKind(run.events, 'initial').find((event) => event.key === key)?.atUs;
+  const toUs = ofKind(run.events, 'counter-read').findLast((event) => event.key === key)?.atUs;
+  if (fromUs === undefined || toUs === undefined) return { max: 0, seen: 0, text: '' };
+  const overMs = Math.max(0, toUs - fromUs) / 1000;
+  const probed = app.visitors.reduce((sum, probe) => sum + maxProbes(probe, overMs), 0);
+  const { grown, overMs: restMs } = app.rest;
+  // The growth before the load is only a sample, so its own spread is added before it is scaled to
+  // the length of the run.
+  const scaled = (count: number) => Math.ceil((count * overMs) / Math.max(1, restMs));
+  const seen = Math.max(probed, grown === 0 ? 0 : scaled(grown + Math.sqrt(grown) + 1));
+  const text =
+    app.visitors.length > 0
+      ? app.visitors.map(({ name }) => name).join(', ')
+      : grown > 0
+        ? `somebody who made it grow by ${grown} in ${Math.round(restMs / 1000)} s before the load`
+        : `somebody who did not come in the ${Math.round(restMs / 1000)} s before the load`;
+  return { max: Math.max(seen, scaled(grown + ruleOfThree)), seen, text };
+}
+
+function maxProbes({ count, periodMs }: PageProbe, overMs: number): number {
+  return count * (Math.ceil(overMs / Math.max(1, periodMs)) + extraProbes);
+}

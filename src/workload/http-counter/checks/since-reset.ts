@@ -1,0 +1,49 @@
+import type { KeyAccount } from '../../../checker/counter/accounting.ts';
+import { faultsCausingRollback } from '../../../checker/counter/rollback-faults.ts';
+import { staleReads } from '../../../checker/counter/stale.ts';
+import { isAcknowledged, outcomeCodes } from '../../../checker/history.ts';
+import type { RunIndex } from '../../../checker/run-index.ts';
+import type { Storage } from '../../../checker/structure/storage.ts';
+
+/**
+ * The account of a counter without a ledger since it last began anew, because a fault had taken its
+ * storage. That explains what is missing from before, and nothing that came after it. Null for a
+ * counter that did not.
+ */
+export function sinceReset(
+  run: RunIndex,
+  account: KeyAccount,
+  storage: Storage,
+): KeyAccount | null {
+  const { history } = run;
+  const { endUs, startUs, value, outcome } = history;
+  if (account.ledger !== null || storage.ofKey(account.key) !== null) return null;
+  const fault = [...faultsCausingRollback(run, [account])].at(-1);
+  if (!fault) return null;
+  const acked = account.members.filter((index) => isAcknowledged(history, index));
+  const highest = acked
+    .filter((index) => (endUs[index] ?? 0) < fault.beginUs)
+    .reduce((most, index) => Math.max(most, value[index] ?? 0), 0);
+  const bornUs = acked
+    .filter((i) => (startUs[i] ?? 0) >= fault.beginUs && (value[i] ?? 0) <= highest)
+    .reduce((first, index) => Math.min(first, endUs[index] ?? 0), Number.POSITIVE_INFINITY);
+  // A request without an answer may have waited for the new server since the fault.
+  const members = account.members.filter(
+    (index) => (endUs[index] ?? 0) >= (isAcknowledged(history, index) ? bornUs : fault.beginUs),
+  );
+  const count = (code: number) => members.filter((index) => outcome[index] === code).length;
+  const lowest = acked
+    .filter((index) => (endUs[index] ?? 0) >= bornUs)
+    .reduce((least, index) => Math.min(least, value[index] ?? 0), Number.POSITIVE_INFINITY);
+  return {
+    ...account,
+    members,
+    initial: lowest - 1,
+    counts: {
+      ok: count(outcomeCodes.ok),
+      rejected: count(outcomeCodes.rejected),
+      indeterminate: count(outcomeCodes.indeterminate),
+    },
+    stale: staleReads(history, members),
+  };
+}

@@ -1,0 +1,59 @@
+import type { KeyAccount } from '../../../checker/counter/accounting.ts';
+import { analyseCounters, type CounterRules } from '../../../checker/counter/analysis.ts';
+import { duplicatesResult } from '../../../checker/counter/anomaly.ts';
+import type { RunIndex } from '../../../checker/run-index.ts';
+import { storageOf } from '../../../checker/structure/storage.ts';
+import type { Finding } from '../../../model/finding.ts';
+import type { Workload } from '../../workload.ts';
+import { boundsProblems } from './bounds.ts';
+import { behindTotals, continuityFinding } from './continuity.ts';
+import { externalRequestBound } from './external-requests.ts';
+import { linearizableFinding } from './linearizable.ts';
+import { sinceReset } from './since-reset.ts';
+
+export const boundsRules: CounterRules = {
+  findings: (run, accounts, losses, dataKept) => [
+    behindTotals(continuityFinding(run, accounts, losses), accounts, dataKept),
+    duplicatesFinding(run, accounts),
+    linearizableFinding(run, accounts, losses),
+  ],
+  duplicates(run, account) {
+    const { duplicates } = boundsSinceReset(run, [account]);
+    const surplus = duplicates.reduce((sum, { atLeast }) => sum + atLeast, 0);
+    // A request that was applied three times is still one request.
+    return Math.min(surplus, account.counts.ok + account.counts.indeterminate);
+  },
+  isExclusive: (run, key) => externalRequestBound(run, key)?.seen === 0,
+};
+
+/** The best-effort counter: a user's page shows a number, and the checks can only use bounds. */
+export const httpCounter: Workload = {
+  name: 'http-counter',
+  keepsLedger: false,
+  mayBeShared: (run, key) => (externalRequestBound(run, key)?.max ?? 0) > 0,
+  analyse: (run) => analyseCounters(run, boundsRules),
+};
+
+function duplicatesFinding(run: RunIndex, accounts: readonly KeyAccount[]): Finding {
+  const { duplicates, unknown, external } = boundsSinceReset(run, accounts);
+  const finding = duplicatesResult(run, {
+    duplicates: duplicates.map(({ text }) => text),
+    symptoms: duplicates.map(({ symptom }) => symptom),
+    unknown,
+    summary: accounts.map(
+      ({ key, initial, final, members }) =>
+        `${key}: grew from ${initial} to ${final} by ${members.length} requests`,
+    ),
+  });
+  const [note] = external;
+  return note === undefined || duplicates.length > 0 ? finding : { ...finding, note };
+}
+
+/** After a reset, only the requests since then can show a surplus. */
+function boundsSinceReset(run: RunIndex, accounts: readonly KeyAccount[]) {
+  const storage = storageOf(run);
+  return boundsProblems(
+    run,
+    accounts.map((account) => sinceReset(run, account, storage) ?? account),
+  );
+}

@@ -1,0 +1,95 @@
+import { aheadOfLedger, type KeyAccount } from '../../../checker/counter/accounting.ts';
+import { analyseCounters, type CounterRules } from '../../../checker/counter/analysis.ts';
+import { type Anomaly, duplicatesResult } from '../../../checker/counter/anomaly.ts';
+import {
+  counterexample,
+  linearizable,
+  withoutCounterexample,
+} from '../../../checker/counter/linearizability.ts';
+import type { Losses } from '../../../checker/counter/losses.ts';
+import { checkCounter } from '../../../checker/counter/model/linearizable.ts';
+import { describe } from '../../../checker/history.ts';
+import { ofKind, type RunIndex } from '../../../checker/run-index.ts';
+import { mostSevere } from '../../../checker/structure/storage.ts';
+import type { Finding } from '../../../model/finding.ts';
+import type { Workload } from '../../workload.ts';
+import { continuityFinding, ledgerGaps, lostSymptom, unreadLedgers } from './continuity.ts';
+
+export const ledgerRules: CounterRules = {
+  findings: (run, accounts, losses) => [
+    continuityFinding(run, accounts, losses),
+    duplicatesFinding(run, accounts),
+    linearizableFinding(run, accounts, losses),
+  ],
+  duplicates: (_, { duplicate }) => duplicate.length,
+  isExclusive: (run) => ofKind(run.events, 'app').length > 0,
+};
+
+/** The exact counter: the app appends each operation's id to a ledger with the increment. */
+export const ledgerCounter: Workload = {
+  name: 'ledger-counter',
+  keepsLedger: true,
+  mayBeShared: () => false,
+  analyse: (run) => analyseCounters(run, ledgerRules),
+};
+
+function duplicatesFinding(run: RunIndex, accounts: readonly KeyAccount[]): Finding {
+  return duplicatesResult(run, {
+    duplicates: accounts.flatMap(({ key, duplicate }) =>
+      duplicate
+        .slice(0, 12)
+        .map((index) => `${describe(run.history, index)} and is in the ledger of ${key} twice`),
+    ),
+    unknown: unreadLedgers(accounts),
+    summary: accounts.map(
+      ({ key, ledger, distinct }) =>
+        `${key}: ${ledger?.entries.length} ledger entries, ${distinct} different op ids`,
+    ),
+  });
+}
+
+function linearizableFinding(
+  run: RunIndex,
+  accounts: readonly KeyAccount[],
+  losses: Losses,
+): Finding {
+  const anomalies = accounts.flatMap((account) => anomaliesOf(run, account, losses));
+  if (anomalies[0] && run.history.size > 0) return linearizable.fail(anomalies[0].text, anomalies);
+  const foreign = accounts
+    .filter((account) => account.foreign > 0)
+    .map(
+      ({ key, foreign: count }) =>
+        `${count} entries in the ledger of ${key} belong to no request in the history`,
+    );
+  const missing = [...ledgerGaps(accounts), ...foreign];
+  return withoutCounterexample(run, accounts, losses, { missing });
+}
+
+function anomaliesOf(run: RunIndex, account: KeyAccount, losses: Losses): readonly Anomaly[] {
+  const { key, ledger, members, lost } = account;
+  if (ledger === null) return [];
+  const { history, ledgers } = run;
+  const legality = checkCounter({
+    key,
+    base: ledger.base,
+    history,
+    members,
+    ledger: ledger.entries,
+    idOf: ledgers.idOf,
+    deadBranches: losses.branchesOf(account),
+    externalIncrements: aheadOfLedger(account),
+    hasHoles: run.historyIncomplete !== null,
+  });
+  const illegal = counterexample(key, legality, 'sure');
+  const forbidden = lost.filter((index) => !losses.allowed.has(index));
+  const [first] = forbidden;
+  if (first === undefined) return illegal;
+  const copied = losses.copiedBy(first);
+  const severities = forbidden.map((index) => losses.storage.ofWrite(account, index));
+  const loss: Anomaly = {
+    text: `${key}: ${describe(history, first)}${copied === null ? '' : `, though ${copied}`}, and the counter's final history does not have it (${forbidden.length} such)`,
+    symptom: lostSymptom(history, first, copied),
+    severity: mostSevere(severities).contradiction ?? null,
+  };
+  return [loss, ...illegal];
+}
