@@ -24,7 +24,7 @@ export function counterReads(
       stage,
       value: Number.isSafeInteger(value) ? value : null,
       owner: owner?.node ?? null,
-      error: answer === null ? 'nobody owns the key' : answer.ok ? null : answer.error.message,
+      error: answer === null ? 'the key has no owner' : answer.ok ? null : answer.error.message,
     });
     return value;
   };

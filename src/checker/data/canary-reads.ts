@@ -11,7 +11,7 @@ export function nodeOf(owner: string | null): string {
 /** One line for everything on which all pods agree. */
 export function agreedText(reads: readonly CanaryRead[]): string {
   const [first] = reads;
-  return `${first?.key} is ${first?.value ?? 'nothing'} at ${first?.owner ?? 'nobody known'}, through ${reads.map(({ seed }) => seed).join(' ')}`;
+  return `${first?.key} is ${first?.value ?? 'nothing'} at ${first?.owner ?? 'an unknown server'}, through ${reads.map(({ seed }) => seed).join(' ')}`;
 }
 
 export function readText(read: CanaryRead | undefined): string {
@@ -19,5 +19,5 @@ export function readText(read: CanaryRead | undefined): string {
   const { key, seed, value, expected, owner, error } = read;
   if (error !== null) return `${key} through ${seed}: ${error}`;
   const wanted = value === expected ? '' : `, expected ${expected ?? 'nothing'}`;
-  return `${key} through ${seed}: ${value ?? 'nothing'}${wanted}, from ${owner ?? 'nobody known'}`;
+  return `${key} through ${seed}: ${value ?? 'nothing'}${wanted}, from ${owner ?? 'an unknown server'}`;
 }

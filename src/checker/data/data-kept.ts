@@ -11,7 +11,7 @@ import {
   mayEvictAnyKey,
 } from './keyspace-changes.ts';
 
-/** `data-kept`: the canaries, which nobody has touched since, are still there and unchanged. */
+/** `data-kept`: the canaries, which are never written again, are still there and unchanged. */
 export function dataKeptFinding(run: RunIndex): Finding {
   const reads = ofKind(run.events, 'canary').filter(({ purpose }) => purpose === 'canary');
   const result = (
@@ -62,8 +62,8 @@ export function dataKeptFinding(run: RunIndex): Finding {
   if (unread.length > 0) {
     const lines = after.filter(({ key }) => unread.includes(key)).map(readText);
     const asked = unread.every((key) => after.some((read) => read.key === key));
-    const undecided = result('inconclusive', `${unread.join(', ')} could not be read`, lines);
-    return asked ? { ...undecided, unanswered: true } : undecided;
+    const inconclusive = result('inconclusive', `${unread.join(', ')} could not be read`, lines);
+    return asked ? { ...inconclusive, unanswered: true } : inconclusive;
   }
   if (evicted.length > 0) {
     const gone = [...new Set(evicted.map(({ key }) => key))];

@@ -2,7 +2,7 @@ import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
 /**
  * How long one of these pods' servers goes on taking writes without a replica, as set before the
- * fault, ms. Null: for ever. Undefined: nobody could ask.
+ * fault, ms. Null: for ever. Undefined: the setting was not read.
  */
 export function fencedAfterMs(
   { events }: Pick<RunIndex, 'events'>,

@@ -111,7 +111,7 @@ export function lossWindow(
   }
 }
 
-/** How long a master takes writes that nobody copies, ms; null: until somebody tells it. */
+/** How long a master takes writes that no replica copies, ms; null: until it is demoted. */
 function aloneMs(run: RunIndex, fault: IndexedFault, { nodeId, uid }: FaultTarget): number | null {
   // a Redis Cluster's master sees itself that it is alone (cluster-spec)
   if (nodeId !== null) return 1.5 * run.timing.silenceMs + 1000;
@@ -119,7 +119,7 @@ function aloneMs(run: RunIndex, fault: IndexedFault, { nodeId, uid }: FaultTarge
   return fencedMs == null ? null : fencedMs + fenceMs;
 }
 
-/** A master whose machine stood still notices that much later that it has no replica. */
+/** A master whose host stalled notices that much later that it has no replica. */
 function stretched(run: RunIndex, window: LossWindow): LossWindow {
   const { fromUs, toUs } = window;
   const stillMs = stalledMs(run, fromUs, toUs + stalledMs(run, fromUs, toUs) * 1000);
@@ -129,7 +129,7 @@ function stretched(run: RunIndex, window: LossWindow): LossWindow {
 }
 
 /**
- * How far a replication stream that stood still with its machine may lag in addition to the
+ * How far a replication stream whose host stalled may lag in addition to the
  * silence, µs.
  */
 const behindUs = 2_000_000;

@@ -23,7 +23,7 @@ type ReadsByKey = ReadonlyMap<string, readonly Read[]>;
 export function oneOwnerFinding(run: RunIndex): Finding {
   const reads = ofKind(run.events, 'canary').filter(({ stage }) => stage === 'after');
   const byKey: ReadsByKey = Map.groupBy(reads, ({ key }) => key);
-  if (byKey.size === 0) return finding('inconclusive', 'nobody read a key through every pod');
+  if (byKey.size === 0) return finding('inconclusive', 'no key was read through every pod');
   return (
     contradiction(run, byKey) ??
     refusal(reads.filter((read) => readDuringStall(run, read) === null)) ??
@@ -80,7 +80,7 @@ function starvedRefusal(run: RunIndex, reads: readonly Read[]): Finding | null {
   return { ...finding('inconclusive', lines[0] ?? '', lines), unanswered: true, starved: true };
 }
 
-/** A pod sends its clients to an address where nobody is. */
+/** A pod sends its clients to an address without a server. */
 function deadEnd(reads: readonly Read[], byKey: ReadsByKey): Finding | null {
   return failed(reads.filter((read) => leadsNowhere(read, byKey.get(read.key) ?? [])));
 }
@@ -103,8 +103,8 @@ function silence(reads: readonly Read[]): Finding | null {
 }
 
 /**
- * A counter still grew while it was read. One that others increment (strangers.ts) never stands
- * still, so for it the check can only ask for one owner.
+ * A counter still grew while it was read. One that external clients increment never stops
+ * growing, so for it the check can only ask for one owner.
  */
 function restlessness(run: RunIndex, byKey: ReadsByKey): Finding | null {
   const restless = [...byKey].filter(
@@ -159,8 +159,8 @@ function isMoving(reads: readonly Read[]): boolean {
 }
 
 /**
- * A pod that answered and sent its client to an address where nobody is, while others found the
- * owner elsewhere. A pod that did not answer, or whose owner nobody could reach, does not count.
+ * A pod that answered and sent its client to an address without a server, while others found the
+ * owner elsewhere. A pod that did not answer, or whose owner was unreachable, does not count.
  */
 function leadsNowhere({ error, hops }: Read, reads: readonly Read[]): boolean {
   const last = hops !== undefined && hops.length > 1 ? hops.at(-1) : undefined;

@@ -3,8 +3,8 @@ import { type EventOf, type IndexedFault, ofKind, type RunIndex } from '../run-i
 
 /**
  * Whether a replica demonstrably had a write when its master acknowledged it: `yes`, with the
- * replica and the proof; `no`, as far as the last known offsets tell; `unknown`, when nobody looked
- * at them.
+ * replica and the proof; `no`, as far as the last known offsets tell; `unknown`, when they were
+ * not recorded.
  */
 export type Replicated =
   | { readonly copied: 'yes'; readonly by: string }

@@ -7,8 +7,8 @@ import { type CanaryRead, readText } from './canary-reads.ts';
 const passingErrors = /CLUSTERDOWN|LOADING|MASTERDOWN|TRYAGAIN/;
 
 /**
- * Tells a refused read that a standstill may explain; null for any other. Servers that had the CPU for
- * as long as a set-up must stay green have had the time to find each other again.
+ * Describes a refused read that a host stall may explain; null for any other. Servers that had the CPU for
+ * as long as a set-up must stay healthy have had the time to find each other again.
  */
 export function readDuringStall(run: RunIndex, read: CanaryRead): string | null {
   const { stableMs } = run.timing;

@@ -12,13 +12,13 @@ import {
 
 /**
  * Extends `data-kept` from our canaries to the user's keys. It fails when a master evicted keys
- * that the one before had room for, or when sampled keys without a TTL vanished while nobody else
- * wrote. Any other drop in a shard's key count is a note.
+ * that the one before had room for, or when sampled keys without a TTL vanished while no other
+ * client wrote. Any other drop in a shard's key count is a note.
  */
 export function withUserKeys(canaries: Finding, run: Pick<RunIndex, 'events'>): Finding {
   const changes = keyspaceChanges(run);
   if (changes.length === 0) return canaries;
-  const expected = `${canaries.expected}; no master evicts keys that the one before had room for; no sampled key without a TTL vanishes while nobody else writes`;
+  const expected = `${canaries.expected}; no master evicts keys that the one before had room for; no sampled key without a TTL vanishes while no other client writes`;
   const losses = changes.flatMap((change) => forcedEviction(change) ?? vanished(change) ?? []);
   const [first] = losses;
   if (canaries.verdict === 'fail') {
@@ -80,7 +80,7 @@ function vanished({ shard, before, after, evicted, quiet }: KeyspaceChange): Los
   // Evictions by the old master after it was last asked are not counted anywhere.
   if (mayEvictAnyKey(before) || (evicted > 0 && mayEvictAnyKey(after))) return null;
   return {
-    text: `${missingText(after.sample)} on ${after.pod}, the master of ${shard}, and nobody else wrote; the key count went from ${before.keys} to ${after.keys}`,
+    text: `${missingText(after.sample)} on ${after.pod}, the master of ${shard}, and no other client wrote; the key count went from ${before.keys} to ${after.keys}`,
     symptom: { kind: 'sample-missing' },
   };
 }

@@ -164,4 +164,4 @@ function unread(signal: AbortSignal, error: unknown) {
   return { value: null, owner: null, hops: [], error: why };
 }
 
-const noOwner = { class: 'no-owner', message: 'nobody owns the key' };
+const noOwner = { class: 'no-owner', message: 'the key has no owner' };

@@ -22,9 +22,9 @@ export const restartApps = (context: RunContext, how: string): Promise<void> =>
   replacePods(context, appPods(context), how);
 
 /**
- * Replaces these pods and waits until the new ones are ready. Some clients read the cluster's map only
- * when they start (with node-redis, each request fails for ever), and an operator who forms a cluster by hand
- * starts the app after it.
+ * Replaces these pods and waits until the new ones are ready. Some clients read the slot map only
+ * at start-up (with node-redis, every request then fails), and a cluster that is formed by hand is
+ * formed before its app starts.
  */
 async function replacePods(
   context: RunContext,
@@ -33,7 +33,7 @@ async function replacePods(
 ): Promise<void> {
   const { recorder, progress, provider, signal } = context;
   const names = pods.map(({ name }) => name).join(', ');
-  const text = `the app had started before the cluster was formed and ${how}, so it was started anew: ${names}`;
+  const text = `the app had started before the cluster was formed and ${how}, so it was restarted: ${names}`;
   recorder.record({ kind: 'note', text });
   progress.say(text);
   const options = { graceSeconds: null, hold: false };

@@ -65,7 +65,7 @@ export async function removeOwnKeys(context: TopologyContext, keys: RunKeys): Pr
       const owner = context.topology.ownerOf(recorder.world, key);
       // UNLINK frees a long ledger in the background and does not block other commands (Redis 4.0).
       const answer = owner ? await observer.ask(owner.address, ['UNLINK', key]) : null;
-      if (!answer?.ok) left.push(`${key} (${answer?.error.message ?? 'nobody owns it'})`);
+      if (!answer?.ok) left.push(`${key} (${answer?.error.message ?? 'it has no owner'})`);
     }
   } catch (error) {
     left.push(describeError(error));

@@ -1,10 +1,10 @@
-import { timingOf } from '../fault/fault-timing.ts';
-import { budgetSlackMs } from '../../rules/outage-budget.ts';
 import { loadNeeds } from '../../checker/guards/load.ts';
 import { DeadlineError } from '../../model/errors.ts';
+import { budgetSlackMs } from '../../rules/outage-budget.ts';
 import type { Session } from '../../workload/driver.ts';
 import { InsufficientLoad, type RunContext, type TopologyContext } from '../context.ts';
 import { writeCanaries } from '../evidence/audit.ts';
+import { timingOf } from '../fault/fault-timing.ts';
 import { awaitSteadyPods } from '../setup/start/settle.ts';
 import { announceOutages, startPulse } from '../watch/pulse.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
@@ -33,7 +33,8 @@ export async function steadyLoad(
   await writeCanaries(context, keys);
   await session.readInitial();
   const { promotion } = timingOf(context);
-  const budgetMs = context.plan.assert.outageBudgetMs ?? (promotion && promotion.highMs + budgetSlackMs);
+  const budgetMs =
+    context.plan.assert.outageBudgetMs ?? (promotion && promotion.highMs + budgetSlackMs);
   const load = await startLoad(context, session, budgetMs);
   try {
     await awaitBaselineLoad(context, load);
@@ -49,7 +50,11 @@ export async function steadyLoad(
 /**
  * Starts the plan's load through the LoadBalancer and writes its history into the report folder.
  */
-export async function startLoad(context: RunContext, session: Session, outageBudgetMs: number | null = null): Promise<RunLoad> {
+export async function startLoad(
+  context: RunContext,
+  session: Session,
+  outageBudgetMs: number | null = null,
+): Promise<RunLoad> {
   const { plan, recorder } = context;
   const pulse = startPulse(context.progress, () => recorder.world);
   const announceOutage = announceOutages(context.progress, outageBudgetMs);

@@ -5,7 +5,7 @@ import { dataPort, type ServicePort, serversIn } from '../setup/servers/redis-se
 
 /**
  * Clients that know only one address: a Service that leads to the master, or a proxy. Each address
- * gets two of them, one that stays connected and one that connects anew for each write. Their
+ * gets two of them, one that stays connected and one that reconnects for each write. Their
  * results are recorded next to the load, because the load's app may be better at finding the
  * master.
  */
@@ -25,7 +25,7 @@ export function plainClients(
     return port === null ? [] : [{ name, port, shard }];
   });
   const [only, ...others] = shards;
-  // With several masters, nobody tells which one is behind the proxy.
+  // With several masters, it is unknown which one is behind the proxy.
   if (proxy && only && others.length === 0) endpoints.push({ ...proxy, shard: only.name });
   return endpoints.flatMap(({ name, port, shard }) =>
     [false, true].map((stays) => ({

@@ -8,7 +8,7 @@ const serverPorts = [6379, 26_379];
 
 /**
  * The Services by which people reach the user's own apps from outside, by name. When our app takes
- * the load, nobody has seen whether theirs find the new master.
+ * the load, the run does not show whether theirs find the new master.
  */
 export function untriedApps(objects: readonly KubeObject[]): readonly string[] {
   const theirs = objects.filter(

@@ -1,7 +1,7 @@
-import { announceRepeat, watchRepeatedValues } from '../repeated-values.ts';
 import { ofKind } from '../../checker/run-index.ts';
 import { counterReads } from '../counter-reads.ts';
 import type { Driver, DriverContext, RunServices, Session } from '../driver.ts';
+import { announceRepeat, watchRepeatedValues } from '../repeated-values.ts';
 import { appService, portText } from '../service-ports.ts';
 import { idleGrowth, idleMs } from './page/counter-keys.ts';
 import { findPage } from './page/find-page.ts';

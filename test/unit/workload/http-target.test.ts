@@ -49,7 +49,7 @@ describe('what becomes of a request', () => {
     const answer = await hitOnce(await listening(server));
     expect(answer).toMatchObject({ outcome: 'indeterminate', error: 'no-number' });
   });
-  test('nobody listens: rejected, it was never sent', async () => {
+  test('a closed port: rejected, it was never sent', async () => {
     const server = createTcpServer();
     const port = await listening(server);
     await new Promise((resolve) => server.close(resolve));
@@ -159,7 +159,7 @@ describe('a page that counts on POST', () => {
   });
 });
 
-test('a visitor who is led round until the cookie comes back: each is a new one', async () => {
+test('follows redirects until the cookie comes back, with no cookie kept between requests', async () => {
   let visits = 0;
   const cookies: (string | undefined)[] = [];
   const port = await listening(

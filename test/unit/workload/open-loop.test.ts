@@ -87,7 +87,7 @@ test('at the limit in flight the generator is late and says so', async () => {
   expect(samples[0]?.maxLagUs).toBeGreaterThan(500_000);
 });
 
-test('what is too late after a standstill of our own is told, and never sent', async () => {
+test('what is too late after a host stall is recorded, and never sent', async () => {
   let stillUs = 0;
   const sent: string[] = [];
   const hit: HttpTarget['hit'] = (_key, id, end) => {

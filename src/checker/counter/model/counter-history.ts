@@ -36,6 +36,6 @@ export interface CounterHistory {
    * are not in the history.
    */
   readonly externalIncrements?: number;
-  /** Requests are missing from the history. They may have got the numbers that nobody else got. */
+  /** Requests are missing from the history. They may have got the numbers that no recorded request got. */
   readonly hasHoles?: boolean;
 }

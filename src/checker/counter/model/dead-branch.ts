@@ -4,7 +4,7 @@ import type { CounterHistory, DeadBranch } from './counter-history.ts';
 import { illegal, type Legality, legal } from './legality.ts';
 
 /**
- * Places in a dead branch whose numbers nobody acknowledged. Requests that started by `boundUs`
+ * Places in a dead branch whose numbers were never acknowledged. Requests that started by `boundUs`
  * must fill them.
  */
 export interface Gap {
@@ -38,7 +38,7 @@ export function checkBranch(
   });
   const impossible = placed.find(({ place }) => !(place >= 0));
   if (impossible) {
-    // Such a number went to a visitor before the load began.
+    // Such a number went to a request before the load began.
     const symptom = Number.isNaN(impossible.place)
       ? undefined
       : ({ kind: 'duplicate-value' } as const);
@@ -137,7 +137,7 @@ export function checkFillers(
     left -= open;
     if (left >= 0) continue;
     return illegal([
-      `${describe(history, next)}, but ${count} of the numbers right before it went to nobody`,
+      `${describe(history, next)}, but ${count} of the numbers right before it went to no request`,
       `of the ${spare.length} requests with an unknown outcome, too few had started early enough to explain them`,
     ]);
   }

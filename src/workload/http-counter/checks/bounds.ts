@@ -17,7 +17,7 @@ interface Duplicates {
 interface BoundsProblems {
   readonly continuity: readonly { readonly key: string; readonly text: string }[];
   readonly duplicates: readonly Duplicates[];
-  /** Surplus that may come from others who request the page too. */
+  /** Surplus that may come from external requests to the page. */
   readonly external: readonly string[];
   /** Surplus that may as well be requests that were applied twice. */
   readonly unknown: readonly string[];
@@ -45,7 +45,7 @@ export function boundsProblems(run: RunIndex, accounts: readonly KeyAccount[]): 
       const text = `${key} grew by ${grown}, and ${ok} increments were acknowledged`;
       continuity.push({ key, text });
     } else if (final < highest) {
-      const text = `${key} is ${final} at the end, and somebody had got ${highest}`;
+      const text = `${key} is ${final} at the end, and a request had got ${highest}`;
       continuity.push({ key, text });
     }
     const others = externalRequestBound(run, key);
@@ -66,7 +66,7 @@ export function boundsProblems(run: RunIndex, accounts: readonly KeyAccount[]): 
         });
       } else if (missing !== null) unexplained.push(`${text}; ${missing}`);
       else if (others === null)
-        unexplained.push(`${text}; nobody checked who else requests the page`);
+        unexplained.push(`${text}; external traffic to the page was not measured`);
       else {
         const resent = more > others.seen ? mayBeResent(run, account) : 'no';
         if (more <= others.seen || (more <= others.max && resent === 'no')) {
@@ -75,7 +75,9 @@ export function boundsProblems(run: RunIndex, accounts: readonly KeyAccount[]): 
           const atLeast = Math.max(1, more - others.max);
           duplicates.push({ text, symptom: { kind: 'excess-increments', unknown }, atLeast });
         } else {
-          unexplained.push(`${text}; some were applied twice, or somebody else requested the page`);
+          unexplained.push(
+            `${text}; some were applied twice, or an external client requested the page`,
+          );
         }
       }
     }

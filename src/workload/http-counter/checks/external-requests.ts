@@ -1,10 +1,10 @@
 import { ofKind, type RunIndex } from '../../../checker/run-index.ts';
 import type { PageProbe } from '../../../model/event/counter.ts';
 
-/** Others who may have incremented a key of the user's app, and how often at most. */
+/** An upper bound on the increments that external clients made to a key of the user's app. */
 interface ExternalRequests {
   readonly max: number;
-  /** How many of them those explain who were seen, or are in the manifests. */
+  /** The part of them that observed traffic and the manifests' probes explain. */
   readonly seen: number;
   /** For people: `readinessProbe of web/app`. */
   readonly text: string;
@@ -17,15 +17,14 @@ interface ExternalRequests {
 const extraProbes = 2;
 
 /**
- * Who was not seen in a short time may come all the same: with 95 % certainty not more often than
- * this in another one of the same length.
+ * Rule of three: no event in a window bounds the rate at 3 per window (95 %).
  */
 const ruleOfThree = 3;
 
 /**
  * How many increments others may have made between the first and the last read of a key: the
  * kubelet's probes of the page according to the manifests, the growth that was seen before the
- * load, and as many as may have been missed there. Null when nobody looked (reports of an earlier
+ * load, and as many as may have been missed there. Null when it was not measured (reports of an earlier
  * version); zero for our own app and for a page that was ours alone.
  */
 export function externalRequestBound(run: RunIndex, key: string): ExternalRequests | null {
@@ -46,8 +45,8 @@ export function externalRequestBound(run: RunIndex, key: string): ExternalReques
     app.visitors.length > 0
       ? app.visitors.map(({ name }) => name).join(', ')
       : grown > 0
-        ? `somebody who made it grow by ${grown} in ${Math.round(restMs / 1000)} s before the load`
-        : `somebody who did not come in the ${Math.round(restMs / 1000)} s before the load`;
+        ? `external traffic that added ${grown} in ${Math.round(restMs / 1000)} s before the load`
+        : `external traffic that was not seen in the ${Math.round(restMs / 1000)} s before the load`;
   return { max: Math.max(seen, scaled(grown + ruleOfThree)), seen, text };
 }
 

@@ -6,14 +6,14 @@ import type { IndexedFault, RunIndex } from '../../../checker/run-index.ts';
 /** Clients connect again within this time of the last failure, µs. */
 const settledUs = 1_000_000;
 
-/** So many requests of somebody else may always fall into a fault's time. */
+/** So many external requests may always fall into a fault's time. */
 const chance = 3;
 
 /**
  * Whether a surplus comes from requests that were applied twice. An app or its client sends one
  * again only when something failed, so it must have been in a fault's time that more numbers went
- * to nobody than there were requests without an answer. Otherwise somebody else requested the page.
- * `sure` when others, who came as often as they did at all other times, do not explain so many.
+ * to no request than there were requests without an answer. Otherwise an external client requested the page.
+ * `sure` when external traffic, at its rate outside the faults, does not explain so many.
  */
 export function mayBeResent(
   run: RunIndex,

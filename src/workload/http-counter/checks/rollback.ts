@@ -8,7 +8,7 @@ import { masteredShard } from '../../../model/fault.ts';
 /**
  * Whether a counter without a ledger lost its last visits and went on from there, as after the
  * promotion of a replica that was behind. A page that shows old numbers (a cache, a late replica)
- * gives higher ones right after, and an app that begins anew starts far below.
+ * gives higher ones right after, and a counter that was reset starts far below.
  */
 export function isRolledBack(
   { history }: Pick<RunIndex, 'history'>,

@@ -6,7 +6,7 @@ import type { RunIndex } from '../../../checker/run-index.ts';
 import type { Storage } from '../../../checker/structure/storage.ts';
 
 /**
- * The account of a counter without a ledger since it last began anew, because a fault had taken its
+ * The account of a counter without a ledger since its last reset, after a fault had taken its
  * storage. That explains what is missing from before, and nothing that came after it. Null for a
  * counter that did not.
  */

@@ -4,8 +4,8 @@ import type { DriverContext } from '../../driver.ts';
 import { type Counters, numberOf } from './scan-counters.ts';
 
 /**
- * How long to watch for other visitors, ms. It is long enough to notice somebody who requests the
- * page every few seconds; if there is somebody, it is watched once more to count them.
+ * How long to watch for external traffic, ms: long enough to notice a request every few seconds.
+ * If there is any, a second period measures its rate.
  */
 export const idleMs = 5000;
 type ReadContext = Pick<DriverContext, 'topology' | 'recorder' | 'observer'>;
@@ -106,7 +106,7 @@ export function keysOfPage(
   const grown = [...after].filter(([key, value]) => value > (before.get(key) ?? 0));
   const same = grown.filter(([, value]) => value === page.value);
   if (same.length > 0) return same.map(([key]) => key);
-  // A page may lag behind (a cache, a replica), and somebody else may have requested it meanwhile.
+  // A page may lag behind (a cache, a replica), and an external client may have requested it meanwhile.
   const near = grown.filter(([, value]) => isNear(value, page));
   const hits = near.filter(([key]) => key === 'hits');
   return (hits.length > 0 ? hits : near).map(([key]) => key);

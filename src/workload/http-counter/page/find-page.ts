@@ -59,7 +59,7 @@ export async function findPage(
       continue;
     }
     if (isPermanent || triedMs > timeoutMs) {
-      const what = `Service ${name} has no page that counts its visitors: ${seen}`;
+      const what = `Service ${name} has no page that counts its requests: ${seen}`;
       if (failures.some(({ lasting }) => lasting)) {
         throw new UsageError(
           `${what}; name it with --service-port, --path, --pattern and --key (in a plan: workload)`,

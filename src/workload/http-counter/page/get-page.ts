@@ -12,7 +12,7 @@ export interface Site {
 /** The result of a request, after redirects on the same host. */
 type PageAnswer =
   | { readonly kind: 'page'; readonly path: string; readonly body: string }
-  /** There is no page yet: nobody listens, or the app answers with an error. It may still come. */
+  /** There is no page yet: the port is closed, or the app answers with an error. It may still come. */
   | { readonly kind: 'not-yet'; readonly what: string }
   /** An answer that waiting does not change: the page is on another host, or access is refused. */
   | { readonly kind: 'no-page'; readonly what: string; readonly elsewhere?: URL };
@@ -21,7 +21,7 @@ const timeoutMs = 3000;
 const shownCharacters = 60;
 
 /**
- * Requests a page as a new visitor and follows redirects on the same host. The path of the page is
+ * Requests a page without cookies and follows redirects on the same host. The path of the page is
  * the last one, unless only the way there leads to it: after a POST, or with a cookie that was set.
  */
 export async function getPage(site: Site, page: string, signal: AbortSignal): Promise<PageAnswer> {

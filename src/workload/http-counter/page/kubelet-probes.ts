@@ -17,7 +17,7 @@ interface Container {
 }
 
 /**
- * The kubelet's probes that count as visitors, because they request the page's own path and port.
+ * The kubelet's probes that increment the counter, because they request the page's own path and port.
  */
 export function probesRequestingPage(
   objects: readonly KubeObject[],

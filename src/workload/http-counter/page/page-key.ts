@@ -140,7 +140,7 @@ interface PageSamples {
 const maxDuplicateStep = 3;
 
 /**
- * This many values make a step believable: with other visitors in between, some value would not fit
+ * This many values make a step believable: with external requests in between, some value would not fit
  * it.
  */
 const minSamples = 6;

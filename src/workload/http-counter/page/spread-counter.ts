@@ -5,7 +5,7 @@ import type { PageCounter, PageNumber, Unusable } from './page-key.ts';
 import { numberOn } from './page-number.ts';
 import { readCounters } from './scan-counters.ts';
 
-/** A Service picks a pod at random: so many visitors all reach the same of two once in 65,000 times. */
+/** A Service picks a pod at random: so many requests all reach the same of two once in 65,000 times. */
 const requestCount = 16;
 /** So many visits of others may fall between two readings of the keys. */
 const maxExternalRequests = 3;
@@ -39,7 +39,7 @@ export async function spreadCounter(
   };
 }
 
-/** How many visitors saw a number. Each has a connection of their own, or one pod would serve all. */
+/** How many requests saw a number. Each has its own connection, or one pod would serve all. */
 async function sendRequests({ signal }: DriverContext, page: PageNumber): Promise<number> {
   const site = { origin: page.origin, headers: { ...page.headers, connection: 'close' } };
   let served = 0;

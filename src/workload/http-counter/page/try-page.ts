@@ -89,7 +89,7 @@ export async function tryPage(
   });
 }
 
-/** A page whose counter does not begin anew during the run. */
+/** A page whose counter does not expire during the run. */
 async function unlessExpiring(
   context: DriverContext,
   found: Site & Pick<CountingPage, 'path' | 'pattern'>,
@@ -136,7 +136,7 @@ async function patternsOf(
   }
   const patterns = numbers.map((number) => number.pattern);
   context.progress.say(`the number on the page: ${patterns.join(' or ')}`);
-  // Where no key may be raised, nobody can tell equal numbers apart.
+  // Where no key may be raised, equal numbers cannot be told apart.
   const areEqual = new Set(numbers.map(({ values }) => values.join())).size === 1;
   const tried = context.plan.setup.existing && areEqual ? patterns.slice(0, 1) : patterns;
   return tried.map((text) => new RegExp(text));

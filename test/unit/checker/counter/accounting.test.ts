@@ -79,7 +79,7 @@ describe('a key’s account', () => {
     expect(hits).toMatchObject({ ledger: null, lost: [], phantom: [], final: null, distinct: 0 });
   });
 
-  test('is there for a key that nobody asked for', () => {
+  test('is there for a key that got no request', () => {
     const [k9] = accounts([], initial('k9', 100, 7));
     expect(k9).toMatchObject({ key: 'k9', initial: 7, counts: { ok: 0 } });
     expect(k9?.members).toHaveLength(0);
@@ -117,12 +117,12 @@ describe('a ledger that was there before', () => {
     expect(cut(2, ['x', 'y'])).toEqual({ entries: [], base: 3, reset: false });
     expect(cut(0, ['mine'])).toEqual({ entries: ['mine'], base: 3, reset: false });
   });
-  test('and was started anew when it is shorter, or ours stand where the old ones were', () => {
+  test('and was reset when it is shorter, or ours stand where the old ones were', () => {
     expect(cut(3, ['x', 'y'])).toEqual({ entries: ['x', 'y'], base: 0, reset: true });
     expect(cut(2, ['mine', 'x'])).toEqual({ entries: ['mine', 'x'], base: 0, reset: true });
     expect(cut(2, ['x', 'mine'])).toEqual({ entries: ['x', 'mine'], base: 0, reset: true });
   });
-  test('of which nobody read the length began empty', () => {
+  test('whose length was not read began empty', () => {
     const [hits] = accounts([operation], ledger('hits', ['mine']));
     expect(hits?.ledger).toMatchObject({ base: 0, reset: false });
   });

@@ -13,35 +13,29 @@ const gone: Finding = {
   symptoms: [{ kind: 'key-missing', owner: null }],
 };
 /** The verdict on a page of the user's with one request that has an answer, and one that has none. */
-const judged = (
-  own: boolean,
-  dataKept: Finding | null,
-  outcome: 'ok' | 'indeterminate',
-  continuity = green,
-) => {
+const judged = (dataKept: Finding | null, outcome: 'ok' | 'indeterminate', continuity = green) => {
   const rest = { grown: 0, overMs: 5000 };
   const run = storyOf(
-    [at(0, { kind: 'app', own, service: 'shop', visitors: [], rest })],
+    [at(0, { kind: 'app', own: false, service: 'shop', visitors: [], rest })],
     [request(), request({ id: 'b', outcome, value: outcome === 'ok' ? 2 : null })],
   );
   return behindTotals(continuity, accountsOf(run), dataKept).verdict;
 };
 
 test('a total that requests without an answer may have filled up proves nothing after a wipe', () => {
-  expect(judged(false, gone, 'indeterminate')).toBe('inconclusive');
+  expect(judged(gone, 'indeterminate')).toBe('inconclusive');
 });
 
-test('it stands where nothing was wiped, every request has its answer, or there is a ledger', () => {
-  expect(judged(false, { ...gone, verdict: 'pass' }, 'indeterminate')).toBe('pass');
-  expect(judged(false, null, 'indeterminate')).toBe('pass');
+test('the total stands where nothing was wiped, or every request was answered', () => {
+  expect(judged({ ...gone, verdict: 'pass' }, 'indeterminate')).toBe('pass');
+  expect(judged(null, 'indeterminate')).toBe('pass');
   // a canary with another value was not wiped
-  expect(judged(false, { ...gone, symptoms: [] }, 'indeterminate')).toBe('pass');
-  expect(judged(false, gone, 'ok')).toBe('pass');
-  expect(judged(true, gone, 'indeterminate')).toBe('pass');
+  expect(judged({ ...gone, symptoms: [] }, 'indeterminate')).toBe('pass');
+  expect(judged(gone, 'ok')).toBe('pass');
 });
 
-test('a total that is wrong stays red', () => {
-  expect(judged(false, gone, 'indeterminate', { ...green, verdict: 'fail' })).toBe('fail');
+test('a total that is wrong still fails', () => {
+  expect(judged(gone, 'indeterminate', { ...green, verdict: 'fail' })).toBe('fail');
 });
 
 test('it tells how many requests had no answer', () => {

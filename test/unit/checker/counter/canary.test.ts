@@ -35,10 +35,10 @@ describe('one-owner', () => {
   const both = (...changes: readonly Read[]) =>
     changes.flatMap((change) => [change, { seed: 'redis-1', ...change }]);
 
-  test('nobody asked', () => {
+  test('no pod was asked', () => {
     expect(judged()).toEqual({
       verdict: 'inconclusive',
-      observed: 'nobody read a key through every pod',
+      observed: 'no key was read through every pod',
       evidence: [],
     });
     expect(judged({ stage: 'before' }).verdict).toBe('inconclusive');
@@ -50,10 +50,10 @@ describe('one-owner', () => {
       evidence: ['c0 is v at n@1.1.1.1:6379, through redis-0 redis-1'],
     });
   });
-  test('an owner is the node, wherever it is; nothing at nobody known is an answer, too', () => {
+  test('an owner is the node, wherever it is; nothing at an unknown server is an answer, too', () => {
     expect(judged({}, { seed: 'redis-1', owner: 'n@2.2.2.2:6379' }).verdict).toBe('pass');
     expect(judged(...both({ value: null, owner: null })).evidence).toEqual([
-      'c0 is nothing at nobody known, through redis-0 redis-1',
+      'c0 is nothing at an unknown server, through redis-0 redis-1',
     ]);
   });
   test('two values, or two owners', () => {
@@ -85,7 +85,7 @@ describe('one-owner', () => {
       evidence: ['c0 through redis-1: connect ECONNREFUSED'],
     });
   });
-  test('a growing counter of one owner is undecided, told with its reads', () => {
+  test('a growing counter of one owner is inconclusive, told with its reads', () => {
     const growing = judged(counter, { ...counter, seed: 'redis-1', value: '8' });
     expect(growing).toEqual({
       verdict: 'inconclusive',
@@ -107,7 +107,7 @@ describe('one-owner', () => {
       observed: 'c0 has 2 values, depending on the pod that is asked',
     });
   });
-  test('an answer of Redis itself is a refusal, also when nobody got another', () => {
+  test('an answer of Redis itself is a refusal, also when no pod gave another', () => {
     const refused = { ...dead, error: 'MOVED 5 1.1.1.1:6379' };
     expect(judged(...both(refused))).toMatchObject({
       verdict: 'fail',
@@ -172,7 +172,7 @@ describe('one-owner', () => {
     const silent = { ...counter, seed: 'redis-1', ...dead };
     expect(told([counted('n@y')], counter, silent)).toBe('inconclusive');
   });
-  test('a pod that nobody asked', () => {
+  test('a pod that was not asked', () => {
     expect(judged({})).toEqual({
       verdict: 'inconclusive',
       observed: 'redis-1 was not asked',
@@ -213,8 +213,8 @@ describe('data-kept', () => {
     expect(judged(before, {}, { seed: 'redis-1', value: null, owner: null })).toEqual({
       verdict: 'fail',
       symptoms: [{ kind: 'key-missing', owner: null }],
-      observed: 'c0 through redis-1: nothing, expected v, from nobody known',
-      evidence: ['c0 through redis-1: nothing, expected v, from nobody known'],
+      observed: 'c0 through redis-1: nothing, expected v, from an unknown server',
+      evidence: ['c0 through redis-1: nothing, expected v, from an unknown server'],
       contradiction: 'sure',
     });
   });

@@ -142,7 +142,7 @@ describe('the ledgers', () => {
     const entries = ledgers.entriesOf('hits');
     return entries && [...entries].map((entry) => (entry < 0 ? '?' : '') + ledgers.idOf(entry));
   };
-  test('an entry of another key or of nobody is foreign', () => {
+  test('an entry of another key or of no operation is foreign', () => {
     expect(read(slice(0, ['a', 'b', 'c', 'c'], true))).toEqual(['a', '?b', '?c', '?c']);
   });
   test('slices join; a hole, another owner or a missing end leave nothing', () => {

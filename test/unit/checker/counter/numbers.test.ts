@@ -187,7 +187,7 @@ describe('with a ledger', () => {
       'b (2.000-2.001 s) got 2 and is missing; n was replaced by 2 s',
     ]);
   });
-  test('it was started anew', () => {
+  test('it was reset', () => {
     const { continuity } = judged(three, [
       initial('hits', 100, 7, 7),
       ledger(['a', 'b', 'c']),
@@ -225,13 +225,13 @@ describe('with a ledger', () => {
     expect(duplicates).toEqual(said('fail', line, [line]));
     expect(linearizable.observed).toBe('hits: c is in the ledger of hits more than once');
   });
-  test('an entry of nobody leaves the order undecided', () => {
+  test('a foreign entry leaves the order inconclusive', () => {
     const { linearizable } = judged([op('a', 1, 2)], [begun, ledger(['alien', 'a']), value(2)]);
     expect(linearizable).toEqual(
       said('inconclusive', '1 entries in the ledger of hits belong to no request in the history'),
     );
   });
-  test('what was not read leaves all undecided, each with its words', () => {
+  test('what was not read leaves all inconclusive, each with its words', () => {
     const unread = 'the ledger of hits could not be read completely';
     const cut = judged(three, [begun, ledger(['a', 'b', 'c'], 'hits', false), value(3)]);
     for (const finding of Object.values(cut)) {
@@ -292,7 +292,7 @@ describe('without a ledger', () => {
       ]),
     );
   });
-  test('too little was lost, and what is too much may be somebody else’s', () => {
+  test('too little was lost, and what is too much may be external', () => {
     expect(final(2).continuity).toEqual(
       said('fail', 'hits grew by 2, and 3 increments were acknowledged'),
     );
@@ -305,20 +305,20 @@ describe('without a ledger', () => {
     ];
     expect(final(4, late).continuity.verdict).toBe('pass');
     expect(final(3, late).continuity).toEqual(
-      said('fail', 'hits is 3 at the end, and somebody had got 4'),
+      said('fail', 'hits is 3 at the end, and a request had got 4'),
     );
     const unclear = [...three, op('x', 4, null, unknown)];
     expect(final(4, unclear).duplicates.verdict).toBe('pass');
     expect(final(5, unclear).duplicates).toMatchObject({
       verdict: 'inconclusive',
-      observed: expect.stringContaining('or somebody else requested the page'),
+      observed: expect.stringContaining('or an external client requested the page'),
     });
   });
   test('a number from before the load was given twice too', () => {
     const stale = [op('a', 1, 0), op('b', 2, 2)];
     expect(final(2, stale).linearizable.symptoms?.[0]).toEqual({ kind: 'duplicate-value' });
   });
-  test('numbers that fit no line are red, or undecided where a fault may fork', () => {
+  test('numbers that fit no line fail, or inconclusive where a fault may fork', () => {
     const twice = [op('a', 1, 1), op('b', 2, 1)];
     const line = 'hits: a (1.000-1.001 s) got 1 and b (2.000-2.001 s) got 1 got the same number';
     expect(final(2, twice).linearizable).toEqual(said('fail', line));
@@ -337,12 +337,12 @@ describe('without a ledger', () => {
     expect(linearizable.verdict).toBe('pass');
     expect(continuity.verdict).toBe('inconclusive');
   });
-  test('what was there before belongs to nobody in the run', () => {
+  test('what was there before belongs to no request of the run', () => {
     const bodies = [theirs, initial('hits', 100, 7), value(9)];
     const { linearizable } = judged([op('a', 1, 8), op('b', 2, 12)], bodies);
     expect(linearizable.verdict).toBe('fail');
   });
-  test('without the value at the end nobody knows how many went to others', () => {
+  test('without the value at the end the number of external increments is unknown', () => {
     const { linearizable } = judged([op('a', 1, 1), op('b', 2, 9)], [theirs, begun]);
     expect(linearizable.verdict).toBe('pass');
   });

@@ -63,7 +63,7 @@ test('a canary has moved if it is missing in another shard than that which had i
   ]);
   const faults = [faultStory({ expectation: { ...expectation, shards } })];
   expect(dataKeptFinding({ ...run, faults }).symptoms).toEqual([
-    { kind: 'vanished', owner: 'm', moved: true },
+    { kind: 'key-missing', owner: 'm', moved: true },
   ]);
 });
 
@@ -71,7 +71,7 @@ test.each([
   ['CLUSTERDOWN The cluster is down', 15, 'inconclusive'],
   ['CLUSTERDOWN The cluster is down', -20, 'fail'],
   ['WRONGPASS invalid username-password pair', 15, 'fail'],
-])('%s at 20 s, after a standstill of 5 s from %i s on: %s', (error, fromS, verdict) => {
+])('%s at 20 s, after a host stall of 5 s from %i s on: %s', (error, fromS, verdict) => {
   const run = storyOf([read(), read({ value: null, owner: null, error })]);
   const stalls = [{ fromUs: fromS * 1e6, toUs: (fromS + 5) * 1e6, share: 1 }];
   const found = oneOwnerFinding({

@@ -4,8 +4,8 @@ import { check, judge } from '../judging.ts';
 import type { ScriptOptions } from '../script.ts';
 
 /**
- * Goal: a node timeout that nobody tells is not silently the default: what follows from it is no red, and
- * there is no prediction. Method: the scripted run with manifests of somebody's own.
+ * Goal: a node timeout that is unknown is not silently the default: what follows from it is no red, and
+ * there is no prediction. Method: the scripted run with manifests of a user's.
  */
 const unknown =
   (assert: Partial<Plan['assert']> = {}) =>
@@ -24,8 +24,8 @@ const never: ScriptOptions = {
   endMs: 190_000,
 };
 
-describe('with a node timeout that nobody tells', () => {
-  test('an outage over the guessed budget is undecided, over one that was asked for red', () => {
+describe('with a node timeout that is unknown', () => {
+  test('an outage over the guessed budget is inconclusive, over one that was asked for it fails', () => {
     const found = check(judge({ ...late, plan: unknown() }), 'outage-within-budget');
     expect(found.verdict).toBe('inconclusive');
     expect(found.observed).toMatch(
@@ -35,7 +35,7 @@ describe('with a node timeout that nobody tells', () => {
     expect(check(judge(asked), 'outage-within-budget').verdict).toBe('fail');
     expect(check(judge(late), 'outage-within-budget').verdict).toBe('fail');
   });
-  test('a promotion that did not come is undecided', () => {
+  test('a promotion that did not come is inconclusive', () => {
     expect(check(judge(never), 'promotion').verdict).toBe('fail');
     const found = check(judge({ ...never, plan: unknown() }), 'promotion');
     expect(found.verdict).toBe('inconclusive');

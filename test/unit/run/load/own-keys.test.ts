@@ -68,7 +68,7 @@ test('what could not be deleted is named, and is no error', async () => {
   const { stage: context, said, noted } = stageOf(false, false);
   await removeOwnKeys(context, keys);
   expect(said).toEqual([[], []]); // probes and clients were stopped: they would make theirs again
-  expect(noted[0]?.text).toContain('rkc:r1:1 (nobody owns it)');
+  expect(noted[0]?.text).toContain('rkc:r1:1 (it has no owner)');
 });
 
 const quiet = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
@@ -93,7 +93,7 @@ const deletions = [
   unlink(0, 'rkc:r1:probe:1'),
 ];
 
-test('once nobody writes them, our keys are unlinked at their owners, and no other key is', async () => {
+test('once their writers have stopped, our keys are unlinked at their owners, and no other key is', async () => {
   const { stage: context, said, noted } = stageOf(false, false, formed);
   await removeOwnKeys(context, keys);
   expect(said).toEqual([[], [], ...deletions]);

@@ -37,7 +37,7 @@ test.each([
   expect(await addressesOf({ topology: name }, ['redis-master'])).toEqual({ addresses, proxy });
 });
 
-test('of a proxy that somebody put before his own Sentinels', async () => {
+test('of a proxy in front of a user’s own Sentinels', async () => {
   const manifests = join(knownBad, 'sentinel-naive-proxy.yaml');
   const auth = { kind: 'secret', name: 'redis-sentinel-auth', key: 'password' } as const;
   const { addresses, proxy } = await addressesOf({ topology: null, manifests, auth }, []);

@@ -438,7 +438,7 @@ describe('found', () => {
   });
 });
 
-test('a page that fails until the app is started anew, since there was no cluster before', async () => {
+test('a page that fails until the app is restarted, since there was no cluster before', async () => {
   let starts = 0;
   const page: Page = (url, counters) => (starts > 0 ? ours(url, counters) : { status: 500 });
   const reset = async () => void starts++;
@@ -521,7 +521,7 @@ describe('refused, with what was seen and the flags that would name it', () => {
       /counts under visits, which the master that should have it does not hold/,
     );
   });
-  test('a counter that begins anew before the run is over: a window of a rate limit', async () => {
+  test('a counter that expires before the run is over: a window of a rate limit', async () => {
     const page = counting('rate:home', (n) => `request ${n} of this minute`);
     const judged = (...expiryMs: number[]) => found({ ports: [{ port: 80, page }], expiryMs });
     await expect(judged(50_000, 49_000)).rejects.toThrow(

@@ -80,7 +80,7 @@ describe('the number of a page that counts its hits', () => {
     expect(foundIn(hit(page, 8))).toEqual([8, 9, 10, 11]);
   });
 
-  test('one that somebody else counts too still grows', () => {
+  test('one that an external client increments too still grows', () => {
     expect(foundIn(['seen 4', 'seen 7', 'seen 8', 'seen 10'])).toEqual([4, 7, 8, 10]);
   });
 

@@ -125,7 +125,7 @@ describe('the window of loss', () => {
   });
 });
 
-test('a master that was replaced after a standstill may have lost what it took since it fell silent', () => {
+test('a master that was replaced after a host stall may have lost what it took since it fell silent', () => {
   const takeover = { pod: 'redis-1', node: 'n', fromUs: 30e6, toUs: 31e6, text: 'replaced' };
   /** The node timeout of 5 s and 2 s of lag before the takeover, a fifth of which stood still. */
   const windows = (untilUs: number) =>
@@ -267,7 +267,7 @@ describe('a dead branch has in common with the ledger', () => {
     expect(kept(['a', 'b'], op('a', 10), op('b', 20))).toEqual([2]);
     expect(kept(['a', 'b', 'c'], op('a', 10), op('b', 200), op('c', 201))).toEqual([2]);
   });
-  test('not what another one acknowledged, nobody or none of ours', () => {
+  test('not what another one acknowledged, nor an unnamed or foreign one', () => {
     expect(kept(['a', 'b'], op('a', 10), op('b', 20, { node: 'm@x' }))).toEqual([1]);
     const unknown = op('b', 20, { outcome: 'indeterminate', value: null, error: 'timeout' });
     expect(kept(['a', 'b'], op('a', 10), unknown)).toEqual([1]);

@@ -52,7 +52,7 @@ test('its symptom tells that a replica had copied it', () => {
 test.each([
   ['complete', 'fail', null],
   ['incomplete', 'inconclusive', 'a hole'],
-])('numbers before it went to nobody, and the history is %s: %s', (_, verdict, missing) => {
+])('numbers before it went to no request, and the history is %s: %s', (_, verdict, missing) => {
   const run = { ...losing(3), historyIncomplete: missing };
   const accounts = accountsOf(run);
   expect(

@@ -106,7 +106,7 @@ describe('evictions', () => {
 describe('sampled keys without a TTL', () => {
   const lacking = { keys: 18_000, sample: { read: 500, missing: 50 } };
 
-  test('fails when they vanish while nobody else writes', () => {
+  test('fails when they vanish while no other client writes', () => {
     expect(judged({ promoted: lacking })).toMatchObject({
       verdict: 'fail',
       observed: expect.stringMatching(/^50 of 500 sampled keys without a TTL are missing on kv-1/),

@@ -48,7 +48,7 @@ describe('the ledger’s line', () => {
     ]);
     expect(words(operations.slice(0, 1), ['a'], [], 5)).toEqual([]);
   });
-  test('nobody is after who started later than it ended', () => {
+  test('orders an operation only after those that ended before it started', () => {
     expect(words([op('a', 4, 5, 1), op('b', 0, 3.9, 2)], ['a', 'b'])).toEqual([
       'a (4.000-5.000 s) got 1 comes before b (0.000-3.900 s) got 2 in the ledger',
       'but the second had ended before the first started',
@@ -95,7 +95,7 @@ describe('a dead branch', () => {
     const lost = op('l', 2, 3, 3);
     const filler = (startS: number) => op('x', startS, 9, null);
     const told = [
-      'l (2.000-3.000 s) got 3, but 1 of the numbers right before it went to nobody',
+      'l (2.000-3.000 s) got 3, but 1 of the numbers right before it went to no request',
       'of the 0 requests with an unknown outcome, too few had started early enough to explain them',
     ];
     expect(words([a, lost], ['a'], [[lost]])).toEqual(told);

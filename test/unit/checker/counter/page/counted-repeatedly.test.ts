@@ -50,6 +50,6 @@ test('does not blame the app for a burst of others', () => {
   expect(judged((index) => (index > 300 && index < 600 ? 3 : 0), 0).verdict).toBe('inconclusive');
 });
 
-test('stays inconclusive on evidence in which nobody measured after the load', () => {
+test('stays inconclusive on evidence without a measurement after the load', () => {
   expect(judged(() => 1, null).verdict).toBe('inconclusive');
 });

@@ -58,7 +58,7 @@ describe('a server that kept running while the number went from 3 to 1, at 4 s',
     expect(named(running(2, at(6500, anew)))).toBeNull();
     expect(named(running(2, at(6501, anew)))).toBe('redis-0');
   });
-  test('is not named if nobody looked at it for a while', () => {
+  test('is not named if it was not observed for a while', () => {
     const servers = new Map([[view.uid, [{ fromUs: 3e6, toUs: 4e6 }]]]);
     expect(named({ ...running(2), coverage: { servers, pods: [], observer: [] } })).toBeNull();
   });

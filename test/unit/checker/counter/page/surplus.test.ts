@@ -21,13 +21,13 @@ describe('others who request the page', () => {
     ['without a first read', [app(1), finalRead(1)]],
     ['without a last read', [app(1), first]],
   ])('explain nothing %s', (_, events) => {
-    expect(externalRequestBound(storyOf(events), 'hits')).toEqual({ most: 0, seen: 0, text: '' });
+    expect(externalRequestBound(storyOf(events), 'hits')).toEqual({ max: 0, seen: 0, text: '' });
   });
   test('are reckoned for the time between the two reads, even from a single hit', () => {
     expect(externalRequestBound(storyOf([app(1), first, finalRead(1)]), 'hits')).toEqual({
-      most: 4,
+      max: 4,
       seen: 3,
-      text: 'somebody who made it grow by 1 in 10 s before the load',
+      text: 'external traffic that added 1 in 10 s before the load',
     });
   });
   test('are a note and no contradiction', () => {

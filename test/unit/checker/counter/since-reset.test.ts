@@ -19,7 +19,7 @@ const storyWith = (operations: readonly Operation[], ...faultsAtS: readonly numb
   ),
 });
 
-describe('a number that was given before accuses the fault between the two', () => {
+describe('a number that was given before is attributed to the fault between the two', () => {
   const accused = (operations: readonly Operation[], ...faultsAtS: readonly number[]) => {
     const run = storyWith(operations, ...faultsAtS);
     return [...faultsCausingRollback(run, accountsOf(run))].map(({ id }) => id);
@@ -33,13 +33,13 @@ describe('a number that was given before accuses the fault between the two', () 
     expect(accused([...two, op(4, 3), op(6, 1)], 3, 5)).toEqual(['f2']);
     expect(accused([...two, op(6, 1)], 3, 5)).toEqual(['f2']);
   });
-  test('but not where it was given while the fault began, or to nobody', () => {
+  test('but not where it was given while the fault began, or to no request', () => {
     expect(accused([op(1, 1), op(2, 2, { endUs: 3e6 }), op(4, 2)], 3)).toEqual([]);
     expect(accused([...two, op(4, 1, unknown)], 3)).toEqual([]);
   });
 });
 
-describe('the account of a counter since it began anew', () => {
+describe('the account of a counter since its reset', () => {
   const since = (storageOutlived: boolean, operations: readonly Operation[]) => {
     const run = storyWith(operations, 4);
     const [account] = accountsOf(run);
@@ -63,7 +63,7 @@ describe('the account of a counter since it began anew', () => {
       stale: { count: 0 },
     });
   });
-  test('also where it had got no further than 1, and begins anew at once', () => {
+  test('also where it had got no further than 1, and resets at once', () => {
     expect(since(false, [op(1, 1), op(4, 1)])).toMatchObject({ members: ['4'], initial: 0 });
   });
   test('is not there where its storage outlived the fault, or no number came again', () => {

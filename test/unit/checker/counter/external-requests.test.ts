@@ -42,7 +42,7 @@ const storyWith = (
   );
 const probe = { name: 'readinessProbe of web/app', count: 2, periodMs: 20_000 };
 const quiet = { grown: 0, overMs: 5000 };
-const nobody = { visitors: [], rest: quiet };
+const noExternalTraffic = { visitors: [], rest: quiet };
 const probed = { visitors: [probe], rest: quiet };
 
 const judged = (...run: Parameters<typeof storyWith>) => {
@@ -54,7 +54,7 @@ const judged = (...run: Parameters<typeof storyWith>) => {
   };
 };
 
-describe('increments that somebody else made', () => {
+describe('external increments', () => {
   test('the probes of the page explain as many as their period allows', () => {
     // two pods, 60 s: three each, and two for the edges
     const run = storyWith(9, [], probed);
@@ -77,34 +77,39 @@ describe('increments that somebody else made', () => {
     expect(linearizable.verdict).toBe('pass');
   });
 
-  test('those who may have are told also where the load alone explains the sum', () => {
+  test('notes possible external traffic even when the load explains the total', () => {
     const { duplicates } = judged(3, [1, 2, 3], probed);
     expect(duplicates).toMatchObject({
       verdict: 'pass',
       note: expect.stringContaining('by others'),
     });
-    expect(judged(3, [1, 2, 3], nobody).duplicates.note).toBeUndefined();
+    expect(judged(3, [1, 2, 3], noExternalTraffic).duplicates.note).toBeUndefined();
     expect(judged(4, [1, 2, 3], probed).duplicates.note).toContain('hits grew by 1 more');
   });
 
   test('but not where requests are missing from the record: then the surplus may be theirs', () => {
-    const told = { ...storyWith(6, [1, 4, 6], nobody), historyIncomplete: 'lines are missing' };
+    const told = {
+      ...storyWith(6, [1, 4, 6], noExternalTraffic),
+      historyIncomplete: 'lines are missing',
+    };
     expect(duplicatesFinding(told, accountsOf(told))).toMatchObject({
       verdict: 'inconclusive',
       observed: expect.stringContaining('lines are missing'),
     });
   });
 
-  test('a few that nobody saw coming may be others, or in a fault’s time requests that were sent again', () => {
-    const { duplicates, linearizable } = judged(6, [1, 4, 6], nobody);
+  test('a small surplus may be external traffic or, during a fault, resent requests', () => {
+    const { duplicates, linearizable } = judged(6, [1, 4, 6], noExternalTraffic);
     expect(duplicates).toMatchObject({
       verdict: 'pass',
-      note: expect.stringContaining('somebody who did not come in the 5 s before the load'),
+      note: expect.stringContaining(
+        'external traffic that was not seen in the 5 s before the load',
+      ),
     });
     expect(linearizable.verdict).toBe('pass');
     const during = (beginUs: number, final = 6) => {
       const fault = faultStory({ beginUs, injectedUs: beginUs, endUs: 60e6 });
-      const run = { ...storyWith(final, [1, 4, 6], nobody), faults: [fault] };
+      const run = { ...storyWith(final, [1, 4, 6], noExternalTraffic), faults: [fault] };
       return duplicatesFinding(run, accountsOf(run));
     };
     expect(during(1.5e6).verdict).toBe('inconclusive');
@@ -122,12 +127,15 @@ describe('increments that somebody else made', () => {
 
   test('many while something failed, and hardly any at another time, were sent again', () => {
     const fault = faultStory({ beginUs: 20.5e6, injectedUs: 20.5e6, endUs: 60e6 });
-    /** One request a second; so many numbers go to nobody after the 20th, and after each tenth. */
+    /** One request a second; so many numbers go to no request after the 20th, and after each tenth. */
     const judgedWith = (during: number, always = 0) => {
       const skipped = (index: number) =>
         (index >= 20 ? during : 0) + always * Math.floor(index / 10);
       const numbers = Array.from({ length: 55 }, (_, index) => index + 1 + skipped(index));
-      const run = { ...storyWith(numbers.at(-1) ?? 0, numbers, nobody), faults: [fault] };
+      const run = {
+        ...storyWith(numbers.at(-1) ?? 0, numbers, noExternalTraffic),
+        faults: [fault],
+      };
       return duplicatesFinding(run, accountsOf(run)).verdict;
     };
     expect(judgedWith(4)).toBe('fail');
@@ -135,7 +143,7 @@ describe('increments that somebody else made', () => {
     expect(judgedWith(0, 1)).toBe('inconclusive');
   });
 
-  test('those who come as often at all other times explain as many', () => {
+  test('external traffic at its usual rate explains a surplus during a fault', () => {
     const app = { visitors: [], rest: { grown: 0, overMs: 2000 } };
     const changes: Readonly<Record<number, Partial<Operation>>> = {
       // two at a time, of which the first to start got the greater number
@@ -159,13 +167,13 @@ describe('increments that somebody else made', () => {
     expect([judgedWith(22), judgedWith(23)]).toEqual(['inconclusive', 'fail']);
   });
 
-  test('a number that the counter never reached is red', () => {
+  test('a number that the counter never reached fails', () => {
     const { linearizable } = judged(14, [1, 6, 60], probed);
     expect(linearizable).toMatchObject({
       verdict: 'fail',
-      observed: expect.stringContaining('went to nobody'),
+      observed: expect.stringContaining('went to no request'),
     });
-    expect(judged(2, [1, 3], nobody).linearizable.verdict).toBe('fail');
+    expect(judged(2, [1, 3], noExternalTraffic).linearizable.verdict).toBe('fail');
     // what a request of unknown fate may have taken does not need anybody else
     const filled = judged(13, [1, 0, 13], probed, (operation, index) =>
       index === 1 ? { ...operation, outcome: 'indeterminate', value: null } : operation,
@@ -173,23 +181,24 @@ describe('increments that somebody else made', () => {
     expect(filled.linearizable.verdict).toBe('pass');
   });
 
-  test('a number given twice and one that goes back are red whoever else hits the page', () => {
+  test('a number given twice and one that goes back fail whoever else hits the page', () => {
     expect(judged(9, [1, 4, 4], probed).linearizable.verdict).toBe('fail');
     expect(judged(9, [1, 6, 4], probed).linearizable.verdict).toBe('fail');
   });
 
-  test('an app that increments and then reads shows those who come together the same number', () => {
+  test('an app that increments and then reads shows concurrent requests the same number', () => {
     // the three overlap: each ends after all have started
     const together = (final: number, numbers: readonly number[]) =>
-      judged(final, numbers, nobody, (operation) => ({ ...operation, endUs: 4e6 })).linearizable;
+      judged(final, numbers, noExternalTraffic, (operation) => ({ ...operation, endUs: 4e6 }))
+        .linearizable;
     expect(together(3, [3, 3, 3]).verdict).toBe('pass');
     expect(together(3, [2, 3, 2]).verdict).toBe('pass');
     expect(together(4, [3, 4, 4]).verdict).toBe('pass'); // and somebody else came
     expect(together(2, [2, 2, 2]).verdict).toBe('fail'); // one was not counted
-    expect(together(3, [3, 4, 4]).verdict).toBe('fail'); // nobody had made it 4
-    expect(together(3, [0, 3, 3]).verdict).toBe('fail'); // nobody’s own hit is in a 0
-    expect(judged(3, [1, 3, 3], nobody).linearizable.verdict).toBe('fail'); // one after the other
-    const lost = judged(3, [3, 0, 3], nobody, (operation, index) => ({
+    expect(together(3, [3, 4, 4]).verdict).toBe('fail'); // no request had made it 4
+    expect(together(3, [0, 3, 3]).verdict).toBe('fail'); // a 0 does not include the request’s own hit
+    expect(judged(3, [1, 3, 3], noExternalTraffic).linearizable.verdict).toBe('fail'); // one after the other
+    const lost = judged(3, [3, 0, 3], noExternalTraffic, (operation, index) => ({
       ...operation,
       ...{ endUs: 4e6 },
       ...(index === 1 ? { outcome: 'indeterminate', value: null } : {}),
@@ -200,14 +209,14 @@ describe('increments that somebody else made', () => {
   test('what went on at rest goes on under load', () => {
     const crawled = { visitors: [], rest: { grown: 9, overMs: 10_000 } };
     expect(externalRequestBound(storyWith(9, [], crawled), 'hits')?.max).toBe(78);
-    expect(judged(60, [1, 20, 40], crawled).duplicates.note).toContain('grow by 9 in 10 s');
+    expect(judged(60, [1, 20, 40], crawled).duplicates.note).toContain('added 9 in 10 s');
     expect(judged(90, [1, 20, 40], crawled).duplicates.verdict).toBe('inconclusive');
   });
 
-  test('where nobody looked for others a surplus is undecided, and what fits still passes', () => {
+  test('without a measurement of external traffic a surplus is inconclusive, and what fits still passes', () => {
     expect(judged(6, [1, 2, 3], {}).duplicates).toMatchObject({
       verdict: 'inconclusive',
-      observed: expect.stringContaining('nobody checked who else requests the page'),
+      observed: expect.stringContaining('external traffic to the page was not measured'),
     });
     expect(judged(3, [1, 2, 3], {}).duplicates.verdict).toBe('pass');
   });
@@ -233,7 +242,7 @@ describe('increments that somebody else made', () => {
       }).verdict;
     };
     expect(reads(probed)).toBe('pass');
-    expect(reads(nobody)).toBe('pass');
+    expect(reads(noExternalTraffic)).toBe('pass');
     expect(reads({ own: true })).toBe('inconclusive');
     expect(reads(probed, 'm@z')).toBe('fail');
   });
