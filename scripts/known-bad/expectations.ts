@@ -9,16 +9,16 @@ export function failedChecks(report: Report | null): readonly CheckId[] {
 
 /** How the report of a known-bad set-up differs from what its entry expects; null if it does not. */
 export function entryMismatch(entry: Entry, report: Report): string | null {
-  const { failingCheck, why } = entry;
+  const { failingCheck, cause } = entry;
   const failures = report.checks.filter(
     ({ id, verdict }) => id === failingCheck && verdict === 'fail',
   );
   if (failures.length === 0) {
     return `${failingCheck} did not fail (verdict ${report.verdict}: ${report.reasons.join('; ')})`;
   }
-  const causes = report.checks.flatMap((check) => (check.id === failingCheck && check.why) || []);
-  if (!causes.some((cause) => cause.includes(why))) {
-    return `${failingCheck} failed for another reason than "${why}": ${causes.join('; ') || 'none'}`;
+  const causes = failures.map((check) => check.cause?.id ?? 'unknown');
+  if (!causes.includes(cause)) {
+    return `${failingCheck} failed for another reason than ${cause}: ${causes.join(', ')}`;
   }
   const victim = report.faults[0]?.target.pod ?? 'the victim';
   if (entry.namesVictim && !failures.some(({ observed }) => observed.includes(victim))) {

@@ -15,11 +15,8 @@ import { failoverStatistics } from './availability/failover-statistics.ts';
 import { failoverTrials } from './availability/failover-trials.ts';
 import { type FaultAccount, faultAccounts } from './availability/fault-account.ts';
 import { compareStopModes } from './availability/stop-modes.ts';
-import { hasTakenOver, isHandedOver } from './availability/timeline.ts';
-import { circumstancesOf } from './causes/circumstances.ts';
-import { appTrouble, hasOverlapped, killedAfterGrace } from './causes/ends.ts';
-import { hadNoRoom } from './causes/full-servers.ts';
-import { withWhy } from './causes/why.ts';
+import { withCause } from './causes/catalogue.ts';
+import { causeContext } from './causes/context.ts';
 import { compose } from './compose.ts';
 import { dataKeptFinding } from './data/data-kept.ts';
 import { lossWindow, stallWindows } from './data/loss-window.ts';
@@ -29,7 +26,7 @@ import { loadWithoutFault } from './guards/load.ts';
 import { indexEvidence } from './index-evidence.ts';
 import { phaseUs } from './phases.ts';
 import { responsibleFault } from './responsible-fault.ts';
-import { type Evidence, isExisting, ofKind, type RunIndex } from './run-index.ts';
+import { type Evidence, isExisting, type RunIndex } from './run-index.ts';
 import { assertOnlyFindings } from './structure/assert-only.ts';
 import { authFinding } from './structure/auth.ts';
 import { formedFinding } from './structure/formed.ts';
@@ -159,33 +156,9 @@ function explained(
   rollbacks: Analysis['rollbacks'],
 ): Finding[] {
   const accountOf = responsibleFault(run, perFault, rollbacks);
-  const all = perFault.flatMap((account) => account.victims);
-  const crowded = hadNoRoom(run);
-  const writableReplica =
-    !workloadOf(run).keepsLedger &&
-    ofKind(run.events, 'snapshot').some((one) => one.writableReplica);
   return findings.map((finding) => {
     if (finding.verdict !== 'fail') return finding;
     const account = accountOf(finding);
-    const app = account ? appTrouble(run, account.fault) : null;
-    // Only a fault that took the data explains by itself what is missing.
-    const own = account?.victims ?? [];
-    const victims = own.some(({ record }) => record.mode === 'wiped') ? own : all;
-    const circumstances = circumstancesOf(
-      account?.fault ?? null,
-      account?.recovery ?? null,
-      findings,
-      {
-        wiped: victims.some(({ record }) => record.mode === 'wiped'),
-        promoted: victims.some(({ moments }) => hasTakenOver(moments)),
-        handedOver: victims.some(({ moments }) => isHandedOver(moments)),
-        overlapped: account ? hasOverlapped(run, account.fault, account.victims) : false,
-        killed: account ? killedAfterGrace(run, account.fault) : null,
-        app,
-        crowded,
-        writableReplica,
-      },
-    );
-    return withWhy(finding, circumstances);
+    return withCause(finding, causeContext(finding, { run, account, perFault, findings }));
   });
 }

@@ -1,3 +1,4 @@
+import { unknownCause } from '../checker/causes/catalogue.ts';
 import { reasonsOf } from '../checker/compose.ts';
 import type { Finding } from '../model/finding.ts';
 import type { Report } from '../model/report.ts';
@@ -18,8 +19,8 @@ interface Cause {
  */
 export function causesOf({ checks, reasons, verdict }: Report): readonly Cause[] {
   const deciding = checks.filter(({ verdict, expectedRed }) => verdict !== 'pass' && !expectedRed);
-  const reds = deciding.filter(({ verdict }) => verdict === 'fail');
-  const shown = reds.length > 0 ? reds : deciding;
+  const failed = deciding.filter(({ verdict }) => verdict === 'fail');
+  const shown = failed.length > 0 ? failed : deciding;
   const causes = [...Map.groupBy(shown, textOf)].map(([text, checks]) => ({ text, checks }));
   const excused = checks.filter(({ verdict, expectedRed }) => verdict !== 'pass' && expectedRed);
   const expected = [...Map.groupBy(excused, textOf)].map(([text, checks]) => ({
@@ -27,17 +28,19 @@ export function causesOf({ checks, reasons, verdict }: Report): readonly Cause[]
     checks,
     expected: true,
   }));
-  const told = new Set(reasonsOf(checks));
-  const others = reasons.filter((line) => !told.has(line)).map((text) => ({ text, checks: [] }));
+  const fromChecks = new Set(reasonsOf(checks));
+  const others = reasons
+    .filter((line) => !fromChecks.has(line))
+    .map((text) => ({ text, checks: [] }));
   return verdict === 'error'
     ? [...others, ...causes]
     : [...causes, ...others, ...(verdict === 'pass' ? notes(checks) : []), ...expected];
 }
 
 /**
- * What is worth knowing although a check passed. After several faults each check tells its last
- * note, which has what the earlier ones left behind too. Beside a red nobody looks for them: they
- * stand at their checks.
+ * What is worth knowing although a check passed. After several faults each check gives its last
+ * note, which includes what earlier faults left behind. In a failed run notes are shown only at
+ * their checks.
  */
 function notes(checks: readonly Finding[]): readonly Cause[] {
   const noted = checks.filter(({ verdict, note }) => verdict === 'pass' && note !== undefined);
@@ -48,12 +51,13 @@ function notes(checks: readonly Finding[]): readonly Cause[] {
 }
 
 /**
- * A busy machine leaves several checks undecided, each for as long as it concerns it. For a reader
- * that is one cause.
+ * A busy machine leaves several checks inconclusive, each with its own text. For a reader that
+ * is one cause.
  */
 const busy =
   'This machine was too busy to tell: for seconds its programs got no CPU. Run it again with more CPU, a longer --node-timeout or a lower --rate';
 
 function textOf(finding: Finding): string {
+  if (finding.why === unknownCause) return `${finding.observed}. ${unknownCause}`;
   return finding.why ?? (finding.starved ? busy : finding.observed);
 }

@@ -283,7 +283,7 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
       ...['--green-within', '30s', '--away', '1s'],
     ]);
     expect(redChecks(report), output).toEqual(['ip-rewrite']);
-    expect(finding(report, 'ip-rewrite').why, output).toContain('address');
+    expect(finding(report, 'ip-rewrite').cause?.id, output).toBe('address-not-rewritten');
     expect(exitCode, output).toBe(1);
     expect(report.operations.lost).toBe(0);
   });

@@ -20,6 +20,6 @@ test('killed by its liveness probe while nobody has formed it yet: topology-form
   expect(redChecks(report), output).toEqual(['topology-formed']);
   const formed = finding(report, 'topology-formed');
   expect(formed.observed, output).toContain('exit code 0');
-  expect(formed.why, output).toContain('a failing liveness probe');
+  expect(formed.cause?.id, output).toBe('container-exits-cleanly');
   expect(exitCode, output).toBe(1);
 });

@@ -39,7 +39,7 @@ describe.concurrent('two masters under one set of Sentinels that have a password
     expect(report.faults.map(({ mode, target }) => [mode, target.shard])).toEqual([
       ['promoted', 'cache'],
     ]);
-    expect(report.environment.fidelity.join()).toContain('1 of the 3 faults in a row');
+    expect(report.environment.fidelity.join()).toContain('1 of the 3 consecutive faults');
     const keys = finding(report, 'linearizable').observed;
     expect(keys).toContain('2 keys');
     // every data server and every Sentinel before and after, and those that stayed during
@@ -100,7 +100,7 @@ describe.concurrent('a master and its replicas without Sentinels', () => {
     ]);
     const { report } = readReport(workspace.reportDir);
     expect(finding(report, 'data-kept').verdict, ended.stderr + ended.stdout).toBe('fail');
-    expect(finding(report, 'data-kept').why).toContain('came back empty');
+    expect(finding(report, 'data-kept').cause?.id).toBe('master-restarted-empty');
     expect(report.faults.map(({ mode }) => mode)).toEqual(['wiped']);
     expect(ended.exitCode).toBe(1);
   });

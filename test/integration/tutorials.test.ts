@@ -67,7 +67,7 @@ function expectGreen({ report, exitCode, output }: Judged): void {
 
 function expectRed({ report, exitCode, output }: Judged, check: 'ip-rewrite'): void {
   expect(redChecks(report), output).toContain(check);
-  expect(finding(report, check).why, output).not.toBe(undefined);
+  expect(finding(report, check).cause, output).not.toBe(undefined);
   expect(exitCode, output).toBe(1);
 }
 

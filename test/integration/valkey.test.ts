@@ -57,7 +57,7 @@ describe.skipIf(server === null).concurrent('Valkey', () => {
     );
     expect(report.environment.redis, output).toMatch(/^valkey /);
     expect(redChecks(report), output).toEqual(['ip-rewrite']);
-    expect(finding(report, 'ip-rewrite').why).toContain('No start script');
+    expect(finding(report, 'ip-rewrite').cause?.id).toBe('address-not-rewritten');
     expect(exitCode, output).toBe(1);
   });
 });

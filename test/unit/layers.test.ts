@@ -217,7 +217,7 @@ test('nobody reads what people are told: causes go by signs', () => {
     .filter((file) => literal.test(readFileSync(join(root, file), 'utf8')));
   expect(readers.sort()).toEqual([
     'checker/causes/addresses.ts',
-    'checker/causes/full-servers.ts',
+    'checker/causes/context.ts',
     'checker/data/one-owner.ts',
     'checker/data/stalled-read.ts',
     'checker/structure/start-symptoms.ts',

@@ -8,7 +8,7 @@ import type { NodeView } from '../../model/view.ts';
 import { selfInflictedTilts } from '../../rules/host-stall.ts';
 import { livePods } from '../../topology/state.ts';
 import { successorOf } from '../../topology/successor.ts';
-import { hopeless } from '../causes/votes.ts';
+import { isFailoverImpossible } from '../causes/votes.ts';
 import { shortened } from '../evidence.ts';
 import { spanAt } from '../guards/coverage.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
@@ -124,7 +124,7 @@ function heldResult(
   }
   if (fromUs === null) return { verdict: 'inconclusive', observed: 'the fault was not injected' };
   const downMs = (downUntilUs - fromUs) / 1000;
-  const isHopeless = hopeless(fault) !== null;
+  const isHopeless = isFailoverImpossible(fault);
   const neededMs = (isHopeless ? prediction?.highMs : null) ?? run.timing.leastHoldMs;
   const observed = `nothing was promoted in the ${formatMs(downMs)} that the master was down`;
   if (downMs < neededMs) return tooShort(observed, neededMs);

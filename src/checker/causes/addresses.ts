@@ -1,63 +1,104 @@
-import { type Cause, ofKind } from './circumstances.ts';
+import { type Cause, firstSymptom, has, symptomsOfKind } from './cause.ts';
 
-/** A cause that is recognised by the address which a server gives for itself. */
-const ownAddress =
-  (isMeant: (address: string) => boolean, why: string): Cause =>
-  (_, { wrong }) =>
-    ofKind(wrong, 'own-address').some(({ own }) => isMeant(own)) ? why : null;
+/** Matches the address that a server gives for itself, at the start or after the fault. */
+function ownAddress(pattern: RegExp): Cause['matches'] {
+  return (symptoms, { violations }) =>
+    symptomsOfKind([...symptoms, ...violations], 'own-address').some(({ own }) =>
+      pattern.test(own),
+    );
+}
 
-export const placeholder = ownAddress(
-  (address) => /[{}$]/.test(address),
-  'The start script wrote its placeholder instead of the address (no $, or quotes that keep it literal), and Redis accepts that',
-);
-
-export const tooManyOctets = ownAddress(
-  (address) => /^(\d+\.){4,}\d+:/.test(address),
-  "The start script's pattern covers only three of the four octets, so the address gets longer with every restart",
-);
-
-/** Recognises servers that give clients no address, or no name, for any node. */
-export const tellsNone: Cause = (symptoms) =>
-  symptoms.some((symptom) => symptom.kind === 'clients-astray' && symptom.address.startsWith(':'))
-    ? 'Clients are told no address of any node, and so ask the same server again and again: cluster-preferred-endpoint-type is unknown-endpoint, or hostname without a cluster-announce-hostname'
-    : null;
-
-/** Recognises servers that still announce the address which their pod had before the fault. */
-export const oldAddress: Cause = (symptoms, circumstances) => {
-  const old = circumstances.fault?.targets.map(({ ip }) => `${ip}:`) ?? [];
-  return ownAddress(
-    (address) => old.some((begin) => address.startsWith(begin)),
-    'No start script puts the new address into nodes.conf: the pod kept the address it had before, Redis never corrects its own, and as a master it hands that to clients',
-  )(symptoms, circumstances);
-};
-
-/** Peers learn a new address by themselves, unless the server goes on telling them the old one. */
-export const announcesOld: Cause = (_, { wrong }) => {
-  const owns = ofKind(wrong, 'own-address');
-  return wrong.some(
-    (one) =>
-      one.kind === 'peer-address' &&
-      owns.some(({ pod, own }) => pod === one.node.pod && own === one.address),
-  )
-    ? 'The pod announces the address it had before (cluster-announce-ip), and its peers believe it: the setting is kept from an earlier start instead of being made anew at each'
-    : null;
-};
-
-/** Recognises a pod that lists several others under its own address. */
-export const rewritesEveryone: Cause = (_, { wrong }) => {
-  const places = ofKind(wrong, 'peer-address').map(({ pod, address }) => `${pod} ${address}`);
-  return new Set(places).size < places.length
-    ? "The start script rewrites every node's address, not only the pod's own: the pod takes itself for all of them"
-    : null;
-};
-
-/**
- * Recognises that every pod has a wrong address for its peers and no node is new, so nobody is left
- * who could tell the right ones.
- */
-export const allStale: Cause = (_, { wrong, fault }) => {
-  const pods = new Set(ofKind(wrong, 'peer-address').map(({ pod }) => pod));
-  return fault && fault.expectation.ids.size > 1 && pods.size >= fault.expectation.ids.size
-    ? 'All pods got new addresses at once, so every stored peer address is stale and nobody can tell the new ones: it needs CLUSTER MEET'
-    : null;
-};
+/** Wrong addresses in a Redis Cluster. */
+export const addressCauses: readonly Cause[] = [
+  {
+    id: 'no-endpoint-announced',
+    checks: ['topology-formed'],
+    evidence: 'CLUSTER SLOTS has a node without a host',
+    explanation: 'Clients are given no address for a node, so they keep asking the same server',
+    remedy:
+      'Set cluster-preferred-endpoint-type to ip, or to hostname together with cluster-announce-hostname',
+    matches: (symptoms) =>
+      symptomsOfKind(symptoms, 'clients-astray').some(({ address }) => address.startsWith(':')),
+  },
+  {
+    id: 'placeholder-address',
+    checks: ['topology-formed', 'ip-rewrite'],
+    evidence: "A node's own address contains $, { or }",
+    explanation:
+      'The start script wrote its placeholder instead of the address, and Redis accepts that',
+    remedy: 'Make sure that the variable has its $ and is not in single quotes',
+    matches: ownAddress(/[{}$]/),
+  },
+  {
+    id: 'partial-address-rewrite',
+    checks: ['ip-rewrite'],
+    evidence: "A node's own address has more than four octets",
+    explanation:
+      "The start script's pattern covers only three of the four octets, so the address gets longer with every restart",
+    matches: ownAddress(/^(\d+\.){4,}\d+:/),
+  },
+  {
+    id: 'stale-announced-address',
+    checks: ['ip-rewrite', 'topology-converged'],
+    evidence: 'A node gives a wrong address for itself, and its peers list the same one',
+    explanation: 'The pod announces an address that it does not have, and its peers believe it',
+    remedy: 'Set cluster-announce-ip anew at each start instead of keeping it from an earlier one',
+    // Peers learn a new address by themselves, unless the server keeps announcing the old one.
+    matches: (_, { violations }) =>
+      symptomsOfKind(violations, 'peer-address').some(({ node, address }) =>
+        symptomsOfKind(violations, 'own-address').some(
+          ({ pod, own }) => pod === node.pod && own === address,
+        ),
+      ),
+  },
+  {
+    id: 'address-not-rewritten',
+    checks: ['ip-rewrite'],
+    evidence: 'A node gives for itself the address that a victim had before the fault',
+    explanation:
+      'No start script puts the new address into nodes.conf: Redis never corrects its own address, and as a master it gives the old one to clients',
+    matches: (_, { violations, fault }) =>
+      symptomsOfKind(violations, 'own-address').some(({ own }) =>
+        fault?.targets.some(({ ip }) => own.startsWith(`${ip}:`)),
+      ),
+  },
+  {
+    id: 'all-addresses-rewritten',
+    checks: ['ip-rewrite', 'topology-converged', 'replication-restored', 'one-owner'],
+    evidence: 'A pod lists several other nodes under one wrong address',
+    explanation:
+      "The start script rewrites every node's address, not only the pod's own, so the pod looks for all its peers at one address",
+    matches: (_, { violations }) => {
+      const entries = symptomsOfKind(violations, 'peer-address').map(
+        ({ pod, address }) => `${pod} ${address}`,
+      );
+      return new Set(entries).size < entries.length;
+    },
+  },
+  {
+    id: 'all-addresses-changed',
+    checks: ['topology-converged', 'ip-rewrite', 'slots-covered', 'one-owner'],
+    evidence: 'Every pod has a wrong address for a peer, and no node is new',
+    explanation:
+      'All pods got new addresses at once, so every stored peer address is stale and no node can tell the others',
+    remedy: 'Introduce them again with CLUSTER MEET',
+    matches: (_, { violations, fault }) => {
+      const pods = new Set(symptomsOfKind(violations, 'peer-address').map(({ pod }) => pod));
+      const nodes = fault?.expectation.ids.size ?? 0;
+      return nodes > 1 && pods.size >= nodes && !has(violations, 'other-node');
+    },
+  },
+  {
+    id: 'unreachable-announced-address',
+    checks: ['topology-formed', 'ip-rewrite'],
+    evidence:
+      'The address that clients are given for a node does not lead to it, and no node is new',
+    explanation: 'Clients are sent to an address that does not lead to the node',
+    remedy: 'Check cluster-announce-ip, cluster-announce-port and cluster-announce-hostname',
+    matches: (symptoms, context) =>
+      context.fault === null
+        ? has(symptoms, 'clients-astray', 'own-address')
+        : firstSymptom('clients-astray')(symptoms, context) &&
+          !has(context.violations, 'other-node'),
+  },
+];

@@ -1,7 +1,5 @@
 import { traitsOf } from '../../fault/catalogue.ts';
-import { formatMs } from '../../model/duration.ts';
 import type { FaultTarget } from '../../model/fault.ts';
-import type { Finding } from '../../model/finding.ts';
 import { type ContainerState, type PodState, restartedContainer } from '../../model/pod.ts';
 import { successorOf } from '../../topology/successor.ts';
 import { longestOutageMs, outageSpan } from '../availability/outage/longest-gaps.ts';
@@ -28,7 +26,7 @@ const killedCode = 137;
  */
 const graceShare = 0.9;
 const outOfServiceMs = 1000;
-/** A shorter share of the outage does not explain it: the app went on failing when it was back. */
+/** A shorter share of the outage does not explain it: the app kept failing when it was back. */
 const outOfServiceShare = 0.5;
 
 /** The first victim of a graceful delete that outlived its whole grace period. */
@@ -45,7 +43,7 @@ export function killedAfterGrace(run: RunIndex, fault: IndexedFault): KilledAfte
     const ended = ending.some(({ pod }) =>
       pod.containers.some(({ exitCode }) => exitCode !== null),
     );
-    // A pod that is not held may be gone before anybody sees how its container ended.
+    // A pod that is not held may be gone before its exit status is seen.
     const endUs = killed?.atUs ?? (ended ? null : (gone?.atUs ?? null));
     const afterMs = endUs === null ? 0 : (endUs - first.atUs) / 1000;
     if (afterMs >= graceMs * graceShare) return { pod: target.pod, afterMs };
@@ -59,7 +57,7 @@ export function killedAfterGrace(run: RunIndex, fault: IndexedFault): KilledAfte
 const overlapUs = 2_000_000;
 
 /**
- * Whether a victim's successor answered while the victim went on for long, as with a Deployment
+ * Whether a victim's successor answered while the victim kept running for long, as with a Deployment
  * whose pods have a preStop hook.
  */
 export function hasOverlapped(
@@ -91,13 +89,13 @@ function wasKilled({ state, exitCode, reason }: ContainerState): boolean {
 export function appTrouble(run: RunIndex, fault: IndexedFault): AppTrouble | null {
   const app = ofKind(run.events, 'app').at(-1);
   if (!app) return null;
-  const behind = new Set(
+  const endpoints = new Set(
     ofKind(run.events, 'endpoint')
       .filter(({ service }) => service === app.service)
       .flatMap(({ addresses }) => addresses),
   );
   // Pods on a node without power ended because of that, and not by themselves.
-  const dark = new Set(
+  const poweredOff = new Set(
     traitsOf(fault.name).ends === 'power'
       ? fault.targets.map(({ uid }) => fault.before.pods.get(uid)?.pod.nodeName)
       : [],
@@ -106,7 +104,7 @@ export function appTrouble(run: RunIndex, fault: IndexedFault): AppTrouble | nul
   const before = new Map<string, PodState>();
   for (const { atUs, part, pod } of ofKind(run.events, 'pod')) {
     if (part === 'redis' || part === 'observer') continue;
-    if (!pod.ips.some((ip) => behind.has(ip)) || dark.has(pod.nodeName)) continue;
+    if (!pod.ips.some((ip) => endpoints.has(ip)) || poweredOff.has(pod.nodeName)) continue;
     const restarted = restartedContainer(before.get(pod.uid), pod);
     if (within(atUs) && restarted) {
       return { kind: 'restarted', pod: pod.name, exitCode: restarted.lastExit?.exitCode ?? null };
@@ -136,31 +134,7 @@ function longestEmptyMs(run: RunIndex, fault: IndexedFault, service: string): nu
   return longestUs / 1000;
 }
 
-/** Explains the kill to somebody who meets it for the first time. */
-export function killedText({ pod, afterMs }: KilledAfterGrace): string {
-  return `${pod} did not stop when it was told to. The kubelet killed it after its whole grace period (${formatMs(afterMs)}), so it could not save its data. Either SIGTERM does not reach the server (a start script without exec), or the server cannot stop`;
-}
-
-export function appText(trouble: AppTrouble): string {
-  if (trouble.kind === 'out-of-service') {
-    return `For ${formatMs(trouble.forMs)} no pod of the app was in its Service: its readiness probe fails when Redis does, so nobody was left to answer`;
-  }
-  const { pod, exitCode } = trouble;
-  // The container ended through a signal (143 is SIGTERM's), or properly because it was told to.
-  const told = exitCode === 0 || exitCode === killedCode || exitCode === 143;
-  return told
-    ? `The app's own pods were restarted during the fault (${pod}, exit code ${exitCode}): their liveness probe fails while Redis fails over, so the kubelet restarts them`
-    : `The app's own pods crashed during the fault (${pod}, exit code ${exitCode ?? 'unknown'}): an error from Redis ends the whole app instead of one request`;
-}
-
-/**
- * Adds a note when the app itself ended during an outage that was short enough. The kubelet waits
- * longer before each restart, so how soon the app is back is luck.
- */
-export function withRestartNote(finding: Finding, trouble: AppTrouble | null): Finding {
-  if (finding.id !== 'outage-within-budget' || finding.verdict !== 'pass') return finding;
-  if (trouble?.kind !== 'restarted') return finding;
-  const more = 'the kubelet waits longer before each restart, so the next outage may last minutes';
-  const note = `${appText(trouble)}; ${more}`;
-  return { ...finding, note: finding.note === undefined ? note : `${finding.note}; ${note}` };
+/** Whether a container ended through SIGKILL or SIGTERM (143), or cleanly after the latter. */
+export function wasSignalled(exitCode: number | null): boolean {
+  return exitCode === 0 || exitCode === killedCode || exitCode === 143;
 }

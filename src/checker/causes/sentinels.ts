@@ -1,69 +1,137 @@
-import { any, type Causes, ofKind } from './circumstances.ts';
+import { anySymptom, type Cause, has, symptomsOfKind } from './cause.ts';
 
-export const sameId =
-  'Several Sentinels have the same id (a sentinel myid that was copied with the rest of the configuration), so each takes the others for itself. None can get a majority, and no replica is ever promoted';
-
-export const blockedSentinels =
-  'The Sentinels stopped answering for seconds, again and again, while this machine kept running. Each time they enter TILT mode and start no failover for 30 s. The usual cause is a slow DNS lookup: with resolve-hostnames a Sentinel waits in its only thread for the name of a pod that is gone (check the search domains and upstream servers, or announce stable addresses). A tight CPU limit or a slow disk under sentinel.conf does the same';
-
-/** Causes of trouble with masters, Sentinels and the way to the master. */
-export const sentinelCauses: Causes = {
-  'single-master': [
-    any(
-      ['wrote-to-old-master'],
-      'Nothing stops a replaced master that does not know it yet, because min-replicas-to-write is not set. Clients that stay connected to it write data that will be thrown away',
-    ),
-    any(
-      ['too-many-masters'],
-      'Split brain: two servers take writes. What the one that the Sentinels do not name takes is lost when it becomes a replica',
-    ),
-    () =>
-      'There is no master: no replica was promoted, and the old master did not come back as one',
-  ],
-  'sentinels-agree': [
-    any(['same-sentinel-id'], sameId),
-    any(
-      ['named-astray'],
-      'The Sentinels send clients to an address where none of these pods is any more: they know servers by address, and a pod that comes back has a new one',
-    ),
-    (symptoms, { promoted }) =>
-      !promoted && ofKind(symptoms, 'master-flags').some(({ flags }) => flags.includes('s_down'))
-        ? 'The Sentinels see that the master is down, and have not replaced it'
-        : null,
-    () => 'Which master a client finds depends on the Sentinel that it asks',
-  ],
-  'no-ghosts': [
-    any(
-      ['listed-twice'],
-      "The Sentinels take one server for two, because they know it by its host name and by its address. When they promote it, they also make it a replica of itself, and then no server takes writes. Set replica-announce-ip to the pod's host name, so that it has only one name",
-    ),
-    any(
-      ['replica-count'],
-      'A Sentinel does not know every replica, and it never promotes one that it does not know',
-    ),
-    (symptoms) =>
-      ofKind(symptoms, 'sentinel-count').some(
-        ({ knows, there, astray = [] }) => knows < there && astray.length === 0,
-      )
-        ? 'A Sentinel does not know all the others, and an unknown one has no vote: it announces an address that nobody can reach, or watches another master'
-        : null,
-    () =>
-      'The Sentinels still list a Sentinel that is gone. With random ids or with addresses, each restart leaves one behind, and all of them count towards the majority that the next election needs',
-  ],
-  'endpoint-follows-master': [
-    any(
-      ['wrote-to-old-master'],
-      'Clients are led to the master by something that asks only the servers. A replaced master that does not know it yet still calls itself master; the Sentinels know better',
-    ),
-    any(
-      ['routed-to-non-master'],
-      'Clients are led to a server that is not the master, although all servers and Sentinels agree on the master',
-    ),
-    (symptoms) =>
-      ofKind(symptoms, 'service-astray').some(({ addresses }) => addresses.length > 1)
-        ? 'The Service selects more pods than the master, so some connections reach a replica, which takes no writes (READONLY)'
-        : null,
-    () =>
-      'Clients of the Service still reach a server that is not the master: the role label on the pods did not follow the failover',
-  ],
-};
+/** Sentinels that disagree or list the wrong servers, and clients that do not reach the master. */
+export const sentinelCauses: readonly Cause[] = [
+  {
+    id: 'duplicate-sentinel-id',
+    checks: ['topology-formed', 'sentinels-agree'],
+    evidence: 'Several Sentinels report the same id',
+    explanation:
+      'Several Sentinels have the same id, so each mistakes the others for itself. None can get a majority, and no replica is ever promoted',
+    remedy: 'Do not copy sentinel myid with the rest of the configuration',
+    matches: anySymptom('same-sentinel-id'),
+  },
+  {
+    id: 'sentinel-master-names-differ',
+    checks: ['topology-formed'],
+    evidence: 'A Sentinel does not know a master name that another monitors',
+    explanation:
+      'The Sentinels monitor the master under different names, so they do not discover each other and none gets a majority',
+    remedy: 'Use the same name in every sentinel monitor',
+    matches: anySymptom('knows-no-master'),
+  },
+  {
+    id: 'sentinels-below-quorum',
+    checks: ['topology-formed'],
+    evidence: 'A Sentinel reaches fewer Sentinels than its quorum',
+    explanation:
+      'The Sentinels reach fewer of each other than their quorum requires, so they can never replace a master',
+    remedy:
+      'Run at least as many as the quorum, allow port 26379 in any NetworkPolicy, and announce addresses that the others can reach',
+    matches: anySymptom('below-quorum'),
+  },
+  {
+    id: 'sentinel-cannot-reach-master',
+    checks: ['topology-formed'],
+    evidence: 'Before the fault a Sentinel flags its master as down or disconnected',
+    explanation: 'The Sentinels get no valid answer from the master that they monitor',
+    remedy: 'Check the address in sentinel monitor',
+    matches: (_, { world, hasPassword }) =>
+      [...world.sentinels.values()]
+        .flatMap(({ sentinel }) => sentinel?.masters ?? [])
+        .some(({ flags }) => flags.includes('s_down') || flags.includes('disconnected')) &&
+      (!hasPassword || 'The servers require a password, so check sentinel auth-pass first'),
+  },
+  {
+    id: 'sentinel-names-old-address',
+    checks: ['sentinels-agree'],
+    evidence: 'The master that the Sentinels name is no live pod',
+    explanation:
+      'The Sentinels send clients to an address that no Redis pod has any more: they know servers by address, and a recreated pod has a new one',
+    matches: anySymptom('named-astray'),
+  },
+  {
+    id: 'sentinel-failover-missing',
+    checks: ['sentinels-agree'],
+    evidence: 'A Sentinel flags the master s_down, and no replica was promoted during this fault',
+    explanation: 'The Sentinels see that the master is down, and have not replaced it',
+    matches: (symptoms, { promoted }) =>
+      !promoted &&
+      symptomsOfKind(symptoms, 'master-flags').some(({ flags }) => flags.includes('s_down')),
+  },
+  {
+    id: 'replica-unknown-to-sentinel',
+    checks: ['no-ghosts'],
+    evidence: 'A Sentinel lists fewer live replicas than there are',
+    explanation:
+      'A Sentinel does not know every replica, and never promotes one that it does not know',
+    matches: (symptoms) =>
+      symptomsOfKind(symptoms, 'replica-count').some(
+        ({ knows, there, astray }) => knows - astray.length < there,
+      ),
+  },
+  {
+    id: 'stale-sentinel-entries',
+    checks: ['no-ghosts'],
+    evidence: 'A Sentinel lists a Sentinel that no longer exists',
+    explanation:
+      'The Sentinels still list a Sentinel that is gone. Stale entries count towards the majority that the next election needs',
+    remedy: 'Give each Sentinel a stable id and name, or each restart leaves an entry behind',
+    matches: (symptoms) =>
+      symptomsOfKind(symptoms, 'sentinel-count').some(
+        ({ knows, there, astray = [] }) => knows > there || astray.length > 0,
+      ),
+  },
+  {
+    id: 'sentinel-unknown-to-peers',
+    checks: ['no-ghosts'],
+    evidence: 'A Sentinel lists fewer Sentinels than there are',
+    explanation: 'A Sentinel does not know all the others, and an unknown one has no vote',
+    remedy: 'Make sure that all monitor the same master and announce reachable addresses',
+    matches: (symptoms) =>
+      symptomsOfKind(symptoms, 'sentinel-count').some(({ knows, there }) => knows < there),
+  },
+  {
+    id: 'old-master-not-fenced',
+    checks: ['single-master'],
+    evidence: 'A replaced master acknowledged writes, and min-replicas-to-write is not set',
+    explanation:
+      'Nothing stops a replaced master that does not know it yet, so clients that stay connected to it write data that will be discarded',
+    remedy: 'Set min-replicas-to-write',
+    matches: (symptoms, { unfenced }) => unfenced && has(symptoms, 'wrote-to-old-master'),
+  },
+  {
+    id: 'routed-to-old-master',
+    checks: ['endpoint-follows-master'],
+    evidence: "A replaced master acknowledged writes that were sent to the master's address",
+    explanation:
+      'Clients are routed to a master that has been replaced and still reports the master role',
+    remedy: 'Route by what the Sentinels say, not by what each server says about itself',
+    matches: anySymptom('wrote-to-old-master'),
+  },
+  {
+    id: 'routed-to-non-master',
+    checks: ['endpoint-follows-master'],
+    evidence: "Clients of the master's address reach another server after the failover",
+    explanation:
+      'Clients are routed to a server that is not the master, although all servers and Sentinels agree on the master',
+    matches: anySymptom('routed-to-non-master'),
+  },
+  {
+    id: 'service-selects-replicas',
+    checks: ['endpoint-follows-master'],
+    evidence: "The master's Service has several endpoints",
+    explanation:
+      'The Service selects more pods than the master, so some connections reach a replica, which rejects writes (READONLY)',
+    matches: (symptoms) =>
+      symptomsOfKind(symptoms, 'service-astray').some(({ addresses }) => addresses.length > 1),
+  },
+  {
+    id: 'service-not-updated',
+    checks: ['endpoint-follows-master'],
+    evidence: "The master's Service has no endpoint, or one that is not the master",
+    explanation:
+      'The Service does not lead to the master: the role label on the pods did not follow the failover',
+    matches: anySymptom('service-astray'),
+  },
+];

@@ -1,161 +1,218 @@
-import type { StartSymptom, Symptom } from '../../model/symptom.ts';
+import type { WritesRefusedEvent } from '../../model/event/counter.ts';
+import type { StartSymptom } from '../../model/symptom.ts';
 import { livePods } from '../../topology/state.ts';
 import { crashed } from '../structure/pod-trouble.ts';
 import { crashSymptom } from '../structure/start-symptoms.ts';
-import { placeholder, tellsNone } from './addresses.ts';
-import { any, type Cause, type Causes, ofKind } from './circumstances.ts';
-import { sameId } from './sentinels.ts';
+import { anySymptom, type Cause, has, relatedSymptoms, symptomsOfKind } from './cause.ts';
+import { foreignAddresses } from './context.ts';
 
-type Crash = Extract<StartSymptom, { kind: 'crash-loop' }>['how'];
+const checks = ['topology-formed'] as const;
 
-/** What each way to end again and again points to, the most telling first. */
-const crashes: readonly (readonly [how: Crash, why: string])[] = [
-  [
-    'ended',
-    'A server stops again and again without an error: the kubelet stops it (a failing liveness probe or postStart hook), or the start script ends instead of becoming the server',
-  ],
-  [
-    'memory',
-    'A container needs more memory than its limit, so the kernel kills it: raise the limit, or set maxmemory well below it',
-  ],
-  [
-    'stopped',
-    'The kubelet stops a server again and again (exit code 137 is SIGKILL, 143 is SIGTERM): its liveness probe or postStart hook fails, or begins before the server can answer',
-  ],
-  [
-    'failed',
-    'A pod crashes again and again. Its reason and last log lines say why (a failing start script, an unknown directive, a wrong address to bind)',
-  ],
-];
-
-function crashText(symptoms: readonly Symptom[]): string | null {
-  const hows = ofKind(symptoms, 'crash-loop').map(({ how }) => how);
-  return crashes.find(([how]) => hows.includes(how))?.[1] ?? null;
+function writesRefused(error: WritesRefusedEvent['error']): Cause['matches'] {
+  return (symptoms) => symptomsOfKind(symptoms, 'writes-refused')[0]?.error === error;
 }
 
-/** Recognises a pod that cannot start any more after a fault. */
-export const crashesSince: Cause = (_, { wrong, fault }) => {
-  const unready = ofKind(wrong, 'pod-not-ready').map(({ pod }) => pod);
-  const pods = fault ? livePods(fault.after).filter(({ name }) => unready.includes(name)) : [];
-  return crashText(pods.flatMap((pod) => crashed(pod) ?? []).map(crashSymptom));
-};
+/** Matches a container that keeps exiting in this way, at the start or since the fault. */
+function crashLoop(how: Extract<StartSymptom, { kind: 'crash-loop' }>['how']): Cause['matches'] {
+  return (symptoms, { violations, world }) => {
+    const unready = symptomsOfKind(violations, 'pod-not-ready').map(({ pod }) => pod);
+    const sinceFault = livePods(world)
+      .filter(({ name }) => unready.includes(name))
+      .flatMap((pod) => crashed(pod) ?? [])
+      .map(crashSymptom);
+    return symptomsOfKind([...symptoms, ...sinceFault], 'crash-loop').some(
+      (crash) => crash.how === how,
+    );
+  };
+}
 
-/** Recognises a container that runs, and in which nobody listens. */
-const notStarted: Cause = (symptoms) =>
-  symptoms.some((symptom) => symptom.kind === 'unreachable' && symptom.error === 'ECONNREFUSED')
-    ? 'The container runs, and no Redis server listens in it: its start script waits for something that never comes, and its last log lines may say for what. Often that is its own name: a headless Service gives names only to ready pods, unless publishNotReadyAddresses is true. A NetworkPolicy that forbids DNS does the same to every name'
-    : null;
+/** Servers that do not start, do not keep running, or reject every write. */
+export const startCauses: readonly Cause[] = [
+  {
+    id: 'crlf-script',
+    checks,
+    evidence: 'A container did not start, and its script has CRLF line endings',
+    explanation:
+      "A script has CRLF line endings, and the kernel and the shell read the CR as part of each line's last word",
+    remedy: 'Save it with LF (dos2unix, or eol=lf in .gitattributes)',
+    matches: (symptoms) => {
+      const [symptom] = symptomsOfKind(symptoms, 'crlf-script');
+      return symptom !== undefined && `The script is ${symptom.script}`;
+    },
+  },
+  {
+    id: 'maxmemory-reached',
+    checks,
+    evidence: 'Writes fail with OOM before the fault',
+    explanation: 'Redis is at its maxmemory and may evict nothing, so it rejects every write',
+    remedy:
+      'Raise maxmemory (replication buffers count too), or choose a maxmemory-policy that evicts',
+    matches: writesRefused('OOM'),
+  },
+  {
+    id: 'cannot-save',
+    checks,
+    evidence: 'Writes fail with MISCONF before the fault',
+    explanation: 'Redis cannot save to its data directory, so it rejects every write',
+    remedy: "Make sure that the volume has free space and is writable by the server's user",
+    matches: writesRefused('MISCONF'),
+  },
+  {
+    id: 'min-replicas-unmet',
+    checks,
+    evidence: 'Writes fail with NOREPLICAS before the fault',
+    explanation:
+      'The master has fewer replicas in sync than min-replicas-to-write requires, so it rejects every write',
+    remedy: 'Lower that setting, or add replicas',
+    matches: writesRefused('NOREPLICAS'),
+  },
+  {
+    id: 'cluster-bus-protected',
+    checks,
+    evidence: "The server's log names cluster-bus-port-protected-mode",
+    explanation:
+      'Redis refuses to start a cluster node whose bus has no TLS (cluster-bus-port-protected-mode, on by default in newer Redis 8)',
+    remedy:
+      'Set tls-cluster yes, or set cluster-bus-port-protected-mode no where only trusted pods reach the bus port. Older Redis and Valkey reject that option',
+    matches: anySymptom('bus-protected'),
+  },
+  {
+    id: 'healthy-servers-stopped',
+    checks: ['topology-converged', 'promotion'],
+    evidence: 'During the fault, servers that it did not target exited with code 0, 137 or 143',
+    explanation: 'Healthy servers that the fault did not target were stopped from outside',
+    remedy:
+      'Check their liveness probe: it must pass during a failover, so it must not depend on cluster_state',
+    matches: (symptoms, context) =>
+      has([...symptoms, ...relatedSymptoms(context)], 'others-killed') &&
+      (!context.hasPassword || 'They require a password, which their probes need too'),
+  },
+  {
+    id: 'container-exits-cleanly',
+    checks: [...checks, 'topology-converged'],
+    evidence: 'A container is in a restart loop with exit code 0',
+    explanation: 'A container keeps exiting without an error',
+    remedy:
+      "Check the pod's events for a failing liveness probe or postStart hook, and make sure that the start script ends with exec of the server",
+    matches: crashLoop('ended'),
+  },
+  {
+    id: 'container-oom-killed',
+    checks: [...checks, 'topology-converged'],
+    evidence: 'A container is in a restart loop with the reason OOMKilled',
+    explanation: 'A container needs more memory than its limit, so the kernel kills it',
+    remedy: 'Raise the limit, or set maxmemory well below it',
+    matches: crashLoop('memory'),
+  },
+  {
+    id: 'container-killed',
+    checks: [...checks, 'topology-converged'],
+    evidence: 'A container is in a restart loop with exit code 137 or 143',
+    explanation:
+      'A container keeps being stopped by a signal (exit code 137 is SIGKILL, 143 is SIGTERM)',
+    remedy:
+      "Check the pod's events for a failing liveness probe or postStart hook; both must allow for the time that the server needs to start",
+    matches: crashLoop('stopped'),
+  },
+  {
+    id: 'container-crashes',
+    checks: [...checks, 'topology-converged'],
+    evidence: 'A container keeps exiting with an error, or cannot be created',
+    explanation: 'A container keeps failing to start',
+    remedy: 'Its exit reason and last log lines say why',
+    matches: crashLoop('failed'),
+  },
+  {
+    id: 'operator-did-not-form',
+    checks,
+    evidence: 'An operator owns the pods, and no node met another',
+    explanation: 'An operator owns the pods and did not join them into a cluster',
+    remedy: 'If forming the cluster is not its job, --form tool does it',
+    matches: (symptoms) => {
+      const [symptom] = symptomsOfKind(symptoms, 'operator-did-not-form');
+      return symptom !== undefined && `See its log and the status of ${symptom.owner}`;
+    },
+  },
+];
 
-const protectedMode: Cause = (symptoms) =>
-  symptoms.some((symptom) => symptom.kind === 'no-answer' && symptom.error?.startsWith('DENIED'))
-    ? 'A server turns away everybody outside its own pod: protected-mode is yes and there is no password. Give it one (requirepass), or set protected-mode to no'
-    : null;
-
-/** Recognises a server that answers, although Kubernetes never calls its pod ready. */
-const neverReady: Cause = (symptoms) =>
-  symptoms.some(
-    (symptom) => symptom.kind === 'pod-not-ready' && symptom.phase === 'Running' && !symptom.reason,
-  )
-    ? 'The server answers, and its pod is never ready: the readiness probe fails for good (it has no password, or waits for a state that does not come), or a container beside the server is not ready'
-    : null;
-
-const refusalCauses = {
-  OOM: 'Redis is at its maxmemory and may evict nothing, so it refuses every write: raise maxmemory (replication buffers count too), or choose a maxmemory-policy that evicts',
-  MISCONF:
-    'Redis cannot save to its data folder, so it refuses every write: the volume is full or read-only, or belongs to another user',
-  NOREPLICAS:
-    'The master has fewer replicas in sync than min-replicas-to-write asks for, so it refuses every write: lower that setting, or add replicas',
-} as const;
-
-const writesRefused: Cause = (symptoms) => {
-  const [refused] = ofKind(symptoms, 'writes-refused');
-  return refused ? refusalCauses[refused.error] : null;
-};
-
-const operatorDidNotForm: Cause = (symptoms) => {
-  const [symptom] = ofKind(symptoms, 'operator-did-not-form');
-  return symptom
-    ? `The operator of ${symptom.owner} owns the pods and did not join them into a cluster: see its log and the resource's status. If forming is not its job, --form tool does it`
-    : null;
-};
-
-const crlfScript: Cause = (symptoms) => {
-  const [symptom] = ofKind(symptoms, 'crlf-script');
-  return symptom
-    ? `${symptom.script} has CRLF line ends, and the kernel and the shell take the CR for a part of each line's last word. Save it with LF (dos2unix, or eol=lf in .gitattributes)`
-    : null;
-};
-
-/** Causes why a set-up did not form. */
-export const startCauses: Causes = {
-  'topology-formed': [
-    crlfScript,
-    writesRefused,
-    any(
-      ['bus-protected'],
-      'Redis refuses to start a cluster node whose bus has no TLS (cluster-bus-port-protected-mode, on by default in newer Redis 8). Set tls-cluster yes, or set cluster-bus-port-protected-mode no where only trusted pods reach the bus port. Older Redis and Valkey reject that option',
-    ),
-    any(
-      ['lonely-slots', 'lonely-master', 'link-down', 'no-replicas'],
-      'A master without a replica in sync cannot be replaced: there are no replicas, or they cannot copy from it (masterauth missing, an access rule, a closed port)',
-    ),
-    crashText,
-    operatorDidNotForm,
-    any(
-      ['command-missing'],
-      'The servers do not know a command that every client needs: it was renamed or removed (rename-command)',
-    ),
-    any(
-      ['too-many-masters'],
-      'More pods of a StatefulSet or Deployment are separate Redis servers and not copies of one. They need replicaof, Sentinels or cluster mode to belong together',
-    ),
-    any(
-      ['too-few-servers'],
-      'There are fewer Redis pods than a cluster needs: three masters, each with a replica that can take over',
-    ),
-    tellsNone,
-    placeholder,
-    any(
-      ['clients-astray', 'own-address'],
-      'The servers announce an address (cluster-announce-ip, -port or -hostname) that does not lead back to them, and clients are sent there',
-    ),
-    any(['same-sentinel-id'], sameId),
-    any(
-      ['knows-no-master'],
-      'The Sentinels do not all watch the master under the same name (the one in sentinel monitor). Those with different names do not know each other, so none gets a majority',
-    ),
-    any(
-      ['below-quorum'],
-      'The Sentinels reach fewer of each other than their quorum needs, so none of them can ever replace a master: there are too few, or something keeps them apart (a NetworkPolicy that does not let port 26379 in, an announced address that leads nowhere)',
-    ),
-    any(
-      [
-        'sentinels-unformed',
-        'sentinel-unseen',
-        'follows-unnamed',
-        'sentinels-disagree',
-        'no-sentinel-knows',
-        'sentinel-count',
-        'master-flags',
-        'named-astray',
-        'named-replica',
-      ],
-      'The Sentinels and the servers never agreed on a master: the Sentinels watch an address where nobody is or use a wrong password, or each server believes that it is the master',
-    ),
-    any(
-      ['space-in-address'],
-      'The address that the servers announce (cluster-announce-ip) has a blank in it, and nobody can dial that: hostname -I ends with one, and lists every address of the pod. Announce the first word alone, or status.podIP',
-    ),
-    any(
-      ['no-slots-assigned'],
-      'The nodes know each other, and none got slots: something introduced them (CLUSTER MEET) before or instead of redis-cli --cluster create, which refuses nodes that know others already. Let it wait for the cluster, or give out the slots itself (CLUSTER ADDSLOTSRANGE)',
-    ),
-    any(
-      ['unformed'],
-      'The nodes could not be joined into a cluster: they announce an address at which the others cannot reach them, or the bus port is closed',
-    ),
-    protectedMode,
-    notStarted,
-    neverReady,
-  ],
-};
+/** Servers that run and do not form a topology. These come after the more specific causes. */
+export const formingCauses: readonly Cause[] = [
+  {
+    id: 'command-missing',
+    checks,
+    evidence: 'CLUSTER, INFO, PING or ROLE is an unknown command',
+    explanation: 'A command that every client needs was renamed or removed',
+    remedy: 'Remove its rename-command',
+    matches: anySymptom('command-missing'),
+  },
+  {
+    id: 'too-few-servers',
+    checks,
+    evidence: 'There are too few pods for three masters',
+    explanation: 'There are fewer Redis pods than a cluster needs',
+    remedy: 'Run three masters, each with a replica that can take over',
+    matches: anySymptom('too-few-servers'),
+  },
+  {
+    id: 'space-in-announced-address',
+    checks,
+    evidence: 'An address in CLUSTER NODES contains a space',
+    explanation:
+      'The address that the servers announce (cluster-announce-ip) contains a space, so nothing can connect to it',
+    remedy:
+      'Announce status.podIP, or only the first word of hostname -I, which lists every address and ends with a space',
+    matches: anySymptom('space-in-address'),
+  },
+  {
+    id: 'no-slots-assigned',
+    checks,
+    evidence: 'The nodes know each other, and no slot is served',
+    explanation: 'The nodes know each other, and none was assigned slots',
+    remedy:
+      'redis-cli --cluster create rejects nodes that know others already: run CLUSTER MEET only after it, or assign the slots yourself (CLUSTER ADDSLOTSRANGE)',
+    matches: anySymptom('no-slots-assigned'),
+  },
+  {
+    id: 'peers-cannot-reach-announced-address',
+    checks,
+    evidence: 'The cluster did not form, and a node announces an address that no Redis pod has',
+    explanation: 'The nodes could not join: they announce an address that is not that of their pod',
+    remedy: 'Set cluster-announce-ip to status.podIP',
+    matches: (symptoms, { world }) => {
+      const [address] = foreignAddresses(world);
+      return has(symptoms, 'unformed') && address !== undefined && `One announces ${address}`;
+    },
+  },
+  {
+    id: 'protected-mode',
+    checks,
+    evidence: 'A server answers DENIED',
+    explanation:
+      'A server rejects every client outside its own pod: protected-mode is yes and there is no password',
+    remedy: 'Give it one (requirepass), or set protected-mode no',
+    matches: (symptoms) =>
+      symptomsOfKind(symptoms, 'no-answer').some(({ error }) => error?.startsWith('DENIED')),
+  },
+  {
+    id: 'server-not-listening',
+    checks,
+    evidence: 'The pod refuses connections on the Redis port',
+    explanation: 'The container runs, and no Redis server listens in it',
+    remedy:
+      'Its last log lines may say what the start script waits for. If that is a DNS name, set publishNotReadyAddresses on the headless Service and allow DNS in any NetworkPolicy',
+    matches: (symptoms) =>
+      symptomsOfKind(symptoms, 'unreachable').some(({ error }) => error === 'ECONNREFUSED'),
+  },
+  {
+    id: 'pod-never-ready',
+    checks,
+    evidence: 'A pod is running and not ready, and none of its containers is waiting',
+    explanation: 'A pod runs and never becomes ready',
+    remedy: 'Check the readiness probe of each of its containers',
+    matches: (symptoms, { hasPassword }) =>
+      symptomsOfKind(symptoms, 'pod-not-ready').some(
+        ({ phase, reason }) => phase === 'Running' && !reason,
+      ) &&
+      (!hasPassword || 'The servers require a password, which their probes need too'),
+  },
+];

@@ -4,38 +4,37 @@ import type { SentinelMaster } from '../../model/view.ts';
 import { podUidOf } from '../../topology/state.ts';
 import type { IndexedFault } from '../run-index.ts';
 
-type Struck = Pick<IndexedFault, 'name' | 'targets' | 'before'>;
+type FaultState = Pick<IndexedFault, 'name' | 'targets' | 'before'>;
 
 /**
- * Why nobody can take over while the victims are away, by what every Sentinel said before the fault.
- * Then no later election (after twice the failover timeout, 6 minutes by default) needs to be waited
- * for. Null when one may succeed, or when a Sentinel was not heard.
+ * Whether no replica can be promoted while the victims are down, according to every Sentinel before
+ * the fault. Then there is no need to wait for a second election (after twice the failover timeout,
+ * 6 minutes by default). False when a Sentinel did not answer.
  */
-export function hopeless(fault: Struck): string | null {
+export function isFailoverImpossible(fault: FaultState): boolean {
   const sentinels = [...fault.before.sentinels.values()];
-  const heard = sentinels.every(({ sentinel }) => sentinel?.masters.length);
-  return sentinels.length > 0 && heard ? (tooFewVotes(fault) ?? allBarred(fault)) : null;
+  const allAnswered = sentinels.every(({ sentinel }) => sentinel?.masters.length);
+  if (sentinels.length === 0 || !allAnswered) return false;
+  return tooFewVotes(fault) !== null || allPrioritiesZero(fault);
 }
 
 /** Replicas with priority 0 are never promoted (sentinel.c, sentinelSelectSlave). */
-function allBarred({ targets, before }: Struck): string | null {
+export function allPrioritiesZero({ targets, before }: FaultState): boolean {
   const shards = targets.map(masteredShard);
   const replicas = [...before.sentinels.values()]
     .flatMap(({ sentinel }) => sentinel?.masters ?? [])
     .filter(({ name }) => shards.includes(name))
     .flatMap((master) => master.replicas);
-  return replicas.length > 0 && replicas.every(({ barred }) => barred)
-    ? 'No replica may take over: the priority of each is 0 (replica-priority)'
-    : null;
+  return replicas.length > 0 && replicas.every(({ barred }) => barred);
 }
 
 /**
- * Why the Sentinels that were left could replace nobody, by what they said before the fault: an
+ * The shortfall of votes among the surviving Sentinels, by their state before the fault: an
  * election needs the votes of the quorum, and of the majority of all Sentinels that they list
  * (sentinel.c, sentinelGetLeader). Each counts by its own list and quorum, and one that wins is
  * enough. Null when there were enough of them.
  */
-export function tooFewVotes({ name, targets, before }: Struck): string | null {
+export function tooFewVotes({ name, targets, before }: FaultState): string | null {
   const { ends, losses } = traitsOf(name);
   const isPodGone = ends !== 'never' && losses !== 'sudden-death'; // a killed process leaves the others in its pod
   const gone = new Set(isPodGone ? targets.map(({ uid }) => podUidOf(uid)) : []);
@@ -51,13 +50,13 @@ export function tooFewVotes({ name, targets, before }: Struck): string | null {
     majority >= quorum
       ? `${majority} votes, the majority of the ${listed} that they list`
       : `${quorum} votes, which is their quorum`;
-  const went = left.length < all.length ? '; the others went with the pods of the fault' : '';
-  return `The Sentinels could replace nobody: an election needs ${needed}, and ${left.length} could vote${went}`;
+  const others = left.length < all.length ? '; the others were in the pods that the fault hit' : '';
+  return `An election needs ${needed}, and ${left.length} could vote${others}`;
 }
 
-/** Of what several Sentinels say about one master, that which needs the fewest votes. */
-function easiestElection(told: readonly SentinelMaster[]) {
-  const elections = told.map(({ sentinels, quorum }) => {
+/** Of several Sentinels' views of one master, the one that needs the fewest votes. */
+function easiestElection(views: readonly SentinelMaster[]) {
+  const elections = views.map(({ sentinels, quorum }) => {
     const listed = 1 + sentinels.length;
     const majority = Math.floor(listed / 2) + 1;
     return { listed, majority, quorum, votes: Math.max(majority, quorum) };
@@ -66,7 +65,7 @@ function easiestElection(told: readonly SentinelMaster[]) {
 }
 
 /**
- * Why a replica of Redis Cluster could not be elected: it needs the votes of most masters that have
+ * The shortfall of votes in Redis Cluster: a replica needs the votes of most masters that have
  * slots, the lost ones included (cluster-spec). Null when enough were left, and outside of cluster mode.
  */
 export function tooFewMasters({ expectation, targets }: IndexedFault): string | null {
@@ -74,5 +73,5 @@ export function tooFewMasters({ expectation, targets }: IndexedFault): string | 
   const all = expectation.shards.length;
   const majority = Math.floor(all / 2) + 1;
   if (all < 2 || lost === 0 || all - lost >= majority) return null;
-  return `No replica could be elected: that needs the votes of ${majority} of the ${all} masters, and ${all - lost} ${all - lost === 1 ? 'was' : 'were'} left${all < 3 ? '; a cluster needs three masters to replace one' : ''}`;
+  return `An election needs the votes of ${majority} of the ${all} masters, and ${all - lost} ${all - lost === 1 ? 'was' : 'were'} left${all < 3 ? '; a cluster needs three masters to replace one' : ''}`;
 }

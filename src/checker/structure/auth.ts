@@ -66,7 +66,7 @@ export function authFinding(run: RunIndex): Finding | null {
  * Whether the data servers are known to have a password, or somebody tried to get in without one.
  * The Sentinels may have one alone.
  */
-function hasPassword(run: RunIndex): boolean {
+export function hasPassword(run: RunIndex): boolean {
   const { setup } = run.plan;
   const shipped = isShipped(setup) && shippedWithPassword.includes(run.topologyName);
   return (

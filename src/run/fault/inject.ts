@@ -1,4 +1,4 @@
-import { hopeless } from '../../checker/causes/votes.ts';
+import { isFailoverImpossible } from '../../checker/causes/votes.ts';
 import { findFault, promotionAfter } from '../../fault/catalogue.ts';
 import { randomOfFault } from '../../fault/draw.ts';
 import type { FaultName, FaultTarget } from '../../model/fault.ts';
@@ -74,7 +74,7 @@ export async function injectFault(
 /** The fault's timing; it allows for no second election where no replica can be promoted. */
 function faultTiming(context: TopologyContext, name: FaultName, targets: readonly FaultTarget[]) {
   const timing = timingOf(context, targets);
-  const isHopeless = hopeless({ name, targets, before: context.recorder.world }) !== null;
+  const isHopeless = isFailoverImpossible({ name, targets, before: context.recorder.world });
   return isHopeless && timing.promotion
     ? { ...timing, leastHoldMs: timing.promotion.highMs }
     : timing;

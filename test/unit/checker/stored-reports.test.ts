@@ -25,19 +25,22 @@ function unpacked(name: string): { readonly dir: string; readonly report: Report
   }
   return { dir, report: JSON.parse(files['report.json'] ?? '') as Report };
 }
-/** Causes whose sentence was made plainer since; the cause is the same. */
-const reworded: Readonly<Record<string, string>> = {
-  'The master came back empty before anybody took over, and its replica copied the emptiness: nothing is persisted on a volume that outlives the pod':
-    'The master came back empty before a replica took over, and its replica copied the empty data: nothing was saved on a volume that outlives the pod. Either there is no volume at the data folder, or appendonly is off and no snapshot was made at the end (save "", SHUTDOWN NOSAVE in a hook, a kill), or something removes the files when the pod starts',
-  'A pod crashes again and again: its reason and last log lines say why (a start script that fails, an unknown directive, a wrong address to bind)':
-    'A pod crashes again and again. Its reason and last log lines say why (a failing start script, an unknown directive, a wrong address to bind)',
-  'The fault took the volume too, so an empty new node came back: somebody has to introduce it (CLUSTER MEET), make it a replica and have the old one forgotten':
-    'The fault deleted the volume too, so an empty new node came back. Somebody has to introduce it to the others (CLUSTER MEET), make it a replica, and remove the old node',
-};
+/** The cause id of each explanation in these reports, which are older than the ids. */
+const causeIds: readonly (readonly [explanation: string, id: string])[] = [
+  ['The master came back empty before', 'master-restarted-empty'],
+  ['A pod crashes again and again', 'container-crashes'],
+  ['The fault took the volume too', 'volume-deleted'],
+  ['No start script puts the new address', 'address-not-rewritten'],
+  ['Clients that ask this pod are sent', 'all-addresses-changed'],
+  ['A shard has no master', 'all-addresses-changed'],
+  ['A client that happens to start', 'all-addresses-changed'],
+  ['The replica dials the address', 'replica-has-old-master-address'],
+  ['All pods got new addresses at once', 'all-addresses-changed'],
+];
 const said = ({ checks }: Report) =>
-  checks.map(({ id, verdict, why = '', faultId = null }) => ({
+  checks.map(({ id, verdict, why = '', cause, faultId = null }) => ({
     ...{ id, verdict, faultId },
-    why: reworded[why] ?? why,
+    cause: cause?.id ?? causeIds.find(([explanation]) => why.startsWith(explanation))?.[1] ?? why,
   }));
 
 test('there is one of each verdict', () => {
@@ -49,7 +52,7 @@ test('there is one of each verdict', () => {
   expect([...new Set(verdicts)].sort()).toEqual(['error', 'fail', 'inconclusive', 'pass']);
 });
 
-test.each(names)('%s: the same verdict, reds and why', (name) => {
+test.each(names)('%s: the same verdict, failed checks and causes', (name) => {
   const { dir, report } = unpacked(name);
   try {
     const again = judgeStored(dir);

@@ -53,7 +53,9 @@ describe('the verdict of a run', () => {
       plan: (p) => ({ ...p, faults: { ...p.faults, failovers: 2 } }),
       history: (h) => h.finals.set('k2', 7),
     });
-    expect(red.reasons).toEqual(['counter-continuity: k2 is 7, but its ledger makes it 940']);
+    expect(red.reasons).toEqual([
+      'counter-continuity: k2 is 7, but its ledger makes it 940. The cause is unknown',
+    ]);
   });
 });
 
@@ -115,7 +117,7 @@ describe('what is checked', () => {
     expect(check(evaluation, 'outage-within-budget')).toMatchObject({
       verdict: 'fail',
       expectedRed: true,
-      why: expect.stringContaining('cluster-require-full-coverage'),
+      cause: { id: 'full-coverage-required' },
     });
   });
 });

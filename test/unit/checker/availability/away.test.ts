@@ -60,7 +60,7 @@ describe('a victim that stays away after the promotion', () => {
     const waits = { ...silentUntil(38_000, 28_000), releasedMs: 37_000, backMs: 38_000 };
     const found = outage({ ...waits, plan: away(null) });
     expect(found.verdict).toBe('fail');
-    expect(found.why).toContain('until the lost server was back');
+    expect(found.cause?.id).toBe('app-waits-for-old-master');
   });
   test('costs a healthy set-up nothing', () => {
     const healthy = { releasedMs: 33_000, backMs: 36_000, plan: away(null) };

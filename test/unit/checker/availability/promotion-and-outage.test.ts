@@ -13,8 +13,8 @@ describe('promotion', () => {
       endMs: 90_000,
     });
     expect(red(evaluation)).toEqual(['promotion', 'outage-within-budget']);
-    expect(check(evaluation, 'promotion').why).toContain('did not stand for election');
-    expect(check(evaluation, 'outage-within-budget').why).toContain('Nothing was promoted');
+    expect(check(evaluation, 'promotion').cause?.id).toBeUndefined();
+    expect(check(evaluation, 'outage-within-budget').cause?.id).toBe('no-promotion');
   });
 
   test('undecided when the hold ended before one failed election could have been overcome', () => {
@@ -148,16 +148,4 @@ describe('claims', () => {
     });
     expect(evaluation.verdict).toBe('fail');
   });
-});
-
-test('a master without a disk that a replica replaced is green, with a word on plain deletes', () => {
-  const persisting = (persists: boolean) =>
-    judge({
-      events: (events) =>
-        events.map((event) => (event.kind === 'snapshot' ? { ...event, persists } : event)),
-    });
-  expect(check(persisting(true), 'promotion').note).toBeUndefined();
-  const forgetful = persisting(false);
-  expect(forgetful.verdict).toBe('pass');
-  expect(check(forgetful, 'promotion').note).toContain('redis-0 may not have all of its data');
 });

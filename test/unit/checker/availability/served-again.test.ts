@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { outageFinding } from '../../../../src/checker/availability/outage/outage.ts';
-import { withWhy } from '../../../../src/checker/causes/why.ts';
+import { causeOf } from '../causes/build-context.ts';
 import { at, faultStory, initial, noMoments, request, storyOf } from '../small-story.ts';
+import { outageFinding } from '../verdict/weighed-checks.ts';
 
 /**
  * Goal: where nobody can take over, an app that does not find its master again is red, although the servers are
@@ -40,20 +40,7 @@ describe('after a master came back that nobody replaces', () => {
       observed:
         "no write of hits was acknowledged in the 40.0s after the master took the observer's again",
     });
-    const symptoms = {
-      fault,
-      wrong: [],
-      findings: [],
-      wiped: false,
-      promoted: false,
-      handedOver: false,
-      overlapped: false,
-      crowded: false,
-      writableReplica: false,
-      twoMasters: false,
-    };
-    const { why } = withWhy(finding ?? expect.fail(), { ...symptoms, killed: null, app: null });
-    expect(why).toContain('the app did not find it again');
+    expect(causeOf(finding ?? expect.fail(), { fault })).toBe('app-never-recovers');
   });
   test('where somebody takes over, the outage that never ends is told as that, too', () => {
     const drain = at(60_000, { kind: 'phase', name: 'drain', edge: 'begin' });

@@ -98,7 +98,7 @@ describe('the counters', () => {
       },
     });
     expect(red(evaluation)).toEqual(['counter-continuity', 'linearizable', 'data-kept']);
-    expect(check(evaluation, 'counter-continuity').why).toContain('nothing was saved');
+    expect(check(evaluation, 'counter-continuity').cause?.id).toBe('master-restarted-empty');
     expect(evaluation.faults[0]?.mode).toBe('wiped');
   });
 

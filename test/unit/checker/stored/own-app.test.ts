@@ -43,8 +43,10 @@ function asOwnApp(name: RunName, more = 0, sinceUs = Number.POSITIVE_INFINITY, t
   };
 }
 const evaluated = (...of: Parameters<typeof asOwnApp>) => evaluate(asOwnApp(...of));
-const whysOf = (evidence: Evidence) =>
-  evaluate(evidence).findings.flatMap(({ verdict, why }) => (verdict === 'fail' ? [why] : []));
+const causesOf = (evidence: Evidence) =>
+  evaluate(evidence).findings.flatMap(({ verdict, cause }) =>
+    verdict === 'fail' ? [cause?.id] : [],
+  );
 const judged = (...of: Parameters<typeof evaluated>) => {
   const { verdict, findings } = evaluated(...of);
   const red = findings.filter((finding) => finding.verdict === 'fail' && !finding.expectedRed);
@@ -74,8 +76,8 @@ test('a wipe that the plan does not claim to survive excuses no loss and no surp
 });
 
 test('a replica that was behind and took over is told from a page that shows old numbers', () => {
-  const behind = expect.stringContaining('had not copied them');
-  expect(whysOf(asOwnApp('cluster', -20, 14e6))).toEqual([behind, behind]);
+  const behind = 'counter-rolled-back';
+  expect(causesOf(asOwnApp('cluster', -20, 14e6))).toEqual([behind, behind]);
 });
 
 test('a number that goes back while the master runs is a replica’s where one takes writes', () => {
@@ -83,8 +85,8 @@ test('a number that goes back while the master runs is a replica’s where one t
   const events = run.events.map(
     (event): RunEvent => (event.kind === 'snapshot' ? { ...event, writableReplica: true } : event),
   );
-  expect(whysOf(run)[0]).toContain('deleted or overwrote the key');
-  expect(whysOf({ ...run, events })[0]).toContain('replica-read-only no');
+  expect(causesOf(run)[0]).toBe('key-overwritten');
+  expect(causesOf({ ...run, events })[0]).toBe('writable-replica');
 });
 
 /** The run with the first twenty visits after a moment answered, each with `step` more than the last. */
@@ -113,11 +115,11 @@ test.each<RunName>([
   'standalone',
   'cluster',
 ])('%s: numbers that were given while there was no master were never counted', (name) => {
-  const uncounted = expect.stringContaining('while no server could count');
-  expect(whysOf(answeredSince(asOwnApp(name), 13e6, 1))).toEqual([uncounted, uncounted]);
+  const uncounted = 'app-counts-without-redis';
+  expect(causesOf(answeredSince(asOwnApp(name), 13e6, 1))).toEqual([uncounted, uncounted]);
 });
 
 test('an old number on the page while there was no master does not explain a loss', () => {
-  const [why] = whysOf(answeredSince(asOwnApp('cluster', -20, 14e6), 13e6, 0));
-  expect(why).toContain('had not copied them');
+  const [cause] = causesOf(answeredSince(asOwnApp('cluster', -20, 14e6), 13e6, 0));
+  expect(cause).toBe('counter-rolled-back');
 });

@@ -77,7 +77,7 @@ test('the same on a machine that never stood still is red, and the other failove
       : event;
   });
   const lost = red(calm, stored).find(({ id }) => id === 'counter-continuity');
-  expect(lost?.why).toContain('a second failover that the fault does not explain');
+  expect(lost?.cause?.id).toBe('unplanned-failover');
   expect(lost?.evidence.join('\n')).toContain('redis-2, which the fault did not aim at');
 });
 
@@ -118,7 +118,7 @@ test.each<[RunName, number]>([
   const lost = findings.find(({ id }) => id === 'counter-continuity');
   expect(lost?.verdict).toBe('fail');
   expect(lost?.observed).toContain('had kept running');
-  expect(lost?.why).toContain('something else deleted or overwrote the key');
+  expect(lost?.cause?.id).toBe('key-overwritten');
 });
 
 test('nobody forgot where the higher number came from another process, as of one that is still ending', () => {

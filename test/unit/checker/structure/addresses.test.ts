@@ -11,14 +11,14 @@ describe('ip-rewrite', () => {
       : server;
 
   test.each([
-    ['the address of before', ipOf(0), 'No start script'],
-    ['one octet too many', `${newIp}.9`, 'three of the four octets'],
-    ['a placeholder', '{POD_IP}', 'placeholder'],
-  ])('red when a pod says of itself %s', (_, ip, why) => {
+    ['the address of before', ipOf(0), 'address-not-rewritten'],
+    ['one octet too many', `${newIp}.9`, 'partial-address-rewrite'],
+    ['a placeholder', '{POD_IP}', 'placeholder-address'],
+  ])('red when a pod says of itself %s', (_, ip, cause) => {
     const evaluation = judge({ view: selfAt(ip) });
     expect(red(evaluation)).toEqual(expect.arrayContaining(['ip-rewrite']));
     expect(check(evaluation, 'ip-rewrite')).toMatchObject({ verdict: 'fail' });
-    expect(check(evaluation, 'ip-rewrite').why).toContain(why);
+    expect(check(evaluation, 'ip-rewrite').cause?.id).toBe(cause);
     expect(check(evaluation, 'topology-converged').verdict).toBe('pass');
   });
 
@@ -93,8 +93,8 @@ describe('ip-rewrite', () => {
       stale(pod, ms, view(pod, ms, server));
     const noted = judge({ view: named, events: dials(null) });
     expect(noted.verdict).toBe('pass');
-    expect(check(noted, 'ip-rewrite').note).toContain(`redis-0 lists itself at ${ipOf(0)}:6379`);
-    expect(noted.reasons.join()).toContain('clients get host names');
+    expect(noted.warnings[0]?.message).toContain(`redis-0 lists itself at ${ipOf(0)}:6379`);
+    expect(noted.warnings[0]?.id).toBe('stale-announced-address');
     // but they do where one node goes by its address, or a name leads elsewhere
     const half = (pod: string, ms: number, server: ServerView) => {
       const all = named(pod, ms, server);
@@ -188,7 +188,7 @@ describe('identity-kept', () => {
     expect(red(evaluation)).toEqual(
       expect.arrayContaining(['identity-kept', 'topology-converged', 'replication-restored']),
     );
-    expect(check(evaluation, 'identity-kept').why).toContain('nodes.conf is not on a volume');
+    expect(check(evaluation, 'identity-kept').cause?.id).toBe('nodes-conf-lost');
     expect(check(evaluation, 'counter-continuity').verdict).toBe('pass');
     expect(evaluation.faults[0]?.mode).toBe('promoted');
   });

@@ -18,7 +18,7 @@ describe('topology-formed', () => {
           : server,
     });
     expect(check(evaluation, 'topology-formed')).toMatchObject({ verdict: 'fail' });
-    expect(check(evaluation, 'topology-formed').why).toContain('they cannot copy from it');
+    expect(check(evaluation, 'topology-formed').cause?.id).toBe('replica-cannot-sync');
     expect(evaluation.verdict).toBe('fail');
   });
 
@@ -32,7 +32,7 @@ describe('topology-formed', () => {
     };
     const evaluation = judge({ events: firstEvents(2e6, failed) });
     expect(evaluation.findings.map(({ id }) => id)).toEqual(['topology-formed']);
-    expect(check(evaluation, 'topology-formed').why).toContain('announce');
+    expect(check(evaluation, 'topology-formed').why).toBe('The cause is unknown');
     expect(evaluation.verdict).toBe('fail');
   });
 

@@ -16,7 +16,7 @@ describe('topology-converged', () => {
           : server,
     });
     expect(red(evaluation)).toEqual(['topology-converged']);
-    expect(check(evaluation, 'topology-converged').why).toContain('rewrites every node');
+    expect(check(evaluation, 'topology-converged').cause?.id).toBe('all-addresses-rewritten');
   });
 
   test('red when a peer keeps the old address, also as a prefix of the right one', () => {
@@ -287,7 +287,7 @@ describe('slots-covered', () => {
     expect(check(evaluation, 'slots-covered').observed).toContain(
       'redis-0 and redis-3 both claim the slots 0-5460',
     );
-    expect(check(evaluation, 'slots-covered').why).toContain('Split brain');
+    expect(check(evaluation, 'slots-covered').cause?.id).toBe('split-brain');
   });
 
   test('red when a slot has no owner on one pod', () => {
@@ -320,14 +320,14 @@ describe('replication-restored', () => {
   test('red when a replica dials the old address, though CLUSTER NODES is right', () => {
     const evaluation = judge(replica({ masterHost: '10.0.0.99' }));
     expect(red(evaluation)).toEqual(['replication-restored']);
-    expect(check(evaluation, 'replication-restored').why).toContain(
-      'address that its master had before',
+    expect(check(evaluation, 'replication-restored').cause?.id).toBe(
+      'replica-has-old-master-address',
     );
   });
   test('red when the link never comes up', () => {
     const evaluation = judge(replica({ masterLink: 'down' }));
     expect(red(evaluation)).toEqual(['replication-restored']);
-    expect(check(evaluation, 'replication-restored').why).toContain('masterauth');
+    expect(check(evaluation, 'replication-restored').cause?.id).toBe('replica-cannot-sync');
   });
   test('a replica that moved to another master is drift: green with a note, and the mode says so', () => {
     const moved = (node: ClusterNode) =>

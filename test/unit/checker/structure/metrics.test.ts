@@ -38,15 +38,19 @@ describe('metrics', () => {
     expect(evidence).toContain('redis-3: redis_up 1, role master; the server says master');
   });
   test.each([
-    [{ up: false, role: null }, 'reports redis_up 0', 'cannot log in to a running server'],
-    [{ role: 'slave' }, 'reports a slave, but the server says master', 'another server'],
-    [{ up: null, role: null, error: 'ECONNREFUSED' }, 'gives no answer', 'The exporter is gone'],
-  ])('are red after a fault where one says %o', (change, observed, why) => {
+    [{ up: false, role: null }, 'reports redis_up 0', 'exporter-cannot-connect'],
+    [
+      { role: 'slave' },
+      'reports a slave, but the server says master',
+      'exporter-reports-other-server',
+    ],
+    [{ up: null, role: null, error: 'ECONNREFUSED' }, 'gives no answer', 'exporter-down'],
+  ])('are red after a fault where one says %o', (change, observed, cause) => {
     const evaluation = afterwards('redis-3', change);
     expect(red(evaluation)).toEqual(['metrics']);
     expect(metrics(evaluation).observed).toContain(observed);
     expect(metrics(evaluation).faultId).toBe('f1');
-    expect(metrics(evaluation).why).toContain(why);
+    expect(metrics(evaluation).cause?.id).toBe(cause);
   });
   test('are no matter of what was said before the fault', () => {
     const early = asked(({ stage }) => (stage === 'before' ? { up: false, role: null } : {}));

@@ -63,7 +63,7 @@ describe('a server which the fault did not aim at', () => {
     const kill = podAt(atS * 1000, restarted('Error', 137));
     expect(converged(kill)).toMatchObject({
       reds: ['topology-converged'],
-      why: expect.stringContaining('their liveness probe fails during a fail-over'),
+      cause: { id: 'healthy-servers-stopped' },
     });
     const still: ScriptOptions = {
       events: (events) =>
@@ -84,10 +84,10 @@ describe('a server which the fault did not aim at', () => {
     expect(converged(killed)).toMatchObject({
       verdict: 'fail',
       observed: expect.stringContaining('not ready'),
-      why: expect.stringContaining('or always (one without the password does)'),
+      cause: { id: 'healthy-servers-stopped' },
     });
   });
-  test('goes on while a container beside it restarts: a note', () => {
+  test('goes on while a container beside it restarts: a warning', () => {
     const [redis] = podState(2, ipOf(0)).containers;
     if (!redis) throw new Error('a pod without a container');
     const lastExit = { reason: 'Error', exitCode: 1 };
@@ -97,8 +97,13 @@ describe('a server which the fault did not aim at', () => {
     expect(converged(beside)).toMatchObject({
       verdict: 'pass',
       reds: [],
-      note: 'redis-2, which the fault did not aim at, restarted: exporter Error, exit code 1',
     });
+    expect(judge(beside).warnings).toMatchObject([
+      {
+        id: 'unrelated-disruption',
+        message: 'redis-2, which the fault did not aim at, restarted: exporter Error, exit code 1',
+      },
+    ]);
     // whose process it was, only a server that was seen since can tell
     const anew: ScriptOptions = {
       ...beside,

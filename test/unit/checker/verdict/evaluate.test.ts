@@ -107,13 +107,13 @@ describe('the cause of a loss', () => {
   const ofTwo = [...cluster, ...fault(100, { targets: [victim, unseen] }), promoted];
 
   test('is an empty replica if one of the victims was replaced and its data is gone', () => {
-    const { why } = check(judged([...ofTwo, ...canary(null)]), 'data-kept');
-    expect(why).toBe('A replica that had never copied the data was promoted');
+    const { cause } = check(judged([...ofTwo, ...canary(null)]), 'data-kept');
+    expect(cause?.id).toBe('empty-replica-promoted');
   });
   test('is not a promotion after another fault than the one that took the data', () => {
     const next = { ...victim, pod: 'redis-1', uid: 'uid-1', nodeId: idOf(1), slots: [ranges[1]] };
     const events = [...ofTwo, ...fault(2000, { faultId: 'f2', targets: [next] }), ...canary(null)];
-    expect(check(judged(events), 'data-kept').why).toContain('The master came back empty');
+    expect(check(judged(events), 'data-kept').cause?.id).toBe('master-restarted-empty');
   });
   test('is a hand-over if one of the victims still ran when it was replaced', () => {
     const hits = { key: 'hits', owner: 'x' };
@@ -125,6 +125,6 @@ describe('the cause of a loss', () => {
       at(2000, { kind: 'counter-read', ...hits, stage: 'after', value: 1, error: null }),
     ];
     const run = judged(events, plan, [request(), request({ id: 'b', startUs: 500_000, value: 2 })]);
-    expect(check(run, 'counter-continuity').why).toContain('the old master was still running');
+    expect(check(run, 'counter-continuity').cause?.id).toBe('handover-without-write-pause');
   });
 });

@@ -144,16 +144,16 @@ for (const [what, how] of outcomes) {
     test('lost what its replica had: red, and it says so', () => {
       const evaluation = killed(losing(3), withOffsets());
       expect(counted.map((id) => check(evaluation, id).verdict)).toEqual(['fail', 'fail']);
-      const { observed, evidence, why } = check(evaluation, 'counter-continuity');
+      const { observed, evidence, cause } = check(evaluation, 'counter-continuity');
       expect([observed, ...evidence].join()).toContain(
         'and is missing, though redis-3 had copied up to 20000 of the 20000 bytes that its master had written by then',
       );
-      expect(why).toContain('A replica had copied the write before its master died');
+      expect(cause?.id).toBe('replicated-write-lost');
       const counter = check(evaluation, 'linearizable');
       expect(counter.observed).toContain(
         ', though redis-3 had copied up to 20000 of the 20000 bytes',
       );
-      expect(counter.why).toBe(why);
+      expect(counter.cause).toEqual(cause);
     });
     test('lost what its replica had not copied yet: that is the price', () => {
       expect(seen(losing(3), withOffsets({ copiedMs: 19_800 }))).toEqual(['pass', 'pass']);

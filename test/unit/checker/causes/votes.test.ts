@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { hopeless, tooFewMasters, tooFewVotes } from '../../../../src/checker/causes/votes.ts';
+import {
+  isFailoverImpossible,
+  tooFewMasters,
+  tooFewVotes,
+} from '../../../../src/checker/causes/votes.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';
 import type { SentinelMaster } from '../../../../src/model/view.ts';
 import { sentinelView, worldOf } from '../../topology/replication-world.ts';
@@ -24,7 +28,7 @@ test('two of three Sentinels can elect', () => {
 
 test('one of two cannot, whatever their quorum is', () => {
   expect(after({ quorum: 1, sentinels: others(1) }, 'master-delete', 2)).toContain(
-    '2 votes, the majority of the 2 that they list, and 1 could vote; the others went with',
+    '2 votes, the majority of the 2 that they list, and 1 could vote; the others were in',
   );
 });
 
@@ -32,14 +36,14 @@ test('a quorum of all is never met without the one in the pod of the master', ()
   expect(after({ quorum: 3 })).toContain('3 votes, which is their quorum, and 2 could vote');
 });
 
-test('ghosts count for the majority', () => {
+test('stale entries count for the majority', () => {
   expect(after({ sentinels: others(4) })).toContain('3 votes, the majority of the 5');
 });
 
 test.each([
   1, 2,
-])('one Sentinel without ghosts can be elected, though number %i lists some', (haunted) => {
-  const view = sentinelView(haunted, 0, { sentinels: others(4) });
+])('one Sentinel without stale entries can be elected, though number %i lists some', (withStaleEntries) => {
+  const view = sentinelView(withStaleEntries, 0, { sentinels: others(4) });
   const world = worldOf(0);
   const before = { ...world, sentinels: new Map([...world.sentinels, [view.uid, view]]) };
   expect(tooFewVotes(faultStory({ before, targets: [master] }))).toBeNull();
@@ -73,23 +77,23 @@ test('a cluster of two masters replaces none, one of three does', () => {
   expect(of(3)).toBeNull();
 });
 
-test('nobody is waited for where no replica may be promoted, and every Sentinel says so', () => {
+test('a failover is impossible only if every Sentinel reports that no replica can be promoted', () => {
   const replica = { ip: 'r', port: 6379, flags: ['slave'], masterLinkStatus: 'ok' } as const;
   const known = { ...replica, masterHost: 'm', masterPort: 6379 };
   const { sentinel: _, ...rest } = sentinelView(3, 0);
-  const told = (change: Partial<SentinelMaster>, unheard = false) => {
+  const impossible = (change: Partial<SentinelMaster>, unheard = false) => {
     const views = [0, 1, 2].map((index) => sentinelView(index, 0, change));
     const all = unheard ? [...views, { ...rest, uid: 'uid-3' }] : views;
     const sentinels = new Map(all.map((view) => [view.uid, view]));
     const before = { ...worldOf(0), sentinels };
-    return hopeless(faultStory({ before, targets: [master] }));
+    return isFailoverImpossible(faultStory({ before, targets: [master] }));
   };
   const barred = { ...known, barred: true } as const;
-  expect(told({ replicas: [barred, barred] })).toContain('priority of each is 0');
-  expect(told({ replicas: [] })).toBeNull();
-  expect(told({ replicas: [barred, known] })).toBeNull();
-  expect(told({ quorum: 3 })).toContain('2 could vote');
-  expect(told({ quorum: 3 }, true)).toBeNull();
+  expect(impossible({ replicas: [barred, barred] })).toBe(true);
+  expect(impossible({ replicas: [] })).toBe(false);
+  expect(impossible({ replicas: [barred, known] })).toBe(false);
+  expect(impossible({ quorum: 3 })).toBe(true);
+  expect(impossible({ quorum: 3 }, true)).toBe(false);
 });
 
 test('a quorum that is the majority is called the majority, and no Sentinel went with a killed server', () => {
@@ -104,7 +108,7 @@ test('the only replica that the only Sentinel knows may be barred too', () => {
   const view = sentinelView(1, 0, { quorum: 1, sentinels: [], replicas });
   const before = { ...worldOf(0), sentinels: new Map([[view.uid, view]]) };
   const targets = [{ ...victim, shard: 'mymaster' }];
-  expect(hopeless(faultStory({ before, targets }))).toContain('priority of each is 0');
+  expect(isFailoverImpossible(faultStory({ before, targets }))).toBe(true);
 });
 
 test('a lost replica costs no vote, nor does a master outside of cluster mode', () => {

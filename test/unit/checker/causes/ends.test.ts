@@ -1,14 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import {
-  appText,
-  appTrouble,
-  killedAfterGrace,
-  withRestartNote,
-} from '../../../../src/checker/causes/ends.ts';
+import { appTrouble, killedAfterGrace, wasSignalled } from '../../../../src/checker/causes/ends.ts';
 import { worldAt } from '../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';
-import type { Finding } from '../../../../src/model/finding.ts';
 import type { ContainerState, PodState } from '../../../../src/model/pod.ts';
 import { podState } from '../script-cluster.ts';
 import { ipOf, victim } from '../script-plan.ts';
@@ -18,7 +12,7 @@ const container = (change: Partial<ContainerState>): readonly ContainerState[] =
   podState(0, ipOf(0)).containers.map((one) => ({ ...one, ...change }));
 const fault = faultStory({ endUs: 100e6 });
 
-describe('a victim that lived through its grace period', () => {
+describe('killedAfterGrace', () => {
   const ending = (ms: number, change: Partial<PodState> = {}): RunEvent =>
     at(ms, {
       kind: 'pod',
@@ -33,7 +27,7 @@ describe('a victim that lived through its grace period', () => {
     at(ms, { kind: 'pod-gone', name: 'redis-0', uid: 'uid-0' });
   const of = (...events: RunEvent[]) => killedAfterGrace(storyOf(events), fault);
 
-  test('is one that the kubelet killed when it was over', () => {
+  test('finds a victim that was killed at the end of its grace period', () => {
     expect(of(ending(10_000), ended(40_200, {}))).toEqual({ pod: 'redis-0', afterMs: 30_200 });
     // not held, it may be gone before its container's end is seen
     expect(of(ending(10_000), gone(40_500))).toEqual({ pod: 'redis-0', afterMs: 30_500 });
@@ -45,7 +39,7 @@ describe('a victim that lived through its grace period', () => {
     );
     expect(of(ending(10_000), gone(40_000), gone(41_000))?.afterMs).toBe(30_000);
   });
-  test('is told by the container that ended, while another one still runs', () => {
+  test('uses the container that exited, while another one still runs', () => {
     const beside = (exitCode: number) =>
       ending(40_000, {
         containers: [...container({}), ...container({ state: 'terminated', exitCode })],
@@ -53,11 +47,11 @@ describe('a victim that lived through its grace period', () => {
     expect(of(ending(10_000), beside(137))?.afterMs).toBe(30_000);
     expect(of(ending(10_000), beside(0), gone(41_000))).toBeNull();
   });
-  test('is none whose grace period is not known', () => {
+  test('ignores a victim with an unknown grace period', () => {
     const pod = { ...podState(0, ipOf(0)), terminating: true };
     expect(of(at(10_000, { kind: 'pod', part: 'redis', pod }), gone(41_000))).toBeNull();
   });
-  test('is none that ended by itself, ran out of memory, or was killed on purpose', () => {
+  test('ignores a victim that exited by itself, ran out of memory, or was killed on purpose', () => {
     expect(of(ending(10_000), ended(40_200, { exitCode: 0, reason: 'Completed' }))).toBeNull();
     expect(of(ending(10_000), ended(40_200, { reason: 'OOMKilled' }))).toBeNull();
     expect(of(ending(10_000), ended(11_000, {}))).toBeNull();
@@ -125,7 +119,7 @@ describe('the app’s own pods during a fault', () => {
     expect(of(endpoint(1, 'a'), ...events)).toMatchObject({ exitCode: 3 });
   });
   test('did not crash when SIGTERM ended them', () => {
-    expect(appText({ kind: 'restarted', pod: 'web-1', exitCode: 143 })).toContain('liveness probe');
+    expect([143, 1].map(wasSignalled)).toEqual([true, false]);
   });
   test.each<[name: string, events: RunEvent[], forMs: number | null]>([
     ['for the first second of the fault', [endpoint(10_000), endpoint(11_000, 'a')], 1000],
@@ -139,7 +133,7 @@ describe('the app’s own pods during a fault', () => {
   ])('were out of their Service %s', (_, events, forMs) => {
     expect(of(...events)).toEqual(forMs && { kind: 'out-of-service', forMs });
   });
-  test('were not: before the fault, or pods of somebody else', () => {
+  test('ignores restarts before the fault and of other pods', () => {
     expect(of(endpoint(1, '10.9.0.1'), pod(1, 1), pod(20_000, 1))).toBeNull();
     expect(of(endpoint(1, '10.9.0.7'), pod(1, 0), pod(20_000, 1))).toBeNull();
     expect(appTrouble(storyOf([pod(1, 0), pod(20_000, 1)]), fault)).toBeNull();
@@ -168,21 +162,5 @@ describe('the app’s own pods during a fault', () => {
     const out = (ms: number) => [app, endpoint(1, 'a'), endpoint(20_000), endpoint(ms, 'a')];
     expect(appTrouble(storyOf(out(29_000), served), fault)).toBeNull();
     expect(appTrouble(storyOf(out(50_000), served), fault)?.kind).toBe('out-of-service');
-  });
-  test('are told of when they ended, although the outage was short enough', () => {
-    const outage: Finding = {
-      id: 'outage-within-budget',
-      verdict: 'pass',
-      expected: '',
-      observed: '',
-      evidence: [],
-    };
-    const crashed = of(endpoint(1, '10.9.0.1'), pod(1, 0), pod(20_000, 1, 1));
-    expect(withRestartNote(outage, crashed).note).toMatch(/web-1, exit code 1.*next outage/);
-    expect(withRestartNote({ ...outage, note: 'close' }, crashed).note).toMatch(/^close; The app/);
-    expect(withRestartNote(outage, null)).toBe(outage);
-    expect(withRestartNote(outage, { kind: 'out-of-service', forMs: 4000 })).toBe(outage);
-    expect(withRestartNote({ ...outage, verdict: 'fail' }, crashed).note).toBeUndefined();
-    expect(withRestartNote({ ...outage, id: 'promotion' }, crashed).note).toBeUndefined();
   });
 });

@@ -1,0 +1,44 @@
+import type { Finding } from '../../model/finding.ts';
+import { addressCauses } from './addresses.ts';
+import type { Cause } from './cause.ts';
+import type { CauseContext } from './context.ts';
+import { dataLossCauses } from './data-loss.ts';
+import { duplicateCauses } from './duplicates.ts';
+import { membershipCauses } from './membership.ts';
+import { outageCauses } from './outage.ts';
+import { promotionCauses } from './promotion.ts';
+import { replicationCauses } from './replication.ts';
+import { securityAndMetricsCauses } from './security-and-metrics.ts';
+import { sentinelCauses } from './sentinels.ts';
+import { formingCauses, startCauses } from './start.ts';
+
+/** Every known cause. The first match wins, so a root cause comes before its consequences. */
+export const causes: readonly Cause[] = [
+  ...startCauses,
+  ...addressCauses,
+  ...membershipCauses,
+  ...promotionCauses,
+  ...replicationCauses,
+  ...sentinelCauses,
+  ...formingCauses,
+  ...outageCauses,
+  ...dataLossCauses,
+  ...duplicateCauses,
+  ...securityAndMetricsCauses,
+];
+
+/** The `why` of a failure that matches no entry. Its `observed` says what was seen. */
+export const unknownCause = 'The cause is unknown';
+
+/** Adds to a failed finding the first cause whose evidence is there. */
+export function withCause(finding: Finding, context: CauseContext): Finding {
+  const candidates = causes.filter(({ checks }) => checks.includes(finding.id));
+  if (finding.verdict !== 'fail' || candidates.length === 0) return finding;
+  for (const { id, explanation, remedy, matches } of candidates) {
+    const match = matches(finding.symptoms ?? [], context);
+    if (match === false) continue;
+    const sentences = [explanation, match === true ? undefined : match, remedy];
+    return { ...finding, cause: { id }, why: sentences.filter(Boolean).join('. ') };
+  }
+  return { ...finding, why: unknownCause };
+}

@@ -1,0 +1,49 @@
+import type { CheckId } from '../../model/finding.ts';
+import type { Symptom } from '../../model/symptom.ts';
+import type { CauseContext } from './context.ts';
+
+/** One entry of the catalogue: everything that is known about a cause. Texts have no final period. */
+export interface Cause {
+  /** Kebab-case. Reports store it, so it never changes. */
+  readonly id: string;
+  /** The checks whose failure it can explain. */
+  readonly checks: readonly CheckId[];
+  /** The evidence that `matches` requires, in words, for the docs. */
+  readonly evidence: string;
+  /** What went wrong. It claims no more than the evidence shows. */
+  readonly explanation: string;
+  /** What to change, or where to look next. */
+  readonly remedy?: string;
+  /** Whether the evidence is there. A string is a match too: a sentence with this run's details. */
+  matches(symptoms: readonly Symptom[], context: CauseContext): boolean | string;
+}
+
+export function symptomsOfKind<T extends Symptom, K extends T['kind']>(
+  symptoms: readonly T[],
+  kind: K,
+): readonly (T & { readonly kind: K })[] {
+  return symptoms.filter((symptom): symptom is T & { readonly kind: K } => symptom.kind === kind);
+}
+
+export function has(symptoms: readonly Symptom[], ...kinds: readonly Symptom['kind'][]): boolean {
+  return symptoms.some(({ kind }) => kinds.includes(kind));
+}
+
+/** Matches any symptom of these kinds. */
+export function anySymptom(...kinds: readonly Symptom['kind'][]): Cause['matches'] {
+  return (symptoms) => has(symptoms, ...kinds);
+}
+
+/** Matches the first symptom, which is the one that the finding reports. */
+export function firstSymptom(kind: Symptom['kind']): Cause['matches'] {
+  return ([symptom]) => symptom?.kind === kind;
+}
+
+/** The symptoms of all checks of the same fault and of the whole run. */
+export function relatedSymptoms({ findings }: CauseContext): readonly Symptom[] {
+  return findings.flatMap(({ symptoms = [] }) => symptoms);
+}
+
+export function hasFailed({ findings }: CauseContext, check: CheckId): boolean {
+  return findings.some(({ id, verdict }) => id === check && verdict === 'fail');
+}

@@ -1,0 +1,166 @@
+import type { Span } from '../../model/duration.ts';
+import { masteredShards } from '../../model/fault.ts';
+import type { Finding } from '../../model/finding.ts';
+import type { Violation } from '../../model/violation.ts';
+import { livePods, type WorldState } from '../../topology/state.ts';
+import type { FaultAccount } from '../availability/fault-account.ts';
+import { hasTakenOver, isHandedOver } from '../availability/timeline.ts';
+import {
+  concurrentFaults,
+  during,
+  type IndexedFault,
+  ofKind,
+  type RunIndex,
+  worldAt,
+} from '../run-index.ts';
+import { hasPassword } from '../structure/auth.ts';
+import {
+  type AppTrouble,
+  appTrouble,
+  hasOverlapped,
+  type KilledAfterGrace,
+  killedAfterGrace,
+} from './ends.ts';
+
+/** The evidence that tells causes apart, besides the symptoms of the finding itself. */
+export interface CauseContext {
+  readonly check: Finding['id'];
+  /** The fault that is responsible for the finding; null for a failure before any fault. */
+  readonly fault: IndexedFault | null;
+  /** The violations at the end of that fault's span. */
+  readonly violations: readonly Violation[];
+  /** The findings of that fault, of faults in force with it, and of the whole run. */
+  readonly findings: readonly Finding[];
+  /** The state at the end of the fault's span, or at the end of the start. */
+  readonly world: WorldState;
+  /** When more servers than expected reported the master role. */
+  readonly twoMasters: readonly Span[];
+  /** From each promotion that happened while the old master still ran, to that master's exit. */
+  readonly handovers: readonly Span[];
+  /** When each master that a fault hit had stopped or been replaced, µs since run start. */
+  readonly masterEndsUs: readonly number[];
+  /** From the victim's exit until it was first suspected, ms; null when either was not seen. */
+  readonly detectionMs: number | null;
+  /** The outage budget that the plan sets, ms; null when the budget is predicted. */
+  readonly outageBudgetMs: number | null;
+  /** A victim's shard lost all its data. */
+  readonly wiped: boolean;
+  /** A replica took over before the victim's replacement accepted writes. */
+  readonly promoted: boolean;
+  /** The victim's replacement answered long before the victim had exited. */
+  readonly overlapped: boolean;
+  readonly killed: KilledAfterGrace | null;
+  readonly app: AppTrouble | null;
+  /** A server rejected a connection because of `maxclients` during the fault's span. */
+  readonly atMaxClients: boolean;
+  /** A server that the fault did not hit reported `cluster_state:fail`. */
+  readonly clusterDown: boolean;
+  /** A replica accepts writes, and the app does not report which server handled a request. */
+  readonly writableReplica: boolean;
+  /** A server has no `min-replicas-to-write`. */
+  readonly unfenced: boolean;
+  readonly hasPassword: boolean;
+  /** The clients that a server should have rejected and did not. */
+  readonly accepted: readonly ('no-password' | 'no-tls')[];
+}
+
+interface Sources {
+  readonly run: RunIndex;
+  /** The fault that is responsible for the finding. */
+  readonly account: FaultAccount | undefined;
+  readonly perFault: readonly FaultAccount[];
+  readonly findings: readonly Finding[];
+}
+
+/** Collects the context of one failed finding. */
+export function causeContext(finding: Finding, sources: Sources): CauseContext {
+  const { run, perFault } = sources;
+  // No fault explains what went wrong before the first one.
+  const account = finding.id === 'topology-formed' ? undefined : sources.account;
+  const fault = account?.fault ?? null;
+  const related = fault ? concurrentFaults(run, fault).map(({ id }) => id) : [];
+  const parts = account?.recovery.parts ?? [];
+  const own = account?.victims ?? [];
+  const all = perFault.flatMap(({ victims }) => victims);
+  // Data stays lost, so a check of the whole run may show what an earlier fault wiped.
+  const [wiped] = [own, all]
+    .map((victims) => victims.filter(({ record }) => record.mode === 'wiped'))
+    .filter((victims) => victims.length > 0);
+  const replaced = finding.faultId === undefined ? (wiped ?? own) : own;
+  const snapshots = ofKind(run.events, 'snapshot');
+  const { stoppedUs = null, suspectedUs = null } = own[0]?.moments ?? {};
+  return {
+    check: finding.id,
+    fault,
+    violations: (parts.at(-1)?.violations ?? []).map(({ wrong }) => wrong),
+    findings: sources.findings.filter(
+      ({ faultId }) => faultId === undefined || related.includes(faultId),
+    ),
+    world: fault?.after ?? run.faults[0]?.before ?? worldAt(run.events, run.endUs),
+    twoMasters: parts.filter(({ violations }) =>
+      violations.some(({ wrong }) => wrong.kind === 'too-many-masters'),
+    ),
+    handovers: all
+      .filter(({ moments }) => isHandedOver(moments))
+      .map(({ moments }) => ({ fromUs: moments.promotedUs ?? 0, toUs: moments.stoppedUs ?? 0 })),
+    masterEndsUs: all.flatMap(({ moments }) =>
+      [moments.stoppedUs, moments.promotedUs].filter((us) => us !== null),
+    ),
+    detectionMs:
+      stoppedUs === null || suspectedUs === null ? null : (suspectedUs - stoppedUs) / 1000,
+    outageBudgetMs: run.plan.assert.outageBudgetMs,
+    wiped: wiped !== undefined,
+    promoted: replaced.some(({ moments }) => hasTakenOver(moments)),
+    overlapped: account ? hasOverlapped(run, account.fault, account.victims) : false,
+    killed: fault && killedAfterGrace(run, fault),
+    app: fault && appTrouble(run, fault),
+    atMaxClients: fault !== null && reachedMaxClients(run, fault),
+    clusterDown: fault !== null && wasClusterDown(run, fault),
+    writableReplica:
+      ofKind(run.events, 'ledger').length === 0 && snapshots.some((one) => one.writableReplica),
+    unfenced: snapshots.some(({ fencedAfterMs }) => fencedAfterMs === null),
+    hasPassword: hasPassword(run),
+    accepted: ofKind(run.events, 'refusal')
+      .filter(({ refused }) => !refused)
+      .map(({ client }) => (client === 'plain' ? 'no-tls' : 'no-password')),
+  };
+}
+
+/** How a server rejects a connection beyond `maxclients` (networking.c, acceptCommonHandler). */
+const maxClientsError = /max number of clients/;
+
+/** Whether a read of the keys was rejected between the start of this fault and of the next. */
+export function reachedMaxClients(
+  { events, faults }: Pick<RunIndex, 'events' | 'faults'>,
+  fault: Pick<IndexedFault, 'beginUs' | 'endUs'>,
+): boolean {
+  // The final reads come after the last fault's span.
+  const untilUs = faults.some(({ beginUs }) => beginUs >= fault.endUs) ? fault.endUs : Infinity;
+  return [...ofKind(events, 'canary'), ...ofKind(events, 'counter-read')].some(
+    ({ atUs, error }) =>
+      atUs >= fault.beginUs && atUs <= untilUs && maxClientsError.test(error ?? ''),
+  );
+}
+
+function wasClusterDown({ events }: RunIndex, fault: IndexedFault): boolean {
+  return during(ofKind(events, 'view'), fault).some(
+    ({ view }) =>
+      view.server?.clusterState === 'fail' && !fault.targets.some(({ pod }) => pod === view.pod),
+  );
+}
+
+/** The shards whose masters the fault hit. The state of the others explains nothing. */
+export function affectedShards(fault: IndexedFault | null): IndexedFault['expectation']['shards'] {
+  if (fault === null) return [];
+  const hit = masteredShards(fault.targets);
+  return fault.expectation.shards.filter(({ name }) => hit.includes(name));
+}
+
+/** The addresses that cluster nodes give for themselves and that belong to no live Redis pod. */
+export function foreignAddresses(world: WorldState): readonly string[] {
+  const podIps = new Set(livePods(world).flatMap(({ ips }) => ips));
+  return [...world.views.values()]
+    .flatMap(({ server }) => server?.nodes ?? [])
+    .filter(({ flags, ip }) => flags.includes('myself') && ip !== '' && !podIps.has(ip))
+    .map(({ ip }) => ip);
+}

@@ -1,0 +1,72 @@
+import type { IndexedFault } from '../run-index.ts';
+import { anySymptom, type Cause, has, relatedSymptoms } from './cause.ts';
+import { affectedShards } from './context.ts';
+import { allPrioritiesZero, tooFewMasters, tooFewVotes } from './votes.ts';
+
+const checks = ['promotion'] as const;
+
+/** Why no replica was promoted. */
+export const promotionCauses: readonly Cause[] = [
+  {
+    id: 'no-replica-in-sync',
+    checks,
+    evidence: "The victim's shard had no replica in sync before the fault",
+    explanation: 'There was no replica in sync to take over',
+    matches: (_, { fault }) => affectedShards(fault).some(({ replicas }) => replicas === 0),
+  },
+  {
+    id: 'replica-no-failover',
+    checks,
+    evidence: 'Every replica of the victim has the flag nofailover',
+    explanation:
+      'The replicas are configured never to take over: cluster-replica-no-failover is yes',
+    matches: (_, { fault }) => fault !== null && allNoFailover(fault),
+  },
+  {
+    id: 'sentinel-quorum-lost',
+    checks,
+    evidence: 'Fewer Sentinels survived the fault than an election needs',
+    explanation: 'Too few Sentinels were left to elect a leader for the failover',
+    matches: (_, { fault }) => (fault && tooFewVotes(fault)) ?? false,
+  },
+  {
+    id: 'replica-priority-zero',
+    checks,
+    evidence: 'The Sentinels list every replica of the victim with priority 0',
+    explanation: 'No replica may take over: the replica-priority of each is 0',
+    matches: (_, { fault }) => fault !== null && allPrioritiesZero(fault),
+  },
+  {
+    id: 'master-majority-lost',
+    checks,
+    evidence: 'The fault left no majority of the masters',
+    explanation: 'Too few masters were left to elect a replica',
+    matches: (_, { fault }) => (fault && tooFewMasters(fault)) ?? false,
+  },
+  {
+    id: 'sentinel-tilt',
+    checks,
+    evidence: 'Sentinels were in TILT mode during the fault, while this machine kept running',
+    explanation:
+      'The Sentinels were repeatedly blocked for seconds. Each time they enter TILT mode and start no failover for 30 s',
+    remedy:
+      'With resolve-hostnames, a slow DNS lookup blocks a Sentinel: check the search domains and upstream servers, or announce stable addresses. Also check its CPU limit and the disk under sentinel.conf',
+    matches: anySymptom('tilt'),
+  },
+  {
+    id: 'sentinel-tilt-stale-replica',
+    checks: ['replication-restored'],
+    evidence:
+      'A replication link is down, and the Sentinels were in TILT mode during the same fault',
+    explanation: 'The Sentinels were in TILT mode, in which they reconfigure no replica',
+    matches: (symptoms, context) =>
+      has(symptoms, 'link-down') && has(relatedSymptoms(context), 'tilt'),
+  },
+];
+
+function allNoFailover({ targets, before }: IndexedFault): boolean {
+  const replicas = [...before.views.values()]
+    .flatMap(({ server }) => server?.nodes.find(({ flags }) => flags.includes('myself')) ?? [])
+    .filter(({ masterId }) => targets.some(({ nodeId }) => nodeId !== null && nodeId === masterId));
+  return replicas.length > 0 && replicas.every(({ flags }) => flags.includes('nofailover'));
+}

@@ -1,0 +1,42 @@
+import { withCause } from '../../../../src/checker/causes/catalogue.ts';
+import type { CauseContext } from '../../../../src/checker/causes/context.ts';
+import type { CheckId, Finding } from '../../../../src/model/finding.ts';
+import type { Symptom } from '../../../../src/model/symptom.ts';
+import { emptyWorld } from '../../../../src/topology/state.ts';
+import { faultStory } from '../small-story.ts';
+
+export function failed(id: CheckId, ...symptoms: readonly Symptom[]): Finding {
+  return { id, verdict: 'fail', expected: '', observed: '', evidence: [], symptoms };
+}
+
+/** The finding with its cause, after a fault whose master stopped at 10 s and with no other evidence. */
+export function explained(finding: Finding, change: Partial<CauseContext> = {}): Finding {
+  return withCause(finding, {
+    check: finding.id,
+    fault: finding.id === 'topology-formed' ? null : faultStory(),
+    violations: [],
+    findings: [],
+    world: emptyWorld,
+    twoMasters: [],
+    handovers: [],
+    masterEndsUs: [10e6],
+    detectionMs: null,
+    outageBudgetMs: null,
+    wiped: false,
+    promoted: false,
+    overlapped: false,
+    killed: null,
+    app: null,
+    atMaxClients: false,
+    clusterDown: false,
+    writableReplica: false,
+    unfenced: false,
+    hasPassword: false,
+    accepted: [],
+    ...change,
+  });
+}
+
+export function causeOf(finding: Finding, change: Partial<CauseContext> = {}): string | null {
+  return explained(finding, change).cause?.id ?? null;
+}

@@ -1,0 +1,29 @@
+import { expect, test } from 'vitest';
+import { reachedMaxClients } from '../../../../src/checker/causes/context.ts';
+import { at, faultStory } from '../small-story.ts';
+
+const first = faultStory({ beginUs: 1e6, endUs: 5e6 });
+const last = faultStory({ beginUs: 5e6, endUs: 9e6 });
+const finalRead = (error: string) => ({
+  faults: [first, last],
+  events: [
+    at(10_000, {
+      kind: 'counter-read',
+      key: 'hits',
+      stage: 'after',
+      value: null,
+      owner: null,
+      error,
+    }),
+  ],
+});
+const rejected = finalRead('ERR max number of clients + cluster connections reached');
+
+test('a final read rejected for maxclients is evidence for the last fault only', () => {
+  expect(reachedMaxClients(rejected, last)).toBe(true);
+  expect(reachedMaxClients(rejected, first)).toBe(false);
+});
+
+test('another error is no evidence of maxclients', () => {
+  expect(reachedMaxClients(finalRead('timeout'), last)).toBe(false);
+});
