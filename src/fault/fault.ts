@@ -121,7 +121,7 @@ export interface FaultTraits {
    * closing them; `never`, it goes on running.
    */
   readonly ends: 'exit' | 'power' | 'never';
-  /** Which acknowledged writes of a master may be lost; see checker/counter/loss/loss-window.ts. */
+  /** Which acknowledged writes of a master may be lost; see checker/data/loss-window.ts. */
   readonly losses: 'none' | 'sudden-death' | 'power' | 'cut-off' | 'paused';
   /** Checks that this fault fails by design, even for a set-up that claims to survive its class. */
   readonly byDesign?: readonly CheckId[];
