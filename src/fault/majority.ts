@@ -9,7 +9,7 @@ import type { Topology } from '../topology/topology.ts';
  * the fault's purpose. `shards` is the baseline; `earlier` are victims of other active faults,
  * which may still appear to serve.
  */
-export function noMajorityLeft(
+export function majorityRefusal(
   topology: Topology,
   world: WorldState,
   shards: readonly string[],

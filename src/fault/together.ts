@@ -2,7 +2,7 @@ import type { FaultTarget } from '../model/fault.ts';
 import { podUidOf, type WorldState } from '../topology/state.ts';
 import type { Topology } from '../topology/topology.ts';
 import type { FaultTraits } from './fault.ts';
-import { noMajorityLeft } from './majority.ts';
+import { majorityRefusal } from './majority.ts';
 
 /** A fault with its victims. */
 interface ActiveFault {
@@ -14,7 +14,7 @@ interface ActiveFault {
  * Why a fault may not overlap the active ones: it hits the same server, or together they remove a
  * whole shard or the voting majority. Null when it may.
  */
-export function notTogether(
+export function overlapRefusal(
   topology: Topology,
   world: WorldState,
   shards: readonly string[],
@@ -44,5 +44,5 @@ export function notTogether(
   if (sentinels.length > 0 && voting.length * 2 <= sentinels.length) {
     return `of ${sentinels.length} Sentinels only ${voting.length} would be sure to vote, no majority`;
   }
-  return noMajorityLeft(topology, world, shards, joining.targets, down);
+  return majorityRefusal(topology, world, shards, joining.targets, down);
 }

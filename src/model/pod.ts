@@ -42,7 +42,7 @@ const builtInControllers: ReadonlySet<string> = new Set([
  * Whether the pod's controller is an operator's. It may replace a server by a new one and tell the
  * others so.
  */
-export function isOperators(owner: { readonly kind: string } | null | undefined): boolean {
+export function isOperatorOwned(owner: { readonly kind: string } | null | undefined): boolean {
   return owner != null && !builtInControllers.has(owner.kind);
 }
 

@@ -112,7 +112,11 @@ export function longestStallUs(stalls: readonly HostStall[], fromUs: number, toU
  * The moment at which `lengthUs` of usable time has passed, so that stalls do not count
  * towards a deadline.
  */
-export function afterUs(stalls: readonly HostStall[], fromUs: number, lengthUs: number): number {
+export function deadlineAfterStallsUs(
+  stalls: readonly HostStall[],
+  fromUs: number,
+  lengthUs: number,
+): number {
   let atUs = fromUs;
   let remainingUs = lengthUs;
   for (const { fromUs: begin, toUs, share } of stalls) {

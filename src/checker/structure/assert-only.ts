@@ -8,23 +8,24 @@ import type { Judgement } from './judgement.ts';
 import { judgeStructure, withCoverage } from './structure.ts';
 import { ofCheck, violationSpans } from './violation-spans.ts';
 
-/** The findings about a set-up that is only looked at, without any fault. */
+/** The findings in assert-only mode, where no fault is injected. */
 export function assertOnlyFindings(run: RunIndex): readonly Finding[] {
   const fromUs =
     phaseUs(run.events, 'window', 'begin') ?? phaseUs(run.events, 'settle', 'end') ?? 0;
   const toUs = run.endUs;
   const world = worldAt(run.events, fromUs);
   const expectation = run.topology.expect(world);
-  const parts = violationSpans(run, { fromUs, toUs }, world, expectation);
+  const spans = violationSpans(run, { fromUs, toUs }, world, expectation);
   const { stableMs } = run.timing;
   const neededUs = 1000 * (isExisting(run) ? Math.min(assertOnlyWindowMs, stableMs) : stableMs);
   const after = worldAt(run.events, run.endUs);
-  const { checks, assertOnlyChecks: standing } = run.topology;
+  const { checks, assertOnlyChecks: assertOnlyIds } = run.topology;
   return checks.flatMap((check) => {
     const { id } = check;
-    const violated = parts.some((part) => ofCheck(part, id).length > 0);
-    if (!standing.includes(id) || (check.applies?.(expectation) === false && !violated)) return [];
-    const judged = judgeStructure(id, parts, {
+    const violated = spans.some((span) => ofCheck(span, id).length > 0);
+    if (!assertOnlyIds.includes(id) || (check.applies?.(expectation) === false && !violated))
+      return [];
+    const judged = judgeStructure(id, spans, {
       baseUs: fromUs,
       deadlineUs: Math.max(fromUs, run.endUs - neededUs),
       neededUs,
@@ -38,7 +39,7 @@ export function assertOnlyFindings(run: RunIndex): readonly Finding[] {
         ? shortened(check.evidence({ after, expectation }))
         : judgement.evidence;
     const observed = isExisting(run)
-      ? toldExisting(judgement, violated ? null : (toUs - fromUs) / 1000)
+      ? existingSetupText(judgement, violated ? null : (toUs - fromUs) / 1000)
       : judgement.observed;
     return [
       { id, expected: 'holds for as long as it is watched', ...judgement, observed, evidence },
@@ -46,12 +47,13 @@ export function assertOnlyFindings(run: RunIndex): readonly Finding[] {
   });
 }
 
-/**
- * Nothing was done to an existing set-up, so the text must not speak of a time "after the fault".
- */
-function toldExisting({ verdict, observed, evidence }: Judgement, rightMs: number | null): string {
+/** No fault is injected into an existing set-up, so its text must not say "after the fault". */
+function existingSetupText(
+  { verdict, observed, evidence }: Judgement,
+  healthyMs: number | null,
+): string {
   if (verdict === 'fail') return evidence[0] ?? observed;
-  return verdict === 'pass' && rightMs !== null
-    ? `right for all of ${formatMs(rightMs)}`
+  return verdict === 'pass' && healthyMs !== null
+    ? `healthy for all of ${formatMs(healthyMs)}`
     : observed;
 }

@@ -1,7 +1,7 @@
 import { formatMs } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
 import { recoveredWithinMs } from '../../rules/green-within.ts';
-import { afterUs } from '../../rules/host-stall.ts';
+import { deadlineAfterStallsUs } from '../../rules/host-stall.ts';
 import { livePods } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
 import { spanAt } from '../guards/coverage.ts';
@@ -20,7 +20,9 @@ export interface Recovery {
    * of faults that overlap. Null when the run ended before.
    */
   readonly baseUs: number | null;
-  /** The beginning of the first green period that lasted; null when there was none. */
+  /**
+   * The start of the first healthy period that outlasted the stability window; null without one.
+   */
   readonly greenUs: number | null;
 }
 
@@ -28,40 +30,38 @@ export interface Recovery {
 export function recoveryOf(run: RunIndex, fault: IndexedFault): Recovery {
   const span = { fromUs: fault.beginUs, toUs: fault.endUs };
   const parts = violationSpans(run, span, fault.before, fault.expectation);
-  const baseUs = overUs(concurrentFaults(run, fault));
+  const baseUs = lastEndUs(concurrentFaults(run, fault));
   if (baseUs === null) return { parts, baseUs, greenUs: null };
   const neededUs = run.timing.stableMs * 1000;
-  const green = runsOf(
+  const periods = runsOf(
     afterLastTarget(run, fault, parts, baseUs),
     (part) => part.violations.length === 0,
   );
-  const lasting = green.find((one) => one.value && one.toUs - one.fromUs >= neededUs);
+  const lasting = periods.find((one) => one.value && one.toUs - one.fromUs >= neededUs);
   return { parts, baseUs, greenUs: lasting?.fromUs ?? null };
 }
 
 /** When the last of these faults was over; null when the run ended before. */
-function overUs(faults: readonly IndexedFault[]): number | null {
+function lastEndUs(faults: readonly IndexedFault[]): number | null {
   const ends = faults.map(({ held, releasedUs, injectedUs }) =>
     held ? releasedUs : (releasedUs ?? injectedUs),
   );
   return ends.reduce((last, us) => (last === null || us === null ? null : Math.max(last, us)));
 }
 
-/**
- * How long after the release everything may take to be green again, ms, not counting stalls.
- */
+/** How long after the release the set-up may take to recover, ms, not counting stalls. */
 export function recoveryMs(
   run: Pick<RunIndex, 'plan' | 'timing' | 'allowance' | 'faults'>,
   fault: IndexedFault,
 ): number {
   const { plan, timing, allowance } = run;
-  const struck = concurrentFaults(run, fault).flatMap(({ targets }) => targets);
-  return recoveredWithinMs(plan.assert, timing, allowance, struck.length);
+  const victims = concurrentFaults(run, fault).flatMap(({ targets }) => targets);
+  return recoveredWithinMs(plan.assert, timing, allowance, victims.length);
 }
 
 /**
- * The structural checks of one fault. Each passes only if it stays green to the end of the span. So
- * when all pass, they were also green at the same time.
+ * The structural checks of one fault. Each passes only if it holds to the end of the span, so when
+ * all pass they held at the same time.
  */
 export function convergenceFindings(
   run: RunIndex,
@@ -87,22 +87,26 @@ export function convergenceFindings(
           }
         : judgeStructure(id, afterLastTarget(run, fault, recovery.parts, baseUs), {
             baseUs,
-            deadlineUs: afterUs(run.stalls, goneUs(run, fault, baseUs), deadlineMs * 1000),
-            contentUs: goneUs(run, fault, baseUs) + deadlineMs * 1000,
+            deadlineUs: deadlineAfterStallsUs(
+              run.stalls,
+              lastVictimGoneUs(run, fault, baseUs),
+              deadlineMs * 1000,
+            ),
+            contentUs: lastVictimGoneUs(run, fault, baseUs) + deadlineMs * 1000,
             isWatchedOut,
             neededUs: neededMs * 1000,
             relapseUs: run.timing.silenceMs * 1000,
             stalls: run.stalls,
           });
-    const judgement = asBefore(run, fault, withCoverage(run, judged));
-    const within = `true for ${formatMs(neededMs)}, begun within ${formatMs(deadlineMs)}`;
-    const isGreen = judgement.verdict === 'pass';
-    const note = isGreen ? (check.note?.(fault) ?? null) : null;
+    const judgement = requireBaseline(run, fault, withCoverage(run, judged));
+    const within = `stable for ${formatMs(neededMs)}, starting within ${formatMs(deadlineMs)}`;
+    const isHealthy = judgement.verdict === 'pass';
+    const note = isHealthy ? (check.note?.(fault) ?? null) : null;
     return {
       id,
       expected: `${check.expected}; ${within}`,
       ...judgement,
-      evidence: isGreen ? shortened(check.evidence(fault)) : judgement.evidence,
+      evidence: isHealthy ? shortened(check.evidence(fault)) : judgement.evidence,
       ...(note === null ? {} : { note }),
       faultId: fault.id,
     };
@@ -113,7 +117,7 @@ export function convergenceFindings(
  * A pod that takes long to stop (a preStop hook, a long grace period) cannot be back before it has
  * gone. So when nothing is held, the deadline counts from when the last victim was gone.
  */
-function goneUs({ events }: RunIndex, fault: IndexedFault, baseUs: number): number {
+function lastVictimGoneUs({ events }: RunIndex, fault: IndexedFault, baseUs: number): number {
   if (fault.held) return baseUs;
   const landed = ofKind(events, 'fault').findLast(
     ({ faultId, stage }) => faultId === fault.id && stage === 'landed',
@@ -131,28 +135,33 @@ function afterLastTarget(
   parts: readonly ViolationSpan[],
   baseUs: number,
 ): readonly ViolationSpan[] {
-  return since(parts, fault.targets.length > 1 ? goneUs(run, fault, baseUs) : baseUs);
+  return spansSince(
+    parts,
+    fault.targets.length > 1 ? lastVictimGoneUs(run, fault, baseUs) : baseUs,
+  );
 }
 
-/** A failure that says "not as before" needs proof of what was before. */
-function asBefore(
-  { coverage: proof }: RunIndex,
+/**
+ * A failure compares with the baseline, so it is inconclusive when the baseline was not observed.
+ */
+function requireBaseline(
+  { coverage }: RunIndex,
   { before, beginUs }: IndexedFault,
   judgement: Judgement,
 ): Judgement {
-  if (proof === null || judgement.verdict !== 'fail') return judgement;
-  const hidden = livePods(before).filter(
+  if (coverage === null || judgement.verdict !== 'fail') return judgement;
+  const unobserved = livePods(before).filter(
     ({ uid }) =>
-      before.views.get(uid)?.status === 'ok' && spanAt(proof.servers.get(uid) ?? [], beginUs),
+      before.views.get(uid)?.status === 'ok' && spanAt(coverage.servers.get(uid) ?? [], beginUs),
   );
-  const unknown = spanAt(proof.pods, beginUs) ? 'the pods' : hidden[0]?.name;
+  const unknown = spanAt(coverage.pods, beginUs) ? 'the pods' : unobserved[0]?.name;
   if (unknown === undefined) return judgement;
-  const observed = `nobody looked at ${unknown} right before the fault; ${judgement.observed}`;
+  const observed = `no poll of ${unknown} right before the fault; ${judgement.observed}`;
   return { verdict: 'inconclusive', observed, evidence: judgement.evidence };
 }
 
 /** The periods after a moment; the first one is cut to begin there. */
-function since(parts: readonly ViolationSpan[], fromUs: number): readonly ViolationSpan[] {
+function spansSince(parts: readonly ViolationSpan[], fromUs: number): readonly ViolationSpan[] {
   return parts
     .filter((part) => part.toUs > fromUs || part === parts.at(-1))
     .map((part) => ({ ...part, fromUs: Math.max(part.fromUs, fromUs) }));

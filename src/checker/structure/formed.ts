@@ -18,7 +18,7 @@ import { crashed, crashText, onlyStopped } from './pod-trouble.ts';
 import {
   crashSymptom,
   isLate,
-  logSigns,
+  logSymptoms,
   symptomsInMessage,
   unreadySymptoms,
 } from './start-symptoms.ts';
@@ -28,16 +28,16 @@ import { violationsBefore } from './violations-before.ts';
  * The share of the time before the fault that must have been lost for the machine to explain a
  * failure.
  */
-const mostlyStill = 0.5;
+const severeStallShare = 0.5;
 
 /** The time before the first fault, in which the set-up had to form. */
-interface Start {
+interface StartPeriod {
   readonly run: RunIndex;
   readonly fromUs: number;
   readonly untilUs: number;
   /** The state at its end. */
   readonly world: WorldState;
-  /** The times shortly before its end in which nobody listed the pods. */
+  /** The times shortly before its end in which the pods were not polled. */
   readonly unlisted: readonly Span[];
 }
 
@@ -49,7 +49,7 @@ interface Start {
 export function formedFinding(run: RunIndex): Finding | null {
   const [fault] = run.faults;
   const untilUs = fault?.beginUs ?? run.endUs;
-  const start: Start = {
+  const start: StartPeriod = {
     run,
     fromUs: phaseUs(run.events, 'deploy', 'begin') ?? 0,
     untilUs,
@@ -58,8 +58,8 @@ export function formedFinding(run: RunIndex): Finding | null {
       ? spansWithin(run.coverage.pods, untilUs - steadyMs * 1000, untilUs)
       : [],
   };
-  const given = refusingWrites(start) ?? givenUp(start);
-  if (given) return given;
+  const aborted = refusingWrites(start) ?? timedOut(start);
+  if (aborted) return aborted;
   if (!fault && run.events.some(({ kind }) => kind === 'infrastructure')) return null;
   const crashed = crashing(start);
   if (crashed) return crashed;
@@ -92,7 +92,7 @@ function finding(
  * waits during a start, and a broken set-up may itself keep the host busy with endless retries.
  */
 function failure(
-  { fromUs, untilUs }: Start,
+  { fromUs, untilUs }: StartPeriod,
   mayBeSlow: boolean,
   evidence: readonly string[],
   symptoms: readonly Symptom[],
@@ -105,11 +105,11 @@ function failure(
 
 function mostOf(period: Span, when: string): HostDependency {
   const name = `the ${formatMs((period.toUs - period.fromUs) / 1000)} ${when}`;
-  return { kind: 'share', period, share: mostlyStill, name };
+  return { kind: 'share', period, share: severeStallShare, name };
 }
 
 /** Redis itself refuses all writes. */
-function refusingWrites(start: Start): Finding | null {
+function refusingWrites(start: StartPeriod): Finding | null {
   const refused = ofKind(start.run.events, 'writes-refused');
   if (refused.length === 0) return null;
   return failure(
@@ -122,25 +122,25 @@ function refusingWrites(start: Start): Finding | null {
 }
 
 /** The run gave up waiting for the set-up. */
-function givenUp(start: Start): Finding | null {
+function timedOut(start: StartPeriod): Finding | null {
   const { run, untilUs, world } = start;
-  const broken = brokenTexts(run, untilUs);
+  const broken = startFailureTexts(run, untilUs);
   if (broken.length === 0) return null;
   const crashed = crashes(world);
   const stopped = onlyStopped(livePods(world));
   const late = broken.every(isLate) ? crashed.length === 0 || stopped : stopped;
-  const evidence = [...broken, ...crashed, ...crashesBeside(world), ...logLines(run)];
-  const symptoms = brokenSigns(run, untilUs, broken[0] ?? '');
-  // Nobody can join servers that end meanwhile.
-  const isVague = symptoms.every(({ kind }) => kind === 'unformed');
-  const told = isVague ? [...symptoms, ...crashSigns(world)] : symptoms;
+  const evidence = [...broken, ...crashed, ...otherPodCrashes(world), ...logLines(run)];
+  const symptoms = startFailureSymptoms(run, untilUs, broken[0] ?? '');
+  // Servers that crash cannot be joined, so the crash is the more specific symptom.
+  const isUnspecific = symptoms.every(({ kind }) => kind === 'unformed');
+  const withCrashes = isUnspecific ? [...symptoms, ...crashSymptoms(world)] : symptoms;
   const wait = lastWait(run);
   const other = wait ? [mostOf(wait, 'before it was given up')] : [];
   // A kind node may starve while this process does not, and no observer samples it yet.
   if (wait && awaitsKubernetes(livePods(world))) {
     other.push({ kind: 'cpu-pressure', period: wait, process: 'node' });
   }
-  return failure(start, late, evidence, [...told, ...logSigns(logLines(run))], other);
+  return failure(start, late, evidence, [...withCrashes, ...logSymptoms(logLines(run))], other);
 }
 
 /**
@@ -167,20 +167,25 @@ function lastWait({ events }: RunIndex): Span | null {
 }
 
 /** Pods crash right before the fault. */
-function crashing(start: Start): Finding | null {
+function crashing(start: StartPeriod): Finding | null {
   const { run, world, unlisted } = start;
   const texts = unlisted.length > 0 ? [] : crashes(world);
   if (texts.length === 0) return null;
   const stopped = onlyStopped(livePods(world));
   const lines = logLines(run);
-  return failure(start, stopped, [...texts, ...lines], [...crashSigns(world), ...logSigns(lines)]);
+  return failure(
+    start,
+    stopped,
+    [...texts, ...lines],
+    [...crashSymptoms(world), ...logSymptoms(lines)],
+  );
 }
 
-/** Nobody can say what was before the fault, or there was none. */
-function unknownStart({ run }: Start): Finding | null {
+/** The state before the fault is unknown, or the run ended before any fault. */
+function unknownStart({ run }: StartPeriod): Finding | null {
   const [fault] = run.faults;
   if (fault && !fault.begun) {
-    const text = 'nobody recorded when the fault began, so the state before it is not known';
+    const text = 'the start of the fault was not recorded, so the state before it is not known';
     return finding('inconclusive', text);
   }
   return !fault && run.plan.faults.name !== 'none'
@@ -189,45 +194,45 @@ function unknownStart({ run }: Start): Finding | null {
 }
 
 /** Something was wrong right before the fault. */
-function violated(start: Start): Finding | null {
+function violated(start: StartPeriod): Finding | null {
   const { run, world, untilUs } = start;
-  const wrong = violationsBefore(run, world, untilUs);
-  if (wrong === null) return null;
-  const texts = wrong.found.map(violationText);
+  const violation = violationsBefore(run, world, untilUs);
+  if (violation === null) return null;
+  const texts = violation.found.map(violationText);
   const text = texts[0] ?? '';
-  if (!wrong.lasting) return finding('inconclusive', text, texts);
-  // A standstill of 2 s is enough for it, and it lasts for 30 s (sentinel.c, TILT mode).
-  if (wrong.found.every(({ kind }) => kind === 'tilt')) {
+  if (!violation.lasting) return finding('inconclusive', text, texts);
+  // A host stall of 2 s triggers TILT, which lasts 30 s (sentinel.c).
+  if (violation.found.every(({ kind }) => kind === 'tilt')) {
     return { ...finding('inconclusive', text, texts), starved: true };
   }
-  const { wholeUntilUs } = wrong;
+  const { healthyUntilUs } = violation;
   const other =
-    wholeUntilUs === null
+    healthyUntilUs === null
       ? []
-      : [mostOf({ fromUs: wholeUntilUs, toUs: untilUs }, 'since it was last healthy')];
-  return failure(start, true, texts, signsOf(wrong.found.slice(0, 1)), other);
+      : [mostOf({ fromUs: healthyUntilUs, toUs: untilUs }, 'since it was last healthy')];
+  return failure(start, true, texts, symptomsOf(violation.found.slice(0, 1)), other);
 }
 
 /** The servers agree, but a master or a replica that could take over is missing. */
-function incomplete(start: Start): Finding | null {
+function incomplete(start: StartPeriod): Finding | null {
   const missing = start.run.topology.unmetPreconditions(start.world);
   return missing.length === 0 ? null : failure(start, true, missing.map(violationText), missing);
 }
 
 /** The pods were not ready for long enough, or nothing proves that they were. */
-function unsteady({ run, untilUs, unlisted: [gap] }: Start): Finding | null {
+function unsteady({ run, untilUs, unlisted: [gap] }: StartPeriod): Finding | null {
   const forMs = steadyForMs(run, untilUs);
   if (forMs < steadyMs) {
     return finding('inconclusive', `all pods had been ready for only ${formatMs(forMs)}`);
   }
   if (gap) {
-    const text = `nobody listed the pods from ${momentText(gap.fromUs)} on for ${formatMs((gap.toUs - gap.fromUs) / 1000)}, or an event of one is missing`;
+    const text = `the pods were not listed from ${momentText(gap.fromUs)} on for ${formatMs((gap.toUs - gap.fromUs) / 1000)}, or an event of one is missing`;
     return finding('inconclusive', text);
   }
   return run.coverage === null ? finding('inconclusive', noCoverage) : null;
 }
 
-function formed({ run, world, untilUs }: Start): Finding {
+function formed({ run, world, untilUs }: StartPeriod): Finding {
   const { nodeCount, shards } = run.topology.expect(world);
   const readyFor = formatMs(steadyForMs(run, untilUs));
   const observed = `${nodeCount} nodes, ${shards.length} masters, ready for ${readyFor}`;
@@ -267,17 +272,17 @@ function formedEvidence(run: RunIndex, world: WorldState, untilUs: number): read
  * What went wrong first during the start: as data where it was recorded, otherwise from the
  * message.
  */
-function brokenSigns(run: RunIndex, untilUs: number, text: string): readonly Symptom[] {
+function startFailureSymptoms(run: RunIndex, untilUs: number, text: string): readonly Symptom[] {
   const [ended] = ofKind(run.events, 'broken').filter(
     ({ atUs }) => run.faults.length === 0 || atUs <= untilUs,
   );
   const owner = ofKind(run.events, 'formed').at(-1)?.owner;
   // Nodes that never met have no address or replica yet, which is no cause of its own.
   if (owner !== undefined) return [{ kind: 'operator-did-not-form', owner }];
-  return [...signsOf(ended?.wrong?.slice(0, 1) ?? []), ...symptomsInMessage(text)];
+  return [...symptomsOf(ended?.wrong?.slice(0, 1) ?? []), ...symptomsInMessage(text)];
 }
 
-function brokenTexts(run: RunIndex, untilUs: number): readonly string[] {
+function startFailureTexts(run: RunIndex, untilUs: number): readonly string[] {
   // After a fault the other checks say what is broken; this one only judges the time before.
   const broken = ofKind(run.events, 'broken')
     .filter(({ atUs }) => run.faults.length === 0 || atUs <= untilUs)
@@ -289,9 +294,11 @@ function brokenTexts(run: RunIndex, untilUs: number): readonly string[] {
 }
 
 /** For a pod that is not ready, its reason tells the cause. */
-function signsOf(found: readonly Violation[]): readonly Symptom[] {
-  return found.flatMap((wrong) =>
-    wrong.kind === 'pod-not-ready' ? [wrong, ...unreadySymptoms(wrong.reason)] : [wrong],
+function symptomsOf(found: readonly Violation[]): readonly Symptom[] {
+  return found.flatMap((violation) =>
+    violation.kind === 'pod-not-ready'
+      ? [violation, ...unreadySymptoms(violation.reason)]
+      : [violation],
   );
 }
 
@@ -299,7 +306,7 @@ function crashes(world: WorldState): readonly string[] {
   return livePods(world).flatMap((pod) => crashText(pod) ?? []);
 }
 
-function crashSigns(world: WorldState): readonly Symptom[] {
+function crashSymptoms(world: WorldState): readonly Symptom[] {
   return livePods(world)
     .flatMap((pod) => crashed(pod) ?? [])
     .map(crashSymptom);
@@ -307,9 +314,9 @@ function crashSigns(world: WorldState): readonly Symptom[] {
 
 /**
  * Crashes of the set-up's other pods. One of them may be what makes a master, or only an app that
- * waits for one, so they are told and blamed for nothing.
+ * waits for one, so they are listed as evidence but not blamed.
  */
-function crashesBeside({ pods }: WorldState): readonly string[] {
+function otherPodCrashes({ pods }: WorldState): readonly string[] {
   return [...pods.values()].flatMap(({ pod, part }) => {
     const text = part === 'other' ? crashText(pod) : null;
     return text === null ? [] : [`beside the servers, ${text}`];

@@ -17,14 +17,12 @@ export type Judgement = Pick<
   | 'starved'
 >;
 
-/** By when a check must be green and for how long; times are µs since run start. */
+/** By when a check must hold and for how long; times are µs since run start. */
 export interface Deadlines {
   readonly baseUs: number;
   readonly deadlineUs: number;
   readonly neededUs: number;
-  /**
-   * A check that was green for long enough and is then violated for this long in total has failed.
-   */
+  /** A check that was stable and is then violated for this long in total has failed. */
   readonly relapseUs: number;
   /** Does not count towards a relapse. The deadline already allows for it. */
   readonly stalls: StallEvidence['stalls'];
@@ -33,84 +31,87 @@ export interface Deadlines {
    * become right by waiting, so it is a failure if it is still wrong then and to the end.
    */
   readonly contentUs: number;
-  /** The run took the set-up for recovered and went on to its end, so it was not cut short. */
+  /** The run considered the set-up recovered and ran to its end, so it was not cut short. */
   readonly isWatchedOut?: boolean;
 }
 
-/** Violations that waiting does not mend: a pod's own address or node id. */
-export const content: ReadonlySet<CheckViolation['code']> = new Set(['SELF', 'ID']);
+/** Violations that waiting does not fix: a pod's own address or node id. */
+export const permanentCodes: ReadonlySet<CheckViolation['code']> = new Set(['SELF', 'ID']);
 
 /**
- * A failure when the check was violated in these periods; inconclusive when it could only not be
- * seen.
+ * A failure when the check was violated in these periods; inconclusive when it was merely
+ * unobserved.
  */
 export function judgeViolations(
   id: CheckId,
-  parts: readonly ViolationSpan[],
+  spans: readonly ViolationSpan[],
   text: string,
 ): Judgement {
-  const red = parts.findLast((part) => definite(part, id).length > 0);
-  if (red) return failed(text, definite(red, id));
-  const hidden = parts.flatMap((part) => part.violations.filter(isHiding));
+  const lastViolated = spans.findLast((span) => definiteViolations(span, id).length > 0);
+  if (lastViolated) return failed(text, definiteViolations(lastViolated, id));
+  const unobserved = spans.flatMap((span) => span.violations.filter(hidesState));
   if (id !== 'topology-converged') {
-    return inconclusive(`${text}: not every pod could be asked`, hidden);
+    return inconclusive(`${text}: not every pod answered`, unobserved);
   }
-  if (parts.some(({ blind }) => blind)) {
-    return inconclusive(`${text}: the observer could reach no pod at all`, hidden);
+  if (spans.some(({ blind }) => blind)) {
+    return inconclusive(`${text}: the observer could reach no pod at all`, unobserved);
   }
-  const [first] = parts;
+  const [first] = spans;
   const throughout = (first?.violations ?? []).filter(
     ({ code, pod }) =>
       code === 'UNSEEN' &&
-      parts.every((part) => part.violations.some((v) => v.code === 'UNSEEN' && v.pod === pod)),
+      spans.every((span) => span.violations.some((v) => v.code === 'UNSEEN' && v.pod === pod)),
   );
   if (throughout.length === 0) {
-    return inconclusive(`${text}: the observer lost sight of pods from time to time`, hidden);
+    return inconclusive(
+      `${text}: pods were intermittently unreachable for the observer`,
+      unobserved,
+    );
   }
   const reached = throughout.filter((one) => !isCutOff(one));
   return reached.length > 0
     ? failed(text, reached)
     : inconclusive(
-        `${text}: ${texts(throughout)[0]}, while its peers miss nothing; look for a NetworkPolicy or a route between the observer's node and that pod`,
-        hidden,
+        `${text}: ${violationTexts(throughout)[0]}, while its peers reach it; look for a NetworkPolicy or a route between the observer's node and that pod`,
+        unobserved,
       );
 }
 
 /** The errors of a connection on which no packet came back from the pod. */
-const noWay: ReadonlySet<string | null> = new Set([
+const networkErrors: ReadonlySet<string | null> = new Set([
   'connect-timeout',
   'EHOSTUNREACH',
   'ENETUNREACH',
 ]);
 
 /**
- * Whether the way to a server may be at fault and not the server. A connection that is refused, or
- * taken and never answered, has reached the pod.
+ * Whether the network path to a server may be at fault and not the server. A connection that is
+ * refused, or taken and never answered, has reached the pod.
  */
 function isCutOff({ wrong }: CheckViolation): boolean {
-  return wrong.kind === 'unreachable' && noWay.has(wrong.error);
+  return wrong.kind === 'unreachable' && networkErrors.has(wrong.error);
 }
 
-/** The violations that are certain, without those that only mean that nobody could look. */
-export function definite(part: ViolationSpan, id: CheckId): readonly CheckViolation[] {
-  return ofCheck(part, id).filter(({ code }) => code !== 'UNSEEN' && code !== 'UNKNOWN');
+/** The violations that are certain, without those that only mean a lack of observation. */
+export function definiteViolations(span: ViolationSpan, id: CheckId): readonly CheckViolation[] {
+  return ofCheck(span, id).filter(({ code }) => code !== 'UNSEEN' && code !== 'UNKNOWN');
 }
 
 /** Shorter stalls explain nothing, ms. */
-const leastStillMs = 100;
+const minStallMs = 100;
 
-/** Undecided, because of a machine that stood still where it did. */
+/** Inconclusive, naming the host stall if there was one. */
 export function inconclusiveFor(
   text: string,
   violations: readonly CheckViolation[],
-  stillMs: number,
+  stallMs: number,
 ): Judgement {
-  return stillMs < leastStillMs
+  return stallMs < minStallMs
     ? inconclusive(text, violations)
-    : { ...inconclusive(`${text}; ${stallText(stillMs)}`, violations), starved: true };
+    : { ...inconclusive(`${text}; ${stallText(stallMs)}`, violations), starved: true };
 }
 
-export function isHiding({ code }: CheckViolation): boolean {
+export function hidesState({ code }: CheckViolation): boolean {
   return code === 'RDY' || code === 'UNSEEN' || code === 'UNKNOWN';
 }
 
@@ -118,16 +119,20 @@ export function inconclusive(
   observed: string,
   violations: readonly CheckViolation[] = [],
 ): Judgement {
-  const judgement = { verdict: 'inconclusive', observed, evidence: texts(violations) } as const;
+  const judgement = {
+    verdict: 'inconclusive',
+    observed,
+    evidence: violationTexts(violations),
+  } as const;
   return violations.length > 0 ? { ...judgement, unanswered: true } : judgement;
 }
 
 export function failed(text: string, violations: readonly CheckViolation[]): Judgement {
-  const evidence = texts(violations);
+  const evidence = violationTexts(violations);
   const symptoms = violations.map(({ wrong }) => wrong);
   return { verdict: 'fail', observed: `${text}: ${evidence[0] ?? ''}`, evidence, symptoms };
 }
 
-function texts(violations: readonly CheckViolation[]): readonly string[] {
+function violationTexts(violations: readonly CheckViolation[]): readonly string[] {
   return [...new Set(violations.map(({ wrong }) => violationText(wrong)))].slice(0, 12);
 }

@@ -26,13 +26,13 @@ export function masterTermOf(
   if (before === undefined || last === null || now === undefined) return null;
   const pods = new Map<string, string>();
   const demoted = new Map<string, number>();
-  const note = ({ views }: WorldState) => {
+  const recordPods = ({ views }: WorldState) => {
     for (const { pod, server } of views.values()) if (server) pods.set(server.runId, pod);
   };
   let world = fault.before;
   let sinceUs = fault.beginUs;
-  let isNow = before === now;
-  note(world);
+  let wasCurrent = before === now;
+  recordPods(world);
   for (const event of events) {
     if (event.atUs <= fault.beginUs || event.kind === 'probe') continue;
     if (event.atUs > fault.endUs) break;
@@ -40,15 +40,15 @@ export function masterTermOf(
     if (next === world) continue;
     world = next;
     if (event.kind === 'view') {
-      note(world);
+      recordPods(world);
       const { runId, replication } = event.view.server ?? {};
       if (runId !== undefined && replication?.role === 'slave' && !demoted.has(runId)) {
         demoted.set(runId, event.atUs);
       }
     }
-    const is = masterIn(world)?.server?.runId === now;
-    if (is && !isNow) sinceUs = event.atUs;
-    isNow = is;
+    const isCurrent = masterIn(world)?.server?.runId === now;
+    if (isCurrent && !wasCurrent) sinceUs = event.atUs;
+    wasCurrent = isCurrent;
   }
   return { before, now, pod: last.pod, sinceUs, pods, demoted };
 }

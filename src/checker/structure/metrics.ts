@@ -5,12 +5,12 @@ import { isClaimed } from '../expectations.ts';
 import { stalledDuring } from '../guards/host-stalls.ts';
 import { type EventOf, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
-type Said = EventOf<'metrics'>;
+type Scrape = EventOf<'metrics'>;
 
-/** The run repeats its question for this long before it records a wrong answer, µs. */
-const askedForUs = 10_000_000;
+/** The run scrapes again for this long before it records a mismatch, µs. */
+const retryWindowUs = 10_000_000;
 /** The same answer this many times in a row is no accident. */
-const often = 5;
+const confirmingScrapes = 5;
 
 /**
  * `metrics`: after each fault, a server's exporter says that it is up and in the role that the
@@ -19,24 +19,26 @@ const often = 5;
  */
 export function metricsFinding(run: RunIndex): Finding | null {
   const exporters = exportersOf(run);
-  const after = run.faults.flatMap((fault) => saidAfter(run, fault, exporters));
+  const after = run.faults.flatMap((fault) => scrapesAfter(run, fault, exporters));
   if (exporters.size === 0) return null;
-  const wrong = after.filter((one) => one.wrong !== null);
-  const sure = wrong.filter(({ said }) => !mayBeSlow(run, said));
+  const mismatches = after.filter((one) => one.mismatch !== null);
+  const confirmed = mismatches.filter(({ said: scrape }) => !mayBeSlow(run, scrape));
   // A wrong answer after a fault that the plan claims to survive is not excused by another one.
-  const worst = sure.find(({ claimed }) => claimed) ?? sure[0];
-  const first = worst ?? wrong[0] ?? null;
+  const worst = confirmed.find(({ claimed }) => claimed) ?? confirmed[0];
+  const first = worst ?? mismatches[0] ?? null;
   return {
     id: 'metrics',
-    verdict: sure.length > 0 ? 'fail' : first || after.length === 0 ? 'inconclusive' : 'pass',
+    verdict: confirmed.length > 0 ? 'fail' : first || after.length === 0 ? 'inconclusive' : 'pass',
     expected:
       'after the fault, the exporter in each pod reports redis_up 1 and the role that its server has',
     observed:
-      first?.wrong ??
+      first?.mismatch ??
       (after.length === 0
         ? 'no exporter was asked after a fault'
         : `${after.length} answers, all the same as the servers' own`),
-    evidence: shortened((first ? wrong : after).map(({ said, role }) => line(said, role))),
+    evidence: shortened(
+      (first ? mismatches : after).map(({ said: scrape, role }) => line(scrape, role)),
+    ),
     ...(worst
       ? {
           symptoms: [{ kind: 'exporter-wrong', up: worst.said.up }] as const,
@@ -49,43 +51,45 @@ export function metricsFinding(run: RunIndex): Finding | null {
 /** Pods that had a working exporter at some time, by name, with its container. */
 function exportersOf(run: RunIndex): ReadonlySet<string> {
   return new Set(
-    ofKind(run.events, 'metrics').flatMap((said) => (said.up === null ? [] : [nameOf(said)])),
+    ofKind(run.events, 'metrics').flatMap((scrape) => (scrape.up === null ? [] : [nameOf(scrape)])),
   );
 }
 
-const nameOf = ({ pod, container }: Pick<Said, 'pod' | 'container'>) => `${pod}/${container}`;
+const nameOf = ({ pod, container }: Pick<Scrape, 'pod' | 'container'>) => `${pod}/${container}`;
 
-interface Judged {
-  readonly said: Said;
+interface JudgedScrape {
+  readonly said: Scrape;
   /** The role that the server itself reports. */
   readonly role: string;
-  readonly wrong: string | null;
+  readonly mismatch: string | null;
   /** Whether the plan claims that the set-up survives the fault. */
   readonly claimed: boolean;
 }
 
 /** What the exporters of the servers that answered said after a fault. */
-function saidAfter(
+function scrapesAfter(
   { events, plan }: RunIndex,
   fault: IndexedFault,
   exporters: ReadonlySet<string>,
-): readonly Judged[] {
+): readonly JudgedScrape[] {
   return ofKind(events, 'metrics')
     .filter(({ faultId, stage }) => faultId === fault.id && stage === 'after')
-    .filter((said) => exporters.has(nameOf(said)))
-    .flatMap((said) => {
-      const role = fault.after.views.get(said.uid)?.server?.replication.role;
+    .filter((scrape) => exporters.has(nameOf(scrape)))
+    .flatMap((scrape) => {
+      const role = fault.after.views.get(scrape.uid)?.server?.replication.role;
       const claimed = isClaimed(fault.name, plan.faults.claims);
-      return role === undefined ? [] : [{ said, role, wrong: wrongOf(said, role), claimed }];
+      return role === undefined
+        ? []
+        : [{ said: scrape, role, mismatch: mismatchOf(scrape, role), claimed }];
     });
 }
 
-function wrongOf(said: Said, role: string): string | null {
-  const of = `the exporter of ${said.pod}`;
-  if (said.up === null) return `${of} gives no answer (${said.error})`;
-  if (!said.up) return `${of} reports redis_up 0, but the server answers as ${role}`;
-  if (said.role !== null && said.role !== role) {
-    return `${of} reports a ${said.role}, but the server says ${role}`;
+function mismatchOf(scrape: Scrape, role: string): string | null {
+  const of = `the exporter of ${scrape.pod}`;
+  if (scrape.up === null) return `${of} gives no answer (${scrape.error})`;
+  if (!scrape.up) return `${of} reports redis_up 0, but the server answers as ${role}`;
+  if (scrape.role !== null && scrape.role !== role) {
+    return `${of} reports a ${scrape.role}, but the server says ${role}`;
   }
   return null;
 }
@@ -94,14 +98,16 @@ function wrongOf(said: Said, role: string): string | null {
  * On a busy machine, silence or a server reported as down may be temporary, unless it is repeated.
  * A wrong role never is.
  */
-function mayBeSlow(run: RunIndex, { up, atUs, error, asked }: Said): boolean {
+function mayBeSlow(run: RunIndex, { up, atUs, error, asked }: Scrape): boolean {
   if (up === true || error === 'ECONNREFUSED') return false;
-  return up === null || (asked < often && stalledDuring(run, atUs - askedForUs, atUs));
+  return (
+    up === null || (asked < confirmingScrapes && stalledDuring(run, atUs - retryWindowUs, atUs))
+  );
 }
 
-function line({ pod, up, role, error }: Said, own: string): string {
+function line({ pod, up, role, error }: Scrape, serverRole: string): string {
   if (up === null) return `${pod}: no answer (${error})`;
-  return `${pod}: redis_up ${up ? 1 : 0}, role ${role ?? 'not told'}; the server says ${own}`;
+  return `${pod}: redis_up ${up ? 1 : 0}, role ${role ?? 'not reported'}; the server says ${serverRole}`;
 }
 
 /** Servers whose exporter was not asked after a fault. */
@@ -111,7 +117,9 @@ export function missingMetrics(run: RunIndex): readonly string[] {
   return run.faults
     .filter(({ injectedUs }) => injectedUs !== null)
     .flatMap((fault) => {
-      const asked = new Set(saidAfter(run, fault, exporters).map(({ said }) => said.uid));
+      const asked = new Set(
+        scrapesAfter(run, fault, exporters).map(({ said: scrape }) => scrape.uid),
+      );
       return livePods(fault.after)
         .filter(({ name, uid }) => containers.has(name) && !asked.has(uid))
         .map(({ name }) => `what the exporter of ${name} says after the fault`);

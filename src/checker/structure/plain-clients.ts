@@ -16,24 +16,24 @@ type Answers = EventOf<'client'>;
  */
 const beforeUs = 5_000_000;
 /** This many new connections after the recovery must reach the master (docs/design/sentinel.md). */
-const enough = 20;
+const minConnections = 20;
 /** A Service's rules and a proxy's checks follow the servers a moment later, µs. */
-const followUs = 3_000_000;
+const routingLagUs = 3_000_000;
 /** A few writes that were under way at the takeover prove nothing; more than this many do. */
-const fewWrites = 3;
-const briefMs = 2000;
+const minStrayWrites = 3;
+const graceMs = 2000;
 /**
  * Events this close together may have happened at the same time, because there are two clocks and
- * ten looks a second, µs.
+ * ten polls a second, µs.
  */
-const momentUs = 1_000_000;
+const clockSlackUs = 1_000_000;
 /**
  * Answers are recorded after a second, and the one that ends the second may come another second
  * later, µs.
  */
 const silentUs = 2_000_000;
-/** The default of `min-replicas-max-lag`, for when nobody could ask for it (redis.conf), ms. */
-const usualLagMs = 10_000;
+/** The default of `min-replicas-max-lag`, used when it could not be read (redis.conf), ms. */
+const defaultMaxLagMs = 10_000;
 
 /**
  * Adds the results of plain clients that know only an address which leads to the master. After the
@@ -44,57 +44,59 @@ const usualLagMs = 10_000;
 export function withPlainClients(
   run: RunIndex,
   fault: IndexedFault,
-  greenUs: number | null,
+  healthyFromUs: number | null,
   findings: readonly Finding[],
 ): readonly Finding[] {
-  const told = ofKind(run.events, 'client');
-  if (told.length === 0) return findings;
-  const ways = Map.groupBy(told, ({ address }) => address);
-  const seen = [...ways].flatMap(([address, all]) => {
-    const reign = masterTermOf(run, fault, all[0]?.key ?? '');
+  const allAnswers = ofKind(run.events, 'client');
+  if (allAnswers.length === 0) return findings;
+  const byAddress = Map.groupBy(allAnswers, ({ address }) => address);
+  const seen = [...byAddress].flatMap(([address, all]) => {
+    const term = masterTermOf(run, fault, all[0]?.key ?? '');
     const before = all.filter(
       ({ atUs, stays, server }) =>
         !stays && server !== null && atUs > fault.beginUs - beforeUs && atUs <= fault.beginUs,
     );
-    const leads = before.length > 0 && before.every(({ server }) => server === reign?.before);
-    if (reign === null || !leads) return [];
+    const leads = before.length > 0 && before.every(({ server }) => server === term?.before);
+    if (term === null || !leads) return [];
     const during = all.filter(({ atUs }) => atUs > fault.beginUs && atUs <= fault.endUs);
-    return [{ address, reign, during, tookWrites: before.some(({ error }) => error === null) }];
+    return [{ address, term, during, tookWrites: before.some(({ error }) => error === null) }];
   });
-  const looks = seen.map((way) => lookAt(run, fault, greenUs, way));
-  const silent = [...ways].flatMap(([address, all]) => {
+  const results = seen.map((endpoint) => judgeEndpoint(run, fault, healthyFromUs, endpoint));
+  const silent = [...byAddress].flatMap(([address, all]) => {
     const before = all.filter(({ atUs }) => atUs <= fault.beginUs);
     const [first] = before;
     return first && before.every(({ server }) => server === null)
       ? [{ address, error: first.error }]
       : [];
   });
-  return looks.reduce(merged, findings).map((finding) => withSilent(finding, silent));
+  return results
+    .reduce(mergeResult, findings)
+    .map((finding) => withUnansweredNote(finding, silent));
 }
 
 /**
  * Adds a note on addresses at which no server answered before the fault, such as a proxy that does
- * not find the servers: whether their clients survive it, nobody could see.
+ * not find the servers: their clients' recovery could not be tested.
  */
-function withSilent(
+function withUnansweredNote(
   finding: Finding,
   [first]: readonly { readonly address: string; readonly error: string | null }[],
 ): Finding {
   if (finding.id !== 'single-master' || finding.verdict !== 'pass' || !first) return finding;
-  const note = `no server answered at ${first.address} before the fault (${first.error ?? 'no answer'}), so nobody saw whether its clients find the new master`;
+  const note = `no server answered at ${first.address} before the fault (${first.error ?? 'no answer'}), so the run does not show whether its clients find the new master`;
   return { ...finding, note: finding.note === undefined ? note : `${finding.note}; ${note}` };
 }
 
-interface Way {
+interface Endpoint {
   readonly address: string;
-  readonly reign: MasterTerm;
+  readonly term: MasterTerm;
   readonly during: readonly Answers[];
   /** Before the fault. Then a refusal is no proof of the recovery. */
   readonly tookWrites: boolean;
 }
 
 /** What the results at one address add to a check. */
-interface Look {
+interface EndpointResult {
   readonly id: CheckId;
   readonly verdict: 'pass' | 'fail' | 'inconclusive';
   readonly observed: string;
@@ -103,53 +105,59 @@ interface Look {
   readonly faultId: string;
 }
 
-function lookAt(run: RunIndex, fault: IndexedFault, greenUs: number | null, way: Way): Look {
-  const { address, reign, during } = way;
-  const look = (
-    id: Look['id'],
-    verdict: Look['verdict'],
+function judgeEndpoint(
+  run: RunIndex,
+  fault: IndexedFault,
+  healthyFromUs: number | null,
+  endpoint: Endpoint,
+): EndpointResult {
+  const { address, term, during } = endpoint;
+  const result = (
+    id: EndpointResult['id'],
+    verdict: EndpointResult['verdict'],
     observed: string,
-    symptoms: Look['symptoms'] = [],
-  ): Look => ({ id, verdict, observed, symptoms, faultId: fault.id });
+    symptoms: EndpointResult['symptoms'] = [],
+  ): EndpointResult => ({ id, verdict, observed, symptoms, faultId: fault.id });
   for (const stays of [false, true]) {
-    const lost = writtenAstray(run, fault, way, stays);
+    const lost = writesToOldMaster(run, fault, endpoint, stays);
     if (lost === null) continue;
     const who = stays ? 'a client that stayed connected' : 'new connections';
-    const text = `${who} at ${address}: ${lost.text} after ${reign.pod} had taken over; such writes are lost`;
+    const text = `${who} at ${address}: ${lost.text} after ${term.pod} had taken over; such writes are lost`;
     const id = stays ? 'single-master' : 'endpoint-follows-master';
-    if (!lost.sure) return look(id, 'inconclusive', text);
-    return look(id, 'fail', text, [{ kind: 'wrote-to-old-master', stays }]);
+    if (!lost.sure) return result(id, 'inconclusive', text);
+    return result(id, 'fail', text, [{ kind: 'wrote-to-old-master', stays }]);
   }
   const id = 'endpoint-follows-master';
-  if (greenUs === null) return look(id, 'pass', `${address} was not asked after a recovery`);
+  if (healthyFromUs === null)
+    return result(id, 'pass', `${address} was not asked after a recovery`);
   // Another server may have taken over since.
-  const settledUs = Math.max(greenUs, reign.sinceUs) + followUs;
+  const settledUs = Math.max(healthyFromUs, term.sinceUs) + routingLagUs;
   const after = during.filter(({ atUs, forUs }) => atUs - forUs > settledUs);
-  const elsewhere = after.filter(({ server }) => server !== null && server !== reign.now);
-  const astray = countOf(elsewhere);
+  const elsewhere = after.filter(({ server }) => server !== null && server !== term.now);
+  const misrouted = countOf(elsewhere);
   const [first] = elsewhere;
-  if (first && astray >= fewWrites) {
-    const pod = reign.pods.get(first.server ?? '') ?? first.server;
+  if (first && misrouted >= minStrayWrites) {
+    const pod = term.pods.get(first.server ?? '') ?? first.server;
     const who = first.stays ? 'a client that stayed connected to' : 'new connections to';
-    const text = `${who} ${address} reached ${pod} ${astray} times after the recovery (${first.error ?? 'acknowledged'}), and ${reign.pod} is the master`;
-    return look(id, 'fail', text, [{ kind: 'routed-to-non-master', stays: first.stays }]);
+    const text = `${who} ${address} reached ${pod} ${misrouted} times after the recovery (${first.error ?? 'acknowledged'}), and ${term.pod} is the master`;
+    return result(id, 'fail', text, [{ kind: 'routed-to-non-master', stays: first.stays }]);
   }
-  const served = after.filter(({ error }) => error === null || !way.tookWrites);
-  const reached = countOf(served.filter(({ stays, server }) => !stays && server === reign.now));
-  if (reached < enough) {
-    const text = `only ${reached} new connections to ${address} were served after the recovery, ${enough} are needed`;
-    return look(id, 'inconclusive', text);
+  const served = after.filter(({ error }) => error === null || !endpoint.tookWrites);
+  const reached = countOf(served.filter(({ stays, server }) => !stays && server === term.now));
+  if (reached < minConnections) {
+    const text = `only ${reached} new connections to ${address} were served after the recovery, ${minConnections} are needed`;
+    return result(id, 'inconclusive', text);
   }
-  const text = `${reached} new connections to ${address} after the recovery, all to ${reign.pod}`;
+  const text = `${reached} new connections to ${address} after the recovery, all to ${term.pod}`;
   const messages = [
-    ['stale-reads', refusedAstray(way)],
-    ['slow-endpoint-switch', ledLate(run, way)],
-    ['hanging-connection', leftHanging(run, way, served)],
+    ['stale-reads', refusedByOldMasterNote(endpoint)],
+    ['slow-endpoint-switch', lateRoutingNote(run, endpoint)],
+    ['hanging-connection', hangingClientNote(run, endpoint, served)],
   ] as const;
   const risks = messages.flatMap(([risk, message]) =>
     message === null ? [] : { id: risk, message },
   );
-  return { ...look(id, 'pass', text), risks };
+  return { ...result(id, 'pass', text), risks };
 }
 
 const countOf = (answers: readonly Answers[]) => answers.reduce((sum, { count }) => sum + count, 0);
@@ -158,19 +166,19 @@ const countOf = (answers: readonly Answers[]) => answers.reduce((sum, { count })
  * Equal answers are recorded after a second. If it took longer, the last answer came after a
  * silence. A paused server acknowledges one write when it wakes up, and none during the pause.
  */
-const withoutSilence = (one: Answers): Answers =>
-  one.forUs > silentUs ? { ...one, count: 1, forUs: 0 } : one;
+const withoutSilence = (series: Answers): Answers =>
+  series.forUs > silentUs ? { ...series, count: 1, forUs: 0 } : series;
 
 /** Answers of other servers since the present master took over. */
-function sinceReplaced({ reign, during }: Way, stays: boolean): readonly Answers[] {
+function sinceReplaced({ term, during }: Endpoint, stays: boolean): readonly Answers[] {
   return during
     .map(withoutSilence)
     .filter(
-      (one) =>
-        one.stays === stays &&
-        one.server !== null &&
-        one.server !== reign.now &&
-        one.atUs > reign.sinceUs,
+      (series) =>
+        series.stays === stays &&
+        series.server !== null &&
+        series.server !== term.now &&
+        series.atUs > term.sinceUs,
     );
 }
 
@@ -178,7 +186,7 @@ function sinceReplaced({ reign, during }: Way, stays: boolean): readonly Answers
  * A replaced server went on acknowledging writes; `sure` means that a busy machine does not explain
  * it.
  */
-interface Astray {
+interface StaleWrites {
   readonly text: string;
   readonly sure: boolean;
 }
@@ -189,22 +197,22 @@ interface Astray {
  * busy machine is no excuse for it. A proxy or Service that leads clients there may be late on such
  * a machine, but not after Sentinel itself has demoted the server.
  */
-function writtenAstray(
+function writesToOldMaster(
   run: RunIndex,
   fault: IndexedFault,
-  way: Way,
+  endpoint: Endpoint,
   stays: boolean,
-): Astray | null {
-  const written = sinceReplaced(way, stays).filter(({ error }) => error === null);
-  const { sinceUs, pods, demoted } = way.reign;
+): StaleWrites | null {
+  const written = sinceReplaced(endpoint, stays).filter(({ error }) => error === null);
+  const { sinceUs, pods, demoted } = endpoint.term;
   const fromUs = Math.max(sinceUs, Math.min(...written.map(({ atUs, forUs }) => atUs - forUs)));
   const last = written.at(-1);
-  if (!last || countOf(written) < fewWrites) return null;
+  if (!last || countOf(written) < minStrayWrites) return null;
   const ms = (last.atUs - fromUs) / 1000;
-  const limitMs = fencedMs(run, fault) + briefMs;
+  const limitMs = fencedMs(run, fault) + graceMs;
   if (ms <= limitMs) return null;
   const pod = pods.get(last.server ?? '') ?? last.server;
-  const toTheEnd = last.atUs > (demoted.get(last.server ?? '') ?? fault.endUs) - momentUs;
+  const toTheEnd = last.atUs > (demoted.get(last.server ?? '') ?? fault.endUs) - clockSlackUs;
   return {
     text: `${pod} acknowledged writes for ${formatMs(ms)} from ${momentText(fromUs)} on`,
     sure: stays || toTheEnd || ms - stalledMs(run, fromUs, last.atUs) > limitMs,
@@ -216,56 +224,56 @@ function writtenAstray(
  */
 function fencedMs(run: RunIndex, fault: IndexedFault): number {
   const victims = fault.targets.map(({ uid }) => uid);
-  const saidMs = fencedAfterMs(run, fault, victims);
-  return saidMs === null ? 0 : (saidMs ?? usualLagMs);
+  const configuredMs = fencedAfterMs(run, fault, victims);
+  return configuredMs === null ? 0 : (configuredMs ?? defaultMaxLagMs);
 }
 
 /**
  * New connections that reached a replaced server which took no writes. They may read old data
  * there.
  */
-function refusedAstray(way: Way): string | null {
-  const refused = sinceReplaced(way, false).filter(({ error }) => error !== null);
+function refusedByOldMasterNote(endpoint: Endpoint): string | null {
+  const refused = sinceReplaced(endpoint, false).filter(({ error }) => error !== null);
   const count = countOf(refused);
   const [first] = refused;
-  if (!first || count < fewWrites) return null;
-  const pod = way.reign.pods.get(first.server ?? '') ?? first.server;
-  return `${count} new connections to ${way.address} reached ${pod} after ${way.reign.pod} had taken over. It took no writes (${first.error}), but clients that read there may get old data`;
+  if (!first || count < minStrayWrites) return null;
+  const pod = endpoint.term.pods.get(first.server ?? '') ?? first.server;
+  return `${count} new connections to ${endpoint.address} reached ${pod} after ${endpoint.term.pod} had taken over. It took no writes (${first.error}), but clients that read there may get old data`;
 }
 
 /**
  * A connection to a server that vanished stays open until TCP gives up. Only the client can end it
  * sooner, so this is a warning and no verdict on the set-up.
  */
-function leftHanging(
+function hangingClientNote(
   { events }: RunIndex,
-  { address }: Way,
+  { address }: Endpoint,
   served: readonly Answers[],
 ): string | null {
-  const stayed = (one: Answers) => one.stays && one.address === address;
+  const stayed = (series: Answers) => series.stays && series.address === address;
   if (served.some(stayed) || !ofKind(events, 'client').some(stayed)) return null;
-  return `a client that stayed connected to ${address} was not served again after the recovery: give clients a timeout after which they connect anew`;
+  return `a client that stayed connected to ${address} was not served again after the recovery: give clients a timeout after which they reconnect`;
 }
 
 /** An address that leads to the new master later than this is worth a warning, ms. */
 const lateMs = 5000;
 
 /** For how long clients that know only this address were without a master although there was one. */
-function ledLate(run: RunIndex, { address, reign, during }: Way): string | null {
-  if (reign.before === reign.now) return null;
+function lateRoutingNote(run: RunIndex, { address, term, during }: Endpoint): string | null {
+  if (term.before === term.now) return null;
   const first = during.find(
-    ({ stays, server, error }) => !stays && server === reign.now && error === null,
+    ({ stays, server, error }) => !stays && server === term.now && error === null,
   );
   if (!first) return null;
-  const ledUs = first.atUs - first.forUs;
-  const ms = (ledUs - reign.sinceUs) / 1000;
-  if (ms - stalledMs(run, reign.sinceUs, ledUs) <= lateMs) return null;
-  return `${address} led to ${reign.pod} only ${formatMs(ms)} after that had taken over: clients that know nothing else could not write for so long`;
+  const routedUs = first.atUs - first.forUs;
+  const ms = (routedUs - term.sinceUs) / 1000;
+  if (ms - stalledMs(run, term.sinceUs, routedUs) <= lateMs) return null;
+  return `${address} led to ${term.pod} only ${formatMs(ms)} after that had taken over: clients that use only this address could not write meanwhile`;
 }
 
 /** Adds the results at one address to the finding of a check, or creates that finding. */
-function merged(findings: readonly Finding[], look: Look): readonly Finding[] {
-  const { id, verdict, observed, symptoms, risks = [], faultId } = look;
+function mergeResult(findings: readonly Finding[], result: EndpointResult): readonly Finding[] {
+  const { id, verdict, observed, symptoms, risks = [], faultId } = result;
   const at = findings.findIndex((finding) => finding.id === id);
   const old = findings[at];
   if (!old) {

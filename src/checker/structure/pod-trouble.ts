@@ -22,7 +22,7 @@ export function crashed(pod: PodState): ContainerState | null {
   return found ?? null;
 }
 
-/** The same container with its reason, for people. */
+/** The crashed container with its reason, for the report. */
 export function crashText(pod: PodState): string | null {
   const container = crashed(pod);
   return container && `${pod.name}: ${container.name} ${exitText(container)}`;

@@ -11,33 +11,33 @@ import { runsOf, type ViolationSpan } from './violation-spans.ts';
  */
 const rediscoveryMs = 12_000;
 
-/** A period in which one Sentinel listed too few servers, and nobody who is gone. */
+/** A period in which one Sentinel listed too few servers, and no stale ones. */
 interface Rediscovery extends Span {
   readonly sentinel: string;
 }
 
 /**
  * Judges the time after a check was stable without the rediscovery that follows `SENTINEL RESET`,
- * which operators send to remove stale entries. A Sentinel that listed everybody forgets nobody in
- * any other way while it runs. One that takes longer than a rediscovery is judged as usual.
+ * which operators send to remove stale entries. A running Sentinel drops entries in no other way.
+ * One that takes longer than a rediscovery is judged as usual.
  */
 export function allowingRediscovery(
   id: CheckId,
-  parts: readonly ViolationSpan[],
+  spans: readonly ViolationSpan[],
   stalls: StallEvidence,
-  judge: (parts: readonly ViolationSpan[]) => Judgement,
+  judge: (spans: readonly ViolationSpan[]) => Judgement,
 ): Judgement {
-  const allowed = rediscoveries(parts).filter(
+  const allowed = rediscoveries(spans).filter(
     ({ fromUs, toUs }) => (toUs - fromUs) / 1000 - stalledMs(stalls, fromUs, toUs) <= rediscoveryMs,
   );
   const affecting = new Set<Rediscovery>();
   const judgement = judge(
-    parts.map((part) => ({
-      ...part,
-      violations: part.violations.filter((violation) => {
-        const sentinel = forgetful(violation, part);
+    spans.map((span) => ({
+      ...span,
+      violations: span.violations.filter((violation) => {
+        const sentinel = rediscoveringSentinel(violation, span);
         const during = allowed.find(
-          (one) => one.sentinel === sentinel && one.fromUs <= part.fromUs && part.toUs <= one.toUs,
+          (one) => one.sentinel === sentinel && one.fromUs <= span.fromUs && span.toUs <= one.toUs,
         );
         if (during && violation.check === id) affecting.add(during);
         return during === undefined;
@@ -49,7 +49,7 @@ export function allowingRediscovery(
   const who = [...new Set(periods.map(({ sentinel }) => sentinel))].join(', ');
   const firstUs = Math.min(...periods.map(({ fromUs }) => fromUs));
   const forgot = `${who} forgot replicas or other Sentinels at ${momentText(firstUs)}, as after SENTINEL RESET`;
-  if (periods.some(({ toUs }) => toUs === parts.at(-1)?.toUs)) {
+  if (periods.some(({ toUs }) => toUs === spans.at(-1)?.toUs)) {
     return inconclusive(
       `${judgement.observed}; ${forgot}, and the run ended before all were found`,
     );
@@ -59,24 +59,29 @@ export function allowingRediscovery(
   return { ...judgement, risks: [...(judgement.risks ?? []), { id: 'sentinel-reset', message }] };
 }
 
-function rediscoveries(parts: readonly ViolationSpan[]): readonly Rediscovery[] {
-  const inPart = (part: ViolationSpan) =>
-    part.violations.flatMap((one) => forgetful(one, part) ?? []);
-  return [...new Set(parts.flatMap(inPart))].flatMap((sentinel) =>
-    runsOf(parts, (part) => inPart(part).includes(sentinel))
+function rediscoveries(spans: readonly ViolationSpan[]): readonly Rediscovery[] {
+  const sentinelsIn = (span: ViolationSpan) =>
+    span.violations.flatMap((one) => rediscoveringSentinel(one, span) ?? []);
+  return [...new Set(spans.flatMap(sentinelsIn))].flatMap((sentinel) =>
+    runsOf(spans, (span) => sentinelsIn(span).includes(sentinel))
       .filter(({ value }) => value)
       .map(({ fromUs, toUs }) => ({ sentinel, fromUs, toUs })),
   );
 }
 
 /** The Sentinel whose incomplete lists explain the violation; null when they do not. */
-function forgetful({ wrong }: CheckViolation, part: ViolationSpan): string | null {
-  if (wrong.kind === 'sentinel-count' || wrong.kind === 'replica-count') {
-    return wrong.knows < wrong.there && wrong.astray?.length === 0 ? wrong.sentinel : null;
+function rediscoveringSentinel(
+  { wrong: detail }: CheckViolation,
+  span: ViolationSpan,
+): string | null {
+  if (detail.kind === 'sentinel-count' || detail.kind === 'replica-count') {
+    return detail.knows < detail.there && detail.astray?.length === 0 ? detail.sentinel : null;
   }
-  if (wrong.kind !== 'below-quorum') return null;
-  const lacksPeers = part.violations.some(
-    (other) => other.wrong.kind === 'sentinel-count' && forgetful(other, part) === wrong.sentinel,
+  if (detail.kind !== 'below-quorum') return null;
+  const lacksPeers = span.violations.some(
+    (other) =>
+      other.wrong.kind === 'sentinel-count' &&
+      rediscoveringSentinel(other, span) === detail.sentinel,
   );
-  return lacksPeers ? wrong.sentinel : null;
+  return lacksPeers ? detail.sentinel : null;
 }

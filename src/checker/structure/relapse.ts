@@ -2,46 +2,40 @@ import { formatMs, momentText } from '../../model/duration.ts';
 import type { CheckId } from '../../model/finding.ts';
 import { stalledDuring, stalledMs } from '../guards/host-stalls.ts';
 import {
-  content,
   type Deadlines,
-  definite,
+  definiteViolations,
   failed,
+  hidesState,
   inconclusiveFor,
-  isHiding,
   type Judgement,
   judgeViolations,
+  permanentCodes,
 } from './judgement.ts';
 import { allowingRediscovery } from './rediscovery.ts';
 import type { ViolationSpan } from './violation-spans.ts';
 
-/**
- * After a lasting green period, violations of this length in total may only come from views of
- * different moments, µs.
- */
+/** After a stable period, violations up to this total may be skew between the pods' views, µs. */
 const transientUs = 1_000_000;
-/**
- * After a lasting green period, this much time without a view may be a single look that timed out,
- * µs.
- */
-const outOfSightUs = 2_000_000;
+/** After a stable period, this much time without a view may be one poll that timed out, µs. */
+const maxUnobservedUs = 2_000_000;
 
 /**
- * Judges the time after a lasting green period, which must stay green until the evidence ends. A
- * relapse as long as the node timeout is a failure even if it healed again; a shorter one leaves
- * the check undecided. A relapse passes, with a note, only if it may come from the way of looking
- * and a lasting green period followed: up to 1 s in total (the views of two pods are taken at
- * different moments), or up to 2 s without a view (which `load-sufficient` also allows).
+ * Judges the time after a stable period; the check must hold until the evidence ends. A relapse as
+ * long as the node timeout fails even if it heals; a shorter one is inconclusive. It passes with a
+ * note only if polling may explain it and another stable period followed: up to 1 s of violations
+ * (pods are polled at different moments), or up to 2 s without a view (as `load-sufficient`
+ * allows).
  */
-export function judgeRest(
+export function judgeAfterStable(
   id: CheckId,
-  parts: readonly ViolationSpan[],
+  spans: readonly ViolationSpan[],
   fromUs: number,
-  patience: Deadlines,
-  greenAfter: string,
+  deadlines: Deadlines,
+  healthyAfter: string,
 ): Judgement {
-  const rest = parts.filter((part) => part.toUs > fromUs);
-  return allowingRediscovery(id, rest, patience, (judged) =>
-    judgeRelapse(id, judged, fromUs, patience, greenAfter),
+  const rest = spans.filter((span) => span.toUs > fromUs);
+  return allowingRediscovery(id, rest, deadlines, (judged) =>
+    judgeRelapse(id, judged, fromUs, deadlines, healthyAfter),
   );
 }
 
@@ -49,40 +43,43 @@ function judgeRelapse(
   id: CheckId,
   rest: readonly ViolationSpan[],
   fromUs: number,
-  patience: Deadlines,
-  greenAfter: string,
+  deadlines: Deadlines,
+  healthyAfter: string,
 ): Judgement {
-  const { neededUs, relapseUs } = patience;
-  const lasting = unreadyToTheEnd(id, rest, patience, greenAfter);
+  const { neededUs, relapseUs } = deadlines;
+  const lasting = unreadyToTheEnd(id, rest, deadlines, healthyAfter);
   if (lasting) return lasting;
-  const away = rest.filter((part) => !staysGreen(part, id));
-  if (away.length === 0)
-    return { verdict: 'pass', observed: `green after ${greenAfter}`, evidence: [] };
-  const lengthUs = (some: readonly ViolationSpan[]) =>
-    some.reduce((sum, part) => sum + part.toUs - part.fromUs, 0);
-  const red = away.filter((part) => definite(part, id).some(({ code }) => code !== 'NRDY'));
-  const starved = stalledDuring(patience, away[0]?.fromUs ?? 0, away.at(-1)?.toUs ?? 0);
-  const unexplainedUs = (some: readonly ViolationSpan[]) =>
-    some.reduce(
-      (sum, part) => sum + (starved && mayBeSlow(part, id) ? 0 : unexplained(part, id, patience)),
+  const unhealthy = rest.filter((span) => !staysHealthy(span, id));
+  if (unhealthy.length === 0)
+    return { verdict: 'pass', observed: `green after ${healthyAfter}`, evidence: [] };
+  const lengthUs = (selected: readonly ViolationSpan[]) =>
+    selected.reduce((sum, span) => sum + span.toUs - span.fromUs, 0);
+  const violated = unhealthy.filter((span) =>
+    definiteViolations(span, id).some(({ code }) => code !== 'NRDY'),
+  );
+  const starved = stalledDuring(deadlines, unhealthy[0]?.fromUs ?? 0, unhealthy.at(-1)?.toUs ?? 0);
+  const unexplainedUs = (selected: readonly ViolationSpan[]) =>
+    selected.reduce(
+      (sum, span) =>
+        sum + (starved && mayBeSlow(span, id) ? 0 : notExplainedByStallsUs(span, id, deadlines)),
       0,
     );
   const endUs = rest.at(-1)?.toUs ?? fromUs;
-  const backUs = away.at(-1)?.toUs ?? fromUs;
+  const recoveredUs = unhealthy.at(-1)?.toUs ?? fromUs;
   const again =
-    backUs < endUs
-      ? `green again for the last ${formatMs((endUs - backUs) / 1000)}`
+    recoveredUs < endUs
+      ? `green again for the last ${formatMs((endUs - recoveredUs) / 1000)}`
       : 'not green at the end';
-  const text = `green after ${greenAfter}, then not for ${formatMs(lengthUs(away) / 1000)} from ${momentText(away[0]?.fromUs ?? 0)} on, ${again}`;
-  if (unexplainedUs(red) >= relapseUs) return judgeViolations(id, red, text);
-  const tail = rest.slice(rest.findLastIndex((part) => staysGreen(part, id)) + 1);
+  const text = `green after ${healthyAfter}, then not for ${formatMs(lengthUs(unhealthy) / 1000)} from ${momentText(unhealthy[0]?.fromUs ?? 0)} on, ${again}`;
+  if (unexplainedUs(violated) >= relapseUs) return judgeViolations(id, violated, text);
+  const tail = rest.slice(rest.findLastIndex((span) => staysHealthy(span, id)) + 1);
   if (unexplainedUs(tail) >= relapseUs) return judgeViolations(id, tail, text);
-  const brief = lengthUs(red) <= transientUs && lengthUs(away) <= outOfSightUs;
-  if (!brief || endUs - backUs < neededUs) {
+  const brief = lengthUs(violated) <= transientUs && lengthUs(unhealthy) <= maxUnobservedUs;
+  if (!brief || endUs - recoveredUs < neededUs) {
     return inconclusiveFor(
       text,
-      away.flatMap(({ violations }) => violations),
-      stalledMs(patience, away[0]?.fromUs ?? 0, backUs),
+      unhealthy.flatMap(({ violations }) => violations),
+      stalledMs(deadlines, unhealthy[0]?.fromUs ?? 0, recoveredUs),
     );
   }
   return { verdict: 'pass', observed: text, evidence: [], note: text };
@@ -95,54 +92,53 @@ function judgeRelapse(
 function unreadyToTheEnd(
   id: CheckId,
   rest: readonly ViolationSpan[],
-  patience: Deadlines,
-  greenAfter: string,
+  deadlines: Deadlines,
+  healthyAfter: string,
 ): Judgement | null {
   if (id !== 'topology-converged') return null;
   const unready = ({ violations }: ViolationSpan) =>
     violations.filter(({ code }) => code === 'NRDY');
-  const tail = rest.slice(rest.findLastIndex((part) => unready(part).length === 0) + 1);
+  const tail = rest.slice(rest.findLastIndex((span) => unready(span).length === 0) + 1);
   const lengthUs = tail.reduce((sum, { fromUs, toUs }) => sum + toUs - fromUs, 0);
-  if (lengthUs < patience.relapseUs) return null;
-  const text = `green after ${greenAfter}, then not ready for the last ${formatMs(lengthUs / 1000)}`;
-  const stillUs = tail.reduce(
-    (sum, { fromUs, toUs }) => sum + stalledMs(patience, fromUs, toUs) * 1000,
+  if (lengthUs < deadlines.relapseUs) return null;
+  const text = `green after ${healthyAfter}, then not ready for the last ${formatMs(lengthUs / 1000)}`;
+  const stallUs = tail.reduce(
+    (sum, { fromUs, toUs }) => sum + stalledMs(deadlines, fromUs, toUs) * 1000,
     0,
   );
   const violations = tail.flatMap(unready);
-  const starved = stalledDuring(patience, tail[0]?.fromUs ?? 0, tail.at(-1)?.toUs ?? 0);
-  return !starved && lengthUs - stillUs >= patience.relapseUs
+  const starved = stalledDuring(deadlines, tail[0]?.fromUs ?? 0, tail.at(-1)?.toUs ?? 0);
+  return !starved && lengthUs - stallUs >= deadlines.relapseUs
     ? failed(text, violations)
-    : inconclusiveFor(text, violations, stillUs / 1000);
+    : inconclusiveFor(text, violations, stallUs / 1000);
 }
 
 /**
- * Whether a machine that stood still for much of the time may explain all violations: servers that
- * were taken for dead, a Sentinel that does not trust its clock, and the time to mend it. It never
- * explains two owners.
+ * Whether a severe host stall may explain all violations: false failure detection, TILT, and the
+ * recovery from them. It never explains a split brain.
  */
-function mayBeSlow(part: ViolationSpan, id: CheckId): boolean {
-  return definite(part, id).every(
-    ({ code, contradiction }) => !contradiction && !content.has(code),
+function mayBeSlow(span: ViolationSpan, id: CheckId): boolean {
+  return definiteViolations(span, id).every(
+    ({ code, contradiction }) => !contradiction && !permanentCodes.has(code),
   );
 }
 
 /**
- * How much of a period no standstill of the machine explains, µs. Standstills never explain wrong
- * content.
+ * The part of a span that no host stall explains, µs. A stall never explains a wrong address or id.
  */
-function unexplained(part: ViolationSpan, id: CheckId, patience: Deadlines): number {
-  const { fromUs, toUs } = part;
-  if (definite(part, id).some(({ code }) => content.has(code))) return toUs - fromUs;
-  return toUs - fromUs - stalledMs(patience, fromUs, toUs) * 1000;
+function notExplainedByStallsUs(span: ViolationSpan, id: CheckId, deadlines: Deadlines): number {
+  const { fromUs, toUs } = span;
+  if (definiteViolations(span, id).some(({ code }) => permanentCodes.has(code)))
+    return toUs - fromUs;
+  return toUs - fromUs - stalledMs(deadlines, fromUs, toUs) * 1000;
 }
 
 /**
- * After a lasting green period, a pod that answers and agrees with all others has not relapsed only
+ * After a stable period, a pod that answers and agrees with all others has not relapsed only
  * because a kubelet probe timed out, which happens first on a busy host.
  */
-function staysGreen(part: ViolationSpan, id: CheckId): boolean {
-  return part.violations.every(
-    (violation) => violation.code === 'NRDY' || (violation.check !== id && !isHiding(violation)),
+function staysHealthy(span: ViolationSpan, id: CheckId): boolean {
+  return span.violations.every(
+    (violation) => violation.code === 'NRDY' || (violation.check !== id && !hidesState(violation)),
   );
 }

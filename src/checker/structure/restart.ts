@@ -3,52 +3,53 @@ import { type PodState, restartedContainer } from '../../model/pod.ts';
 import { type EventOf, ofKind, type RunIndex } from '../run-index.ts';
 import { wasStopped } from './pod-trouble.ts';
 
-/** Something that happened to a server that the fault did not aim at, or that had come back. */
-export interface Trouble {
+/** Something that happened to a server that the fault did not target, or that had recovered. */
+export interface Incident {
   readonly atUs: number;
   readonly text: string;
   /**
    * `crash`: its process ended. `killed`: it was ended from outside, for example by a probe.
-   * `gone`: its pod was removed. `beside`: the server went on, but another container in its pod
-   * restarted, or another server took over. `unseen`: a container restarted, and nothing tells
+   * `gone`: its pod was removed. `beside`: the server kept running, but another container in its
+   * pod restarted, or another server took over. `unseen`: a container restarted, and nothing tells
    * whether it was the server's.
    */
   readonly kind: 'crash' | 'killed' | 'gone' | 'beside' | 'unseen';
 }
 
 /**
- * The restart that a pod's event tells, compared with its state `before`; null when it tells none.
- * `span` is the time in which the server had to go on, and `who` describes the pod in the text.
+ * The restart that a pod event shows against its state `before`; null when there is none. The
+ * server had to keep running during `span`; `description` names the pod's part in the text.
  */
 export function restartOf(
   run: RunIndex,
   span: Span,
   before: PodState,
   { pod, atUs }: EventOf<'pod'>,
-  who: string,
-): Trouble | null {
+  description: string,
+): Incident | null {
   const container = restartedContainer(before, pod);
   if (container === undefined) return null;
   const { name, lastExit: exit } = container;
   const why = exit ? `${exit.reason}, exit code ${exit.exitCode}` : 'no reason given';
-  const text = `${pod.name}, ${who}, restarted: ${name} ${why}`;
-  const hasGoneOn = pod.containers.length > 1 && wentOn(run, span, pod.uid, atUs);
-  if (hasGoneOn === null) {
-    return { atUs, kind: 'unseen', text: `${text}; nobody saw whether its server went on` };
+  const text = `${pod.name}, ${description}, restarted: ${name} ${why}`;
+  const isStillRunning = pod.containers.length > 1 && keptRunning(run, span, pod.uid, atUs);
+  if (isStillRunning === null) {
+    return { atUs, kind: 'unseen', text: `${text}; it is unknown whether its server kept running` };
   }
-  if (hasGoneOn) return { atUs, text, kind: 'beside' };
+  if (isStillRunning) return { atUs, text, kind: 'beside' };
   return { atUs, text, kind: wasStopped(exit) ? 'killed' : 'crash' };
 }
 
 /**
- * Whether the server from the beginning of the span was still running after `atUs`; null when nobody
- * saw. Its run_id is new at each start (server.c), so one later look is proof, whatever was missed.
+ * Whether the server from the beginning of the span was still running after `atUs`; null when
+ * unobserved. Its run_id is new at each start (server.c), so one later poll is proof, whatever was
+ * missed.
  */
-function wentOn({ events }: RunIndex, span: Span, uid: string, atUs: number): boolean | null {
+function keptRunning({ events }: RunIndex, span: Span, uid: string, atUs: number): boolean | null {
   const views = ofKind(events, 'view').filter(({ view }) => view.uid === uid);
-  const was = views.findLast((one) => one.atUs <= span.fromUs)?.view.server?.runId;
-  if (was === undefined) return null;
-  const turns = views.filter(({ view }) => view.server?.runId === was).map(({ turn }) => turn);
+  const runId = views.findLast((one) => one.atUs <= span.fromUs)?.view.server?.runId;
+  if (runId === undefined) return null;
+  const turns = views.filter(({ view }) => view.server?.runId === runId).map(({ turn }) => turn);
   const isSeen = ofKind(events, 'looks').some((event) =>
     event.looks.some(
       (look) => look.uid === uid && turns.includes(look.turn) && event.atUs - look.agoUs > atUs,
@@ -56,15 +57,15 @@ function wentOn({ events }: RunIndex, span: Span, uid: string, atUs: number): bo
   );
   if (isSeen) return true;
   const last = views.findLast((one) => one.atUs <= span.toUs && one.view.status !== 'unreachable');
-  return last?.view.server?.runId === was ? null : false;
+  return last?.view.server?.runId === runId ? null : false;
 }
 
 /** Whether the kubelet says, then or right afterwards, that a container was ended from outside. */
 export function wasKilledAt({ events }: RunIndex, uid: string, atUs: number): boolean {
-  const said = ofKind(events, 'pod').filter(({ pod }) => pod.uid === uid);
-  const [next] = said.flatMap((event, index) =>
+  const podEvents = ofKind(events, 'pod').filter(({ pod }) => pod.uid === uid);
+  const [next] = podEvents.flatMap((event, index) =>
     event.atUs >= atUs - 5_000_000
-      ? (restartedContainer(said[index - 1]?.pod, event.pod) ?? [])
+      ? (restartedContainer(podEvents[index - 1]?.pod, event.pod) ?? [])
       : [],
   );
   return next !== undefined && wasStopped(next.lastExit);

@@ -29,7 +29,7 @@ export function unreadySymptoms(reason: string | null): readonly Symptom[] {
  * events.ndjson, of this version or an older one, and quotes the kubelet, redis-cli or a user's own
  * job. The clearest pattern comes first.
  */
-const told: readonly (readonly [words: RegExp, symptom: StartSymptom])[] = [
+const messagePatterns: readonly (readonly [pattern: RegExp, symptom: StartSymptom])[] = [
   [/no replica in sync|no replicas|has its link to/, { kind: 'no-replicas' }],
   [/crashed.*exit code 0\b|CrashLoopBackOff.*code 0\b/, { kind: 'crash-loop', how: 'ended' }],
   [/OOMKilled/, { kind: 'crash-loop', how: 'memory' }],
@@ -45,14 +45,14 @@ const told: readonly (readonly [words: RegExp, symptom: StartSymptom])[] = [
 
 /** The symptoms in the message that a run wrote when it gave up on a start. */
 export function symptomsInMessage(message: string): readonly StartSymptom[] {
-  const found = told.find(([words]) => words.test(message));
+  const found = messagePatterns.find(([pattern]) => pattern.test(message));
   const symptoms = found ? [found[1]] : [];
   const script = /; (\S+ in \w+ \S+) has CRLF line ends/.exec(message)?.[1];
   return script === undefined ? symptoms : [{ kind: 'crlf-script', script }, ...symptoms];
 }
 
 /** Log lines with which a program says why it does not start. */
-const logged: readonly (readonly [words: RegExp, symptom: StartSymptom])[] = [
+const logPatterns: readonly (readonly [pattern: RegExp, symptom: StartSymptom])[] = [
   [
     /cluster-bus-port-protected-mode is enabled but tls-cluster is disabled/,
     { kind: 'bus-protected' },
@@ -60,9 +60,9 @@ const logged: readonly (readonly [words: RegExp, symptom: StartSymptom])[] = [
 ];
 
 /** The symptoms in the last log lines of pods that did not start. */
-export function logSigns(lines: readonly string[]): readonly StartSymptom[] {
-  return logged
-    .filter(([words]) => lines.some((line) => words.test(line)))
+export function logSymptoms(lines: readonly string[]): readonly StartSymptom[] {
+  return logPatterns
+    .filter(([pattern]) => lines.some((line) => pattern.test(line)))
     .map(([, symptom]) => symptom);
 }
 

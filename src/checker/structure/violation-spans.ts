@@ -7,7 +7,7 @@ import { violationText } from '../../topology/violation-text/violation-text.ts';
 import { type Coverage, spanAt } from '../guards/coverage.ts';
 import { during, type RunIndex } from '../run-index.ts';
 
-/** A period in which the same things were wrong; times are µs since run start. */
+/** A period with a constant set of violations; times are µs since run start. */
 export interface ViolationSpan {
   readonly fromUs: number;
   readonly toUs: number;
@@ -18,8 +18,7 @@ export interface ViolationSpan {
 
 /**
  * The violations over [fromUs, toUs] without gaps, starting from the state right before `fromUs`. A
- * server counts as unseen while nothing proves that anybody looked at it, whatever its last view
- * says.
+ * server counts as unobserved while no poll of it is on record, whatever its last view says.
  */
 export function violationSpans(
   run: RunIndex,
@@ -29,45 +28,42 @@ export function violationSpans(
 ): readonly ViolationSpan[] {
   const result: ViolationSpan[] = [];
   let world = start;
-  let { violations: current, blind } = judged(run, world, expectation, span.fromUs);
+  let { violations: current, blind } = violationsAt(run, world, expectation, span.fromUs);
   let fromUs = span.fromUs;
-  const look = (atUs: number) => {
-    const now = judged(run, world, expectation, atUs);
-    if (same(now.violations, current)) return;
+  const sample = (atUs: number) => {
+    const now = violationsAt(run, world, expectation, atUs);
+    if (sameViolations(now.violations, current)) return;
     if (atUs > fromUs) result.push({ fromUs, toUs: atUs, violations: current, blind });
     fromUs = atUs;
     ({ violations: current, blind } = now);
   };
-  const turns = proofTurns(run, span);
+  const edges = coverageEdges(run, span);
   for (const event of during(run.events, { beginUs: span.fromUs, endUs: span.toUs })) {
-    for (let us = turns[0]; us !== undefined && us <= event.atUs; us = turns[0]) {
-      turns.shift();
-      look(us);
+    for (let us = edges[0]; us !== undefined && us <= event.atUs; us = edges[0]) {
+      edges.shift();
+      sample(us);
     }
     const next = advance(world, event);
     if (next === world) continue;
     world = next;
     if (event.kind === 'probe') continue;
-    look(event.atUs);
+    sample(event.atUs);
   }
-  for (const us of turns) look(us);
+  for (const us of edges) sample(us);
   result.push({ fromUs, toUs: Math.max(fromUs, span.toUs), violations: current, blind });
   return result;
 }
 
-/** The moments within a period at which the proof of looking begins or ends. */
-function proofTurns(
-  { coverage: proof }: RunIndex,
-  span: { fromUs: number; toUs: number },
-): number[] {
-  if (proof === null) return [];
-  return [...proof.servers.values(), proof.pods]
+/** The moments within a period at which poll coverage begins or ends. */
+function coverageEdges({ coverage }: RunIndex, span: { fromUs: number; toUs: number }): number[] {
+  if (coverage === null) return [];
+  return [...coverage.servers.values(), coverage.pods]
     .flatMap((spans) => spans.flatMap(({ fromUs, toUs }) => [fromUs, toUs]))
     .filter((us) => us > span.fromUs && us <= span.toUs)
     .sort((a, b) => a - b);
 }
 
-function judged(
+function violationsAt(
   run: RunIndex,
   world: WorldState,
   expectation: Expectation,
@@ -76,7 +72,7 @@ function judged(
   const span = run.coverage ? spanAt(run.coverage.pods, atUs) : null;
   if (span) {
     const wrong = { kind: 'pods-unlisted', fromUs: span.fromUs, toUs: span.toUs } as const;
-    // Without the pods, nobody knows to whom the views and addresses belong.
+    // Without the pod list, views and addresses cannot be attributed.
     const unlisted = { check: 'topology-converged', code: 'UNKNOWN', pod: null, wrong } as const;
     return { violations: [unlisted], blind: false };
   }
@@ -84,18 +80,18 @@ function judged(
   return { violations: run.topology.violations(seen, expectation), blind: isBlind(seen) };
 }
 
-/** The state without the views of servers for which nothing proves that anybody looked. */
-function provenWorld({ coverage: proof }: RunIndex, world: WorldState, atUs: number): WorldState {
-  if (proof === null) return world;
+/** The state without the views of servers without poll coverage. */
+function provenWorld({ coverage }: RunIndex, world: WorldState, atUs: number): WorldState {
+  if (coverage === null) return world;
   const proven = (views: ReadonlyMap<string, NodeView>) =>
-    new Map([...views].map(([id, view]) => [id, provenView(proof, view, atUs)]));
+    new Map([...views].map(([id, view]) => [id, provenView(coverage, view, atUs)]));
   return { ...world, views: proven(world.views), sentinels: proven(world.sentinels) };
 }
 
-function provenView(proof: Coverage, view: NodeView, atUs: number): NodeView {
-  const span = view.status === 'ok' ? spanAt(proof.servers.get(view.uid) ?? [], atUs) : null;
+function provenView(coverage: Coverage, view: NodeView, atUs: number): NodeView {
+  const span = view.status === 'ok' ? spanAt(coverage.servers.get(view.uid) ?? [], atUs) : null;
   if (span === null) return view;
-  const error = `no proof of a look from ${momentText(span.fromUs)} to ${momentText(span.toUs)}`;
+  const error = `no poll on record from ${momentText(span.fromUs)} to ${momentText(span.toUs)}`;
   const { sentinel: _, ...rest } = view;
   return { ...rest, status: 'unproven', error, server: null };
 }
@@ -103,7 +99,7 @@ function provenView(proof: Coverage, view: NodeView, atUs: number): NodeView {
 /** Joins neighbouring periods for which `judge` gives the same result. */
 export function runsOf<T>(
   parts: readonly ViolationSpan[],
-  judge: (stretch: ViolationSpan) => T,
+  judge: (part: ViolationSpan) => T,
 ): readonly { readonly fromUs: number; readonly toUs: number; readonly value: T }[] {
   const runs: { fromUs: number; toUs: number; value: T }[] = [];
   for (const part of parts) {
@@ -115,8 +111,8 @@ export function runsOf<T>(
   return runs;
 }
 
-export function ofCheck(stretch: ViolationSpan, check: CheckId): readonly CheckViolation[] {
-  return stretch.violations.filter((violation) => violation.check === check);
+export function ofCheck(part: ViolationSpan, check: CheckId): readonly CheckViolation[] {
+  return part.violations.filter((violation) => violation.check === check);
 }
 
 function isBlind(world: WorldState): boolean {
@@ -127,8 +123,8 @@ function isBlind(world: WorldState): boolean {
   );
 }
 
-/** Whether people would read the same text; other details of the data do not matter. */
-function same(a: readonly CheckViolation[], b: readonly CheckViolation[]): boolean {
+/** Whether users would read the same text; other details of the data do not matter. */
+function sameViolations(a: readonly CheckViolation[], b: readonly CheckViolation[]): boolean {
   const text = (violation: CheckViolation | undefined) =>
     violation && violationText(violation.wrong);
   return a.length === b.length && a.every((violation, at) => text(violation) === text(b[at]));

@@ -10,7 +10,7 @@ import { isExisting, ofKind, type RunIndex, worldAt } from '../run-index.ts';
 import { violationSpans } from './violation-spans.ts';
 
 /** A violation this short before the fault is a coincidence and not a broken set-up, ms. */
-const momentMs = 2000;
+const transientMs = 2000;
 
 /** The violations right before the fault; null when there were none. */
 export function violationsBefore(
@@ -20,19 +20,16 @@ export function violationsBefore(
 ): {
   readonly lasting: boolean;
   readonly found: readonly Violation[];
-  /**
-   * Until when nothing was wrong. A standstill after that may explain a violation that one during
-   * the start would not.
-   */
-  readonly wholeUntilUs: number | null;
+  /** When the set-up was last healthy. A host stall after that may explain the violation. */
+  readonly healthyUntilUs: number | null;
 } | null {
   const expected = run.topology.expect(world);
   const expectation = {
     ...expected,
     ids: new Map([...idsSoFar(run, world, untilUs), ...expected.ids]),
   };
-  const fromUs = Math.max(0, untilUs - momentMs * 1000);
-  const counts = (violation: CheckViolation) =>
+  const fromUs = Math.max(0, untilUs - transientMs * 1000);
+  const isRelevant = (violation: CheckViolation) =>
     isOfServers(violation) && !(isExisting(run) && hasOwnCheck(run, violation));
   const partsFrom = (beginUs: number) =>
     violationSpans(
@@ -40,7 +37,7 @@ export function violationsBefore(
       { fromUs: beginUs, toUs: untilUs - 1 },
       worldAt(run.events, beginUs - 1),
       expectation,
-    ).map(({ violations, ...part }) => ({ ...part, violations: violations.filter(counts) }));
+    ).map(({ violations, ...part }) => ({ ...part, violations: violations.filter(isRelevant) }));
   const parts = partsFrom(fromUs);
   const last = parts.at(-1);
   if (!last || last.violations.length === 0) {
@@ -49,21 +46,25 @@ export function violationsBefore(
       : {
           lasting: livePods(world).length > 0,
           found: run.topology.unmetPreconditions(world),
-          wholeUntilUs: null,
+          healthyUntilUs: null,
         };
   }
   const definite = last.violations.filter(({ code }) => code !== 'UNSEEN' && code !== 'UNKNOWN');
   const shown = definite.length > 0 ? definite : last.violations;
   const lasting = definite.length > 0 && parts.every((part) => part.violations.length > 0);
   const loadUs = lasting ? phaseUs(run.events, 'load-before', 'begin') : null;
-  const whole =
+  const lastHealthy =
     loadUs === null ? undefined : partsFrom(loadUs).findLast((one) => one.violations.length === 0);
-  return { lasting, found: shown.map(({ wrong }) => wrong), wholeUntilUs: whole?.toUs ?? null };
+  return {
+    lasting,
+    found: shown.map(({ wrong }) => wrong),
+    healthyUntilUs: lastHealthy?.toUs ?? null,
+  };
 }
 
 /**
- * Whether another check reports this violation in a set-up that is only looked at. Missing and
- * unready pods are reported here.
+ * Whether another check reports this violation in assert-only mode. Missing and unready pods are
+ * reported here.
  */
 function hasOwnCheck({ topology }: RunIndex, { check, code }: CheckViolation): boolean {
   return topology.assertOnlyChecks.includes(check) && code !== 'RDY' && code !== 'NRDY';

@@ -4,7 +4,7 @@ import { getObject, knownResource } from '../../kube/client/read.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import type { ProviderName } from '../../model/plan.ts';
-import { isOperators } from '../../model/pod.ts';
+import { isOperatorOwned } from '../../model/pod.ts';
 import type { HoldRef, Undo, UndoLog } from '../provider.ts';
 import { type ClusterUndo, onItsCluster } from './cluster-undo.ts';
 
@@ -68,7 +68,7 @@ export function createHolds(
         throw new InfrastructureError(`cannot hold pod ${pod.name} (uid ${pod.uid}): ${now}`);
       }
       const owner =
-        ownerAway && isOperators(controllerOf(found))
+        ownerAway && isOperatorOwned(controllerOf(found))
           ? null
           : await statefulSetOf(connection, namespace, found, signal);
       const other = [...held.values()].find((one) => one.owner === owner?.metadata.uid);

@@ -1,6 +1,6 @@
 import type { Choice, Fault } from '../../fault/fault.ts';
-import { noMajorityLeft } from '../../fault/majority.ts';
-import { notTogether } from '../../fault/together.ts';
+import { majorityRefusal } from '../../fault/majority.ts';
+import { overlapRefusal } from '../../fault/together.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import { type FaultStep, stepsOf } from '../../model/fault-step.ts';
@@ -60,9 +60,9 @@ export function chooseTargets(
   }
   const refused =
     inForce.length > 0
-      ? notTogether(topology, world, shards, inForce, { fault, targets })
+      ? overlapRefusal(topology, world, shards, inForce, { fault, targets })
       : fault.class === 'one-pod'
-        ? noMajorityLeft(topology, world, shards, targets)
+        ? majorityRefusal(topology, world, shards, targets)
         : null;
   if (refused !== null) throw new NoFaultTarget(`${fault.name}: ${refused}`);
   return targets.map((target) => withServer(context, target));

@@ -1,6 +1,6 @@
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
-import { isOperators, type PodState, workloadOf } from '../../model/pod.ts';
+import { isOperatorOwned, type PodState, workloadOf } from '../../model/pod.ts';
 import { markedPart } from '../setup/servers/redis-service.ts';
 import { runsServer } from '../setup/servers/server-container.ts';
 
@@ -39,7 +39,7 @@ export function owningResource(objects: readonly KubeObject[], pod: PodState): s
       (object.kind === kind || (object.kind === 'Deployment' && kind === 'ReplicaSet')),
   );
   const above = workload?.metadata.ownerReferences?.find(({ controller }) => controller);
-  const owner = [pod.owner, above].find(isOperators);
+  const owner = [pod.owner, above].find(isOperatorOwned);
   return owner ? `${owner.kind}/${owner.name}` : null;
 }
 

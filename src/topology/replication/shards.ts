@@ -1,7 +1,7 @@
 import type { FaultTarget } from '../../model/fault.ts';
 import type { SentinelMaster } from '../../model/view.ts';
 import { masterNameOf } from '../../redis/master-name.ts';
-import { isCalledMasters } from '../../rules/master-service.ts';
+import { isMasterServiceName } from '../../rules/master-service.ts';
 import { serverName, type WorldState } from '../state.ts';
 import { ownerText } from '../successor.ts';
 import type { Expectation, Owner, Shard } from '../topology.ts';
@@ -136,7 +136,7 @@ function masterServices(
     const selected = groups.find(({ master }) => selectsOnly(addresses, master.pod.ips));
     if (selected) return [[service, selected.name] as const];
     const [only, ...others] = new Set(groups.map(({ name }) => name));
-    return only !== undefined && others.length === 0 && isCalledMasters(service)
+    return only !== undefined && others.length === 0 && isMasterServiceName(service)
       ? [[service, only] as const]
       : [];
   });

@@ -3,14 +3,14 @@ import { worldAt } from '../../../src/checker/run-index.ts';
 import { promotionAfter } from '../../../src/fault/catalogue.ts';
 import { randomOfFault } from '../../../src/fault/draw.ts';
 import type { Choice, Fault } from '../../../src/fault/fault.ts';
-import { noMajorityLeft } from '../../../src/fault/majority.ts';
+import { majorityRefusal } from '../../../src/fault/majority.ts';
 import { loss } from '../../../src/fault/node/loss.ts';
 import { partition } from '../../../src/fault/node/partition.ts';
 import { processKill } from '../../../src/fault/node/process-kill.ts';
 import { masterDelete } from '../../../src/fault/pods/master-delete.ts';
 import { proxyDelete } from '../../../src/fault/pods/proxy-delete.ts';
 import { replicaDelete } from '../../../src/fault/pods/replica-delete.ts';
-import { notTogether } from '../../../src/fault/together.ts';
+import { overlapRefusal } from '../../../src/fault/together.ts';
 import { type Draw, parseTarget, targetForms, targetText } from '../../../src/model/target.ts';
 import { topologyOf } from '../../../src/topology/catalogue.ts';
 import { scriptRun } from '../checker/script.ts';
@@ -141,16 +141,16 @@ describe('the majority guard', () => {
   });
 
   test('allows any fault while all masters are up', () => {
-    expect(noMajorityLeft(cluster, whole, ranges, victims)).toBeNull();
+    expect(majorityRefusal(cluster, whole, ranges, victims)).toBeNull();
   });
   test('refuses another master while one of three is down', () => {
-    expect(noMajorityLeft(without([ranges[1]]), whole, ranges, victims)).toContain(
+    expect(majorityRefusal(without([ranges[1]]), whole, ranges, victims)).toContain(
       'only 1 of 3 masters would be left',
     );
   });
   test('allows a replica, which has no vote', () => {
     const replica = replicaDelete.choose(aimed('replica-of-slot:0').choice);
-    expect(noMajorityLeft(without([ranges[1]]), whole, ranges, replica)).toBeNull();
+    expect(majorityRefusal(without([ranges[1]]), whole, ranges, replica)).toBeNull();
   });
 });
 
@@ -160,7 +160,7 @@ describe('a fault that overlaps another one', () => {
     targets: fault.choose(aimed(target).choice),
   });
   const joins = (first: ReturnType<typeof of>, second: ReturnType<typeof of>) =>
-    notTogether(cluster, whole, ranges, [first], second);
+    overlapRefusal(cluster, whole, ranges, [first], second);
 
   test('never draws a current victim', () => {
     const struck = new Set(['uid-0', 'uid-1']);
@@ -188,7 +188,7 @@ describe('a fault that overlaps another one', () => {
     const server = (index: number) => ({ ...victim, uid: `uid-${index}`, shard: `s${index}` });
     const first = { fault: masterDelete, targets: [server(0)] };
     const second = { fault: replicaDelete, targets: [server(1)] };
-    const why = notTogether(topologyOf('sentinel'), world, [], [first], second);
+    const why = overlapRefusal(topologyOf('sentinel'), world, [], [first], second);
     expect(why).toContain('of 3 Sentinels only 1 would be sure to vote');
   });
 });

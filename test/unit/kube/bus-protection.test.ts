@@ -3,7 +3,7 @@ import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { knownBadFiles } from '../../../scripts/known-bad/manifests.ts';
-import { logSigns } from '../../../src/checker/structure/start-symptoms.ts';
+import { logSymptoms } from '../../../src/checker/structure/start-symptoms.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { readShipped } from '../../../src/kube/shipped-files.ts';
 import { asMap } from '../../../src/model/json-value.ts';
@@ -67,5 +67,7 @@ test('the refusal is still recognised after secrets are hidden in the log', asyn
   // A comment in this file reads like a password: "no password: protected mode…".
   const objects = parseManifests((await readShipped('cluster')) ?? '', 'cluster');
   const line = 'cluster-bus-port-protected-mode is enabled but tls-cluster is disabled';
-  expect(logSigns([redactor(secretsOf(objects, []))(line)])).toEqual([{ kind: 'bus-protected' }]);
+  expect(logSymptoms([redactor(secretsOf(objects, []))(line)])).toEqual([
+    { kind: 'bus-protected' },
+  ]);
 });

@@ -1,7 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { EventBody, RunEvent } from '../../../src/model/event.ts';
 import type { NodeView } from '../../../src/model/view.ts';
-import { afterUs, type HostStall, hostStalls, stalledUs } from '../../../src/rules/host-stall.ts';
+import {
+  deadlineAfterStallsUs,
+  type HostStall,
+  hostStalls,
+  stalledUs,
+} from '../../../src/rules/host-stall.ts';
 import { sentinelView } from '../topology/replication-world.ts';
 
 /**
@@ -95,7 +100,7 @@ describe('a deadline that excludes stalls', () => {
     [12, 1, 21],
     [60, 7, 67],
   ])('from %i on, %i long: at %i', (from, length, end) => {
-    expect(afterUs(stills, from, length)).toBe(end);
+    expect(deadlineAfterStallsUs(stills, from, length)).toBe(end);
     expect(end - from - stalledUs(stills, from, end)).toBe(length);
   });
 });

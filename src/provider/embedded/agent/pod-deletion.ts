@@ -1,5 +1,5 @@
 import { InfrastructureError } from '../../../model/errors.ts';
-import { isOperators } from '../../../model/pod.ts';
+import { isOperatorOwned } from '../../../model/pod.ts';
 import type { HoldRef } from '../../provider.ts';
 import type { AgentCalls } from '../protocol.ts';
 import { deleteObject, removeFinalizer } from './controllers/deletion.ts';
@@ -53,7 +53,7 @@ export function deleteClaimsOf(
  */
 function refuseHold(pod: Pod, ownerAway: boolean): void {
   const owner = pod.metadata.ownerReferences.find((reference) => reference.controller);
-  if (owner?.kind !== 'StatefulSet' && !(ownerAway && isOperators(owner))) {
+  if (owner?.kind !== 'StatefulSet' && !(ownerAway && isOperatorOwned(owner))) {
     throw new InfrastructureError(
       `cannot hold pod ${pod.metadata.name}: it is owned by ${owner ? `${owner.kind} ${owner.name}` : 'nobody'}, and only a StatefulSet waits for the old pod to go; delete it without a hold`,
     );

@@ -1,7 +1,7 @@
 import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { asMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
-import { isCalledMasters } from '../../../rules/master-service.ts';
+import { isMasterServiceName } from '../../../rules/master-service.ts';
 import {
   type DeclaredServer,
   declaredSentinel,
@@ -19,7 +19,7 @@ export function redisService(
   objects: readonly KubeObject[],
   redis: readonly KubeObject[],
 ): ServicePort | null {
-  const masters = objects.filter(({ metadata }) => isCalledMasters(metadata.name));
+  const masters = objects.filter(({ metadata }) => isMasterServiceName(metadata.name));
   const wanted = dataServers(objects);
   const own = serviceOf(masters, redis, wanted);
   const found = own?.leads

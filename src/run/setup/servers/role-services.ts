@@ -1,7 +1,7 @@
 import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { type PodState, workloadOf } from '../../../model/pod.ts';
-import { isCalledMasters } from '../../../rules/master-service.ts';
+import { isMasterServiceName } from '../../../rules/master-service.ts';
 import { partOf, type ServerChoice } from './part.ts';
 import { leadsToServers } from './redis-service.ts';
 
@@ -54,7 +54,7 @@ export function roleServices(
           );
         });
         // A headless Service gives the pods of a StatefulSet their names, whatever it is called.
-        if (byRole || clusterIP === 'None' || !isCalledMasters(metadata.name)) return byRole;
+        if (byRole || clusterIP === 'None' || !isMasterServiceName(metadata.name)) return byRole;
         const selected = templates.filter(
           ({ object, labels }) =>
             wanted.length > 0 &&

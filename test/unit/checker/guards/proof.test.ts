@@ -224,7 +224,7 @@ describe('a healthy run', () => {
   test('whose observer never comes back after some moment', () => {
     const evaluation = undecided(without((e) => e.kind === 'looks' && e.atUs > 70e6));
     for (const id of structural) {
-      expect(check(evaluation, id).evidence.join()).toContain('no proof of a look from 70.000 s');
+      expect(check(evaluation, id).evidence.join()).toContain('no poll on record from 70.000 s');
     }
     expect(check(evaluation, 'load-sufficient').observed).toBe(
       'the observer was silent for 30.2s from 70.0 s on, so what the servers said then is not known',
@@ -246,7 +246,7 @@ describe('a healthy run', () => {
       }),
     );
     expect(check(evaluation, 'topology-converged').evidence.join()).toContain(
-      'redis-2 was not polled: no proof of a look from 50.000 s',
+      'redis-2 was not polled: no poll on record from 50.000 s',
     );
     expect(check(evaluation, 'load-sufficient').verdict).toBe('pass');
   });
@@ -260,7 +260,7 @@ describe('a healthy run', () => {
     const evaluation = undecided(
       without((e) => e.kind === 'listed' && e.atUs > 8e6 && e.atUs < 15e6),
     );
-    expect(check(evaluation, 'topology-formed').observed).toContain('nobody listed the pods');
+    expect(check(evaluation, 'topology-formed').observed).toContain('the pods were not listed');
   });
   test('of a version that kept no proof', () => {
     const old = healthy.events.flatMap((event): RunEvent[] => {

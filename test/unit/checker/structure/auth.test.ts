@@ -41,7 +41,7 @@ describe('after a fault, a pod with a server and a Sentinel', () => {
       'whether redis-0/sentinel refuses a client without a password (after)',
     ]);
   });
-  test('is not answered for by an earlier pod of its name', () => {
+  test('is not covered by an earlier pod of the same name', () => {
     expect(missing('cluster-auth', 'uid-old')).toEqual([
       'whether redis-0 refuses a client without a password (after)',
     ]);

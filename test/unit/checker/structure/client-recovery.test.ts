@@ -106,7 +106,7 @@ describe('a replaced master whose settings nobody knows may take writes for 12 s
   ])('%s', (_, writes, verdict) => {
     expect(judged([...well, ...writes])?.verdict).toBe(verdict);
   });
-  test('it is undecided where a standstill explains just the excess', () => {
+  test('it is inconclusive where a host stall explains just the excess', () => {
     expect(judged([...well, answers(16, 0), answers(29, 0)], [], stillFrom(20, 21))?.verdict).toBe(
       'inconclusive',
     );

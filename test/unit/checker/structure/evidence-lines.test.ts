@@ -19,7 +19,7 @@ const set = (ms: number, change?: ViewChange): RunEvent[] =>
     at(ms, viewEvent(index, ms, now, change)),
   ]);
 
-describe('what a green structural check shows of an odd pod', () => {
+describe('evidence of a passed check for an unusual pod', () => {
   const odd: ViewChange = (pod, _ms, server) =>
     pod === 'redis-1'
       ? {
@@ -57,7 +57,7 @@ describe('what a green structural check shows of an odd pod', () => {
       'redis-2 is node c*, f* before, and knows 6 nodes',
     ]);
   });
-  test('a replica of nobody, and a master of nothing', () => {
+  test('a replica without a master, and a master without slots', () => {
     const lonely: ViewChange = (pod, _ms, server) => ({
       ...server,
       nodes: server.nodes.map((node) =>
@@ -77,7 +77,7 @@ describe('what a green structural check shows of an odd pod', () => {
   });
 });
 
-describe('a set-up that is only looked at', () => {
+describe('assert-only mode', () => {
   const phase = (ms: number, name: 'window' | 'settle', edge: 'begin' | 'end'): RunEvent =>
     at(ms, { kind: 'phase', name, edge });
   const end = (ms: number) => at(ms, { kind: 'note', text: 'end' });
@@ -107,7 +107,7 @@ describe('a set-up that is only looked at', () => {
       ],
     });
   });
-  test('is looked at from the window on, else from the end of the settling', () => {
+  test('is judged from the window on, else from the end of settling', () => {
     const early = [...set(3000, wrong), ...set(5000), end(60_000)];
     expect(covered(...early, phase(2000, 'window', 'begin'))?.observed).toBe('green after 3.0s');
     expect(covered(...early, phase(4000, 'window', 'begin'))?.observed).toBe('green after 1.0s');
@@ -117,7 +117,7 @@ describe('a set-up that is only looked at', () => {
     ).toBe('green after 3.0s');
     expect(covered(...early)?.observed).toBe('green after 5.0s');
   });
-  test('must be green for the last two node timeouts at least', () => {
+  test('must be healthy for the last two node timeouts at least', () => {
     const begun = phase(2000, 'window', 'begin');
     expect(covered(begun, ...set(3000, wrong), ...set(50_000), end(60_000))?.verdict).toBe('pass');
     expect(covered(begun, ...set(3000, wrong), ...set(50_001), end(60_000))).toMatchObject({
@@ -148,7 +148,7 @@ describe('auth-enforced', () => {
     const run: RunIndex = indexEvidence({ plan, topology, events, operations: [] });
     return authFinding(run);
   };
-  test('is asked for where somebody tried, or the topology has a password', () => {
+  test('applies when an attempt was made or the topology has a password', () => {
     expect(judged([])).toBeNull();
     const untried = {
       verdict: 'inconclusive',
@@ -156,14 +156,14 @@ describe('auth-enforced', () => {
     };
     expect(judged([], 'cluster-auth')).toMatchObject({ ...untried, evidence: [] });
   });
-  test('is green when all refuse, before and after', () => {
+  test('passes when all refuse, before and after', () => {
     expect(judged([refusal({ stage: 'before' }), refusal()])).toMatchObject({
       verdict: 'pass',
       observed: '2 attempts, all refused',
       evidence: ['redis-0 (before) answered NOAUTH', 'redis-0 (after) answered NOAUTH'],
     });
   });
-  test('is red when one lets somebody in, whenever', () => {
+  test('fails when one server accepts a client, at any stage', () => {
     const open = refusal({ stage: 'before', refused: false, answer: 'PONG', pod: 'redis-1' });
     const text = 'redis-1 accepted a command without a password (before): PONG';
     expect(judged([refusal({ stage: 'before' }), open])).toMatchObject({

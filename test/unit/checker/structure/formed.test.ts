@@ -54,7 +54,7 @@ describe('topology-formed', () => {
       evidence: [],
     });
   });
-  test('told by who formed it and what each pod is', () => {
+  test('lists who formed it and each pod’s role', () => {
     const restarted = podState(4, ipOf(0)).containers.map((c) => ({ ...c, restarts: 2 }));
     const finding = beforeFault(
       formed(2000, true),
@@ -73,7 +73,7 @@ describe('topology-formed', () => {
     expect(beforeFault(formed(20_001))?.evidence[0]).toContain('at 3.000 s');
     expect(beforeFault(formed(20_000))?.evidence[0]).toContain('at 20.000 s');
   });
-  test('what is wrong is told as data, too, and a pod that ran out of memory as that', () => {
+  test('reports violations and an OOM kill as symptoms', () => {
     const [first] = podState(0, ipOf(0)).containers;
     if (!first) throw new Error('a pod has a container');
     const ended = { ...first, ready: false, state: 'terminated' as const, reason: 'OOMKilled' };
@@ -120,7 +120,7 @@ describe('topology-formed', () => {
       })),
     };
     const logged = lines.slice(2).map((line) => `redis-0/redis: ${line}`);
-    test('a pod that never ran is undecided where programs waited for a CPU all the time', () => {
+    test('a pod that never ran is inconclusive where programs waited for a CPU all the time', () => {
       const waited = (cpuPressure: number, change: Partial<PodState>, ...others: RunEvent[]) =>
         judged([
           at(1000, { kind: 'phase', name: 'ready', edge: 'begin' }),
@@ -154,7 +154,7 @@ describe('topology-formed', () => {
       // its init container runs and runs
       expect(waited(1, {})?.verdict).toBe('fail');
     });
-    test('what was said is told first, then crashes and the last ten log lines', () => {
+    test('lists the message, then crashes, then the last ten log lines', () => {
       expect(beforeFault(formed(4000, false), broken(5000), at(6000, log))).toMatchObject({
         verdict: 'fail',
         observed: 'forming (by tool) did not succeed: create hangs',
@@ -176,13 +176,13 @@ describe('topology-formed', () => {
         expect(finding?.symptoms?.some(({ kind }) => kind === 'bus-protected')).toBe(isProtected);
       }
     });
-    test('servers that end while somebody joins them are the cause', () => {
+    test('blames servers that crash during forming', () => {
       expect(beforeFault(formed(4000, false), pod(6000, 0, crashing))?.symptoms).toEqual([
         { kind: 'unformed' },
         { kind: 'crash-loop', how: 'failed' },
       ]);
     });
-    test('a pod that crashes beside the servers is told: it may be what makes a master', () => {
+    test('lists a crashing pod that is not a server', () => {
       const operator = { ...podState(0, ipOf(0)), ...crashing, name: 'operator', uid: 'operator' };
       const beside = at(4000, { kind: 'pod', part: 'other', pod: operator });
       expect(beforeFault(beside, broken(5000))?.evidence).toEqual([
@@ -191,7 +191,7 @@ describe('topology-formed', () => {
       ]);
       expect(beforeFault(beside)?.verdict).toBe('pass');
     });
-    test('its cause goes by what was wrong, whatever the words', () => {
+    test('takes the cause from the violation, not from the message', () => {
       const gaveUp = (...wrong: readonly Violation[]) =>
         beforeFault(at(5000, { kind: 'broken', message: 'gave it up', wrong }));
       const flagged = {
@@ -204,7 +204,7 @@ describe('topology-formed', () => {
       expect(gaveUp(flagged, { kind: 'no-master' })?.symptoms).toEqual([flagged]);
       expect(gaveUp()?.symptoms).toEqual([]);
     });
-    test('a crash is red by itself', () => {
+    test('a crash fails by itself', () => {
       expect(beforeFault(pod(6000, 0, crashing), at(6000, log))).toMatchObject({
         verdict: 'fail',
         observed: 'redis-0: redis running, 3 restarts',
@@ -223,7 +223,7 @@ describe('topology-formed', () => {
       expect(judged([...set, ended, broken(6000)])?.verdict).toBe('fail');
       expect(beforeFault(ended)?.verdict).toBe('pass');
     });
-    test('thirty lines are enough', () => {
+    test('caps evidence at 30 lines', () => {
       const many = Array.from({ length: 31 }, () => broken(5000));
       expect(beforeFault(...many)?.evidence).toHaveLength(30);
     });
@@ -231,7 +231,7 @@ describe('topology-formed', () => {
 
   describe('wrong right before the fault', () => {
     const restored = (ms: number) => view(ms, 1);
-    test('for two seconds it is red, for less a coincidence', () => {
+    test('fails after two seconds, and is inconclusive before', () => {
       const text = 'redis-1 reports cluster_state fail';
       expect(beforeFault(view(17_999, 1, wrongState))).toMatchObject({
         verdict: 'fail',
@@ -257,7 +257,7 @@ describe('topology-formed', () => {
         observed: 'all pods had been ready for only 1.0s',
       });
     });
-    test('not seeing a pod is told only when nothing else is wrong', () => {
+    test('reports an unobserved pod only when nothing else is violated', () => {
       const blind = beforeFault(view(5000, 4, () => null));
       expect(blind).toMatchObject({ verdict: 'inconclusive' });
       expect(blind?.observed).toContain('cannot reach redis-4');
@@ -271,7 +271,7 @@ describe('topology-formed', () => {
         evidence: ['redis-1 reports cluster_state fail'],
       });
     });
-    test('no master owns a slot: red where pods are, undecided where none is', () => {
+    test('no master owns a slot: fails where pods are, inconclusive where none is', () => {
       const none = 'no master owns any slot';
       expect(judged([deed(20_000)])).toMatchObject({
         verdict: 'inconclusive',
@@ -279,7 +279,7 @@ describe('topology-formed', () => {
         evidence: [none],
       });
     });
-    test('a replica whose link is down is red', () => {
+    test('a replica whose link is down fails', () => {
       const text = 'redis-4 has its link to redis-1 (bbbbbbbb) down';
       expect(beforeFault(view(5000, 4, down))).toMatchObject({
         verdict: 'fail',
@@ -287,7 +287,7 @@ describe('topology-formed', () => {
         evidence: [text],
       });
     });
-    test('masters that have no replica at all are red, each told', () => {
+    test('fails for each master without a replica', () => {
       const alone: ViewChange = (_pod, _ms, server) => ({
         ...server,
         nodes: server.nodes.filter(({ masterId }) => masterId === null),

@@ -13,7 +13,7 @@ describe('one-owner and data-kept', () => {
         e.kind === 'canary' && e.stage === 'after' ? ({ ...e, ...change(e) } as RunEvent) : e,
       ),
   });
-  test('red when one pod leads to another counter', () => {
+  test('fails when one pod leads to another counter', () => {
     const evaluation = judge(
       reads(
         (e) =>
@@ -25,7 +25,7 @@ describe('one-owner and data-kept', () => {
     expect(red(evaluation)).toEqual(['one-owner']);
     expect(check(evaluation, 'one-owner').observed).toContain('hits has 2 values');
   });
-  test('red when all pods lead to less than its owner had said right before', () => {
+  test('fails when all pods lead to less than its owner had said right before', () => {
     const less = (value: string | null) =>
       judge(
         reads(
@@ -56,7 +56,7 @@ describe('one-owner and data-kept', () => {
     expect(red(elsewhere(`${idOf(3)}@y`))).toEqual([]);
     expect(red(elsewhere('@x'))).toEqual([]);
   });
-  test('red when one pod sends its clients nowhere, undecided when nobody answers anybody', () => {
+  test('fails when one pod’s clients get no answer, inconclusive when none do', () => {
     const dead = {
       value: null,
       owner: null,
@@ -87,14 +87,14 @@ describe('one-owner and data-kept', () => {
     );
     expect(red(frozen)).toEqual(['one-owner', 'data-kept']);
   });
-  test('undecided when a pod was not asked', () => {
+  test('inconclusive when a pod was not asked', () => {
     const evaluation = judge({
       events: (events) =>
         events.filter((e) => e.kind !== 'canary' || e.seed !== 'redis-3' || e.stage === 'before'),
     });
     expect(undecided(evaluation)).toEqual(['one-owner']);
   });
-  test('a canary that is gone is red, though all pods agree', () => {
+  test('a canary that is gone fails, though all pods agree', () => {
     const evaluation = judge({ history: (h) => h.canaries.set('c0', null) });
     expect(red(evaluation)).toEqual(['data-kept']);
   });
@@ -118,7 +118,7 @@ describe('auth-enforced', () => {
         ),
       ),
     ];
-  test('red when a pod lets a client in, green when all refuse, absent where nobody asked', () => {
+  test('fails when a pod accepts a client, passes when all refuse, absent without attempts', () => {
     expect(red(judge({ events: tries(false) }))).toEqual(['auth-enforced']);
     expect(check(judge({ events: tries(true) }), 'auth-enforced').verdict).toBe('pass');
     const some = (leave: (e: Extract<RunEvent, { kind: 'refusal' }>) => boolean) =>
@@ -146,7 +146,7 @@ describe('auth-enforced', () => {
     expect(check(old, 'auth-enforced').observed).toContain('whether redis-0 refuses');
     expect(judge().findings.map(({ id }) => id)).not.toContain('auth-enforced');
   });
-  test('of the Sentinels alone: nobody asks the servers, which have no password', () => {
+  test('of the Sentinels alone does not try servers without a password', () => {
     const ofSentinels = judge({
       plan: (plan) => ({
         ...plan,
@@ -159,7 +159,7 @@ describe('auth-enforced', () => {
     });
     expect(check(ofSentinels, 'auth-enforced')).toMatchObject({ verdict: 'pass' });
   });
-  test('of TLS: red when a pod answers in plain, undecided where nobody tried, absent without TLS', () => {
+  test('of TLS fails on a plaintext answer, is inconclusive without attempts, absent without TLS', () => {
     const tls: ScriptOptions['plan'] = (plan) => ({
       ...plan,
       setup: { ...plan.setup, tls: { kind: 'file', path: 'ca.crt' } },

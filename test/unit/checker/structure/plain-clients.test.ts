@@ -98,7 +98,7 @@ function judged(
   return { endpoint: of('endpoint-follows-master'), single: of('single-master'), result };
 }
 
-test('an address at which nobody answered before the fault is told, and decides nothing', () => {
+test('an address without an answer before the fault is only a note', () => {
   const { single, endpoint } = judged([{ from: 0, to: 50, server: null, error: 'closed' }]);
   expect(single?.verdict).toBe('pass');
   expect(single?.note).toContain(
@@ -108,7 +108,7 @@ test('an address at which nobody answered before the fault is told, and decides 
 });
 
 describe('new connections', () => {
-  test('that all reach the present master are what a green shows', () => {
+  test('that all reach the current master pass', () => {
     const { endpoint, single } = judged(well);
     expect(endpoint?.verdict).toBe('pass');
     expect(endpoint?.evidence[0]).toContain('redis-proxy:6379 after the recovery, all to redis-1');
@@ -124,7 +124,7 @@ describe('new connections', () => {
     const takes = { from: 16, to: 28, server: 0, stays: true } as const;
     expect(judged([...well, takes]).single?.verdict).toBe('fail');
   });
-  test('whose writes a master takes that was replaced are lost: red', () => {
+  test('that write to a replaced master fail', () => {
     const split = [...well, { from: 16, to: 25, server: 0 } as const];
     const { endpoint } = judged(split);
     expect(endpoint?.verdict).toBe('fail');
@@ -158,19 +158,19 @@ describe('new connections', () => {
     });
     expect(from(18)?.risks).toBeUndefined();
   });
-  test('that end up at a replica after the recovery are red', () => {
+  test('that end up at a replica after the recovery fail', () => {
     const { endpoint } = judged([...well, { from: 34, to: 50, server: 2, error: 'READONLY' }]);
     expect(endpoint?.observed).toMatch(/reached redis-2 \d+ times after the recovery \(READONLY\)/);
     expect(endpoint?.symptoms).toEqual([{ kind: 'routed-to-non-master', stays: false }]);
   });
-  test('to whoever was the master until another took over late are right', () => {
+  test('to the previous master before a late takeover pass', () => {
     const late = [
       { from: 0, to: 36, server: 0 },
       { from: 36, to: 50, server: 1 },
     ] as const;
     expect(judged(late, { takenOverS: 36 }).endpoint?.verdict).toBe('pass');
   });
-  test('of which there were too few leave it undecided', () => {
+  test('of which there were too few leave it inconclusive', () => {
     const { endpoint } = judged([...well.slice(0, 2), { from: 15, to: 34, server: 1 }]);
     expect(endpoint?.verdict).toBe('inconclusive');
     expect(endpoint?.observed).toContain('20 are needed');
@@ -194,17 +194,17 @@ describe('how many and how long', () => {
     expect(endpoint([line(33.001, 1, 19)])).toBe('inconclusive');
     expect(endpoint([line(33, 1, 20)])).toBe('inconclusive');
   });
-  test('three that are led elsewhere by then are red', () => {
+  test('three that are led elsewhere by then fail', () => {
     expect(endpoint([enough, line(40, 2, 2, 'READONLY')])).toBe('pass');
     expect(endpoint([enough, line(40, 2, 3, 'READONLY')])).toBe('fail');
   });
-  test('three writes to a master that was replaced, over more than 2 s, are red', () => {
+  test('three writes to a master that was replaced, over more than 2 s, fail', () => {
     const written = (lastS: number, count: number) =>
       endpoint([enough, line(17, 0, 1), line(lastS, 0, count)]);
     expect([written(25, 1), written(25, 2)]).toEqual(['pass', 'fail']);
     expect([written(19, 5), written(19.001, 5)]).toEqual(['pass', 'fail']);
   });
-  test('a machine that stood still excuses none in the last second before it was demoted', () => {
+  test('a host stall excuses no write in the last second before the demotion', () => {
     const stalls = [{ fromUs: 16 * s, toUs: 28 * s, share: 1 }];
     const written = (lastS: number) =>
       endpoint([enough, line(17, 0, 1), line(lastS, 0, 5)], stalls);
@@ -216,7 +216,7 @@ describe('how many and how long', () => {
   });
 });
 
-test('a client that stays with a master that was replaced writes what is lost: red, but for a fence', () => {
+test('a client that keeps writing to a replaced master fails, unless it is fenced', () => {
   const kept = [...well, { from: 0, to: 28, server: 0, stays: true } as const];
   const { single, endpoint } = judged(kept);
   expect(single?.verdict).toBe('fail');
@@ -226,15 +226,15 @@ test('a client that stays with a master that was replaced writes what is lost: r
   expect(judged(kept, { fencedAfterMs: 12_000 }).single?.verdict).toBe('pass');
 });
 
-describe('nothing is said', () => {
+describe('no finding', () => {
   test('of an address that did not lead to the master alone before the fault', () => {
     const { result } = judged([...well, { from: 0, to: 50, server: 2, error: 'READONLY' }]);
     expect(result).toEqual(green);
   });
-  test('where nobody wrote', () => {
+  test('without plain clients', () => {
     expect(judged([]).result).toEqual(green);
   });
-  test('of where they end up, where nothing ever got green', () => {
+  test('on routing when the set-up never recovered', () => {
     const { endpoint } = judged([...well, { from: 34, to: 50, server: 2, error: 'READONLY' }], {
       greenUs: null,
     });
@@ -242,7 +242,7 @@ describe('nothing is said', () => {
   });
 });
 
-test('a red of the servers stays, and a check that the fault lacks is made', () => {
+test('keeps an existing failure, and adds the check when it is missing', () => {
   const red: Finding[] = green.map((finding) => ({ ...finding, verdict: 'fail' }));
   expect(judged(well, { findings: red }).endpoint).toMatchObject({
     verdict: 'fail',

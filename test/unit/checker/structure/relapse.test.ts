@@ -25,7 +25,7 @@ test.each([
 test.each([
   [19, 'inconclusive'],
   [20, 'pass'],
-])('green must last for 10 s: from 10 s to %d s is %s', (end, verdict) => {
+])('the healthy period must last 10 s: from 10 s to %d s is %s', (end, verdict) => {
   expect(judged([], faultStory({ endUs: us(end) }))?.verdict).toBe(verdict);
 });
 
@@ -74,17 +74,15 @@ describe('the deadline', () => {
   });
 });
 
-describe('where nobody looked right before the fault', () => {
+describe('without a poll right before the fault', () => {
   const fault = faultStory({ before: worldOf() });
   test.each([
     ['the pods', unlistedFrom(5, 11)],
     ['redis-1', gapAt('uid-1', 5, 11)],
-  ])('at %s, a failure is undecided and green stays green', (whom, gap) => {
+  ])('of %s, a failure is inconclusive and a pass stays', (whom, gap) => {
     const finding = judged([wrongFrom(10, 'link')], fault, gap);
     expect(finding?.verdict).toBe('inconclusive');
-    expect(finding?.observed).toContain(
-      `nobody looked at ${whom} right before the fault; not green`,
-    );
+    expect(finding?.observed).toContain(`no poll of ${whom} right before the fault; not green`);
     expect(judged([], fault, gap)?.verdict).toBe('pass');
   });
 });

@@ -62,13 +62,13 @@ describe('a bystander', () => {
       symptoms: killed,
     });
   });
-  test('that was killed during a standstill is blamed on the machine', () => {
+  test('that was killed during a host stall is blamed on the machine', () => {
     expect(judged([podAt(20, 1, endedWith(137))], stillFrom(10, 20))).toMatchObject({
       verdict: 'inconclusive',
       starved: true,
     });
   });
-  test('that was killed for a standstill before the fault is told with its length', () => {
+  test('that was killed after a stall before the fault is reported with the stall’s length', () => {
     expect(judged([podAt(12, 1, endedWith(137))], stillFrom(0, 10)).observed).toContain('10.0s');
   });
   test('is called left running where one of two faults takes no server away', () => {
@@ -77,7 +77,7 @@ describe('a bystander', () => {
       'which the fault leaves running',
     );
   });
-  test('whose containers restarted together is told by the first', () => {
+  test('whose containers restarted together is reported by the first', () => {
     expect(judged([podAt(20, 1, endedWith(1), endedWith(2, 1, 'exporter'))]).observed).toContain(
       'redis Error, exit code 1',
     );
@@ -112,22 +112,22 @@ describe.each([
     ['only another server was seen', [first, look(51, { uid: 'uid-2' })]],
     ['the view that the look confirms is missing', [first, look(51, { turn: 2 })]],
     ['the server was not seen before', [runs(51, 'any', index), look(52)]],
-  ])('is undecided where %s', (_, seen) => {
+  ])('is inconclusive where %s', (_, seen) => {
     const blind = faultStory({ before: { ...worldOf(), views: new Map() } });
     const run = bareStory([...restart, ...seen]);
     expect(withBystanders(run, blind, greenFinding, us(30)).verdict).toBe('inconclusive');
   });
-  test('is undecided where the only later look got no answer', () => {
+  test('is inconclusive where the only later look got no answer', () => {
     const view = { ...serverView(index, 0), status: 'unreachable', server: null } as const;
     expect(judged([first, ...restart, viewAt(51, view)]).verdict).toBe('inconclusive');
   });
-  test('is no crash of a server that a standstill had killed before', () => {
+  test('is no crash of a server that a host stall had killed before', () => {
     const kill = [podAt(45, index, endedWith(137)), runs(46, 'second', index, 2)];
     const later = [podAt(50, index, endedWith(137), exporter), look(51, { turn: 2 })];
     const events = [podAt(5, index, containerOf()), first, ...kill, ...later];
     expect(judged(events, stillFrom(15, 45)).verdict).toBe('inconclusive');
   });
-  test('does not hide that the server starts anew later', () => {
+  test('does not hide that the server restarts later', () => {
     expect(judged([...harmless, runs(70, 'second', index, 2)])).toMatchObject({
       verdict: 'fail',
       observed: expect.stringContaining('its run_id changed'),
@@ -150,7 +150,7 @@ describe('a server that came back', () => {
     [41, 'fail'],
     [100, 'fail'],
     [101, 'pass'],
-  ])('must have no restart counted once green has lasted: at %d s is %s', (seconds, verdict) => {
+  ])('must not restart after the stability window: at %d s is %s', (seconds, verdict) => {
     expect(judged([...back, podAt(seconds, 3, endedWith(1))]).verdict).toBe(verdict);
   });
   test('may keep the restarts of its start', () => {
@@ -161,10 +161,10 @@ describe('a server that came back', () => {
   test.each([
     [30, 'pass'],
     [31, 'fail'],
-  ])('must keep its run_id once green has begun: a new one at %d s is %s', (seconds, verdict) => {
+  ])('must keep its run_id after recovery: a new one at %d s is %s', (seconds, verdict) => {
     expect(judged([...back, runs(seconds, 'second')]).verdict).toBe(verdict);
   });
-  test('is told by its first restart only', () => {
+  test('is reported by its first restart only', () => {
     expect(judged([...back, runs(50, 'second'), runs(60, 'third')]).evidence).toEqual([
       '50.000 s the server of redis-3, which had come back, was restarted (its run_id changed)',
     ]);

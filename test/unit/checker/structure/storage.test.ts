@@ -107,7 +107,7 @@ describe('the storage of a key', () => {
     const mixed = world((view) => unseen(reborn(view, 0), 3));
     expect(ofKey(on, fault({ after: mixed }))).toBe('possible');
   });
-  test('is told by the pod’s present view, whatever an old one of its name says', () => {
+  test('is reported by the pod’s present view, whatever an old one of its name says', () => {
     const views = new Map(before.views);
     const [old] = [...views.values()];
     if (!old) throw new Error('a world without a view');
@@ -117,7 +117,7 @@ describe('the storage of a key', () => {
   test('is not known for a key of no shard', () => {
     expect(ofKey(off, fault({ expectation: expectationOf(worldAt([], 0)) }))).toBe('possible');
   });
-  test('one fault of several that took it explains, one that was not done nothing', () => {
+  test('loss by any injected fault explains it; a fault that was not injected does not', () => {
     const harmless = fault({ id: 'f0', targets: [] });
     expect(ofKey(off, harmless, fault())).toBeNull();
     expect(ofKey(off, fault(), harmless)).toBeNull();
@@ -155,7 +155,7 @@ describe('a lost write', () => {
   });
 });
 
-test('the gravest of several is what a finding is', () => {
+test('a finding takes the most severe contradiction', () => {
   expect(mostSevere([null, 'possible', 'sure'])).toEqual({ contradiction: 'sure' });
   expect(mostSevere(['sure', 'possible'])).toEqual({ contradiction: 'sure' });
   expect(mostSevere([null, 'possible'])).toEqual({ contradiction: 'possible' });

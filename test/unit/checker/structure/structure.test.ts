@@ -46,11 +46,11 @@ const patience = {
 const judged = (parts: readonly Part[], id: CheckId = 'slots-covered', blind = false) =>
   judgeStructure(id, stretchesOf(parts, blind), patience);
 
-describe('a relapse while the machine stood still for much of it', () => {
+describe('a relapse during a severe host stall', () => {
   const still = { ...patience, stalls: [{ fromUs: 25e6, toUs: 45e6, share: 0.8 }] };
   const starved = (id: CheckId, ...wrong: readonly CheckViolation[]) =>
     judgeStructure(id, stretchesOf([[25], [60, ...wrong]]), still).verdict;
-  test('is undecided, however much time was left of it', () => {
+  test('is inconclusive, however much time was left of it', () => {
     expect(judged([[25], [60, sl]]).verdict).toBe('fail');
     expect(starved('slots-covered', sl)).toBe('inconclusive');
     expect(judged([[25], [60, notReady]], 'topology-converged').verdict).toBe('fail');
@@ -68,7 +68,7 @@ describe('a relapse while the machine stood still for much of it', () => {
     expect(later('slots-covered', sl)).toBe('fail');
     expect(later('topology-converged', notReady)).toBe('fail');
   });
-  test('a short standstill only takes its own time off', () => {
+  test('a short host stall only takes its own time off', () => {
     const brief = { ...patience, stalls: [{ fromUs: 21e6, toUs: 22e6, share: 1 }] };
     const until = (untilS: number, id: CheckId, ...wrong: readonly CheckViolation[]) =>
       judgeStructure(id, stretchesOf([[20], [untilS, ...wrong]]), brief).verdict;
@@ -83,7 +83,7 @@ describe('a relapse while the machine stood still for much of it', () => {
   });
 });
 
-test('a Sentinel that takes one server for two is red by then, however busy the machine was', () => {
+test('a duplicate Sentinel entry fails at the deadline, whatever the stalls', () => {
   const wrong: CheckViolation['wrong'] = {
     ...{ kind: 'listed-twice', sentinel: 's', name: 'm', pod: 'redis-0' },
     addresses: ['x:1', 'y:1'],
@@ -112,7 +112,7 @@ test('two owners are a contradiction when they stay to the end for a node timeou
   expect(until(65.9).contradiction).toBeUndefined();
 });
 
-describe('until it is green for long enough', () => {
+describe('until the check is stable', () => {
   test.each<[name: string, parts: readonly Part[], verdict: string, observed: string]>([
     ['nothing', [], 'inconclusive', 'nothing was observed after the fault'],
     ['green for 10 s', [[10]], 'pass', 'green after 0ms'],
@@ -120,7 +120,7 @@ describe('until it is green for long enough', () => {
       'green for less',
       [[9.999999]],
       'inconclusive',
-      'green, but watched for only 10.0s of it before the run ended',
+      'green, but observed for only 10.0s before the run ended',
     ],
     ['begun at the deadline', [[60, sl], [70]], 'pass', 'green after 1m0s'],
     [
@@ -133,13 +133,13 @@ describe('until it is green for long enough', () => {
       'begun before it and not watched for long enough',
       [[55, sl], [62]],
       'inconclusive',
-      'green, but watched for only 7.0s of it before the run ended',
+      'green, but observed for only 7.0s before the run ended',
     ],
     [
       'begun at it and not watched for long enough',
       [[60, sl], [62]],
       'inconclusive',
-      'green, but watched for only 2.0s of it before the run ended',
+      'green, but observed for only 2.0s before the run ended',
     ],
     [
       'begun after it and not watched for long enough',
@@ -151,7 +151,7 @@ describe('until it is green for long enough', () => {
       'red and not watched to the deadline',
       [[59.999999, sl]],
       'inconclusive',
-      'the run looked for only 60.0s, and it was not green then',
+      'the run observed only 60.0s, and it was not green then',
     ],
     [
       'red to the deadline',
@@ -169,7 +169,7 @@ describe('until it is green for long enough', () => {
       'green for too short, then red for less than the deadline',
       [[9], [59, sl]],
       'inconclusive',
-      'the run looked for only 59.0s, and it was not green then',
+      'the run observed only 59.0s, and it was not green then',
     ],
   ])('%s', (_, parts, verdict, observed) => {
     expect(judged(parts)).toMatchObject({ verdict, observed });
@@ -185,7 +185,7 @@ describe('until it is green for long enough', () => {
     ).toEqual([words('SL of redis-1')]);
   });
 
-  test('twelve different lines are enough', () => {
+  test('caps evidence at 12 distinct lines', () => {
     const many = Array.from({ length: 13 }, (_, index) => violation('SL', `SL of redis-${index}`));
     expect(judged([[60, ...many]]).evidence).toEqual(
       many.slice(0, 12).map(({ wrong }) => violationText(wrong)),
@@ -193,7 +193,7 @@ describe('until it is green for long enough', () => {
   });
 
   test('only what stands in the last ten seconds before the deadline is its failure', () => {
-    const hidden = 'not green after 1m10s: not every pod could be asked';
+    const hidden = 'not green after 1m10s: not every pod answered';
     expect(
       judged([
         [50, sl],
@@ -224,7 +224,7 @@ describe('until it is green for long enough', () => {
     ).toBe(hidden);
   });
 
-  test('a pod that is not there or not seen hides every check, another check’s red none', () => {
+  test('a missing or unobserved pod hides every check; another check’s failure hides none', () => {
     expect(judged([[20, gone]]).verdict).toBe('inconclusive');
     expect(judged([[20, unseen()]]).verdict).toBe('inconclusive');
     expect(judged([[20, notReady]]).verdict).toBe('pass');
@@ -233,7 +233,7 @@ describe('until it is green for long enough', () => {
   });
 });
 
-describe('after a green that had lasted', () => {
+describe('after a stable period', () => {
   const relapse = (...parts: readonly Part[]) => judged([[20], ...parts]);
   test.each<[name: string, parts: readonly Part[], verdict: string]>([
     ['red for a node timeout', [[25, sl], [60]], 'fail'],
@@ -274,7 +274,7 @@ describe('after a green that had lasted', () => {
     expect(relapse(...parts).verdict).toBe(verdict);
   });
 
-  test('it is told when it went, for how long, and how it ended', () => {
+  test('reports a relapse’s start, length and end', () => {
     expect(relapse([23, sl], [60])).toEqual({
       verdict: 'inconclusive',
       observed:
@@ -300,23 +300,23 @@ describe('after a green that had lasted', () => {
     });
   });
 
-  test('a pod that is not ready at the end is red from a node timeout on', () => {
+  test('a pod that is not ready at the end fails from a node timeout on', () => {
     const until = (untilS: number) => judged([[20], [untilS, notReady]], 'topology-converged');
     expect([until(25).verdict, until(24.999999).verdict]).toEqual(['fail', 'pass']);
   });
   test('what is wrong with a pod counts also while it is not ready', () => {
     expect(judged([[20], [26, gone, notReady], [60]], 'topology-converged').verdict).toBe('fail');
   });
-  test('a kubelet that is late while a pod is out of sight is no red', () => {
+  test('a late kubelet probe on an unobserved pod does not fail', () => {
     const late = judged([[20], [26, notReady, unseen()], [60]], 'topology-converged');
     expect(late.verdict).toBe('inconclusive');
   });
 });
 
-describe('what nobody could see for too long', () => {
+describe('pods that are unobserved for too long', () => {
   const blinded = (parts: readonly Part[], blind = false) =>
     judged(parts, 'topology-converged', blind);
-  test('one and the same pod is red, as Kubernetes calls it ready', () => {
+  test('one and the same pod fails, as Kubernetes calls it ready', () => {
     expect(
       blinded([
         [55, unseen(), unseen('redis-2')],
@@ -329,7 +329,7 @@ describe('what nobody could see for too long', () => {
       evidence: [words('no view of redis-1')],
     });
   });
-  test('now one and now another is undecided', () => {
+  test('now one and now another is inconclusive', () => {
     expect(
       blinded([
         [55, unseen()],
@@ -337,11 +337,11 @@ describe('what nobody could see for too long', () => {
       ]),
     ).toMatchObject({
       verdict: 'inconclusive',
-      observed: 'not green after 1m10s: the observer lost sight of pods from time to time',
+      observed: 'not green after 1m10s: pods were intermittently unreachable for the observer',
       evidence: [words('no view of redis-1'), words('no view of redis-2')],
     });
   });
-  test('all of them is undecided', () => {
+  test('all of them is inconclusive', () => {
     expect(blinded([[70, unseen()]], true)).toMatchObject({
       verdict: 'inconclusive',
       observed: 'not green after 1m10s: the observer could reach no pod at all',
@@ -356,11 +356,9 @@ describe('what nobody could see for too long', () => {
     expect(judgeStructure('topology-converged', parts, patience).verdict).toBe('inconclusive');
   });
   test('another check only says that it could not be asked', () => {
-    expect(judged([[70, unseen()]]).observed).toBe(
-      'not green after 1m10s: not every pod could be asked',
-    );
+    expect(judged([[70, unseen()]]).observed).toBe('not green after 1m10s: not every pod answered');
   });
-  test('a pod that is not there is red', () => {
+  test('a pod that is not there fails', () => {
     expect(blinded([[70, gone]])).toMatchObject({
       verdict: 'fail',
       observed: 'not green after 1m10s: there is no live pod no live redis-1',

@@ -38,23 +38,23 @@ const overWith = (change: Partial<RunIndex>, fromMs: number, toMs: number, ...mo
   );
 };
 
-describe('the stretches of a span', () => {
-  test('nothing happens: one stretch', () => {
+describe('violation spans', () => {
+  test('a quiet period is one span', () => {
     expect(over(2000, 9000)).toEqual([[2000, 9000, '', false]]);
   });
-  test('what changes nothing that is wrong does not end one', () => {
+  test('an event that changes no violation does not end a span', () => {
     const told = at(4000, { kind: 'endpoint', service: 'redis', addresses: [] });
     const note = at(4500, { kind: 'note', text: 'hm' });
     expect(over(2000, 9000, podAt(3000, 1), told, note)).toEqual([[2000, 9000, '', false]]);
   });
-  test('it is cut where something turns wrong and right', () => {
+  test('a span ends where a violation appears or clears', () => {
     expect(over(2000, 9000, lostAt(4000, 1), seenAt(6000, 1))).toEqual([
       [2000, 4000, '', false],
       [4000, 6000, 'UNSEEN', false],
       [6000, 9000, '', false],
     ]);
   });
-  test('and where another thing is wrong in the same number of lines', () => {
+  test('a span ends where one violation replaces another', () => {
     const swapped = [lostAt(4000, 1), seenAt(6000, 1), lostAt(6000, 2)];
     expect(over(2000, 9000, ...swapped)).toEqual([
       [2000, 4000, '', false],
@@ -74,7 +74,7 @@ describe('the stretches of a span', () => {
     ]);
     expect(over(2000, 9000, lostAt(9000.001, 1))).toEqual([[2000, 9000, '', false]]);
   });
-  test('blind is only who sees none of pods that are all ready', () => {
+  test('the observer is blind only when all pods are ready and none answers', () => {
     const lost = pods.map((index) => lostAt(4000, index));
     expect(over(4000, 9000, ...lost)[0]?.[3]).toBe(true);
     expect(over(4000, 9000, ...lost.slice(1))[0]?.[3]).toBe(false);
@@ -90,7 +90,7 @@ describe('the stretches of a span', () => {
   });
 });
 
-describe('without proof of a look', () => {
+describe('without poll coverage', () => {
   const span = (fromMs: number, toMs: number) => ({ fromUs: fromMs * 1000, toUs: toMs * 1000 });
   const servers = new Map([
     ['uid-1', [span(5000, 7000)]],

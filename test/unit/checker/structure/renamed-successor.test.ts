@@ -42,7 +42,7 @@ describe('a successor of another name', () => {
     expect(fault?.timeline.podReadyMs).not.toBeNull();
   });
 
-  test('is red when it is another node: its controller says whose place it takes', () => {
+  test('fails when it is another node: its controller says whose place it takes', () => {
     const evaluation = natural({
       view: (pod, ms, server) =>
         pod === 'redis-0' && ms > 20_500
