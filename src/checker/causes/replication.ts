@@ -98,7 +98,7 @@ export const replicationCauses: readonly Cause[] = [
     matches: anySymptom('too-many-masters'),
   },
   {
-    id: 'two-masters',
+    id: 'old-master-not-demoted',
     checks: [...checks, 'single-master'],
     evidence: 'There are more masters at the end of the fault than before it',
     explanation:

@@ -340,7 +340,7 @@ describe('the evidence decides the cause', () => {
       'a master that came back as one',
       failed('replication-restored', { kind: 'too-few-replicas', now: 1, before: 2 }),
       { violations: [{ kind: 'too-many-masters', pods: ['a', 'b'], wanted: 1 }] },
-      'two-masters',
+      'old-master-not-demoted',
     ],
     [
       'a replica that had it',
@@ -365,7 +365,7 @@ describe('the evidence decides the cause', () => {
       'two masters',
       failed('single-master', { kind: 'too-many-masters', pods: [], wanted: 1 }),
       {},
-      'two-masters',
+      'old-master-not-demoted',
     ],
     [
       'numbers given again, by a master that outlived its failover',
