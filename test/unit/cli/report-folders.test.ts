@@ -81,7 +81,7 @@ test('an outage that the machine may have caused is no regression, and no measur
   expect(compare(quick, stalled)).toBe(2);
   expect(compare(quick, store('slow', outage(65_000, 'pass')))).toBe(1);
   expect(compare(stalled, quick)).toBe(0);
-  expect(said).toMatch(/without an acknowledged write\s+– → 5\.0s/);
+  expect(said).toMatch(/write outage \(RTO\)\s+– → 5\.0s/);
 });
 
 test.each([
