@@ -76,7 +76,7 @@ describe.each([
   ['over HTTP', () => `${origin}/`],
   ['in a sandbox, with an origin of its own', () => `${origin}/sandbox`],
 ])('%s', (_, url) => {
-  test('it shows the verdict and a chart, asks for nothing, complains of nothing', async () => {
+  test('it shows the verdict and a chart, makes no requests and logs no errors', async () => {
     const { page, requests, complaints } = await open(url());
     expect(await page.locator('.verdict').innerText()).toMatch(/^(PASS|INCONCLUSIVE)$/);
     const chart = await page.locator('.chart svg').first().boundingBox();
@@ -98,7 +98,7 @@ test('with scripts off all of it is there', async () => {
 test.each([
   'light',
   'dark',
-] as const)('in the %s theme nothing serious stands in anybody’s way', async (theme) => {
+] as const)('in the %s theme there is no serious accessibility violation', async (theme) => {
   const { page } = await open(pathToFileURL(file).href, theme);
   const axe = readFileSync(join(here, 'node_modules', 'axe-core', 'axe.min.js'), 'utf8');
   await page.evaluate(axe);

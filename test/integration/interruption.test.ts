@@ -36,7 +36,7 @@ async function startUntilLoad(workspace: Workspace) {
   started.child.stderr?.on('data', (text: string) => {
     seen += text;
   });
-  await until('the load', 180_000, () => seen.includes('load-before'));
+  await until('the load', 180_000, () => seen.includes('measuring baseline load'));
   return { ...started, startMs: performance.now() - beginMs };
 }
 

@@ -63,7 +63,7 @@ describe.concurrent('refused with exit 64', () => {
 });
 
 describe.concurrent('the report folder', () => {
-  test("somebody else's files are left alone", async () => {
+  test('foreign files are left alone', async () => {
     using workspace = openWorkspace();
     mkdirSync(workspace.reportDir);
     writeFileSync(join(workspace.reportDir, 'thesis.txt'), 'mine');

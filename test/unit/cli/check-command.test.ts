@@ -126,7 +126,7 @@ describe('check', () => {
     expect(judgeStored(dir)).toMatchObject({ verdict: 'pass', reasons: [] });
   });
 
-  test('judges from nodes/: an address on disk that is not the pod’s own is red', () => {
+  test('judges from nodes/: an address on disk that is not the pod’s own fails', () => {
     const { file } = writeDisk(() => '10.99.99.99');
     const report = judgeStored(dir);
     expect(report.verdict).toBe('fail');

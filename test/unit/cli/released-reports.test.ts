@@ -166,7 +166,7 @@ describe('compare and merge', () => {
     expect(() => compare(first, second)).toThrow('failovers is 3 there and 1 here');
   });
 
-  test('a victim that is held down longer is no regression, and the difference is named', () => {
+  test('a target that is held down longer is no regression, and the difference is named', () => {
     const base = unpack('aa341914');
     const head = unpack('11f00d1b');
     const { figures, differences } = compareFolders({ base, head, thresholdPercent: 20 });

@@ -45,7 +45,7 @@ describe('the Gantt chart of a fault', () => {
 });
 
 describe('the rate chart', () => {
-  test('tells the acknowledged requests a second', () => {
+  test('charts the acknowledged requests per second', () => {
     const chart = rateChart({ seconds: [1, 2, 3], ok: [10, 0, 12], rejected: [], unknown: [] });
     expect(chart).toContain('x-axis "seconds of the run" 1.0 --> 3.0');
     expect(chart).toContain('line [10, 0, 12]');

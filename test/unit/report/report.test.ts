@@ -127,7 +127,7 @@ describe('report.json', () => {
   });
 });
 
-describe('a fault with several victims', () => {
+describe('a fault with several targets', () => {
   const second = { ...victim, pod: 'redis-1', uid: 'uid-1', nodeId: idOf(1), slots: [ranges[1]] };
   const third = { ...second, pod: 'redis-4', uid: 'uid-4', role: 'slave' as const, slots: [] };
   const hitting = (targets: readonly FaultTarget[]) =>
@@ -351,7 +351,7 @@ describe('summary.md', () => {
     expect(text).toContain('Cut here');
   });
 
-  test('of 10,000 red findings it is below 900 KiB, says where the rest is, and leaves nothing open', () => {
+  test('of 10,000 failed findings it is below 900 KiB, says where the rest is, and leaves nothing open', () => {
     const report = reportOf(noPromotion);
     const red = report.checks.find(({ verdict }) => verdict === 'fail');
     if (!red) throw new Error('the script has a red check');

@@ -27,7 +27,7 @@ interface FaultChart {
   readonly lanes: ReadonlyMap<string, readonly LaneStretch[]>;
 }
 
-const outcomes = ['acknowledged', 'rejected', 'unknown', 'lost or wrongly applied'] as const;
+const outcomes = ['acknowledged', 'rejected', 'indeterminate', 'lost or wrongly applied'] as const;
 
 /**
  * One fault as a static SVG: latency and outcome of the requests above the stages of the outage,
@@ -103,8 +103,8 @@ function optionOf(
     animation: false,
     textStyle: { fontFamily: 'system-ui, sans-serif' },
     title: [
-      title('how long each took, ms', tops.latency - 30),
-      title('requests a second', tops.rate - 30),
+      title('latency, ms', tops.latency - 30),
+      title('requests per second', tops.rate - 30),
       title('server', tops.lanes - 22),
     ],
     legend: {
@@ -145,7 +145,7 @@ function optionOf(
     series: [
       { ...dots('acknowledged', colours.ok, points.ok), markArea: bandsOf(chart) },
       dots('rejected', colours.rejected, points.rejected),
-      dots('unknown', colours.unknown, points.unknown),
+      dots('indeterminate', colours.unknown, points.unknown),
       {
         ...dots(outcomes[3], colours.bad, chart.contradictions, 7),
         large: false,
@@ -153,7 +153,7 @@ function optionOf(
       },
       { ...rate('acknowledged', colours.ok, rates.ok), ...outageBand(chart.silence, fromS, toS) },
       rate('rejected', colours.rejected, rates.rejected),
-      rate('unknown', colours.unknown, rates.unknown),
+      rate('indeterminate', colours.unknown, rates.unknown),
       lanesSeries(chart.lanes),
     ],
   };

@@ -67,7 +67,7 @@ describe('a figure', () => {
     });
   });
 
-  test('of losses is none where nobody could tell whether there were any', () => {
+  test('of losses is absent without the evidence to count them', () => {
     const judged = (verdict: 'fail' | 'inconclusive', lost: number): Report => ({
       ...base,
       checks: base.checks.map((check) =>
@@ -86,7 +86,7 @@ describe('a figure', () => {
     expect(figure(withOutage(120_001), 'outage', [slow])).toMatchObject({ regressed: true });
   });
 
-  test('is held against the worst of several runs, and shown beside their median', () => {
+  test('is compared with the worst of several runs, and shown next to their median', () => {
     const bases = [withOutage(9000), withOutage(5000), withOutage(6000)] as const;
     expect(figure(withOutage(12_900), 'outage', [...bases])).toMatchObject({
       base: 6000,
@@ -95,7 +95,7 @@ describe('a figure', () => {
     });
   });
 
-  test('that nobody measured is no regression on either side', () => {
+  test('that was not measured is no regression on either side', () => {
     expect(figure(withOutage(null), 'outage')).toMatchObject({ head: null, regressed: false });
     expect(figure(base, 'outage', [withOutage(null)])).toMatchObject({
       limit: null,
@@ -130,7 +130,7 @@ describe('a check', () => {
     endMs: 130_000,
   });
 
-  test('that was green and is red is a regression; the other way round it is a change', () => {
+  test('that passed and now fails is a regression; the other way round it is a change', () => {
     const worse = compareReports([base], noPromotion, 1000);
     expect(worse.checks).toContainEqual(
       expect.objectContaining({ id: 'promotion', base: 'pass', head: 'fail', regressed: true }),
@@ -141,12 +141,12 @@ describe('a check', () => {
     expect(better.checks.some(({ regressed }) => regressed)).toBe(false);
   });
 
-  test('that was red in one run of the base already is unsteady, no regression', () => {
+  test('that already failed in one base run is flaky, not a regression', () => {
     const mixed = compareReports([base, noPromotion], noPromotion, 1000);
     expect(mixed.checks.find(({ id }) => id === 'promotion')).toMatchObject({ regressed: false });
   });
 
-  test('red and not claimed counts as green', () => {
+  test('an expected failure counts as passed', () => {
     const claimed = {
       ...noPromotion,
       checks: noPromotion.checks.map((finding) => ({ ...finding, expectedRed: true })),
@@ -154,7 +154,7 @@ describe('a check', () => {
     expect(compareReports([base], claimed, 1000).checks).toEqual([]);
   });
 
-  test('undecided is no regression', () => {
+  test('inconclusive is not a regression', () => {
     const open = {
       ...base,
       checks: base.checks.map((finding) => ({ ...finding, verdict: 'inconclusive' as const })),
@@ -165,7 +165,7 @@ describe('a check', () => {
   });
 });
 
-test('what asks something else cannot be held against it, and says in what', () => {
+test('a run with other settings is not comparable, and the difference is named', () => {
   expect(incomparable(base, base)).toBeNull();
   const other = {
     ...base,

@@ -6,7 +6,7 @@ import { newIp } from '../../checker/script-plan.ts';
 
 const span = { fromUs: 18_000_000, toUs: 60_000_000 };
 
-test('a lane tells what each server said of itself, without a hole, to the end of the span', () => {
+test('a lane shows the role that each server reported, without gaps, to the end of the span', () => {
   const lanes = lanesOf(scriptRun().events, span);
   expect([...lanes.keys()]).toEqual([0, 1, 2, 3, 4, 5].map((index) => `redis-${index}`));
   for (const lane of lanes.values()) {

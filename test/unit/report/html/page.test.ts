@@ -116,7 +116,7 @@ describe('report.html', () => {
     }
   });
 
-  test('does not grow with a campaign: the worst faults are drawn, what always held is one row', () => {
+  test('does not grow with a campaign: the worst faults are drawn, a check that always passed is one row', () => {
     const { report, ...input } = inputOf();
     const [fault] = report.faults;
     if (!fault) throw new Error('the script has a fault');
@@ -141,7 +141,7 @@ describe('report.html', () => {
     expect(missing).toEqual([]);
   });
 
-  test('asks nobody for anything and runs no script', () => {
+  test('makes no requests and runs no script', () => {
     const page = pageOf();
     expect(page.match(/(?:src|href)="(?!#|data:,")[^"]*"/g)).toBeNull();
     expect(page).not.toMatch(/@import|url\((?!#)|<script|\son\w+=/);
@@ -177,13 +177,13 @@ describe('report.html', () => {
     expect(frozen).not.toMatch(/<text[^>]*>down</);
   });
 
-  test('a red check is open with its evidence, a green one is closed', () => {
+  test('a failed check is open with its evidence, a passed one is closed', () => {
     const page = pageOf({ promotedMs: null, releasedMs: 52_000, backMs: 56_000, endMs: 130_000 });
     expect(page).toMatch(/id="check-promotion"[\s\S]*?<details open>/);
     expect(page).toMatch(/id="check-identity-kept"[\s\S]*?<details>/);
   });
 
-  test('tells every lost request with who acknowledged it', () => {
+  test('lists every lost request with the server that acknowledged it', () => {
     const page = pageOf({
       history: (history) => {
         for (const entries of history.ledgers.values()) entries.splice(3, 2);
@@ -217,7 +217,7 @@ describe('report.html', () => {
     );
   });
 
-  test('marks the silence that the first screen tells, and not that of the observer’s probe', () => {
+  test('marks the outage that the first screen shows, and not that of the observer’s probe', () => {
     const page = pageOf();
     const [, told = ''] = /Write outage \(RTO\)<\/dt><dd><b>([^<]+)/.exec(page) ?? [];
     expect(told).toMatch(/^7\.\ds$/);

@@ -28,7 +28,7 @@ function partsOf(
   );
 }
 
-test('no writes until a replica took over, then a replica short', () => {
+test('write outage until a replica took over, then degraded', () => {
   const killed = { stoppedMs: 1000, lastAckMs: 980, firstOkMs: 6000, redundantMs: 9000 };
   expect(partsOf(killed)).toEqual(['silent 50.0', 'short 30.0']);
 });

@@ -33,7 +33,7 @@ const twenty = Array.from({ length: 20 }, (_, seed) =>
 );
 
 describe('twenty reports', () => {
-  test('have the statistics of the whole', () => {
+  test('have combined statistics', () => {
     const { statistics, counts, operations } = mergeReports(twenty);
     expect(statistics).toMatchObject({
       failovers: 20,
@@ -69,7 +69,7 @@ describe('twenty reports', () => {
   });
 });
 
-test('one cause that turned several checks red in several runs is said once', () => {
+test('a cause that failed several checks in several runs is listed once', () => {
   const why = 'The volume holds nothing';
   const broken = (seed: number): Report => {
     const base = run(seed, 'fail');
@@ -91,7 +91,7 @@ test('a report of a version without trials counts with its verdict alone', () =>
   expect(merged.statistics?.failovers).toBe(2);
 });
 
-test('more reasons than anybody reads are counted', () => {
+test('reasons beyond the limit are only counted', () => {
   const many = mergeReports(Array.from({ length: 45 }, (_, seed) => run(seed, 'fail')));
   const markdown = mergedMarkdown(many);
   expect(markdown.match(/^- fail, seed/gm)).toHaveLength(40);
@@ -100,7 +100,7 @@ test('more reasons than anybody reads are counted', () => {
   expect(mergedMarkdown(mergeReports(twenty))).not.toContain('more, in merged.json');
 });
 
-test('as Markdown and as a page: what went wrong first, nobody’s markup', () => {
+test('as Markdown and as a page: failures first, and foreign markup escaped', () => {
   const hostile = { ...run(30, 'fail'), reasons: ['<script>alert(1)</script> | x'] };
   const merged = mergeReports([...twenty, hostile]);
   expect(countsText(merged)).toBe('21 runs: 18 pass, 2 fail, 1 inconclusive');
@@ -118,7 +118,7 @@ test('as Markdown and as a page: what went wrong first, nobody’s markup', () =
   expect(page).toContain('&lt;script&gt;');
 });
 
-test('nothing was lost only where every run could tell', () => {
+test('reports no loss only when every run had the evidence', () => {
   const found = (seed: number, verdict: 'pass' | 'fail' | 'inconclusive', lost = 0): Report => {
     const base = run(seed, verdict);
     const checks = [findingOf({ id: 'counter-continuity', verdict })];
@@ -136,7 +136,7 @@ test('nothing was lost only where every run could tell', () => {
   expect(told(good, found(3, 'pass', 4))).toMatch(/within what these faults are allowed to lose$/);
   // an app without a ledger: some are missing, and nobody can count them
   expect(told(good, open, found(3, 'fail'))).toMatch(/^Yes: .*, in 1 of 3 runs$/);
-  expect(mergedMarkdown(mergeReports([open]))).toContain('| not known | r2 |');
+  expect(mergedMarkdown(mergeReports([open]))).toContain('| not measured | r2 |');
 });
 
 test('a plan with steps is named by their faults', () => {
