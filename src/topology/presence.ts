@@ -22,7 +22,7 @@ export function presenceViolations(
   const present = new Set(presence.replaces.values());
   for (const name of ids.keys()) {
     if (!present.has(name))
-      found.push(presenceViolation('RDY', name, { kind: 'pod-missing', pod: name }));
+      found.push(presenceViolation('pod-down', name, { kind: 'pod-missing', pod: name }));
   }
   for (const pod of presence.live) {
     if (pod.phase === 'Running' && pod.ready) continue;
@@ -30,7 +30,7 @@ export function presenceViolations(
     const reason = pod.reason ?? waiting?.reason ?? null;
     const violation = { kind: 'pod-not-ready', pod: pod.name, phase: pod.phase, reason } as const;
     const answers = pod.phase === 'Running' && presence.seen.some((seen) => seen.pod === pod);
-    found.push(presenceViolation(answers ? 'NRDY' : 'RDY', pod.name, violation));
+    found.push(presenceViolation(answers ? 'not-ready' : 'pod-down', pod.name, violation));
   }
   for (const { pod, view } of presence.unseen) {
     found.push(unseenViolation(pod.name, view, pod.ready));
@@ -44,23 +44,23 @@ export function unseenViolation(
   view: NodeView | null,
   ready: boolean,
 ): CheckViolation {
-  if (view === null) return presenceViolation('UNKNOWN', server, { kind: 'never-seen', server });
+  if (view === null) return presenceViolation('unobserved', server, { kind: 'never-seen', server });
   const { status } = view;
   const error = view.error ?? null;
   switch (status) {
     case 'unproven':
-      return presenceViolation('UNKNOWN', server, { kind: 'not-looked-at', server, error });
+      return presenceViolation('unobserved', server, { kind: 'not-looked-at', server, error });
     case 'unreadable':
-      return presenceViolation('UNKNOWN', server, { kind: 'unreadable', server, error });
+      return presenceViolation('unobserved', server, { kind: 'unreadable', server, error });
     case 'unreachable':
-      return presenceViolation('UNSEEN', server, { kind: 'unreachable', server, ready, error });
+      return presenceViolation('no-answer', server, { kind: 'unreachable', server, ready, error });
     default:
-      return presenceViolation('UNSEEN', server, { kind: 'no-answer', server, status, error });
+      return presenceViolation('no-answer', server, { kind: 'no-answer', server, status, error });
   }
 }
 
 function presenceViolation(
-  code: 'RDY' | 'NRDY' | 'UNSEEN' | 'UNKNOWN',
+  code: 'pod-down' | 'not-ready' | 'no-answer' | 'unobserved',
   pod: string,
   violation: PresenceViolation,
 ): CheckViolation {

@@ -40,29 +40,29 @@ export interface CheckViolation {
   readonly check: CheckId;
   /**
    * The violated invariant. Four of them concern observation:
-   * - `RDY`: Kubernetes has no ready pod of that name.
-   * - `NRDY`: the server answers the observer, but the kubelet reports its pod not ready.
-   * - `UNSEEN`: the observer gets no answer, which does not prove the server unhealthy.
-   * - `UNKNOWN`: no poll is on record, or the reply was unreadable; never the set-up's fault.
+   * - `pod-down`: Kubernetes has no ready pod of that name.
+   * - `not-ready`: the server answers the observer, but the kubelet reports its pod not ready.
+   * - `no-answer`: the observer gets no answer, which does not prove the server unhealthy.
+   * - `unobserved`: no poll is on record, or the reply was unreadable; never the set-up's fault.
    */
   readonly code:
-    | 'SELF'
-    | 'PEER'
-    | 'ID'
-    | 'KN'
-    | 'FL'
-    | 'AGR'
-    | 'CS'
-    | 'REP'
-    | 'SL'
-    | 'RDY'
-    | 'NRDY'
-    | 'UNSEEN'
-    | 'UNKNOWN'
-    | 'MASTER'
-    | 'AGREE'
-    | 'GHOST'
-    | 'ENDPOINT';
+    | 'own-address'
+    | 'peer-address'
+    | 'node-id'
+    | 'known-nodes'
+    | 'failure-flags'
+    | 'role-agreement'
+    | 'client-address'
+    | 'replication'
+    | 'slot-coverage'
+    | 'pod-down'
+    | 'not-ready'
+    | 'no-answer'
+    | 'unobserved'
+    | 'master-count'
+    | 'sentinel-agreement'
+    | 'stale-entries'
+    | 'master-service';
   /** The pod that showed it; null when it is about the whole set-up. */
   readonly pod: string | null;
   readonly wrong: Violation;
@@ -75,7 +75,7 @@ export interface CheckViolation {
  * the master does not block a fault; it is checked afterwards.
  */
 export function isOfServers({ code }: CheckViolation): boolean {
-  return code !== 'ENDPOINT';
+  return code !== 'master-service';
 }
 
 export const emptyWorld: WorldState = {

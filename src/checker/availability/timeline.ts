@@ -305,7 +305,8 @@ function redundant(parts: readonly ViolationSpan[]): number | null {
   const isShort = (part: ViolationSpan) => ofCheck(part, 'replication-restored').length > 0;
   // While a pod cannot be seen, the replicas cannot be counted.
   const isWhole = (part: ViolationSpan) =>
-    !isShort(part) && part.violations.every(({ code }) => code !== 'UNSEEN' && code !== 'UNKNOWN');
+    !isShort(part) &&
+    part.violations.every(({ code }) => code !== 'no-answer' && code !== 'unobserved');
   const broken = parts.findIndex(isShort);
   if (broken < 0) return null;
   return parts.slice(broken).find(isWhole)?.fromUs ?? null;

@@ -30,41 +30,42 @@ type Refusal = EventOf<'refusal'>;
 
 /**
  * `auth-enforced`: before, during and after each fault, every live server refuses clients without a
- * password, and plain connections where it uses TLS. It is undecided when a server was not asked
+ * password, and plain connections where it uses TLS. It is inconclusive when a server was not asked
  * (population.ts).
  */
 export function authFinding(run: RunIndex): Finding | null {
-  const tries = ofKind(run.events, 'refusal');
-  const strangers = [
-    ...(hasPassword(run) || guardsSentinels(run) ? ['a client without a password'] : []),
-    ...(speaksTls(run) ? ['a client without TLS at its TLS port'] : []),
+  const attempts = ofKind(run.events, 'refusal');
+  const clients = [
+    ...(hasPassword(run) || sentinelsHavePassword(run) ? ['a client without a password'] : []),
+    ...(usesTls(run) ? ['a client without TLS at its TLS port'] : []),
   ].join(', and ');
-  if (strangers === '') return null;
-  const open = tries.filter(({ refused }) => !refused);
-  const lines = open.map(
+  if (clients === '') return null;
+  const accepted = attempts.filter(({ refused }) => !refused);
+  const lines = accepted.map(
     ({ pod, stage, answer, client }) =>
       `${pod} ${client === 'plain' ? 'answered a connection without TLS' : 'accepted a command without a password'} (${stage}): ${answer}`,
   );
   return {
     id: 'auth-enforced',
-    verdict: lines.length > 0 ? 'fail' : tries.length === 0 ? 'inconclusive' : 'pass',
-    expected: `every server refuses ${strangers}, before, during and after a fault`,
+    verdict: lines.length > 0 ? 'fail' : attempts.length === 0 ? 'inconclusive' : 'pass',
+    expected: `every server refuses ${clients}, before, during and after a fault`,
     observed:
-      lines[0] ?? (tries.length === 0 ? 'nobody tried' : `${tries.length} attempts, all refused`),
+      lines[0] ??
+      (attempts.length === 0 ? 'no attempt was made' : `${attempts.length} attempts, all refused`),
     evidence: shortened(
       lines.length > 0
         ? lines
-        : tries.map(
+        : attempts.map(
             ({ pod, stage, answer, client }) =>
-              `${pod} (${stage}${client === 'plain' ? ', in plain' : ''}) answered ${answer}`,
+              `${pod} (${stage}${client === 'plain' ? ', without TLS' : ''}) answered ${answer}`,
           ),
     ),
   };
 }
 
 /**
- * Whether the data servers are known to have a password, or somebody tried to get in without one.
- * The Sentinels may have one alone.
+ * Whether the data servers are known to have a password, or the run tried an unauthenticated
+ * client. The Sentinels alone may have one.
  */
 export function hasPassword(run: RunIndex): boolean {
   const { setup } = run.plan;
@@ -80,41 +81,45 @@ export function hasPassword(run: RunIndex): boolean {
 }
 
 /** Whether the servers use TLS. */
-function speaksTls({ plan, topologyName }: RunIndex): boolean {
+function usesTls({ plan, topologyName }: RunIndex): boolean {
   return (plan.setup.tls ?? null) !== null || topologyName === 'cluster-tls';
 }
 
 /** The servers and stages of each fault for which there is no answer. */
 export function missingRefusals(run: RunIndex): readonly string[] {
   if (isExisting(run)) {
-    if (!hasPassword(run) && !speaksTls(run)) return [];
+    if (!hasPassword(run) && !usesTls(run)) return [];
     const asked = new Set(ofKind(run.events, 'refusal').map(({ uid }) => uid));
     return livePods(worldAt(run.events, run.endUs))
       .filter(({ uid }) => !asked.has(uid))
-      .map(({ name }) => `whether ${name} refuses a stranger`);
+      .map(({ name }) => `whether ${name} refuses an unauthenticated client`);
   }
   return run.faults
     .filter(({ injectedUs }) => injectedUs !== null)
     .flatMap((fault) => [
-      ...unasked(run, fault, undefined),
-      ...(speaksTls(run) ? unasked(run, fault, 'plain') : []),
+      ...missingAttempts(run, fault, undefined),
+      ...(usesTls(run) ? missingAttempts(run, fault, 'plain') : []),
     ]);
 }
 
-/** Who was not asked, by clients without a password or (`plain`) without TLS. */
-function unasked(run: RunIndex, fault: IndexedFault, client: Refusal['client']): readonly string[] {
-  const tries = ofKind(run.events, 'refusal').filter(
+/** The servers that were not tried without a password or (`plain`) without TLS. */
+function missingAttempts(
+  run: RunIndex,
+  fault: IndexedFault,
+  client: Refusal['client'],
+): readonly string[] {
+  const attempts = ofKind(run.events, 'refusal').filter(
     // Old versions recorded no fault.
-    (one) => one.client === client && (one.faultId ?? fault.id) === fault.id,
+    (attempt) => attempt.client === client && (attempt.faultId ?? fault.id) === fault.id,
   );
-  const isAsked = client === 'plain' || hasPassword(run);
+  const includesDataServers = client === 'plain' || hasPassword(run);
   const serversOf = (world: WorldState) => [
-    ...(isAsked ? livePods(world) : []),
-    ...(client === 'plain' ? [] : guarded(run, world)),
+    ...(includesDataServers ? livePods(world) : []),
+    ...(client === 'plain' ? [] : protectedSentinels(run, world)),
   ];
   const wanted: Readonly<Record<Refusal['stage'], readonly Server[]>> = {
     before: serversOf(fault.before),
-    during: isAsked ? bystanders(run, fault) : [],
+    during: includesDataServers ? bystanders(run, fault) : [],
     after: serversOf(fault.after),
   };
   const without = client === 'plain' ? 'TLS' : 'a password';
@@ -122,8 +127,9 @@ function unasked(run: RunIndex, fault: IndexedFault, client: Refusal['client']):
     wanted[stage]
       .filter(({ uid, name }) => {
         // Old versions recorded no uid.
-        const isIt = (one: Refusal) => one.pod === name && (one.uid ?? uid) === uid;
-        return !tries.some((one) => one.stage === stage && isIt(one));
+        const isOfServer = (attempt: Refusal) =>
+          attempt.pod === name && (attempt.uid ?? uid) === uid;
+        return !attempts.some((attempt) => attempt.stage === stage && isOfServer(attempt));
       })
       .map(({ name }) => `whether ${name} refuses a client without ${without} (${stage})`),
   );
@@ -135,7 +141,7 @@ interface Server {
 }
 
 /** Whether the Sentinels are known to have a password. Old versions did not try them. */
-function guardsSentinels({ plan: { setup }, topologyName }: RunIndex): boolean {
+function sentinelsHavePassword({ plan: { setup }, topologyName }: RunIndex): boolean {
   const { sentinelAuth } = setup;
   const shipped =
     isShipped(setup) &&
@@ -144,8 +150,8 @@ function guardsSentinels({ plan: { setup }, topologyName }: RunIndex): boolean {
   return shipped || (sentinelAuth ?? null) !== null;
 }
 
-function guarded(run: RunIndex, world: WorldState): readonly Server[] {
-  if (!guardsSentinels(run)) return [];
+function protectedSentinels(run: RunIndex, world: WorldState): readonly Server[] {
+  if (!sentinelsHavePassword(run)) return [];
   return liveServerPods(world).flatMap(({ uid, name }) =>
     [...world.sentinels.keys()]
       .filter((id) => podUidOf(id) === uid)
@@ -154,18 +160,17 @@ function guarded(run: RunIndex, world: WorldState): readonly Server[] {
 }
 
 /**
- * The servers that the fault did not aim at and that stayed, so that they could be asked while it
- * lasted.
+ * The servers that the fault did not target and that stayed up, so they could be tried during it.
  */
 function bystanders(run: RunIndex, fault: IndexedFault) {
-  const { coverage: proof } = run;
-  const stayed = new Set(livePods(fault.after).map(({ uid }) => uid));
-  const struck = concurrentFaults(run, fault).flatMap(({ targets }) => targets);
-  const targets = new Set(struck.map(({ uid }) => uid));
+  const { coverage } = run;
+  const survivors = new Set(livePods(fault.after).map(({ uid }) => uid));
+  const victims = concurrentFaults(run, fault).flatMap(({ targets }) => targets);
+  const targets = new Set(victims.map(({ uid }) => uid));
   return livePods(fault.before).filter(
     ({ uid }) =>
-      stayed.has(uid) &&
+      survivors.has(uid) &&
       !targets.has(uid) &&
-      spanAt(proof?.servers.get(uid) ?? [], fault.injectedUs ?? 0) === null,
+      spanAt(coverage?.servers.get(uid) ?? [], fault.injectedUs ?? 0) === null,
   );
 }

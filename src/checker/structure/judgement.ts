@@ -36,7 +36,10 @@ export interface Deadlines {
 }
 
 /** Violations that waiting does not fix: a pod's own address or node id. */
-export const permanentCodes: ReadonlySet<CheckViolation['code']> = new Set(['SELF', 'ID']);
+export const permanentCodes: ReadonlySet<CheckViolation['code']> = new Set([
+  'own-address',
+  'node-id',
+]);
 
 /**
  * A failure when the check was violated in these periods; inconclusive when it was merely
@@ -59,8 +62,8 @@ export function judgeViolations(
   const [first] = spans;
   const throughout = (first?.violations ?? []).filter(
     ({ code, pod }) =>
-      code === 'UNSEEN' &&
-      spans.every((span) => span.violations.some((v) => v.code === 'UNSEEN' && v.pod === pod)),
+      code === 'no-answer' &&
+      spans.every((span) => span.violations.some((v) => v.code === 'no-answer' && v.pod === pod)),
   );
   if (throughout.length === 0) {
     return inconclusive(
@@ -94,7 +97,7 @@ function isCutOff({ wrong }: CheckViolation): boolean {
 
 /** The violations that are certain, without those that only mean a lack of observation. */
 export function definiteViolations(span: ViolationSpan, id: CheckId): readonly CheckViolation[] {
-  return ofCheck(span, id).filter(({ code }) => code !== 'UNSEEN' && code !== 'UNKNOWN');
+  return ofCheck(span, id).filter(({ code }) => code !== 'no-answer' && code !== 'unobserved');
 }
 
 /** Shorter stalls explain nothing, ms. */
@@ -112,7 +115,7 @@ export function inconclusiveFor(
 }
 
 export function hidesState({ code }: CheckViolation): boolean {
-  return code === 'RDY' || code === 'UNSEEN' || code === 'UNKNOWN';
+  return code === 'pod-down' || code === 'no-answer' || code === 'unobserved';
 }
 
 export function inconclusive(

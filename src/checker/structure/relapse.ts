@@ -51,11 +51,11 @@ function judgeRelapse(
   if (lasting) return lasting;
   const unhealthy = rest.filter((span) => !staysHealthy(span, id));
   if (unhealthy.length === 0)
-    return { verdict: 'pass', observed: `green after ${healthyAfter}`, evidence: [] };
+    return { verdict: 'pass', observed: `healthy after ${healthyAfter}`, evidence: [] };
   const lengthUs = (selected: readonly ViolationSpan[]) =>
     selected.reduce((sum, span) => sum + span.toUs - span.fromUs, 0);
   const violated = unhealthy.filter((span) =>
-    definiteViolations(span, id).some(({ code }) => code !== 'NRDY'),
+    definiteViolations(span, id).some(({ code }) => code !== 'not-ready'),
   );
   const starved = stalledDuring(deadlines, unhealthy[0]?.fromUs ?? 0, unhealthy.at(-1)?.toUs ?? 0);
   const unexplainedUs = (selected: readonly ViolationSpan[]) =>
@@ -68,9 +68,9 @@ function judgeRelapse(
   const recoveredUs = unhealthy.at(-1)?.toUs ?? fromUs;
   const again =
     recoveredUs < endUs
-      ? `green again for the last ${formatMs((endUs - recoveredUs) / 1000)}`
-      : 'not green at the end';
-  const text = `green after ${healthyAfter}, then not for ${formatMs(lengthUs(unhealthy) / 1000)} from ${momentText(unhealthy[0]?.fromUs ?? 0)} on, ${again}`;
+      ? `healthy again for the last ${formatMs((endUs - recoveredUs) / 1000)}`
+      : 'not healthy at the end';
+  const text = `healthy after ${healthyAfter}, then unhealthy for ${formatMs(lengthUs(unhealthy) / 1000)} from ${momentText(unhealthy[0]?.fromUs ?? 0)} on, ${again}`;
   if (unexplainedUs(violated) >= relapseUs) return judgeViolations(id, violated, text);
   const tail = rest.slice(rest.findLastIndex((span) => staysHealthy(span, id)) + 1);
   if (unexplainedUs(tail) >= relapseUs) return judgeViolations(id, tail, text);
@@ -97,11 +97,11 @@ function unreadyToTheEnd(
 ): Judgement | null {
   if (id !== 'topology-converged') return null;
   const unready = ({ violations }: ViolationSpan) =>
-    violations.filter(({ code }) => code === 'NRDY');
+    violations.filter(({ code }) => code === 'not-ready');
   const tail = rest.slice(rest.findLastIndex((span) => unready(span).length === 0) + 1);
   const lengthUs = tail.reduce((sum, { fromUs, toUs }) => sum + toUs - fromUs, 0);
   if (lengthUs < deadlines.relapseUs) return null;
-  const text = `green after ${healthyAfter}, then not ready for the last ${formatMs(lengthUs / 1000)}`;
+  const text = `healthy after ${healthyAfter}, then not ready for the last ${formatMs(lengthUs / 1000)}`;
   const stallUs = tail.reduce(
     (sum, { fromUs, toUs }) => sum + stalledMs(deadlines, fromUs, toUs) * 1000,
     0,
@@ -139,6 +139,7 @@ function notExplainedByStallsUs(span: ViolationSpan, id: CheckId, deadlines: Dea
  */
 function staysHealthy(span: ViolationSpan, id: CheckId): boolean {
   return span.violations.every(
-    (violation) => violation.code === 'NRDY' || (violation.check !== id && !hidesState(violation)),
+    (violation) =>
+      violation.code === 'not-ready' || (violation.check !== id && !hidesState(violation)),
   );
 }

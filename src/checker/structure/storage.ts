@@ -4,9 +4,8 @@ import { isAcknowledged, type OpIndex } from '../history.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
 /**
- * Whether lost data may have gone with its storage. If the data had a place that outlived the fault
- * and is gone all the same, that is a contradiction, which no claim excuses. Without such a place,
- * the fault took it. Null means that the storage is gone, which explains the loss.
+ * Whether lost storage explains lost data. Data that is gone although its storage survived the
+ * fault is a contradiction, which no claim excuses. Null means that the storage is gone too.
  */
 export interface Storage {
   /** For one lost write. If an earlier write survived, the storage did too. */
@@ -15,7 +14,7 @@ export interface Storage {
   ofKey(key: string): Contradiction | null;
 }
 
-type Outlived = 'yes' | 'no' | 'unknown';
+type Survived = 'yes' | 'no' | 'unknown';
 type Shard = IndexedFault['expectation']['shards'][number];
 
 /** The most serious of several contradictions, as a field of a finding. */
@@ -30,7 +29,7 @@ export function storageOf(run: RunIndex): Storage {
   const { history } = run;
   const faults = run.faults.filter(({ injectedUs }) => injectedUs !== null);
   // There may be very many losses, so each shard's answer is computed only once.
-  const fates = new Map<Shard, Outlived>();
+  const survivals = new Map<Shard, Survived>();
   // Only a loss asks for it.
   let kept: ReadonlyMap<string, number> | null = null;
   const oldestUs = (key: string) => {
@@ -38,22 +37,26 @@ export function storageOf(run: RunIndex): Storage {
     return kept.get(key) ?? Number.POSITIVE_INFINITY;
   };
   const canaries = keptCanaries(run);
-  const fateOf = (fault: IndexedFault, shard: Shard | undefined): Outlived => {
+  const survivalOf = (fault: IndexedFault, shard: Shard | undefined): Survived => {
     if (!shard) return 'unknown';
-    // What is older than the fault and still there is proof.
-    const isThere =
+    // Surviving data from before the fault proves that the storage survived.
+    const survives =
       run.keys.some((key) => run.covers(shard.name, key) && oldestUs(key) < fault.beginUs) ||
       canaries.some((key) => run.covers(shard.name, key));
-    const fate = fates.get(shard) ?? (isThere ? 'yes' : outlived(run, fault, shard));
-    fates.set(shard, fate);
-    return fate;
+    const survival =
+      survivals.get(shard) ?? (survives ? 'yes' : storageSurvived(run, fault, shard));
+    survivals.set(shard, survival);
+    return survival;
   };
-  const over = (since: number, isMeant: (shard: Shard) => boolean): Contradiction | null => {
-    const met = faults
+  const contradictionSince = (
+    since: number,
+    isOwner: (shard: Shard) => boolean,
+  ): Contradiction | null => {
+    const results = faults
       .filter(({ endUs }) => endUs >= since)
-      .map((fault) => fateOf(fault, fault.expectation.shards.find(isMeant)));
-    if (met.includes('no')) return null;
-    return met.includes('unknown') ? 'possible' : 'sure';
+      .map((fault) => survivalOf(fault, fault.expectation.shards.find(isOwner)));
+    if (results.includes('no')) return null;
+    return results.includes('unknown') ? 'possible' : 'sure';
   };
   const ownerOf =
     (key: string) =>
@@ -62,9 +65,9 @@ export function storageOf(run: RunIndex): Storage {
   return {
     ofWrite(account, lost) {
       if (oldestUs(account.key) < (history.startUs[lost] ?? 0)) return 'sure';
-      return over(history.endUs[lost] ?? 0, ownerOf(account.key));
+      return contradictionSince(history.endUs[lost] ?? 0, ownerOf(account.key));
     },
-    ofKey: (key) => over(Number.NEGATIVE_INFINITY, ownerOf(key)),
+    ofKey: (key) => contradictionSince(Number.NEGATIVE_INFINITY, ownerOf(key)),
   };
 }
 
@@ -73,9 +76,11 @@ function keptCanaries({ events }: RunIndex): readonly string[] {
   const reads = ofKind(events, 'canary').filter(
     ({ purpose, value }) => purpose === 'canary' && value !== null,
   );
-  const isThere = (key: string, was: string | null) =>
+  const survives = (key: string, was: string | null) =>
     reads.some((read) => read.stage === 'after' && read.key === key && read.value === was);
-  const before = reads.filter(({ stage, key, value }) => stage === 'before' && isThere(key, value));
+  const before = reads.filter(
+    ({ stage, key, value }) => stage === 'before' && survives(key, value),
+  );
   return [...new Set(before.map(({ key }) => key))];
 }
 
@@ -96,7 +101,11 @@ function oldestOf({ history, keys, ledgers }: RunIndex): ReadonlyMap<string, num
  * The data of a shard outlives a fault in a member that the fault did not touch, or on the volume
  * of one that came back.
  */
-function outlived({ topology, events }: RunIndex, fault: IndexedFault, shard: Shard): Outlived {
+function storageSurvived(
+  { topology, events }: RunIndex,
+  fault: IndexedFault,
+  shard: Shard,
+): Survived {
   const idOf = (target: FaultTarget) => {
     const view = fault.before.views.get(target.uid);
     return target.nodeId ?? (view ? topology.identityOf(view) : null);
@@ -105,12 +114,12 @@ function outlived({ topology, events }: RunIndex, fault: IndexedFault, shard: Sh
   const snapshots = ofKind(events, 'snapshot').filter(
     ({ faultId, stage }) => faultId === fault.id && stage === 'before',
   );
-  const fates = shard.members.map((id): Outlived => {
+  const survivals = shard.members.map((id): Survived => {
     const target = targets.get(id);
     if (!target) return 'yes';
-    const taken = snapshots.find(({ uid }) => uid === target.uid) ?? null;
-    return topology.storage(fault, target, taken);
+    const snapshot = snapshots.find(({ uid }) => uid === target.uid) ?? null;
+    return topology.storage(fault, target, snapshot);
   });
-  if (fates.includes('yes')) return 'yes';
-  return fates.includes('unknown') ? 'unknown' : 'no';
+  if (survivals.includes('yes')) return 'yes';
+  return survivals.includes('unknown') ? 'unknown' : 'no';
 }

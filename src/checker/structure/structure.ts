@@ -68,7 +68,7 @@ function judge(id: CheckId, spans: readonly ViolationSpan[], deadlines: Deadline
   const latest = healthyRuns.at(-1);
   if (latest && latest.toUs >= endUs && latest.fromUs <= deadlineUs) {
     const watched = formatMs((latest.toUs - latest.fromUs) / 1000);
-    return inconclusive(`green, but observed for only ${watched} before the run ended`);
+    return inconclusive(`healthy, but observed for only ${watched} before the run ended`);
   }
   if (endUs < deadlineUs) {
     const finalSpans = spans.filter(({ toUs }) => toUs > deadlines.contentUs - neededUs);
@@ -78,7 +78,7 @@ function judge(id: CheckId, spans: readonly ViolationSpan[], deadlines: Deadline
         ({ code, wrong: { kind } }) => permanentCodes.has(code) || kind === 'listed-twice',
       );
     if (endUs >= deadlines.contentUs && finalSpans.every(isPermanent)) {
-      return judgeViolations(id, finalSpans, `not green after ${after(endUs)}`);
+      return judgeViolations(id, finalSpans, `not healthy after ${after(endUs)}`);
     }
     const lastUs = endUs - deadlines.relapseUs;
     const tail = spans.filter(({ toUs }) => toUs > lastUs);
@@ -92,14 +92,16 @@ function judge(id: CheckId, spans: readonly ViolationSpan[], deadlines: Deadline
       return judgeViolations(
         id,
         tail,
-        `not green after ${after(endUs)}, when the recovery was over`,
+        `not healthy after ${after(endUs)}, when the recovery was over`,
       );
     }
-    const text = `the run observed only ${after(endUs)}, and it was not green then`;
+    const text = `the run observed only ${after(endUs)}, and it was not healthy then`;
     return inconclusiveFor(text, last.violations, stalledMs(deadlines, baseUs, endUs));
   }
   const late = healthyRuns.find(lasts);
-  const text = late ? `green only after ${after(late.fromUs)}` : `not green after ${after(endUs)}`;
+  const text = late
+    ? `healthy only after ${after(late.fromUs)}`
+    : `not healthy after ${after(endUs)}`;
   // Violations at the deadline count. Those that came and went long before it were part of the
   // recovery.
   const around = spans.filter(

@@ -73,7 +73,7 @@ function violationsAt(
   if (span) {
     const wrong = { kind: 'pods-unlisted', fromUs: span.fromUs, toUs: span.toUs } as const;
     // Without the pod list, views and addresses cannot be attributed.
-    const unlisted = { check: 'topology-converged', code: 'UNKNOWN', pod: null, wrong } as const;
+    const unlisted = { check: 'topology-converged', code: 'unobserved', pod: null, wrong } as const;
     return { violations: [unlisted], blind: false };
   }
   const seen = provenWorld(run, world, atUs);

@@ -49,7 +49,9 @@ export function violationsBefore(
           healthyUntilUs: null,
         };
   }
-  const definite = last.violations.filter(({ code }) => code !== 'UNSEEN' && code !== 'UNKNOWN');
+  const definite = last.violations.filter(
+    ({ code }) => code !== 'no-answer' && code !== 'unobserved',
+  );
   const shown = definite.length > 0 ? definite : last.violations;
   const lasting = definite.length > 0 && parts.every((part) => part.violations.length > 0);
   const loadUs = lasting ? phaseUs(run.events, 'load-before', 'begin') : null;
@@ -67,7 +69,7 @@ export function violationsBefore(
  * reported here.
  */
 function hasOwnCheck({ topology }: RunIndex, { check, code }: CheckViolation): boolean {
-  return topology.assertOnlyChecks.includes(check) && code !== 'RDY' && code !== 'NRDY';
+  return topology.assertOnlyChecks.includes(check) && code !== 'pod-down' && code !== 'not-ready';
 }
 
 /**

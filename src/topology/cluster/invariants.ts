@@ -19,7 +19,7 @@ import {
 /**
  * Checks the Redis Cluster invariants at one instant, over all live pods. Node ids, pods and
  * addresses must match exactly. An empty result means healthy. A single check is proven only when
- * every pod answered: no `RDY`, `UNSEEN` or `UNKNOWN` violation.
+ * every pod answered: no `pod-down`, `no-answer` or `unobserved` violation.
  */
 export function violations(world: WorldState, expectation: Expectation): CheckViolation[] {
   const snapshot = clusterSnapshot(world, expectation);
@@ -48,7 +48,7 @@ function ownAddressViolations(snapshot: ClusterSnapshot): CheckViolation[] {
       own === null
         ? { kind: 'no-own-line', pod: pod.name }
         : { kind: 'own-address', pod: pod.name, own, right: [...(validAddresses ?? [])] };
-    return [{ check: 'ip-rewrite', code: 'SELF', pod: pod.name, wrong: violation }];
+    return [{ check: 'ip-rewrite', code: 'own-address', pod: pod.name, wrong: violation }];
   });
 }
 
@@ -73,7 +73,7 @@ function clientAddressViolations(snapshot: ClusterSnapshot): CheckViolation[] {
       }
     }
     for (const violation of byNodeId.values()) {
-      found.push({ check: 'ip-rewrite', code: 'CS', pod: pod.name, wrong: violation });
+      found.push({ check: 'ip-rewrite', code: 'client-address', pod: pod.name, wrong: violation });
     }
   }
   return found;
@@ -86,7 +86,7 @@ function clientAddressViolations(snapshot: ClusterSnapshot): CheckViolation[] {
 function coverageViolations(snapshot: ClusterSnapshot): CheckViolation[] {
   const found: CheckViolation[] = [];
   const add = (pod: string | null, violation: ClusterViolation) =>
-    found.push({ check: 'slots-covered', code: 'SL', pod, wrong: violation });
+    found.push({ check: 'slots-covered', code: 'slot-coverage', pod, wrong: violation });
   const claims = snapshot.seen
     .filter(({ myself }) => myself?.flags.includes('master'))
     .map(({ pod, myself }) => ({ pod, ranges: parseRanges(myself?.slots ?? []) }));
@@ -102,7 +102,7 @@ function coverageViolations(snapshot: ClusterSnapshot): CheckViolation[] {
         } as const;
         found.push({
           check: 'slots-covered',
-          code: 'SL',
+          code: 'slot-coverage',
           pod: null,
           wrong: violation,
           contradiction: true,

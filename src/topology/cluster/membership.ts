@@ -27,22 +27,27 @@ export function identityViolations(
     const expectedId = expectation.ids.get(before);
     const as = before === pod.name ? null : before;
     if (!id) {
-      found.push(identityViolation('ID', pod.name, { kind: 'no-node-id', pod: pod.name }));
+      found.push(identityViolation('node-id', pod.name, { kind: 'no-node-id', pod: pod.name }));
     } else if (expectedId && id !== expectedId && !wasReplaced(snapshot, pod, expectedId)) {
       const violation = { kind: 'other-node', pod: pod.name, id, was: expectedId, as } as const;
-      found.push(identityViolation('ID', pod.name, violation));
+      found.push(identityViolation('node-id', pod.name, violation));
     }
     const duplicate = id ? podById.get(id) : undefined;
     if (id && duplicate) {
       const violation = { kind: 'node-twice', pods: [pod.name, duplicate], id } as const;
-      found.push(identityViolation('ID', pod.name, violation));
+      found.push(identityViolation('node-id', pod.name, violation));
     }
     if (id) podById.set(id, pod.name);
     const knows = server.nodes.length;
     const expected = expectation.nodeCount;
     if (knows !== expected) {
       found.push(
-        identityViolation('KN', pod.name, { kind: 'node-count', pod: pod.name, knows, expected }),
+        identityViolation('known-nodes', pod.name, {
+          kind: 'node-count',
+          pod: pod.name,
+          knows,
+          expected,
+        }),
       );
     }
   }
@@ -93,7 +98,9 @@ function peerAddressViolations(
       address,
       right: validAddresses,
     };
-    found.push(convergenceViolation('PEER', pod.name, { kind: 'peer-address', ...violation }));
+    found.push(
+      convergenceViolation('peer-address', pod.name, { kind: 'peer-address', ...violation }),
+    );
   }
   return found;
 }
@@ -106,7 +113,7 @@ function peerFlagViolations(
     const flags = failureFlags.filter((flag) => node.flags.includes(flag));
     if (flags.length === 0) return [];
     const violation = { pod: pod.name, node: nodeName(snapshot, node.id), flags };
-    return [convergenceViolation('FL', pod.name, { kind: 'peer-flags', ...violation })];
+    return [convergenceViolation('failure-flags', pod.name, { kind: 'peer-flags', ...violation })];
   });
 }
 
@@ -118,7 +125,9 @@ export function agreementViolations(snapshot: ClusterSnapshot): CheckViolation[]
     if (myself && !myself.flags.includes(server.replication.role)) {
       const { flags } = myself;
       const violation = { pod: pod.name, info: server.replication.role, flags };
-      found.push(convergenceViolation('AGR', pod.name, { kind: 'two-roles', ...violation }));
+      found.push(
+        convergenceViolation('role-agreement', pod.name, { kind: 'two-roles', ...violation }),
+      );
     }
     for (const node of server.nodes) {
       if (node.flags.includes('handshake')) continue;
@@ -138,7 +147,7 @@ export function agreementViolations(snapshot: ClusterSnapshot): CheckViolation[]
     if (byRole.size < 2) continue;
     const sides = [...byRole.values()];
     found.push(
-      convergenceViolation('AGR', null, {
+      convergenceViolation('role-agreement', null, {
         kind: 'pods-disagree',
         node: nodeName(snapshot, id),
         sides,
@@ -149,7 +158,7 @@ export function agreementViolations(snapshot: ClusterSnapshot): CheckViolation[]
 }
 
 function identityViolation(
-  code: 'ID' | 'KN',
+  code: 'node-id' | 'known-nodes',
   pod: string,
   violation: ClusterViolation,
 ): CheckViolation {
@@ -157,7 +166,7 @@ function identityViolation(
 }
 
 function convergenceViolation(
-  code: 'PEER' | 'FL' | 'AGR',
+  code: 'peer-address' | 'failure-flags' | 'role-agreement',
   pod: string | null,
   violation: ClusterViolation,
 ): CheckViolation {

@@ -17,7 +17,12 @@ export function masterServiceViolations(
     const { name, ips } = group.master.pod;
     const violation = { kind: 'service-astray', service, addresses, pod: name, ips } as const;
     return [
-      { check: 'endpoint-follows-master', code: 'ENDPOINT', pod: name, wrong: violation } as const,
+      {
+        check: 'endpoint-follows-master',
+        code: 'master-service',
+        pod: name,
+        wrong: violation,
+      } as const,
     ];
   });
 }

@@ -53,7 +53,7 @@ function absentSentinels(
     const violation = { kind: 'sentinel-unseen', sentinel, ...counts } as const;
     found.push({
       check: 'topology-converged',
-      code: 'UNKNOWN',
+      code: 'unobserved',
       pod: sentinel,
       wrong: violation,
     });
@@ -77,7 +77,7 @@ function masterViolations(
     return [
       {
         check: 'single-master',
-        code: 'MASTER',
+        code: 'master-count',
         pod: null,
         wrong: violation,
         contradiction: true,
@@ -87,7 +87,7 @@ function masterViolations(
   if (masters.length < wanted && unseen.length === 0) {
     const violation: ReplicationViolation =
       masters.length === 0 ? { kind: 'no-master' } : { kind: 'too-few-masters', pods, wanted };
-    return [{ check: 'single-master', code: 'MASTER', pod: null, wrong: violation }];
+    return [{ check: 'single-master', code: 'master-count', pod: null, wrong: violation }];
   }
   return [];
 }
@@ -99,7 +99,7 @@ function replicationViolations(
 ): CheckViolation[] {
   const found: CheckViolation[] = [];
   const add = (pod: string | null, violation: ReplicaViolation | ReplicationViolation) =>
-    found.push({ check: 'replication-restored', code: 'REP', pod, wrong: violation });
+    found.push({ check: 'replication-restored', code: 'replication', pod, wrong: violation });
   const problems = snapshot.replicas.map((replica) => ({
     replica,
     wrong: replicaProblem(snapshot, replica),

@@ -55,7 +55,7 @@ export const told: readonly Told[] = [
   [
     'ip-rewrite',
     'every address in CLUSTER NODES (myself) and CLUSTER SLOTS reaches the right pod; stable for 10.0s, starting within 1m0s',
-    'green after 6.0s',
+    'healthy after 6.0s',
     [
       'redis-0 announces 10.0.1.1:6379; its address is 10.0.1.1:6379',
       'redis-1 announces 10.0.0.2:6379; its address is 10.0.0.2:6379',
@@ -69,7 +69,7 @@ export const told: readonly Told[] = [
   [
     'identity-kept',
     'the same node id on every pod, and the same number of known nodes; stable for 10.0s, starting within 1m0s',
-    'green after 6.0s',
+    'healthy after 6.0s',
     [
       'redis-0 is node a*, as before, and knows 6 nodes',
       'redis-1 is node b*, as before, and knows 6 nodes',
@@ -82,7 +82,7 @@ export const told: readonly Told[] = [
   [
     'topology-converged',
     'every pod agrees, lists every node at its current address, and flags none as failed; stable for 10.0s, starting within 1m0s',
-    'green after 6.0s',
+    'healthy after 6.0s',
     [
       'redis-0 (myself,slave) lists redis-0=10.0.1.1:6379 redis-1=10.0.0.2:6379 redis-2=10.0.0.3:6379 redis-3=10.0.0.4:6379 redis-4=10.0.0.5:6379 redis-5=10.0.0.6:6379',
       'redis-1 (myself,master) lists redis-0=10.0.1.1:6379 redis-1=10.0.0.2:6379 redis-2=10.0.0.3:6379 redis-3=10.0.0.4:6379 redis-4=10.0.0.5:6379 redis-5=10.0.0.6:6379',
@@ -95,7 +95,7 @@ export const told: readonly Told[] = [
   [
     'slots-covered',
     'every pod reports that all 16384 slots are served, each by one master; stable for 10.0s, starting within 1m0s',
-    'green after 6.0s',
+    'healthy after 6.0s',
     [
       'redis-1 claims 5461-10922: 5462 slots',
       'redis-2 claims 10923-16383: 5461 slots',
@@ -106,7 +106,7 @@ export const told: readonly Told[] = [
   [
     'replication-restored',
     "as many replicas in sync as before, connected to their master's current address; stable for 10.0s, starting within 1m0s",
-    'green after 6.0s',
+    'healthy after 6.0s',
     [
       'redis-0 connects to 10.0.0.4:6379 for redis-3 (dddddddd), link up',
       'redis-4 connects to 10.0.0.2:6379 for redis-1 (bbbbbbbb), link up',

@@ -43,17 +43,17 @@ describe('a live pod', () => {
   });
   test('that is not ready but answers differs from one that is down', () => {
     const pod = { ...ready, ready: false };
-    expect(found(pod, true)).toEqual([['NRDY', notReady('Running', null)]]);
-    expect(found(pod, false)).toEqual([['RDY', notReady('Running', null)]]);
+    expect(found(pod, true)).toEqual([['not-ready', notReady('Running', null)]]);
+    expect(found(pod, false)).toEqual([['pod-down', notReady('Running', null)]]);
     const pending = { ...pod, phase: 'Pending' as const };
-    expect(found(pending, true)).toEqual([['RDY', notReady('Pending', null)]]);
+    expect(found(pending, true)).toEqual([['pod-down', notReady('Pending', null)]]);
     expect(found({ ...pending, ready: true }, true)).toHaveLength(1);
   });
   test('is down even when another pod answers', () => {
     const pod = { ...ready, ready: false };
     const presence = { live: [pod], seen: [{ pod: podOf(1) }], unseen: [], replaces: new Map() };
     const codes = presenceViolations(presence, { ids: new Map() }).map(({ code }) => code);
-    expect(codes).toEqual(['RDY']);
+    expect(codes).toEqual(['pod-down']);
   });
   test('reports its own reason, else that of the first container that is not running', () => {
     const containers = [
@@ -62,9 +62,9 @@ describe('a live pod', () => {
       container('waiting', 'another'),
     ];
     const pod = { ...ready, ready: false, containers };
-    expect(found(pod, false)).toEqual([['RDY', notReady('Running', 'CrashLoopBackOff')]]);
+    expect(found(pod, false)).toEqual([['pod-down', notReady('Running', 'CrashLoopBackOff')]]);
     const told = { ...pod, reason: 'Unschedulable' };
-    expect(found(told, false)).toEqual([['RDY', notReady('Running', 'Unschedulable')]]);
+    expect(found(told, false)).toEqual([['pod-down', notReady('Running', 'Unschedulable')]]);
   });
 });
 
@@ -77,7 +77,7 @@ test('reports a missing pod unless another one replaces it', () => {
   expect(presenceViolations(presence, { ids })).toEqual([
     {
       check: 'topology-converged',
-      code: 'RDY',
+      code: 'pod-down',
       pod: 'r-0',
       wrong: { kind: 'pod-missing', pod: 'r-0' },
     },
@@ -93,29 +93,29 @@ describe('a server that gave no answer', () => {
   });
   const server = 'r-0';
   test.each<[string, NodeView | null, string, object]>([
-    ['nobody asked it', null, 'UNKNOWN', { kind: 'never-seen', server }],
+    ['nobody asked it', null, 'unobserved', { kind: 'never-seen', server }],
     [
       'nobody can show it',
       view('unproven'),
-      'UNKNOWN',
+      'unobserved',
       { kind: 'not-looked-at', server, error: 'e' },
     ],
     [
       'nobody understands it',
       view('unreadable'),
-      'UNKNOWN',
+      'unobserved',
       { kind: 'unreadable', server, error: 'e' },
     ],
     [
       'it is out of reach',
       view('unreachable', null),
-      'UNSEEN',
+      'no-answer',
       { kind: 'unreachable', server, ready: true, error: null },
     ],
     [
       'it loads',
       view('loading'),
-      'UNSEEN',
+      'no-answer',
       { kind: 'no-answer', server, status: 'loading', error: 'e' },
     ],
   ])('%s', (_, seen, code, wrong) => {

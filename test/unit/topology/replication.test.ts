@@ -73,7 +73,7 @@ describe('a healthy set-up', () => {
       standalone.violations(world, expected).map(({ wrong: { kind } }) => kind);
     expect(found(chain('up', plain))).toEqual([]);
     expect(found(chain('down', plain))).toContain('link-down');
-    expect(wrong(chain('up'))).toContain('replication-restored REP');
+    expect(wrong(chain('up'))).toContain('replication-restored replication');
   });
   test('has the majority’s master as owner, identified by run_id', () => {
     const owner = sentinel.ownerOf(worldOf(1), 'any');
@@ -103,7 +103,9 @@ const otherSentinel = (index: number) => ({
 test('accepts an unknown id while a Sentinel is unresponsive', () => {
   const listed = sentinelView(1, 0, { sentinels: [0, 7].map(otherSentinel) });
   const silent = unreachable(sentinelView(2, 0));
-  expect(wrong(worldOf(0, { sentinels: [listed, silent] }))).not.toContain('no-ghosts GHOST');
+  expect(wrong(worldOf(0, { sentinels: [listed, silent] }))).not.toContain(
+    'no-ghosts stale-entries',
+  );
 });
 
 test.each([
@@ -116,7 +118,7 @@ test.each([
     { ip, port: 26379, runId: 'sentinel-2', flags: ['sentinel', flag] },
   ];
   const world = worldOf(0, { sentinels: [sentinelView(1, 0, { sentinels })] });
-  expect(wrong(world).includes('no-ghosts GHOST')).toBe(isGhost);
+  expect(wrong(world).includes('no-ghosts stale-entries')).toBe(isGhost);
 });
 
 test('does not count an unpolled Sentinel as stale', () => {
@@ -129,7 +131,7 @@ test('does not count an unpolled Sentinel as stale', () => {
   const unasked = { ...world, sentinels };
   expect(sentinel.violations(world, sentinel.expect(world))).toEqual([]);
   expect(sentinel.violations(unasked, sentinel.expect(unasked))).toMatchObject([
-    { code: 'UNKNOWN', wrong: { kind: 'never-seen', server: 'redis-2/sentinel' } },
+    { code: 'unobserved', wrong: { kind: 'never-seen', server: 'redis-2/sentinel' } },
   ]);
 });
 
@@ -156,47 +158,47 @@ test('a stale replica entry is a note, not a failure', () => {
 describe('violations', () => {
   const flags = (...more: string[]) => ({ flags: ['master', ...more] });
   test.each<[string, WorldState, string]>([
-    ['two masters', worldOf(0, { views: [serverView(1, null)] }), 'single-master MASTER'],
-    ['no master', worldOf(0, { views: [serverView(0, 1)] }), 'single-master MASTER'],
+    ['two masters', worldOf(0, { views: [serverView(1, null)] }), 'single-master master-count'],
+    ['no master', worldOf(0, { views: [serverView(0, 1)] }), 'single-master master-count'],
     [
       'a Sentinel names another',
       worldOf(0, { sentinels: [sentinelView(2, 1)] }),
-      'sentinels-agree AGREE',
+      'sentinels-agree sentinel-agreement',
     ],
     [
       'all name one that is no master',
       worldOf(0, { sentinels: [0, 1, 2].map((i) => sentinelView(i, 1)) }),
-      'sentinels-agree AGREE',
+      'sentinels-agree sentinel-agreement',
     ],
     [
       'all name an address of nobody',
       worldOf(0, { sentinels: [0, 1, 2].map((i) => sentinelView(i, 0, { ip: '10.9.9.9' })) }),
-      'sentinels-agree AGREE',
+      'sentinels-agree sentinel-agreement',
     ],
     [
       'a Sentinel thinks it down',
       worldOf(0, { sentinels: [sentinelView(1, 0, flags('s_down'))] }),
-      'sentinels-agree AGREE',
+      'sentinels-agree sentinel-agreement',
     ],
     [
       'a Sentinel is alone',
       worldOf(0, { sentinels: [sentinelView(1, 0, { sentinels: [] })] }),
-      'sentinels-agree AGREE',
+      'sentinels-agree sentinel-agreement',
     ],
     [
       'a replica that goes by its address as well',
       worldOf(0, { sentinels: [sentinelView(1, 0, { replicas: replicasAnd(ipOf(2)) })] }),
-      'no-ghosts GHOST',
+      'no-ghosts stale-entries',
     ],
     [
       'a master that is listed among its replicas',
       worldOf(0, { sentinels: [sentinelView(1, 0, { replicas: replicasAnd(ipOf(0)) })] }),
-      'no-ghosts GHOST',
+      'no-ghosts stale-entries',
     ],
     [
       'a replica that a Sentinel does not know',
       worldOf(0, { sentinels: [sentinelView(1, 0, { replicas: replicasAnd().slice(1) })] }),
-      'no-ghosts GHOST',
+      'no-ghosts stale-entries',
     ],
     [
       'a Sentinel too many',
@@ -212,17 +214,17 @@ describe('violations', () => {
           }),
         ],
       }),
-      'no-ghosts GHOST',
+      'no-ghosts stale-entries',
     ],
     [
       'a Sentinel in the place of one that is there',
       worldOf(0, { sentinels: [sentinelView(1, 0, { sentinels: [0, 7].map(otherSentinel) })] }),
-      'no-ghosts GHOST',
+      'no-ghosts stale-entries',
     ],
     [
       'one Sentinel twice, and another not at all',
       worldOf(0, { sentinels: [sentinelView(1, 0, { sentinels: [0, 0].map(otherSentinel) })] }),
-      'no-ghosts GHOST',
+      'no-ghosts stale-entries',
     ],
     [
       'a replica in the place of one that is there',
@@ -235,32 +237,32 @@ describe('violations', () => {
           }),
         ],
       }),
-      'no-ghosts GHOST',
+      'no-ghosts stale-entries',
     ],
     [
       'a Service that stays with the old master',
       worldOf(1, { endpoints: { master: [ipOf(0)] } }),
-      'endpoint-follows-master ENDPOINT',
+      'endpoint-follows-master master-service',
     ],
     [
       'a Service over several pods',
       worldOf(0, { endpoints: { master: [ipOf(0), ipOf(1)] } }),
-      'endpoint-follows-master ENDPOINT',
+      'endpoint-follows-master master-service',
     ],
     [
       'a pod is gone',
       worldOf(0, { pods: [podOf(2, { terminating: true })] }),
-      'topology-converged RDY',
+      'topology-converged pod-down',
     ],
     [
       'a server is silent',
       worldOf(0, { views: [unreachable(serverView(2, 0))] }),
-      'topology-converged UNSEEN',
+      'topology-converged no-answer',
     ],
     [
       'a Sentinel is silent',
       worldOf(0, { sentinels: [unreachable(sentinelView(2, 0))] }),
-      'topology-converged UNSEEN',
+      'topology-converged no-answer',
     ],
   ])('%s', (_, world, expected) => {
     expect(wrong(world)).toContain(expected);
@@ -275,7 +277,7 @@ describe('violations', () => {
     if (!server) throw new Error('a server view has a server');
     const replication = { ...server.replication, ...change };
     const world = worldOf(0, { views: [{ ...view, server: { ...server, replication } }] });
-    expect(wrong(world)).toContain('replication-restored REP');
+    expect(wrong(world)).toContain('replication-restored replication');
   });
 
   test('reports a replica of an unknown master, unless a master lists it', () => {
@@ -292,19 +294,19 @@ describe('violations', () => {
       return wrong(worldOf(0, { views: [elsewhere, changed(master, { connectedReplicas })] }));
     };
     const at = (index: number) => ({ ip: ipOf(index), port: 6379, state: 'online' });
-    expect(following([at(1)])).toContain('replication-restored REP');
-    expect(following([at(1), at(2)])).not.toContain('replication-restored REP');
+    expect(following([at(1)])).toContain('replication-restored replication');
+    expect(following([at(1), at(2)])).not.toContain('replication-restored replication');
   });
 
   test('two masters are a split brain; no master is not', () => {
     const two = sentinel.violations(worldOf(0, { views: [serverView(1, null)] }), expectation);
-    expect(two.find(({ code }) => code === 'MASTER')?.contradiction).toBe(true);
+    expect(two.find(({ code }) => code === 'master-count')?.contradiction).toBe(true);
     const none = sentinel.violations(worldOf(0, { views: [serverView(0, 1)] }), expectation);
-    expect(none.find(({ code }) => code === 'MASTER')?.contradiction).toBeUndefined();
+    expect(none.find(({ code }) => code === 'master-count')?.contradiction).toBeUndefined();
   });
   test('a master that cannot be asked may still be one', () => {
     const world = worldOf(0, { views: [unreachable(serverView(0, null))] });
-    expect(wrong(world)).not.toContain('single-master MASTER');
+    expect(wrong(world)).not.toContain('single-master master-count');
   });
 });
 
@@ -387,7 +389,7 @@ describe('two masters under one set of Sentinels', () => {
     const codes = (now: WorldState) =>
       sentinel
         .violations(now, expected)
-        .map(({ code, wrong: one }) => (code === 'ENDPOINT' ? violationText(one) : ''));
+        .map(({ code, wrong: one }) => (code === 'master-service' ? violationText(one) : ''));
     expect(codes(before).join('')).toBe('');
     expect(codes(world({ endpoints: { master: [ipOf(0)] } })).join('')).toContain('redis-2');
   });
@@ -403,7 +405,7 @@ describe('a Service named after the master', () => {
     const expected = sentinel.expect(world);
     expect(expected.masterServices).toEqual(new Map([['redis-master', 'mymaster']]));
     const found = sentinel.violations(world, expected);
-    expect(found.map(({ code }) => code)).toEqual(['ENDPOINT']);
+    expect(found.map(({ code }) => code)).toEqual(['master-service']);
     expect(found.filter(isOfServers)).toEqual([]);
   });
 });
@@ -466,8 +468,10 @@ describe('a single server', () => {
     const before = standalone.expect(alone());
     const codes = (world: WorldState) =>
       standalone.violations(world, before).map(({ code }) => code);
-    expect(codes(alone({ pods: new Map() }))).toContain('RDY');
-    expect(codes(alone({ views: new Map([['uid-0', serverView(0, 1)]]) }))).toContain('MASTER');
+    expect(codes(alone({ pods: new Map() }))).toContain('pod-down');
+    expect(codes(alone({ views: new Map([['uid-0', serverView(0, 1)]]) }))).toContain(
+      'master-count',
+    );
   });
 });
 

@@ -58,13 +58,15 @@ describe('the invariants of one instant', () => {
   test('are violated as soon as the victim goes, and while it is held', () => {
     const checks = (ms: number) =>
       new Set(violations(worldUntil(ms), expectation).map(({ code }) => code));
-    expect(checks(times.injected + 100)).toContain('RDY');
-    expect(checks(times.failed + 100)).toEqual(new Set(['RDY', 'PEER', 'FL', 'SL', 'REP']));
+    expect(checks(times.injected + 100)).toContain('pod-down');
+    expect(checks(times.failed + 100)).toEqual(
+      new Set(['pod-down', 'peer-address', 'failure-flags', 'slot-coverage', 'replication']),
+    );
   });
 
   test('a pod without a view is unobserved and violates nothing else', () => {
     const events = scriptRun().events.filter((e) => e.kind !== 'view' || e.view.pod !== 'redis-4');
     const found = violations(worldUntil(10_000, events), expectation);
-    expect(found.map(({ code }) => code)).toEqual(['UNKNOWN']);
+    expect(found.map(({ code }) => code)).toEqual(['unobserved']);
   });
 });

@@ -124,7 +124,9 @@ export async function awaitHealthy(
   const announced = new Set<string>();
   const announce = (state: 'is failing' | 'is at risk') => {
     // A server that was not observed proves nothing against the set-up.
-    const proven = health.violations.filter(({ code }) => code !== 'UNSEEN' && code !== 'UNKNOWN');
+    const proven = health.violations.filter(
+      ({ code }) => code !== 'no-answer' && code !== 'unobserved',
+    );
     for (const [check, ofCheck] of Map.groupBy(proven, ({ check }) => check)) {
       const lead = `${check} ${state}`;
       if (announced.has(lead)) continue;

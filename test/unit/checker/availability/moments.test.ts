@@ -285,7 +285,7 @@ test('redundant: replication is as before after it was not', () => {
     blind: false,
     violations: checks.map((check) => ({
       check,
-      code: 'REP',
+      code: 'replication',
       pod: null,
       wrong: { kind: 'no-master' },
     })),

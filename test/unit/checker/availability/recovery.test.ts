@@ -131,7 +131,7 @@ describe('the mode of a recovery', () => {
     expect(mode({ after }, { promotedUs: 1 })).toBe('drifted');
     const violation = {
       check: 'ip-rewrite',
-      code: 'SELF',
+      code: 'own-address',
       pod: null,
       wrong: { kind: 'no-master' },
     } as const;

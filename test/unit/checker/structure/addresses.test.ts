@@ -14,7 +14,7 @@ describe('ip-rewrite', () => {
     ['the address of before', ipOf(0), 'address-not-rewritten'],
     ['one octet too many', `${newIp}.9`, 'partial-address-rewrite'],
     ['a placeholder', '{POD_IP}', 'placeholder-address'],
-  ])('red when a pod says of itself %s', (_, ip, cause) => {
+  ])('fails when a pod says of itself %s', (_, ip, cause) => {
     const evaluation = judge({ view: selfAt(ip) });
     expect(red(evaluation)).toEqual(expect.arrayContaining(['ip-rewrite']));
     expect(check(evaluation, 'ip-rewrite')).toMatchObject({ verdict: 'fail' });
@@ -22,7 +22,7 @@ describe('ip-rewrite', () => {
     expect(check(evaluation, 'topology-converged').verdict).toBe('pass');
   });
 
-  test('green when the announced address answers with this pod’s id, red when with another’s', () => {
+  test('passes when the announced address answers with this pod’s id, fails when with another’s', () => {
     const announced =
       (answeredId: string) =>
       (events: readonly RunEvent[]): RunEvent[] => [
@@ -53,7 +53,7 @@ describe('ip-rewrite', () => {
     expect(red(judge({ view, events: announced(idOf(1)) }))).toContain('ip-rewrite');
   });
 
-  test('host names in CLUSTER SLOTS: green when each leads to its pod, red when one does not', () => {
+  test('host names in CLUSTER SLOTS: passes when each leads to its pod, fails when one does not', () => {
     const host = (id: string) =>
       `redis-${[0, 1, 2, 3, 4, 5].findIndex((n) => idOf(n) === id)}.redis`;
     const view = (_: string, __: number, server: ServerView): ServerView => ({
@@ -106,7 +106,7 @@ describe('ip-rewrite', () => {
     expect(red(judge({ view: named, events: dials('uid-0b') }))).toContain('ip-rewrite');
   });
 
-  test('red when CLUSTER SLOTS of any pod names an address where nobody is', () => {
+  test('fails when CLUSTER SLOTS of any pod names an address where nobody is', () => {
     const evaluation = judge({
       view: (pod, ms, server) =>
         pod === 'redis-4' && ms > after
@@ -149,7 +149,7 @@ describe('ip-rewrite', () => {
 });
 
 describe('identity-kept', () => {
-  test('red when the pod comes back as another node that knows only itself', () => {
+  test('fails when the pod comes back as another node that knows only itself', () => {
     const stranger = 'f0'.repeat(20);
     const evaluation = judge({
       view: (pod, ms, server) => {
@@ -193,7 +193,7 @@ describe('identity-kept', () => {
     expect(evaluation.faults[0]?.mode).toBe('promoted');
   });
 
-  test('red when a pod knows one node too many', () => {
+  test('fails when a pod knows one node too many', () => {
     const evaluation = judge({
       view: (pod, ms, server) =>
         pod === 'redis-1' && ms > after

@@ -9,7 +9,7 @@ import { bareStory, existingPlan, podAt, viewAt } from './bare-story.ts';
 
 test.each([
   ['cluster', []],
-  ['cluster-tls', ['whether redis-0 refuses a stranger']],
+  ['cluster-tls', ['whether redis-0 refuses an unauthenticated client']],
 ] as const)('of an existing %s that nobody tried, these answers are missing: %j', (topologyName, missing) => {
   expect(missingRefusals(bareStory([podAt(0, 0)], { plan: existingPlan, topologyName }))).toEqual(
     missing,

@@ -39,12 +39,12 @@ const violation = (code: CheckViolation['code']): CheckViolation => ({
 });
 /** But for `tilt`, they read "there is no live pod CODE". */
 export const wrongs = {
-  link: violation('REP'),
-  address: violation('SELF'),
-  gone: violation('RDY'),
-  unready: violation('NRDY'),
-  slots: { ...violation('SL'), check: 'slots-covered' },
-  tilt: { ...violation('AGREE'), wrong: { kind: 'tilt', sentinel: 'redis-0' } },
+  link: violation('replication'),
+  address: violation('own-address'),
+  gone: violation('pod-down'),
+  unready: violation('not-ready'),
+  slots: { ...violation('slot-coverage'), check: 'slots-covered' },
+  tilt: { ...violation('sentinel-agreement'), wrong: { kind: 'tilt', sentinel: 'redis-0' } },
 } satisfies Record<string, CheckViolation>;
 
 /** From then on `toldTopology` finds these wrong, and nothing else. */

@@ -10,7 +10,7 @@ describe('topology-formed', () => {
     (untilUs: number, ...more: RunEvent[]) =>
     (events: readonly RunEvent[]) => [...events.filter(({ atUs }) => atUs <= untilUs), ...more];
 
-  test('red when a master has no replica in sync before the fault', () => {
+  test('fails when a master has no replica in sync before the fault', () => {
     const evaluation = judge({
       view: (pod, ms, server) =>
         pod === 'redis-3' && ms < times.injected
@@ -22,7 +22,7 @@ describe('topology-formed', () => {
     expect(evaluation.verdict).toBe('fail');
   });
 
-  test('red when forming did not succeed; what never came is absent', () => {
+  test('fails when forming did not succeed; what never came is absent', () => {
     const failed: RunEvent = {
       atUs: 9e6,
       kind: 'formed',
@@ -36,7 +36,7 @@ describe('topology-formed', () => {
     expect(evaluation.verdict).toBe('fail');
   });
 
-  test('red with the reason and the last log lines of a pod that crashes', () => {
+  test('fails with the reason and the last log lines of a pod that crashes', () => {
     const evaluation = judge({
       pod: (pod) => ({
         ...pod,
@@ -82,7 +82,7 @@ describe('topology-formed', () => {
     expect(evaluation.reasons).toEqual(['image redis:7 cannot be pulled']);
   });
 
-  test('undecided when a pod had restarted 5 s before the fault', () => {
+  test('inconclusive when a pod had restarted 5 s before the fault', () => {
     const evaluation = judge({
       events: (events) =>
         events.flatMap((event) => {
@@ -107,10 +107,10 @@ describe('a pod that was ready and is not any more when the fault begins', () =>
           return [event, { ...event, atUs: fromUs, pod: { ...event.pod, ready: false } }];
         }),
     });
-  test('is red', () => {
+  test('fails', () => {
     expect(check(unreadySince(15e6, 2), 'topology-formed').verdict).toBe('fail');
   });
-  test('is undecided where the machine stood still since then, however well it ran before', () => {
+  test('is inconclusive where the host stalled since then, however well it ran before', () => {
     const finding = check(unreadySince(15e6, 400), 'topology-formed');
     expect(finding).toMatchObject({ verdict: 'inconclusive' });
     expect(finding.observed).toMatch(/redis-2 .* not ready.* stood still for/);
@@ -121,7 +121,7 @@ describe('fault-landed', () => {
   const staged = (change: (event: RunEvent) => RunEvent[]) => (events: readonly RunEvent[]) =>
     events.flatMap(change);
 
-  test('undecided, never red, when the target says that it was missed', () => {
+  test('inconclusive, never a failure, when the target says that it was missed', () => {
     const evaluation = judge({
       events: staged((e) =>
         e.kind === 'fault' && e.stage === 'landed' ? [{ ...e, stage: 'missed' }] : [e],
@@ -131,14 +131,14 @@ describe('fault-landed', () => {
     expect(evaluation.verdict).toBe('inconclusive');
   });
 
-  test('undecided when nobody confirmed it', () => {
+  test('inconclusive when nobody confirmed it', () => {
     const evaluation = judge({
       events: staged((e) => (e.kind === 'fault' && e.stage === 'landed' ? [] : [e])),
     });
     expect(undecided(evaluation)).toEqual(['fault-landed']);
   });
 
-  test('undecided when the victim was not the master that it was taken for', () => {
+  test('inconclusive when the victim was not the master that it was taken for', () => {
     const target = { ...victim, role: 'slave' as const };
     const evaluation = judge({
       events: staged((e) => (e.kind === 'fault' ? [{ ...e, targets: [target] }] : [e])),
@@ -150,7 +150,7 @@ describe('fault-landed', () => {
     });
   });
 
-  test('undecided when a held pod had a successor at once', () => {
+  test('inconclusive when a held pod had a successor at once', () => {
     const evaluation = judge({
       events: staged((e) =>
         e.kind === 'pod' && e.pod.uid === 'uid-0b' && !e.pod.ready
@@ -194,7 +194,7 @@ describe('load-sufficient', () => {
       },
       'the observer was silent for 2.1s',
     ],
-  ])('%s: undecided, naming the guard', (_, options, text) => {
+  ])('%s: inconclusive, naming the guard', (_, options, text) => {
     const finding = check(judge(options as ScriptOptions), 'load-sufficient');
     expect(finding.verdict).toBe('inconclusive');
     expect(finding.evidence.join('\n')).toContain(text);

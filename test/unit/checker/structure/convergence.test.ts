@@ -8,7 +8,7 @@ import { podState } from '../script-cluster.ts';
 import { idOf, ipOf, newIp } from '../script-plan.ts';
 
 describe('topology-converged', () => {
-  test('red when one pod takes its own address for everybody’s', () => {
+  test('fails when one pod takes its own address for everybody’s', () => {
     const evaluation = judge({
       view: (pod, ms, server) =>
         pod === 'redis-0' && ms > after
@@ -19,7 +19,7 @@ describe('topology-converged', () => {
     expect(check(evaluation, 'topology-converged').cause?.id).toBe('all-addresses-rewritten');
   });
 
-  test('red when a peer keeps the old address, also as a prefix of the right one', () => {
+  test('fails when a peer keeps the old address, also as a prefix of the right one', () => {
     for (const ip of [ipOf(0), newIp.slice(0, -1)]) {
       const evaluation = judge({
         view: (pod, ms, server) =>
@@ -31,7 +31,12 @@ describe('topology-converged', () => {
     }
   });
 
-  test.each(['fail', 'fail?', 'handshake', 'noaddr'])('red while a line is flagged %s', (flag) => {
+  test.each([
+    'fail',
+    'fail?',
+    'handshake',
+    'noaddr',
+  ])('fails while a line is flagged %s', (flag) => {
     const evaluation = judge({
       view: (pod, ms, server) =>
         pod === 'redis-2' && ms > after
@@ -43,7 +48,7 @@ describe('topology-converged', () => {
     expect(red(evaluation)).toContain('topology-converged');
   });
 
-  test('red when two pods disagree on who is master', () => {
+  test('fails when two pods disagree on who is master', () => {
     const evaluation = judge({
       view: (pod, ms, server) =>
         pod === 'redis-4' && ms > after
@@ -59,7 +64,7 @@ describe('topology-converged', () => {
     );
   });
 
-  test('unreachable is not wrong: red only because Kubernetes calls the pod ready', () => {
+  test('unreachable is not wrong: fails only because Kubernetes calls the pod ready', () => {
     const lost = {
       view: (pod: string, ms: number, server: ServerView) =>
         pod === 'redis-4' && ms > after ? null : server,
@@ -96,7 +101,7 @@ describe('topology-converged', () => {
     );
   });
 
-  test('undecided when the observer reaches nobody', () => {
+  test('inconclusive when the observer reaches nobody', () => {
     const evaluation = judge({
       view: (_, ms, server) => (ms > after ? null : server),
       endMs: 110_000,
@@ -106,7 +111,7 @@ describe('topology-converged', () => {
     expect(evaluation.verdict).not.toBe('pass');
   });
 
-  test('wrong for 20 s and right then is green; right for too short is undecided', () => {
+  test('wrong for 20 s and right then passes; right for too short is inconclusive', () => {
     const wrongUntil = (untilMs: number): ScriptOptions => ({
       endMs: 60_000,
       view: (pod, ms, server) =>
@@ -138,20 +143,20 @@ describe('topology-converged', () => {
         'topology-converged',
       );
 
-    test('of a node timeout or more is red, also when it is green again for long', () => {
+    test('of a node timeout or more fails, also when it passes again for long', () => {
       const finding = relapse(50_000, 55_900);
       expect(finding.verdict).toBe('fail');
-      expect(finding.observed).toContain('then not for 6.0s from 50.001 s on, green again');
+      expect(finding.observed).toContain('then unhealthy for 6.0s from 50.001 s on, healthy again');
       expect(finding.evidence.join()).toContain('redis-1 has redis-0');
     });
-    test('of two to four seconds is undecided: neither healthy nor surely broken', () => {
+    test('of two to four seconds is inconclusive: neither healthy nor surely broken', () => {
       expect(relapse(50_000, 51_900).verdict).toBe('inconclusive');
       expect(relapse(50_000, 53_900).verdict).toBe('inconclusive');
     });
     test('of one second passes, with a note, when the green after it lasts', () => {
       const finding = relapse(50_000, 50_900);
       expect(finding).toMatchObject({ verdict: 'pass' });
-      expect(finding.note).toContain('then not for 1.0s from 50.001 s on');
+      expect(finding.note).toContain('then unhealthy for 1.0s from 50.001 s on');
       expect(relapse(50_000, 50_900, undefined, 59_000).verdict).toBe('inconclusive');
     });
     test('counts all relapses together: a cluster that flaps is not green', () => {
@@ -167,7 +172,7 @@ describe('topology-converged', () => {
       );
       expect(flapping.verdict).toBe('fail');
     });
-    test('out of sight for 2 s passes, for 3 s is undecided, and is never red', () => {
+    test('out of sight for 2 s passes, for 3 s is inconclusive, and is never a failure', () => {
       const unseen = () => null;
       expect(relapse(50_000, 51_900, unseen).verdict).toBe('pass');
       expect(relapse(50_000, 52_900, unseen).verdict).toBe('inconclusive');
@@ -193,10 +198,10 @@ describe('topology-converged', () => {
     test('a probe of the kubelet that is late is none: the pod answers and agrees', () => {
       expect(readiness(60_000, 69_000).verdict).toBe('pass');
     });
-    test('a pod that answers but never gets ready is red', () => {
+    test('a pod that answers but never gets ready fails', () => {
       expect(readiness(30_000, 200_000).verdict).toBe('fail');
     });
-    test('at the end: red from a node timeout on, undecided before', () => {
+    test('at the end: fails from a node timeout on, inconclusive before', () => {
       expect(relapse(73_000, 99_000).verdict).toBe('fail');
       expect(relapse(77_000, 99_000).verdict).toBe('inconclusive');
     });
@@ -217,7 +222,7 @@ describe('topology-converged', () => {
     expect(check(drained, 'topology-converged').verdict).toBe('pass');
   });
 
-  test('green only after the deadline is red', () => {
+  test('green only after the deadline fails', () => {
     const evaluation = judge({
       endMs: 120_000,
       view: (pod, ms, server) =>
@@ -226,7 +231,7 @@ describe('topology-converged', () => {
           : server,
     });
     expect(check(evaluation, 'topology-converged')).toMatchObject({ verdict: 'fail' });
-    expect(check(evaluation, 'topology-converged').observed).toContain('green only');
+    expect(check(evaluation, 'topology-converged').observed).toContain('healthy only');
   });
 
   test('what the plan asks for is the deadline: --green-within', () => {
@@ -241,7 +246,7 @@ describe('topology-converged', () => {
       });
     expect(within(20_000).verdict).toBe('pass');
     expect(red(within(10_000))).toEqual(['topology-converged']);
-    expect(check(within(10_000), 'topology-converged').observed).toContain('green only');
+    expect(check(within(10_000), 'topology-converged').observed).toContain('healthy only');
   });
 
   describe('a pod that is back 80 s after the release', () => {
@@ -257,7 +262,7 @@ describe('topology-converged', () => {
     test('is late, unless its manifest allows one pod that much more than a minute', () => {
       for (const late of [judge(slow), allowed(15_000)]) {
         expect(late.verdict).toBe('fail');
-        expect(check(late, 'topology-converged').observed).toContain('green only');
+        expect(check(late, 'topology-converged').observed).toContain('healthy only');
       }
       expect(allowed(25_000).verdict).toBe('pass');
     });
@@ -273,7 +278,7 @@ describe('topology-converged', () => {
 });
 
 describe('slots-covered', () => {
-  test('red when two masters claim the same slots', () => {
+  test('fails when two masters claim the same slots', () => {
     const evaluation = judge({
       view: (pod, ms, server) =>
         pod === 'redis-0' && ms > after
@@ -290,7 +295,7 @@ describe('slots-covered', () => {
     expect(check(evaluation, 'slots-covered').cause?.id).toBe('split-brain');
   });
 
-  test('red when a slot has no owner on one pod', () => {
+  test('fails when a slot has no owner on one pod', () => {
     const evaluation = judge({
       view: (pod, ms, server) =>
         pod === 'redis-4' && ms > after
@@ -317,14 +322,14 @@ describe('replication-restored', () => {
         : server,
     endMs: 110_000,
   });
-  test('red when a replica dials the old address, though CLUSTER NODES is right', () => {
+  test('fails when a replica connects to the old address, though CLUSTER NODES is right', () => {
     const evaluation = judge(replica({ masterHost: '10.0.0.99' }));
     expect(red(evaluation)).toEqual(['replication-restored']);
     expect(check(evaluation, 'replication-restored').cause?.id).toBe(
       'replica-has-old-master-address',
     );
   });
-  test('red when the link never comes up', () => {
+  test('fails when the link never comes up', () => {
     const evaluation = judge(replica({ masterLink: 'down' }));
     expect(red(evaluation)).toEqual(['replication-restored']);
     expect(check(evaluation, 'replication-restored').cause?.id).toBe('replica-cannot-sync');

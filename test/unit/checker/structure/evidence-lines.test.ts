@@ -98,7 +98,7 @@ describe('assert-only mode', () => {
     ]);
     expect(findings[2]).toMatchObject({
       expected: 'holds for as long as it is watched',
-      observed: 'green after 0ms',
+      observed: 'healthy after 0ms',
       evidence: [
         'redis-0 claims 0-5460: 5461 slots',
         'redis-1 claims 5461-10922: 5462 slots',
@@ -109,13 +109,13 @@ describe('assert-only mode', () => {
   });
   test('is judged from the window on, else from the end of settling', () => {
     const early = [...set(3000, wrong), ...set(5000), end(60_000)];
-    expect(covered(...early, phase(2000, 'window', 'begin'))?.observed).toBe('green after 3.0s');
-    expect(covered(...early, phase(4000, 'window', 'begin'))?.observed).toBe('green after 1.0s');
-    expect(covered(...early, phase(4500, 'settle', 'end'))?.observed).toBe('green after 500ms');
+    expect(covered(...early, phase(2000, 'window', 'begin'))?.observed).toBe('healthy after 3.0s');
+    expect(covered(...early, phase(4000, 'window', 'begin'))?.observed).toBe('healthy after 1.0s');
+    expect(covered(...early, phase(4500, 'settle', 'end'))?.observed).toBe('healthy after 500ms');
     expect(
       covered(...early, phase(4500, 'settle', 'end'), phase(2000, 'window', 'begin'))?.observed,
-    ).toBe('green after 3.0s');
-    expect(covered(...early)?.observed).toBe('green after 5.0s');
+    ).toBe('healthy after 3.0s');
+    expect(covered(...early)?.observed).toBe('healthy after 5.0s');
   });
   test('must be healthy for the last two node timeouts at least', () => {
     const begun = phase(2000, 'window', 'begin');
@@ -152,7 +152,7 @@ describe('auth-enforced', () => {
     expect(judged([])).toBeNull();
     const untried = {
       verdict: 'inconclusive',
-      observed: 'nobody tried',
+      observed: 'no attempt was made',
     };
     expect(judged([], 'cluster-auth')).toMatchObject({ ...untried, evidence: [] });
   });

@@ -45,7 +45,7 @@ describe('metrics', () => {
       'exporter-reports-other-server',
     ],
     [{ up: null, role: null, error: 'ECONNREFUSED' }, 'gives no answer', 'exporter-down'],
-  ])('are red after a fault where one says %o', (change, observed, cause) => {
+  ])('fail after a fault where one says %o', (change, observed, cause) => {
     const evaluation = afterwards('redis-3', change);
     expect(red(evaluation)).toEqual(['metrics']);
     expect(metrics(evaluation).observed).toContain(observed);
@@ -56,14 +56,14 @@ describe('metrics', () => {
     const early = asked(({ stage }) => (stage === 'before' ? { up: false, role: null } : {}));
     expect(metrics(early).verdict).toBe('pass');
   });
-  test('are undecided where one was not asked afterwards, or was too slow to answer', () => {
+  test('are inconclusive where one was not asked afterwards, or was too slow to answer', () => {
     expect(metrics(afterwards('redis-4', null)).observed).toBe(
       'nobody looked at what the exporter of redis-4 says after the fault',
     );
     const slow = afterwards('redis-4', { up: null, role: null, error: 'timeout' });
     expect(metrics(slow).verdict).toBe('inconclusive');
   });
-  test('are undecided where one says down on a machine that stood still, unless it goes on saying so', () => {
+  test('are inconclusive where one says down on a stalled host, unless it goes on saying so', () => {
     const busy = (change: Partial<Said>) => metrics(afterwards('redis-3', change, 900)).verdict;
     expect(busy({ up: false, role: null, asked: 4 })).toBe('inconclusive');
     expect(busy({ up: false, role: null, asked: 5 })).toBe('fail');

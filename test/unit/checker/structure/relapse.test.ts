@@ -82,7 +82,7 @@ describe('without a poll right before the fault', () => {
   ])('of %s, a failure is inconclusive and a pass stays', (whom, gap) => {
     const finding = judged([wrongFrom(10, 'link')], fault, gap);
     expect(finding?.verdict).toBe('inconclusive');
-    expect(finding?.observed).toContain(`no poll of ${whom} right before the fault; not green`);
+    expect(finding?.observed).toContain(`no poll of ${whom} right before the fault; not healthy`);
     expect(judged([], fault, gap)?.verdict).toBe('pass');
   });
 });

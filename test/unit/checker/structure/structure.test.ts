@@ -21,10 +21,11 @@ const violation = (
 });
 /** What people read of one. */
 const words = (text: string) => `there is no live pod ${text}`;
-const sl = violation('SL');
-const unseen = (pod = 'redis-1') => violation('UNSEEN', `no view of ${pod}`, 'topology-converged');
-const notReady = violation('NRDY', 'not ready: redis-1', 'topology-converged');
-const gone = violation('RDY', 'no live redis-1', 'topology-converged');
+const sl = violation('slot-coverage');
+const unseen = (pod = 'redis-1') =>
+  violation('no-answer', `no view of ${pod}`, 'topology-converged');
+const notReady = violation('not-ready', 'not ready: redis-1', 'topology-converged');
+const gone = violation('pod-down', 'no live redis-1', 'topology-converged');
 
 /** `[until in seconds, what is wrong]`, without a gap. */
 type Part = readonly [untilS: number, ...wrong: readonly CheckViolation[]];
@@ -59,7 +60,7 @@ describe('a relapse during a severe host stall', () => {
   test('but not two owners, nor an address that is wrong', () => {
     expect(starved('slots-covered', { ...sl, contradiction: true })).toBe('fail');
     expect(starved('slots-covered', sl, { ...sl, contradiction: true })).toBe('fail');
-    expect(starved('ip-rewrite', violation('SELF', 'redis-1', 'ip-rewrite'))).toBe('fail');
+    expect(starved('ip-rewrite', violation('own-address', 'redis-1', 'ip-rewrite'))).toBe('fail');
   });
   test('nor one that came after the machine ran again', () => {
     const earlier = { ...patience, stalls: [{ fromUs: 0, toUs: 20e6, share: 1 }] };
@@ -77,7 +78,10 @@ describe('a relapse during a severe host stall', () => {
     expect(until(26, 'topology-converged', notReady)).toBe('fail');
     expect(until(25.9, 'topology-converged', notReady)).toBe('inconclusive');
     // but not off an address that is wrong
-    const own = [violation('SELF', 'own', 'ip-rewrite'), violation('PEER', 'a', 'ip-rewrite')];
+    const own = [
+      violation('own-address', 'own', 'ip-rewrite'),
+      violation('peer-address', 'a', 'ip-rewrite'),
+    ];
     expect(until(25.9, 'ip-rewrite', ...own)).toBe('fail');
     expect(until(23, 'ip-rewrite', ...own)).toBe('inconclusive');
   });
@@ -91,7 +95,7 @@ test('a duplicate Sentinel entry fails at the deadline, whatever the stalls', ()
   const busy = { ...patience, deadlineUs: 200e6 };
   const after = (...parts: readonly Part[]) =>
     judgeStructure('no-ghosts', stretchesOf(parts), busy).verdict;
-  const ghost = violation('GHOST', 'redis-0', 'no-ghosts');
+  const ghost = violation('stale-entries', 'redis-0', 'no-ghosts');
   const twice = { ...ghost, wrong };
   expect(after([60, ghost, twice])).toBe('fail');
   expect(after([59, twice])).toBe('inconclusive');
@@ -115,85 +119,87 @@ test('two owners are a contradiction when they stay to the end for a node timeou
 describe('until the check is stable', () => {
   test.each<[name: string, parts: readonly Part[], verdict: string, observed: string]>([
     ['nothing', [], 'inconclusive', 'nothing was observed after the fault'],
-    ['green for 10 s', [[10]], 'pass', 'green after 0ms'],
+    ['green for 10 s', [[10]], 'pass', 'healthy after 0ms'],
     [
       'green for less',
       [[9.999999]],
       'inconclusive',
-      'green, but observed for only 10.0s before the run ended',
+      'healthy, but observed for only 10.0s before the run ended',
     ],
-    ['begun at the deadline', [[60, sl], [70]], 'pass', 'green after 1m0s'],
+    ['begun at the deadline', [[60, sl], [70]], 'pass', 'healthy after 1m0s'],
     [
       'begun after it',
       [[60.000001, sl], [75]],
       'fail',
-      'green only after 1m0s: there is no live pod SL of redis-1',
+      'healthy only after 1m0s: there is no live pod slot-coverage of redis-1',
     ],
     [
       'begun before it and not watched for long enough',
       [[55, sl], [62]],
       'inconclusive',
-      'green, but observed for only 7.0s before the run ended',
+      'healthy, but observed for only 7.0s before the run ended',
     ],
     [
       'begun at it and not watched for long enough',
       [[60, sl], [62]],
       'inconclusive',
-      'green, but observed for only 2.0s before the run ended',
+      'healthy, but observed for only 2.0s before the run ended',
     ],
     [
       'begun after it and not watched for long enough',
       [[61, sl], [66]],
       'fail',
-      'not green after 1m6s: there is no live pod SL of redis-1',
+      'not healthy after 1m6s: there is no live pod slot-coverage of redis-1',
     ],
     [
       'red and not watched to the deadline',
       [[59.999999, sl]],
       'inconclusive',
-      'the run observed only 60.0s, and it was not green then',
+      'the run observed only 60.0s, and it was not healthy then',
     ],
     [
       'red to the deadline',
       [[60, sl]],
       'fail',
-      'not green after 1m0s: there is no live pod SL of redis-1',
+      'not healthy after 1m0s: there is no live pod slot-coverage of redis-1',
     ],
     [
       'green for too short, then red',
       [[9], [61, sl]],
       'fail',
-      'not green after 1m1s: there is no live pod SL of redis-1',
+      'not healthy after 1m1s: there is no live pod slot-coverage of redis-1',
     ],
     [
       'green for too short, then red for less than the deadline',
       [[9], [59, sl]],
       'inconclusive',
-      'the run observed only 59.0s, and it was not green then',
+      'the run observed only 59.0s, and it was not healthy then',
     ],
   ])('%s', (_, parts, verdict, observed) => {
     expect(judged(parts)).toMatchObject({ verdict, observed });
   });
 
   test('what was wrong last is the evidence of a run that ended early', () => {
-    const other = violation('SL', 'SL of redis-2');
+    const other = violation('slot-coverage', 'slot-coverage of redis-2');
     expect(
       judged([
         [20, other],
         [30, sl, sl],
       ]).evidence,
-    ).toEqual([words('SL of redis-1')]);
+    ).toEqual([words('slot-coverage of redis-1')]);
   });
 
   test('caps evidence at 12 distinct lines', () => {
-    const many = Array.from({ length: 13 }, (_, index) => violation('SL', `SL of redis-${index}`));
+    const many = Array.from({ length: 13 }, (_, index) =>
+      violation('slot-coverage', `slot-coverage of redis-${index}`),
+    );
     expect(judged([[60, ...many]]).evidence).toEqual(
       many.slice(0, 12).map(({ wrong }) => violationText(wrong)),
     );
   });
 
   test('only what stands in the last ten seconds before the deadline is its failure', () => {
-    const hidden = 'not green after 1m10s: not every pod answered';
+    const hidden = 'not healthy after 1m10s: not every pod answered';
     expect(
       judged([
         [50, sl],
@@ -228,7 +234,7 @@ describe('until the check is stable', () => {
     expect(judged([[20, gone]]).verdict).toBe('inconclusive');
     expect(judged([[20, unseen()]]).verdict).toBe('inconclusive');
     expect(judged([[20, notReady]]).verdict).toBe('pass');
-    expect(judged([[20, violation('SELF', 'own', 'ip-rewrite')]]).verdict).toBe('pass');
+    expect(judged([[20, violation('own-address', 'own', 'ip-rewrite')]]).verdict).toBe('pass');
     expect(judged([[20, notReady]], 'topology-converged').verdict).toBe('inconclusive');
   });
 });
@@ -269,7 +275,7 @@ describe('after a stable period', () => {
     ['out of sight at the end', [[26, unseen()]], 'inconclusive'],
     ['a pod not there for a node timeout', [[25, gone], [60]], 'inconclusive'],
     ['not ready', [[60, notReady]], 'pass'],
-    ['another check’s red', [[60, violation('SELF', 'own', 'ip-rewrite')]], 'pass'],
+    ['another check’s red', [[60, violation('own-address', 'own', 'ip-rewrite')]], 'pass'],
   ])('%s', (_, parts, verdict) => {
     expect(relapse(...parts).verdict).toBe(verdict);
   });
@@ -278,15 +284,15 @@ describe('after a stable period', () => {
     expect(relapse([23, sl], [60])).toEqual({
       verdict: 'inconclusive',
       observed:
-        'green after 0ms, then not for 3.0s from 20.000 s on, green again for the last 37.0s',
-      evidence: [words('SL of redis-1')],
+        'healthy after 0ms, then unhealthy for 3.0s from 20.000 s on, healthy again for the last 37.0s',
+      evidence: [words('slot-coverage of redis-1')],
       unanswered: true,
     });
     expect(relapse([22, sl]).observed).toBe(
-      'green after 0ms, then not for 2.0s from 20.000 s on, not green at the end',
+      'healthy after 0ms, then unhealthy for 2.0s from 20.000 s on, not healthy at the end',
     );
     const text =
-      'green after 0ms, then not for 1.0s from 20.000 s on, green again for the last 39.0s';
+      'healthy after 0ms, then unhealthy for 1.0s from 20.000 s on, healthy again for the last 39.0s';
     expect(relapse([21, sl], [60])).toEqual({
       verdict: 'pass',
       observed: text,
@@ -295,7 +301,7 @@ describe('after a stable period', () => {
     });
     expect(relapse([60, notReady])).toEqual({
       verdict: 'pass',
-      observed: 'green after 0ms',
+      observed: 'healthy after 0ms',
       evidence: [],
     });
   });
@@ -324,7 +330,7 @@ describe('pods that are unobserved for too long', () => {
       ]),
     ).toEqual({
       verdict: 'fail',
-      observed: 'not green after 1m10s: there is no live pod no view of redis-1',
+      observed: 'not healthy after 1m10s: there is no live pod no view of redis-1',
       symptoms: [unseen().wrong],
       evidence: [words('no view of redis-1')],
     });
@@ -337,14 +343,14 @@ describe('pods that are unobserved for too long', () => {
       ]),
     ).toMatchObject({
       verdict: 'inconclusive',
-      observed: 'not green after 1m10s: pods were intermittently unreachable for the observer',
+      observed: 'not healthy after 1m10s: pods were intermittently unreachable for the observer',
       evidence: [words('no view of redis-1'), words('no view of redis-2')],
     });
   });
   test('all of them is inconclusive', () => {
     expect(blinded([[70, unseen()]], true)).toMatchObject({
       verdict: 'inconclusive',
-      observed: 'not green after 1m10s: the observer could reach no pod at all',
+      observed: 'not healthy after 1m10s: the observer could reach no pod at all',
       evidence: [words('no view of redis-1')],
     });
   });
@@ -356,12 +362,14 @@ describe('pods that are unobserved for too long', () => {
     expect(judgeStructure('topology-converged', parts, patience).verdict).toBe('inconclusive');
   });
   test('another check only says that it could not be asked', () => {
-    expect(judged([[70, unseen()]]).observed).toBe('not green after 1m10s: not every pod answered');
+    expect(judged([[70, unseen()]]).observed).toBe(
+      'not healthy after 1m10s: not every pod answered',
+    );
   });
   test('a pod that is not there fails', () => {
     expect(blinded([[70, gone]])).toMatchObject({
       verdict: 'fail',
-      observed: 'not green after 1m10s: there is no live pod no live redis-1',
+      observed: 'not healthy after 1m10s: there is no live pod no live redis-1',
     });
   });
 });

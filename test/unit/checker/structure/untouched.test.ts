@@ -43,7 +43,7 @@ describe('a server which the fault did not aim at', () => {
     ];
     expect(converged({ name, hold: 'none', events }).reds).toEqual(reds);
   });
-  test('a liveness probe that had not begun is told, with how to cover it', () => {
+  test('a liveness probe that had not begun is reported, with how to cover it', () => {
     const probes = [
       { pod: 'redis-2', container: 'redis', state: 'delayed', inMs: 290_000 },
     ] as const;
@@ -59,7 +59,7 @@ describe('a server which the fault did not aim at', () => {
   test('that restarted before the fault is another matter', () => {
     expect(converged(podAt(5000, restarted('Error', 1))).verdict).toBe('pass');
   });
-  test.each([30, 90])('is killed from outside at %d s: red, but after a standstill', (atS) => {
+  test.each([30, 90])('is killed from outside at %d s: fails, but after a host stall', (atS) => {
     const kill = podAt(atS * 1000, restarted('Error', 137));
     expect(converged(kill)).toMatchObject({
       reds: ['topology-converged'],
@@ -119,7 +119,7 @@ describe('a server which the fault did not aim at', () => {
     };
     expect(converged(unseen)).toMatchObject({ verdict: 'inconclusive', reds: [] });
   });
-  test('starts anew within its container', () => {
+  test('restarts within its container', () => {
     const evaluation = converged({
       view: (pod, ms, server) =>
         pod === 'redis-2' && ms > 40_000 ? { ...server, runId: 's'.repeat(40) } : server,
@@ -129,7 +129,7 @@ describe('a server which the fault did not aim at', () => {
       observed: expect.stringContaining('the server of redis-2, which the fault did not aim at'),
     });
   });
-  test('whose pod is removed: undecided', () => {
+  test('whose pod is removed: inconclusive', () => {
     const removed = converged({
       events: (events) => [
         ...events,
@@ -170,7 +170,7 @@ describe('a server that had come back', () => {
       },
     ],
   });
-  test('crashes after all was green: red, also when it heals at once', () => {
+  test('crashes after all was green: fails, also when it heals at once', () => {
     expect(converged(anew(60_000))).toMatchObject({
       reds: ['topology-converged'],
       observed: 'the server of redis-0, which had come back, was restarted (its run_id changed)',
@@ -186,7 +186,7 @@ describe('a server that had come back', () => {
     expect(converged(counted(36_000, 1)).verdict).toBe('pass');
     expect(converged(anew(20_000)).verdict).toBe('pass');
   });
-  test('killed from outside on a machine that stood still: undecided', () => {
+  test('killed from outside on a stalled host: inconclusive', () => {
     const kill = counted(60_000, 137);
     const still: ScriptOptions = {
       events: (events) =>

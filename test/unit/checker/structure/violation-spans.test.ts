@@ -50,7 +50,7 @@ describe('violation spans', () => {
   test('a span ends where a violation appears or clears', () => {
     expect(over(2000, 9000, lostAt(4000, 1), seenAt(6000, 1))).toEqual([
       [2000, 4000, '', false],
-      [4000, 6000, 'UNSEEN', false],
+      [4000, 6000, 'no-answer', false],
       [6000, 9000, '', false],
     ]);
   });
@@ -58,19 +58,19 @@ describe('violation spans', () => {
     const swapped = [lostAt(4000, 1), seenAt(6000, 1), lostAt(6000, 2)];
     expect(over(2000, 9000, ...swapped)).toEqual([
       [2000, 4000, '', false],
-      [4000, 6000, 'UNSEEN', false],
-      [6000, 9000, 'UNSEEN', false],
+      [4000, 6000, 'no-answer', false],
+      [6000, 9000, 'no-answer', false],
     ]);
   });
   test('what happens at its first moment belongs to it, what came before does not count again', () => {
-    expect(over(4000, 9000, lostAt(4000, 1))).toEqual([[4000, 9000, 'UNSEEN', false]]);
+    expect(over(4000, 9000, lostAt(4000, 1))).toEqual([[4000, 9000, 'no-answer', false]]);
     expect(over(5000, 9000, lostAt(4000, 1), seenAt(4500, 1))).toEqual([[5000, 9000, '', false]]);
   });
   test('what happens at its last moment does, too; later things do not', () => {
     const atTheEnd = over(2000, 9000, lostAt(9000, 1));
     expect(atTheEnd).toEqual([
       [2000, 9000, '', false],
-      [9000, 9000, 'UNSEEN', false],
+      [9000, 9000, 'no-answer', false],
     ]);
     expect(over(2000, 9000, lostAt(9000.001, 1))).toEqual([[2000, 9000, '', false]]);
   });
@@ -100,11 +100,11 @@ describe('without poll coverage', () => {
     const proof = { servers, pods: [], observer: [] };
     expect(overWith({ coverage: proof }, 2000, 9000, lostAt(4500, 3), seenAt(6500, 3))).toEqual([
       [2000, 4000, '', false],
-      [4000, 4500, 'UNKNOWN', false],
-      [4500, 5000, 'UNKNOWN UNSEEN', false],
-      [5000, 6000, 'UNKNOWN UNKNOWN UNSEEN', false],
-      [6000, 6500, 'UNKNOWN UNSEEN', false],
-      [6500, 7000, 'UNKNOWN', false],
+      [4000, 4500, 'unobserved', false],
+      [4500, 5000, 'unobserved no-answer', false],
+      [5000, 6000, 'unobserved unobserved no-answer', false],
+      [6000, 6500, 'unobserved no-answer', false],
+      [6500, 7000, 'unobserved', false],
       [7000, 9000, '', false],
     ]);
     expect(overWith({ coverage: proof }, 7000, 9000)).toEqual([[7000, 9000, '', false]]);
@@ -114,8 +114,8 @@ describe('without poll coverage', () => {
     const proof = { servers, pods: [span(4000, 8000)], observer: [] };
     expect(overWith({ coverage: proof }, 2000, 8000, lostAt(4500, 3))).toEqual([
       [2000, 4000, '', false],
-      [4000, 8000, 'UNKNOWN', false],
-      [8000, 8000, 'UNSEEN', false],
+      [4000, 8000, 'unobserved', false],
+      [8000, 8000, 'no-answer', false],
     ]);
   });
 });
@@ -128,7 +128,7 @@ test('neighbours of one judgement are joined', () => {
     violations: [
       {
         check: 'ip-rewrite' as const,
-        code: 'SELF' as const,
+        code: 'own-address' as const,
         pod,
         wrong: { kind: 'no-own-line', pod } as const,
       },

@@ -116,9 +116,12 @@ test.each([
   expect(hasTakenOver({ ...unseenMoments, promotedUs, firstAckUs })).toBe(is);
 });
 
-test.each(['UNSEEN', 'UNKNOWN'] as const)('replicas are not back while a pod is %s', (code) => {
+test.each([
+  'no-answer',
+  'unobserved',
+] as const)('replicas are not back while a pod is %s', (code) => {
   const some = { pod: null, wrong: { kind: 'no-master' } } as const;
-  const short = { ...some, check: 'replication-restored', code: 'REP' } as const;
+  const short = { ...some, check: 'replication-restored', code: 'replication' } as const;
   const hidden = { ...some, check: 'topology-converged', code } as const;
   const parts = [[short], [hidden], []].map((violations, us) => ({
     fromUs: us,
