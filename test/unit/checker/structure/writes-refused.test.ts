@@ -26,7 +26,7 @@ test('topology-formed fails with the cause when a master refuses all writes', ()
   );
   expect(verdict).toBe('fail');
   expect(reasons[0]).toMatch(
-    /^topology-formed: redis-0 refuses all writes: OOM .* raise maxmemory/,
+    /^topology-formed: redis-0 refuses all writes: OOM .* Raise maxmemory/,
   );
 });
 
