@@ -295,7 +295,7 @@ describe('summary.md', () => {
     const text = summaryMarkdown(reportOf(noPromotion));
     expect(text).toContain('## ❌ Fail: ');
     expect(text).toContain('**Result** Failed: 2 of 15 checks failed');
-    expect(text).toMatch(/### Why\n\n- The replica did not stand for election.* \(promotion/);
+    expect(text).toMatch(/### Why\n\n- nothing was promoted.*The cause is unknown \(promotion/);
     expect(text).toContain('| ❌ fail | promotion |');
   });
 
