@@ -1,0 +1,71 @@
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { parsePlan } from '../../../src/plan/parse.ts';
+import { resolvePlan } from '../../../src/plan/resolve.ts';
+
+/** What the docs refer to exists: pages, headings, messages and plan fields. */
+const root = join(import.meta.dirname, '../../..');
+const read = (file: string) => readFileSync(join(root, file), 'utf8');
+const files = (...patterns: string[]) => globSync(patterns, { cwd: root });
+const pages = files('*.md', 'docs/**/*.md', 'manifests/**/*.md');
+const withoutFences = (text: string) => text.replaceAll(/^```[\s\S]*?^```/gm, '');
+
+/** The anchors that GitHub gives a page's headings. */
+function anchorsOf(page: string): string[] {
+  return [...withoutFences(read(page)).matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
+    heading
+      .toLowerCase()
+      .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
+      .replaceAll(' ', '-'),
+  );
+}
+
+function deadLinks(page: string, text: string): string[] {
+  const links = [...withoutFences(text).matchAll(/\]\((?!https?:)([^)\s]+)\)/g)];
+  return links
+    .map(([, link = '']) => link)
+    .filter((link) => {
+      const [path = '', anchor] = link.split('#');
+      const target = path === '' ? page : join(dirname(page), path);
+      if (!existsSync(join(root, target))) return true;
+      return anchor !== undefined && !anchorsOf(target).includes(anchor);
+    });
+}
+
+describe('links', () => {
+  test.each(pages)('%s has no dead link', (page) => {
+    expect(deadLinks(page, read(page))).toEqual([]);
+  });
+
+  test('a missing page or heading is a dead link', () => {
+    const text = '[a](docs/none.md) [b](docs/cli.md#none) [c](docs/cli.md#commands) [d](#limits)';
+    expect(deadLinks('README.md', text)).toEqual(['docs/none.md', 'docs/cli.md#none']);
+  });
+
+  test('the README links to every page of the manual', () => {
+    const readme = read('README.md');
+    expect(files('docs/*.md').filter((page) => !readme.includes(`](${page}`))).toEqual([]);
+  });
+});
+
+test('every message in docs/troubleshooting.md is in the source', () => {
+  const tables = read('docs/troubleshooting.md').match(/^\| message \|.*\n(?:\|.*\n)+/gm) ?? [];
+  const messages = tables
+    .flatMap((table) => table.split('\n'))
+    .flatMap((row) => [...(row.split('|')[1] ?? '').matchAll(/`([^`]+)`/g)])
+    .map(([, message = '']) => message);
+  const source = files('src/**/*.ts', 'scripts/*.{ts,cjs}')
+    .flatMap((file) => read(file).split('\n'))
+    .filter((line) => !/^\s*(\/\/|\/?\*)/.test(line))
+    .join('\n');
+  expect(messages).not.toEqual([]);
+  expect(messages.filter((message) => !source.includes(message))).toEqual([]);
+});
+
+test.each(['docs/plan.md', 'docs/your-setup.md'])('the example plan in %s is valid', (page) => {
+  const [, text = ''] = /^```yaml\n([\s\S]*?)^```/m.exec(read(page)) ?? [];
+  const defaults = { seed: 1, provider: 'auto', traits: {} } as const;
+  const plan = resolvePlan(parsePlan(text, page), { values: {}, origins: {} }, defaults);
+  expect(plan.provider.name).toBe('kind');
+});
