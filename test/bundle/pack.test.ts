@@ -73,6 +73,18 @@ test('npx finds the command, in a clone and in the package', () => {
   }
 });
 
+test('a global install from the clone provides the command', () => {
+  const prefix = join(dir, 'prefix');
+  const args = ['install', '--global', '.', '--offline', '--prefix', prefix];
+  const installed = spawnSync('npm', args, { cwd: root, encoding: 'utf8' });
+  expect(installed.status, installed.stderr).toBe(0);
+  const run = spawnSync(join(prefix, 'bin', 'redis-k8s-chaos'), ['--version'], {
+    encoding: 'utf8',
+  });
+  expect(run).toMatchObject({ status: 0, stderr: '' });
+  expect(run.stdout).toMatch(/^\d+\.\d+\.\d+/);
+});
+
 test('its program judges a stored report', () => {
   const report = join(dir, 'report');
   writeScaledReport(report, 4000);

@@ -45,7 +45,11 @@ function commandsOf(text: string): string[] {
 const tested: Readonly<Record<string, readonly [string, string]>> = {
   'npm start': ['test/integration/fresh-clone.test.ts', "'npm', 'start'"],
   'npm test': ['test/unit/scripts/test-tiers.test.ts', 'tier'],
-  'npm start -- --provider kind': ['test/e2e/run-kind.test.ts', "'kind'"],
+  'git clone https://github.com/org/redis-k8s-chaos': [
+    'test/integration/fresh-clone.test.ts',
+    'clone',
+  ],
+  'npm install --global .': ['test/bundle/pack.test.ts', "'--global'"],
   'npm start -- --manifests k8s/': ['test/integration/never-formed.test.ts', "'--manifests'"],
   'npx redis-k8s-chaos': ['test/bundle/pack.test.ts', "'npx', ['--offline', 'redis-k8s-chaos'"],
   'npm run measure -- NAME': ['test/unit/scripts/measure.test.ts', 'can be planned'],
@@ -57,13 +61,16 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'test/integration/known-bad.test.ts',
     'testKnownBad',
   ],
-  'npm run test:known-bad': ['test/integration/known-bad.test.ts', 'testKnownBad'],
-  'npm run soak -- --runs N': ['test/integration/default-run.test.ts', 'run'],
   'act push -P ubuntu-latest=-self-hosted': ['test/e2e/action-copy.ts', "'push'"],
   'act push -P ubuntu-latest=catthehacker/ubuntu:act-latest': ['test/e2e/action-copy.ts', "'push'"],
+  run: ['test/integration/default-run.test.ts', "'run'"],
+  'run --manifests manifests/known-bad/no-rewrite.yaml': [
+    'test/integration/known-bad.test.ts',
+    'testKnownBad',
+  ],
   'run --provider kind': ['test/e2e/run-kind.test.ts', "'kind'"],
   'run --manifests k8s/': ['test/integration/never-formed.test.ts', "'--manifests'"],
-  'run --chart ./redis --values prod.yaml --set replicas=3': [
+  'run --provider kind --chart ./redis --values prod.yaml --set replicas=3': [
     'test/integration/chart.test.ts',
     "'--chart'",
   ],
@@ -132,7 +139,13 @@ const cli = (...args: string[]) =>
   spawnSync(process.execPath, [join(root, 'src/cli.ts'), ...args], {
     cwd: dir,
     encoding: 'utf8',
-    env: { ...process.env, XDG_STATE_HOME: join(dir, 'state') },
+    env: {
+      ...process.env,
+      XDG_STATE_HOME: join(dir, 'state'),
+      // `doctor` must not reach this machine's container daemons.
+      DOCKER_HOST: `unix://${join(dir, 'none.sock')}`,
+      CONTAINER_HOST: `unix://${join(dir, 'none.sock')}`,
+    },
   });
 
 describe('every command of README and docs/', () => {
