@@ -17,7 +17,7 @@ export function flagTables(): string {
 
 function rows(flags: readonly FlagSpec[]): string {
   return table(
-    ['flag', 'what it says', 'default'],
+    ['flag', 'meaning', 'default'],
     flags.map(({ name, placeholder, description, choices, defaultText }) => [
       `\`--${name}${placeholder === null ? '' : ` ${placeholder}`}\``,
       cell(`${description}${choices ? `: ${choices.join(', ')}` : ''}`),
