@@ -171,6 +171,12 @@ inputs:
   load-pods:
     description: 'number of pods of the built-in app (default: 2)'
     required: false
+  data:
+    description: 'data to write before the load and to verify after each fault, over all shards, such as 64Mi or 4Gi; 0 for none (default: up to 10Mi; none with existing)'
+    required: false
+  data-churn:
+    description: 'keys of that data to rewrite per second during the run, about 1 KiB each'
+    required: false
   service:
     description: 'your own app''s Service (default: hit-counter-lb)'
     required: false

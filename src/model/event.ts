@@ -1,4 +1,5 @@
 import type { CounterEvent } from './event/counter.ts';
+import type { DataEvent } from './event/data.ts';
 import type { AroundFaultEvent } from './event/fault.ts';
 import type { HarnessEvent } from './event/harness.ts';
 import type { KubeEvent } from './event/kube.ts';
@@ -25,4 +26,5 @@ export type EventBody =
   | ServerEvent
   | AroundFaultEvent
   | CounterEvent
+  | DataEvent
   | HarnessEvent;

@@ -65,6 +65,12 @@ function checkFault(values: PlanValues, refuse: Refuse): void {
   if (assertOnly && (values.failovers ?? 1) > 1) {
     refuse('failovers', 'assert-only changes nothing, so there is nothing to fail over');
   }
+  for (const id of ['dataBytes', 'dataChurn'] as const) {
+    if (assertOnly && values[id]) refuse(id, 'assert-only changes nothing, so it writes no data');
+  }
+  if (values.dataChurn && (values.dataBytes === 0 || (values.existing && !values.dataBytes))) {
+    refuse('dataChurn', 'there is no data to rewrite; give a size with --data');
+  }
   for (const id of ['target', 'steps', 'beside', 'minutes'] as const) {
     if (assertOnly && values[id] !== undefined) {
       refuse(id, 'assert-only changes nothing, so a fault has no target');

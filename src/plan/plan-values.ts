@@ -82,6 +82,8 @@ export interface PlanValues {
   readonly through?: string;
   readonly waitReplicas?: number;
   readonly loadPods?: number;
+  readonly dataBytes?: number;
+  readonly dataChurn?: number;
   readonly outageBudgetMs?: number;
   readonly greenWithinMs?: number;
   readonly loss?: Plan['assert']['loss'];

@@ -109,6 +109,8 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       ...(values.through && { through: values.through }),
       ...(values.waitReplicas && { waitReplicas: values.waitReplicas }),
       ...(values.loadPods && { pods: values.loadPods }),
+      ...(values.dataBytes !== undefined && { dataBytes: values.dataBytes }),
+      ...(values.dataChurn && { dataChurn: values.dataChurn }),
     },
     assert: {
       outageBudgetMs: values.outageBudgetMs ?? null,

@@ -1,4 +1,4 @@
-import { duration, integer, positive, text } from './codec/codec.ts';
+import { duration, integer, positive, size, text } from './codec/codec.ts';
 import { dnsLabel, isCounterPattern, isDnsLabel } from './codec/setup.ts';
 import type { PlanFieldId, PlanFieldsOf } from './plan-values.ts';
 
@@ -60,6 +60,25 @@ export const workloadFields = {
     defaultText: '2',
     description: 'number of pods of the built-in app',
     of: (plan) => plan.load.pods ?? null,
+  },
+  dataBytes: {
+    path: 'workload.data',
+    flag: 'data',
+    placeholder: 'SIZE',
+    codec: size(),
+    defaultText: 'up to 10Mi; none with --existing',
+    description:
+      'data to write before the load and to verify after each fault, over all shards, such as 64Mi or 4Gi; 0 for none',
+    of: (plan) => plan.load.dataBytes ?? null,
+  },
+  dataChurn: {
+    path: 'workload.dataChurn',
+    flag: 'data-churn',
+    placeholder: 'RATE',
+    codec: positive(100_000),
+    defaultText: null,
+    description: 'keys of that data to rewrite per second during the run, about 1 KiB each',
+    of: (plan) => plan.load.dataChurn ?? null,
   },
   service: {
     path: 'workload.service',

@@ -4,6 +4,7 @@ import type { Expectation } from '../topology/topology.ts';
 import { assertExisting } from './assert-existing.ts';
 import { watchOnly } from './assert-only.ts';
 import { type RunContext, SetupBroken, type TopologyContext } from './context.ts';
+import { emptyDataSet, fillDataSet, removeDataSet } from './data/fill.ts';
 import { recordServers } from './evidence/around-fault.ts';
 import { audit } from './evidence/audit.ts';
 import { keepLogsBeforeFault } from './evidence/collect-logs.ts';
@@ -61,8 +62,12 @@ export async function runScenario(context: RunContext): Promise<void> {
   const proxy = await ownProxy(observed);
   const session = await phase(context, 'page', () => openWorkload(observed, formedBy === 'tool'));
   const keys = chooseKeys(observed, session, plainClients(observed, expectation, proxy));
+  const data = emptyDataSet(observed);
 
   try {
+    // After the search for the app's counter, which scans every key, and before the canaries: a
+    // server that still has its canary must then have the data set too.
+    await phase(context, 'fill', () => fillDataSet(observed, data, keys));
     // The load is drained before the keys are removed, or requests in flight would recreate them.
     await using load = await phase(context, 'load-before', () =>
       steadyLoad(observed, keys, session),
@@ -75,6 +80,7 @@ export async function runScenario(context: RunContext): Promise<void> {
     await phase(context, 'audit', () => audit(observed, keys, session, load.acknowledged));
   } finally {
     await removeOwnKeys(observed, keys);
+    await removeDataSet(observed, data);
   }
 }
 

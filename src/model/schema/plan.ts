@@ -187,6 +187,8 @@ export const plan = object('The plan as carried out', {
     through: optional(text('Service at which our own app is a plain client')),
     waitReplicas: optional(count('Replicas that our own app waits for, number')),
     pods: optional(count('Pods of our own app, number')),
+    dataBytes: optional(count('Data written before the load, bytes; absent: the default set')),
+    dataChurn: optional(number('Keys of that data that are rewritten, 1/s')),
   }),
   assert: object('What had to hold', {
     outageBudgetMs: orNull(

@@ -1,4 +1,5 @@
 import { durationPattern, parseDurationMs } from '../../model/duration.ts';
+import { parseSizeBytes, sizeArgument, sizePattern } from '../../model/size.ts';
 import { didYouMean } from '../../model/suggestion.ts';
 import { parseBoolean } from '../boolean.ts';
 
@@ -134,6 +135,27 @@ export function duration(): Codec<number> {
       /^\d+(\.\d+)?$/.test(String(value)) && Number(value) > 0
         ? `; did you mean ${value}s or ${value}ms?`
         : '',
+  };
+}
+
+/** 0, or a size of at most 1Ti with its unit; the value is in bytes. */
+export function size(): Codec<number> {
+  const read = (value: unknown) => {
+    const bytes = typeof value === 'string' || value === 0 ? parseSizeBytes(String(value)) : null;
+    return bytes !== null && bytes <= 2 ** 40 ? bytes : undefined;
+  };
+  return {
+    ...plain,
+    expected: '0, or a size of at most 1Ti with its unit, e.g. 64Mi, 4Gi',
+    schema: { anyOf: [{ type: 'string', pattern: sizePattern.source }, { const: 0 }] },
+    fromYaml: read,
+    fromText: read,
+    toYaml: sizeArgument,
+    hint: (value) => {
+      const [, number, unit = 'M'] = /^(\d+(?:\.\d+)?) ?([kmg])?i?b?$/i.exec(String(value)) ?? [];
+      const meant = `${number}${unit.toUpperCase()}i`;
+      return read(meant) === undefined ? '' : `; did you mean ${meant}?`;
+    },
   };
 }
 

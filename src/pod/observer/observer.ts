@@ -4,6 +4,8 @@ import { UsageError } from '../../model/errors.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { kernelClock } from '../../platform/kernel-clock.ts';
 import { parseAddress } from '../../redis/address.ts';
+import { checkData } from '../data/data-protocol.ts';
+import { DataWorker } from '../data/data-worker.ts';
 import { type Environment, integer, requiredText } from '../environment.ts';
 import { type HttpService, readJson, sendJson, sendText, serveHttp } from '../http.ts';
 import { loginsOf } from '../logins.ts';
@@ -56,6 +58,7 @@ export async function startObserver(env: Environment, host?: string): Promise<Ht
   const log = new EventLog(clock);
   const pollMs = integer(env, 'POLL_MS', 100, { low: 10, high: 60_000 });
   const servers = new ObservedServers({ logins, pollMs, clock }, log, allowed);
+  const data = new DataWorker(logins.data);
   let keys: readonly string[] = [];
   // Each master is told of every key: one that does not own it refuses, or has nothing to delete.
   const removeKeys = async () => {
@@ -108,6 +111,11 @@ export async function startObserver(env: Environment, host?: string): Promise<Ht
       const replies = await ask(body, body.argvs ?? [body.argv ?? []], logins);
       sendJson(response, body.argvs ? { replies } : replies[0]);
     },
+    'POST /data': async (request, response) => {
+      const body = checkData(await readJson(request));
+      await allowed.require(body.address);
+      sendJson(response, await data.handle(body));
+    },
     'POST /greet': async (request, response) => {
       const { address, timeoutMs } = checkGreet(await readJson(request));
       await allowed.require(address);
@@ -144,6 +152,7 @@ export async function startObserver(env: Environment, host?: string): Promise<Ht
       log.close();
       await armed.runAll();
       await removeKeys();
+      await data.stop(servers.masters());
       await service.stop(0, graceMs);
     },
   };

@@ -1,4 +1,5 @@
 import { describeError } from '../../model/errors.ts';
+import type { DataReply, DataRequest } from '../../pod/data/data-protocol.ts';
 import type {
   AskBatchReply,
   AskReply,
@@ -21,6 +22,8 @@ export interface ObserverQuestions {
   ): Promise<AskReply>;
   /** Sends several commands together on a new connection and returns a reply for each. */
   askAll(address: string, argvs: readonly (readonly string[])[]): Promise<readonly AskReply[]>;
+  /** Writes, verifies or removes some blocks of the data set. */
+  data(request: DataRequest): Promise<DataReply>;
   /** Whether a server speaks TLS. */
   greet(address: string): Promise<GreetReply>;
   /** What an exporter reports about its Redis server. */
@@ -55,6 +58,11 @@ export function observerQuestions(http: ObserverHttp, signal: AbortSignal): Obse
       const answer = await http.post('/ask', { address, argvs, timeoutMs: 5000 }, 8000);
       return (answer as AskBatchReply).replies;
     },
+    data: (request) =>
+      http.post('/data', request, 20_000 + marginMs).then(
+        (answer) => answer as DataReply,
+        (error: unknown) => ({ error: observerError(error) }),
+      ),
     greet: async (address) =>
       (await http.post('/greet', { address, timeoutMs: 2000 }, 5000)) as GreetReply,
     scrape: (address) =>

@@ -1,0 +1,53 @@
+/** The data set that the run writes before the load, and servers that copy or load data. */
+export type DataEvent = DataFilledEvent | DataVerifiedEvent | TransferEvent;
+
+/** What was written before the load. */
+export interface DataFilledEvent {
+  readonly kind: 'data-filled';
+  /** False for the default set, which is written only as far as that is cheap and safe. */
+  readonly requested: boolean;
+  readonly keys: number;
+  /** At the nominal 1 KiB a key. */
+  readonly bytes: number;
+  readonly tookMs: number;
+  /** Why there is no data, or less than the default. */
+  readonly reason?: string;
+}
+
+/** One shard's part of the data set as one server has it after a fault. */
+export interface DataVerifiedEvent {
+  readonly kind: 'data-verified';
+  readonly faultId: string;
+  readonly shard: string;
+  /** Null when the shard had no master. */
+  readonly pod: string | null;
+  readonly master: boolean;
+  /** Whether the set-up had recovered from the fault. */
+  readonly recovered: boolean;
+  /** The keys that the server should have. */
+  readonly keys: number;
+  readonly missing: number;
+  /** Keys with a wrong value or type. */
+  readonly changed: number;
+  /** Churned keys that have an older value than the last acknowledged one. */
+  readonly stale: readonly StaleKeys[];
+  /** Why the server could not be read; the counts are 0 then. */
+  readonly error: string | null;
+}
+
+/** Keys whose first lost rewrite was sent at `fromUs` and acknowledged at `toUs`. */
+export interface StaleKeys {
+  readonly keys: number;
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+/** A server advanced in a full sync or in loading its data, from `fromUs` until this event. */
+export interface TransferEvent {
+  readonly kind: 'transfer';
+  readonly pod: string;
+  readonly stage: 'save' | 'sync' | 'load';
+  readonly fromUs: number;
+  /** Keys for `save`, otherwise bytes. */
+  readonly done: number;
+}
