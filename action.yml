@@ -13,7 +13,10 @@ inputs:
     description: 'the Kubernetes to run on (auto: embedded if this machine can run it, otherwise kind): auto, embedded, kind, kubeconfig (default: kind)'
     required: false
   nodes:
-    description: 'nodes of the kind cluster or of embedded; the first of several is the control plane (default: 1)'
+    description: 'nodes of the kind cluster or of embedded; the first of several is the control plane (default: 1, or one more than zones)'
+    required: false
+  zones:
+    description: 'availability zones of the kind cluster or of embedded; the workers get their labels in turn (default: none)'
     required: false
   not-ready-after:
     description: 'embedded: how long a lost node is silent before it is NotReady (default: 40s, as on a real cluster)'
@@ -109,7 +112,7 @@ inputs:
     description: 'test what already runs in --namespace on your own cluster, instead of deploying it (default: false; true with assert-only on your own cluster)'
     required: false
   fault:
-    description: 'the fault to inject (master-delete: the master that owns hits): master-delete, replica-delete, proxy-delete, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, process-kill, process-pause, partition, partition-reset, bus-partition, node-stop, node-drain, loss, dns, maxmemory, reshard, scale, operator-away, noop, none (default: master-delete)'
+    description: 'the fault to inject (master-delete: the master that owns hits): master-delete, replica-delete, proxy-delete, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, process-kill, process-pause, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, loss, dns, maxmemory, reshard, scale, operator-away, noop, none (default: master-delete)'
     required: false
   hold:
     description: 'whether a deleted pod is kept down until its replica is promoted, and a while longer: auto, none (default: auto)'
@@ -127,7 +130,7 @@ inputs:
     description: 'the target server, resolved just before the fault: master-of:KEY, master-of-slot:N, replica-of:KEY, replica-of-slot:N, any-master, each-master, any-replica, random, sentinel, pod:NAME (default: the fault''s own; with several faults, the master of the next shard each time)'
     required: false
   beside:
-    description: 'another fault after the first one, on the same set-up, to compare how long writes stop (process-kill: without a shutdown): master-delete, replica-delete, proxy-delete, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, process-kill, process-pause, partition, partition-reset, bus-partition, node-stop, node-drain, loss, dns, maxmemory, reshard, scale, operator-away, noop, none'
+    description: 'another fault after the first one, on the same set-up, to compare how long writes stop (process-kill: without a shutdown): master-delete, replica-delete, proxy-delete, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, process-kill, process-pause, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, loss, dns, maxmemory, reshard, scale, operator-away, noop, none'
     required: false
   operator:
     description: 'Deployment of the operator that operator-away scales down (default: the one whose service account may create pods)'

@@ -10,6 +10,7 @@ import { partition } from './node/partition.ts';
 import { partitionReset } from './node/partition-reset.ts';
 import { processKill } from './node/process-kill.ts';
 import { processPause } from './node/process-pause.ts';
+import { zoneOutage } from './node/zone-outage.ts';
 import { noop } from './noop.ts';
 import { allDelete } from './pods/all-delete.ts';
 import { deleteWithClaim } from './pods/delete-with-claim.ts';
@@ -44,6 +45,7 @@ const faults: readonly Fault[] = [
   busPartition,
   nodeStop,
   nodeDrain,
+  zoneOutage,
   loss,
   dns,
   maxmemory,

@@ -127,6 +127,8 @@ export interface FaultTraits {
   readonly byDesign?: readonly CheckId[];
   /** The victim's volume is deleted too. */
   readonly takesClaim?: true;
+  /** It takes down every node of a zone, so there must be several zones. */
+  readonly takesZone?: true;
   /** A control run: nothing is injected. */
   readonly harmless?: true;
   /**

@@ -200,6 +200,14 @@ function checkCluster(values: PlanValues, origins: Origins, refuse: Refuse): voi
   }
   if (provider === 'kubeconfig' && (values.nodes ?? 1) > 1)
     misplaced(['nodes'], 'kind or embedded');
+  const { nodes, zones } = values;
+  if (provider === 'kubeconfig') misplaced(['zones'], 'kind or embedded');
+  else if (zones !== undefined && nodes !== undefined && nodes <= zones) {
+    refuse(
+      'zones',
+      `each zone needs a worker, and the first node is the control plane; use --nodes ${zones + 1} or more`,
+    );
+  }
   if (provider !== 'embedded' && provider !== 'auto') {
     misplaced(['notReadyAfterMs', 'evictAfterMs'], 'embedded');
   }

@@ -23,6 +23,7 @@ export interface PlanValues {
   readonly apiVersion?: typeof apiVersion;
   readonly provider?: ProviderName | 'auto';
   readonly nodes?: number;
+  readonly zones?: number;
   readonly notReadyAfterMs?: number;
   readonly evictAfterMs?: number;
   readonly nodeImage?: string;

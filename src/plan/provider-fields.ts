@@ -1,3 +1,4 @@
+import { maxZones } from '../model/placement.ts';
 import { exposables, providerNames } from '../model/plan.ts';
 import { choice, duration, integer, listOf, text } from './codec/codec.ts';
 import { annotations, sourceRange } from './codec/services.ts';
@@ -21,10 +22,20 @@ export const providerFields = {
     flag: 'nodes',
     placeholder: 'N',
     codec: integer(1, 50),
-    defaultText: '1',
+    defaultText: '1, or one more than zones',
     description:
       'nodes of the kind cluster or of embedded; the first of several is the control plane',
     of: (plan) => plan.provider.nodes,
+  },
+  zones: {
+    path: 'provider.zones',
+    flag: 'zones',
+    placeholder: 'N',
+    codec: integer(1, maxZones),
+    defaultText: 'none',
+    description:
+      'availability zones of the kind cluster or of embedded; the workers get their labels in turn',
+    of: (plan) => plan.provider.zones ?? null,
   },
   notReadyAfterMs: {
     path: 'provider.notReadyAfter',

@@ -44,7 +44,8 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
   return {
     provider: {
       name: provider,
-      nodes: values.nodes ?? 1,
+      nodes: values.nodes ?? (provider === 'kubeconfig' ? 0 : (values.zones ?? 0)) + 1,
+      ...(values.zones !== undefined && { zones: values.zones }),
       notReadyAfterMs: values.notReadyAfterMs ?? null,
       evictAfterMs: values.evictAfterMs ?? null,
       nodeImage: values.nodeImage ?? null,

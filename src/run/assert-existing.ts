@@ -17,6 +17,7 @@ import { phase } from './phase.ts';
 import { missingPods } from './setup/servers/wanted-pods.ts';
 import type { Watching } from './setup/start/deploy.ts';
 import { detectTopology } from './setup/start/detect-topology.ts';
+import { recordPlacement } from './setup/start/placement.ts';
 import { awaitHealthy, awaitSteadyPods } from './setup/start/settle.ts';
 import { refusedLogin, whyUnobservable } from './setup/start/unobservable.ts';
 import { dialAnnounced } from './watch/announced.ts';
@@ -41,6 +42,7 @@ export async function assertExisting(context: RunContext, watching: Watching): P
     refuseUnjoinedSetups(seen);
     const topology = await detectTopology(seen);
     seen.progress.say(discoveredServersText(seen, topology));
+    await recordPlacement(seen, 'set-up');
     return { ...seen, topology };
   });
   using _dialling = dialAnnounced(observed);

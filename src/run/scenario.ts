@@ -24,6 +24,7 @@ import { connect } from './setup/start/connect.ts';
 import { deploy, watchAndObserve } from './setup/start/deploy.ts';
 import { form } from './setup/start/form.ts';
 import { throwIfInfrastructureFailed } from './setup/start/infrastructure-failure.ts';
+import { recordPlacement } from './setup/start/placement.ts';
 import { awaitRedisPods } from './setup/start/ready.ts';
 import { awaitHealthy, awaitSettled, awaitSteadyPods } from './setup/start/settle.ts';
 import { dialAnnounced } from './watch/announced.ts';
@@ -55,6 +56,7 @@ export async function runScenario(context: RunContext): Promise<void> {
   const expectation = await phase(context, 'settle', () => awaitSettled(observed)).catch(
     blameSelector,
   );
+  await recordPlacement(observed, formedBy === 'tool' ? 'tool' : 'set-up');
   if (context.plan.faults.assertOnly) {
     await phase(context, 'window', () => watchOnly(observed, expectation));
     return;

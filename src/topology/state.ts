@@ -2,6 +2,7 @@ import type { PodEvent } from '../model/event/kube.ts';
 import type { AnnouncedEvent, ProbeEvent } from '../model/event/servers.ts';
 import type { RunEvent } from '../model/event.ts';
 import type { CheckId } from '../model/finding.ts';
+import type { Placement } from '../model/placement.ts';
 import type { PodState } from '../model/pod.ts';
 import type { NodeView } from '../model/view.ts';
 import type { Violation } from '../model/violation.ts';
@@ -30,6 +31,8 @@ export interface WorldState {
    * the user's app, by key.
    */
   readonly homes?: ReadonlyMap<string, string>;
+  /** The nodes and zones, once the set-up has formed; left out with a single node. */
+  readonly placement?: Placement;
 }
 
 /**
@@ -134,6 +137,8 @@ export function advance(state: WorldState, event: RunEvent): WorldState {
         ? state
         : { ...state, homes: withEntry(state.homes ?? new Map(), key, master) };
     }
+    case 'placement':
+      return { ...state, placement: event };
     case 'probe':
       return { ...state, probes: withEntry(state.probes, event.key, event) };
     default:

@@ -6,6 +6,7 @@ import { dataLossCauses } from './data-loss.ts';
 import { duplicateCauses } from './duplicates.ts';
 import { membershipCauses } from './membership.ts';
 import { outageCauses } from './outage.ts';
+import { placementCauses } from './placement.ts';
 import { promotionCauses } from './promotion.ts';
 import { replicationCauses } from './replication.ts';
 import { securityAndMetricsCauses } from './security-and-metrics.ts';
@@ -17,6 +18,7 @@ export const causes: readonly Cause[] = [
   ...startCauses,
   ...addressCauses,
   ...membershipCauses,
+  ...placementCauses,
   ...promotionCauses,
   ...replicationCauses,
   ...sentinelCauses,

@@ -2,6 +2,7 @@ import type { Finding } from '../../model/finding.ts';
 import type { Risk } from '../../model/warning.ts';
 import type { RunIndex } from '../run-index.ts';
 import { appRestarts, staleSentinelReplicas, unpersistedMasters } from './detectors.ts';
+import { notSpread } from './placement.ts';
 
 /** One time that the run saw a risk. */
 export interface Occurrence {
@@ -27,6 +28,18 @@ export const warningCatalogue: Readonly<
     summary:
       'a master may restart without its data, and no fault of the run let it return before a failover',
     detect: unpersistedMasters,
+  },
+  'shard-not-spread': {
+    summary: 'a master and all its replicas share one node or zone, although there are several',
+    detect: notSpread('shard'),
+  },
+  'masters-not-spread': {
+    summary: "one node or zone holds so many of a cluster's masters that the rest are no majority",
+    detect: notSpread('masters'),
+  },
+  'sentinels-not-spread': {
+    summary: 'one node or zone holds so many Sentinels that the rest cannot start a failover',
+    detect: notSpread('sentinels'),
   },
   'app-restarted': {
     summary:

@@ -1,5 +1,5 @@
 import { InfrastructureError } from '../../model/errors.ts';
-import type { Fault } from '../fault.ts';
+import type { Fault, Hold, Injection } from '../fault.ts';
 import { aimedMaster } from '../targets.ts';
 import { onNodeOf } from './on-node.ts';
 
@@ -22,20 +22,32 @@ export const nodeStop: Fault = {
   needs: () => ['node-power'],
   takesNode: true,
   releasesWithinMs: bootMs,
-  choose: (choice) => onNodeOf(choice, aimedMaster(choice, 'node-stop'), 'node-stop'),
-  async inject({ provider, targets, hold, healAfterMs, nodeOf: nodeOfTarget, signal }) {
-    const [master] = targets;
-    if (!master || !provider.breakNode || !provider.healNode) {
-      throw new InfrastructureError(`node-stop: ${provider.name} cannot stop a node`);
-    }
-    const node = nodeOfTarget(master);
-    await provider.breakNode(node, 'stop', { healAfterMs }, signal);
-    const release = async (until: AbortSignal) => {
-      await provider.healNode?.(node, until);
-      return null;
-    };
-    if (hold === 'auto') return [{ what: `node ${node}`, release }];
-    await release(signal);
-    return [];
+  choose: (choice) => onNodeOf(choice, aimedMaster(choice, 'node-stop'), 'node-stop', 'power'),
+  inject(injection) {
+    const nodes = injection.targets.slice(0, 1).map(injection.nodeOf);
+    return powerOff(injection, nodes, `node ${nodes.join()}`);
   },
 };
+
+/** Powers off the nodes together. Without a hold they boot again at once. */
+export async function powerOff(
+  { provider, hold, healAfterMs, signal }: Injection,
+  nodes: readonly string[],
+  what: string,
+): Promise<readonly Hold[]> {
+  if (nodes.length === 0 || !provider.breakNode || !provider.healNode) {
+    throw new InfrastructureError(`${provider.name} cannot stop a node`);
+  }
+  // Every call ends before a failure is thrown, so that no node stops after the clean-up began.
+  const onEach = async (action: (node: string) => Promise<void> | undefined) => {
+    for (const result of await Promise.allSettled(nodes.map(action))) {
+      if (result.status === 'rejected') throw result.reason;
+    }
+    return null;
+  };
+  await onEach((node) => provider.breakNode?.(node, 'stop', { healAfterMs }, signal));
+  const release = (until: AbortSignal) => onEach((node) => provider.healNode?.(node, until));
+  if (hold === 'auto') return [{ what, release }];
+  await release(signal);
+  return [];
+}

@@ -1,3 +1,4 @@
+import type { Placement } from '../placement.ts';
 import type { PodState } from '../pod.ts';
 
 /** What Kubernetes said about pods and Services, and what their manifests ask for. */
@@ -6,6 +7,7 @@ export type KubeEvent =
   | PodGoneEvent
   | ListedEvent
   | AllowanceEvent
+  | PlacementEvent
   | PreStopEvent
   | UnprobedEvent
   | EndpointEvent
@@ -54,6 +56,11 @@ export interface AllowanceEvent {
   readonly allMs: number;
   /** The next pod is created only when the one before it is ready. */
   readonly ordered: boolean;
+}
+
+/** Recorded once the set-up has formed, and only where there are several nodes. */
+interface PlacementEvent extends Placement {
+  readonly kind: 'placement';
 }
 
 /** The containers of Redis pods with a preStop hook; recorded once, at the start. */

@@ -35,6 +35,7 @@ export const faultNames = [
   'bus-partition',
   'node-stop',
   'node-drain',
+  'zone-outage',
   'loss',
   'dns',
   'maxmemory',

@@ -68,6 +68,7 @@ export interface AgentOptions {
   readonly namespace: string;
   /** The number of nodes to simulate, at least 1. */
   readonly nodes: number;
+  readonly zones?: number | undefined;
   readonly nodeLoss: NodeLossTimings;
 }
 

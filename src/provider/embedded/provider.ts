@@ -10,6 +10,8 @@ import { NodeProcess } from './node-process.ts';
 export interface EmbeddedOptions extends ProviderOptions {
   /** The number of nodes to simulate; 1 by default. */
   readonly nodes?: number;
+  /** The number of zones over which the workers are labelled; none by default. */
+  readonly zones?: number | undefined;
   /** When a lost node is given up; by default as on a real cluster. */
   readonly nodeLoss?: { readonly [K in keyof NodeLossTimings]: number | null };
 }
@@ -22,13 +24,13 @@ export interface EmbeddedOptions extends ProviderOptions {
  */
 export async function openEmbedded(options: EmbeddedOptions): Promise<Provider> {
   const { namespace, log, signal, undo } = options;
-  const { nodes = 1 } = options;
+  const { nodes = 1, zones } = options;
   const nodeLoss = {
     notReadyAfterMs: options.nodeLoss?.notReadyAfterMs ?? realNodeLoss.notReadyAfterMs,
     evictAfterMs: options.nodeLoss?.evictAfterMs ?? realNodeLoss.evictAfterMs,
   };
   const agent = await NodeProcess.start({
-    ...{ namespace, nodes, nodeLoss },
+    ...{ namespace, nodes, zones, nodeLoss },
     ...{ log, signal },
   });
   const undoId = await undo.record({ kind: 'embedded-node', ...agent.identity });

@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
+import { zoneLabels } from '../../model/placement.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { runProcess } from '../../platform/process.ts';
 import { waitFor } from '../../platform/wait.ts';
@@ -18,6 +19,7 @@ const readyTimeout = '180s';
 export interface KindCluster {
   readonly name: string;
   readonly nodes: number;
+  readonly zones?: number | undefined;
   readonly nodeImage: string | null;
   readonly kubeconfig: string;
   /**
@@ -106,7 +108,7 @@ export async function createKindCluster(
 }
 
 /** kind's configuration with one control plane; all other nodes are workers. */
-export function clusterConfig({ nodes, mappedPorts }: KindCluster): object {
+export function clusterConfig({ nodes, zones, mappedPorts }: KindCluster): object {
   const mappings = mappedPorts.map((containerPort) => ({
     containerPort,
     hostPort: 0, // a free one
@@ -114,10 +116,14 @@ export function clusterConfig({ nodes, mappedPorts }: KindCluster): object {
     protocol: 'TCP',
   }));
   const controlPlane = { role: 'control-plane', extraPortMappings: mappings };
+  const workers = Array.from({ length: nodes - 1 }, (_, index) => ({
+    role: 'worker',
+    ...(zones !== undefined && { labels: zoneLabels(index, zones) }),
+  }));
   return {
     kind: 'Cluster',
     apiVersion: 'kind.x-k8s.io/v1alpha4',
-    nodes: [controlPlane, ...Array.from({ length: nodes - 1 }, () => ({ role: 'worker' }))],
+    nodes: [controlPlane, ...workers],
   };
 }
 

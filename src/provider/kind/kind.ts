@@ -34,6 +34,8 @@ export interface KindOptions extends ProviderOptions {
   readonly runId: string;
   /** The number of nodes: one control plane, the others workers. */
   readonly nodes: number;
+  /** The number of zones over which the workers are labelled; none by default. */
+  readonly zones?: number | undefined;
   /** Null for the image that this version of kind was made for. */
   readonly nodeImage: string | null;
   /** Null for the program on PATH, or else a default version that is downloaded. */
@@ -91,13 +93,13 @@ async function start(
   kubeconfig: string,
   undoId: string,
 ): Promise<ApiProvider> {
-  const { clusterName, nodes, nodeImage, namespace, signal, log, undo } = options;
+  const { clusterName, nodes, zones, nodeImage, namespace, signal, log, undo } = options;
   const expectDirect = options.access !== 'mapped' && runtime.direct;
   const mappedPorts = expectDirect ? [] : mappedNodePorts;
   log(
     `creating kind cluster ${clusterName} (kind ${kind.version} at ${kind.path}, ${runtime.program} ${runtime.version}, ${nodes} ${nodes === 1 ? 'node' : 'nodes'})`,
   );
-  const cluster = { name: clusterName, nodes, nodeImage, kubeconfig, mappedPorts };
+  const cluster = { name: clusterName, nodes, zones, nodeImage, kubeconfig, mappedPorts };
   await createKindCluster(kind, runtime, cluster, log, signal);
   await loadImages(kind, runtime, clusterName, options.loadImages, log, signal);
 

@@ -123,6 +123,11 @@ function refuseStep(plan: Plan, step: FaultStep, provider: ProviderName): void {
   const needs = findFault(name).needs(hold);
   const missing = needs.filter((need) => !capabilitiesOf[provider].has(need));
   if (missing.length === 0) {
+    if (findFault(name).takesZone && (plan.provider.zones ?? 0) < 2) {
+      throw new UsageError(
+        `fault ${name} needs several zones, so that one can be lost; add --zones 3`,
+      );
+    }
     if (findFault(name).takesNode && plan.provider.nodes < 2) {
       throw new UsageError(
         `fault ${name} needs a worker node to lose, and there is only one node; --nodes 7 gives each of six pods its own worker`,

@@ -66,9 +66,10 @@ export async function openProvider(
   switch (name) {
     case 'embedded': {
       const { openEmbedded } = await import('../../provider/embedded/provider.ts');
-      const { nodes, notReadyAfterMs, evictAfterMs } = plan.provider;
+      const { nodes, zones, notReadyAfterMs, evictAfterMs } = plan.provider;
       return openEmbedded({
         nodes,
+        zones,
         nodeLoss: { notReadyAfterMs, evictAfterMs },
         ...context,
       });
@@ -79,6 +80,7 @@ export async function openProvider(
         clusterName: `rkc-${runId}`,
         runId,
         nodes: plan.provider.nodes,
+        zones: plan.provider.zones,
         nodeImage: plan.provider.nodeImage ?? process.env.KIND_NODE_IMAGE ?? null,
         kindVersion: plan.provider.kindVersion,
         loadImages: plan.provider.loadImages,

@@ -4,9 +4,10 @@ import type { ServerView } from '../../model/view.ts';
 import type { Provider } from '../../provider/provider.ts';
 import { type Address, authorityOf } from '../../redis/address.ts';
 import { ownLine } from './owner.ts';
+import { type Located, spreadOrder } from './pairing.ts';
 
 /** A Redis pod that will join the cluster. */
-interface Member {
+interface Member extends Located {
   readonly pod: string;
   readonly container: string;
   readonly ip: string;
@@ -84,6 +85,8 @@ export async function formCluster(options: FormOptions): Promise<FormResult> {
     `${readAuth(password)}if [ -n "$REDISCLI_AUTH" ]; then export REDISCLI_AUTH; VALKEYCLI_AUTH=$REDISCLI_AUTH; export VALKEYCLI_AUTH; else unset REDISCLI_AUTH; fi; ` +
     'cli=$(command -v redis-cli || command -v valkey-cli) || { echo "no redis-cli and no valkey-cli in this image" >&2; exit 127; }; ' +
     'exec "$cli" "$@"';
+  const replicas = replicasPerMaster(options.members.length);
+  const members = spreadOrder(options.members, replicas);
   const argv = [
     'sh',
     '-c',
@@ -93,9 +96,9 @@ export async function formCluster(options: FormOptions): Promise<FormResult> {
     ...options.tls,
     '--cluster',
     'create',
-    ...options.members.map(({ ip, port }) => authorityOf({ host: ip, port })),
+    ...members.map(({ ip, port }) => authorityOf({ host: ip, port })),
     '--cluster-replicas',
-    String(replicasPerMaster(options.members.length)),
+    String(replicas),
     '--cluster-yes',
   ];
   try {

@@ -112,6 +112,15 @@ describe('resolvePlan', () => {
     expect(() => resolve({ ...live, nodeTimeoutMs: '5s' })).toThrow('tested as it is');
   });
 
+  it('zones get a worker each, and need one', () => {
+    expect(resolve({ zones: '3' }).provider).toMatchObject({ nodes: 4, zones: 3 });
+    expect(resolve({ zones: '3', nodes: '7' }).provider).toMatchObject({ nodes: 7, zones: 3 });
+    expect(() => resolve({ zones: '3', nodes: '3' })).toThrow('use --nodes 4 or more');
+    expect(() => resolve({ zones: '3', provider: 'kubeconfig', allowContext: 'c' })).toThrow(
+      'it is for the kind or embedded provider',
+    );
+  });
+
   it('a plan file for your own cluster can run elsewhere by a flag', () => {
     const file = 'provider: {name: kubeconfig, allowContext: test, context: test}\n';
     expect(resolve({}, file).provider).toMatchObject({ name: 'kubeconfig', allowContext: 'test' });

@@ -119,7 +119,7 @@ async function startNode(options: AgentOptions): Promise<CallHandlers> {
   };
   const relabelled = (pod: Pod) => refreshVolumes(store, pod, !rootless);
   await startKubeApi(store, { relabelled, addresses }, node.log);
-  createNodes(store, options.nodes);
+  createNodes(store, options.nodes, options.zones);
   return callHandlers(node, kubelet, addresses);
 }
 

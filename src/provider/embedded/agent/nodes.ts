@@ -1,3 +1,4 @@
+import { zoneLabels } from '../../../model/placement.ts';
 import { nodeIp } from './network/addresses.ts';
 import type { KubeNode, Taint } from './store/objects.ts';
 import type { ObjectStore } from './store/store.ts';
@@ -16,7 +17,7 @@ function nodeNames(count: number): readonly string[] {
   return ['embedded-control-plane', ...workers];
 }
 
-export function createNodes(store: ObjectStore, count: number): void {
+export function createNodes(store: ObjectStore, count: number, zones?: number): void {
   for (const [index, name] of nodeNames(count).entries()) {
     const controlPlane = index === 0;
     store.create({
@@ -27,7 +28,7 @@ export function createNodes(store: ObjectStore, count: number): void {
         labels: {
           'kubernetes.io/hostname': name,
           'kubernetes.io/os': 'linux',
-          ...(controlPlane ? { [controlPlaneLabel]: '' } : {}),
+          ...(controlPlane ? { [controlPlaneLabel]: '' } : zoneLabels(index - 1, zones)),
         },
       },
       spec: {

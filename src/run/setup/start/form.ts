@@ -1,10 +1,11 @@
 import { DeadlineError, InfrastructureError } from '../../../model/errors.ts';
+import { domainOf } from '../../../model/placement.ts';
 import { type Address, authorityOf } from '../../../redis/address.ts';
 import { cliTlsArguments, tlsFilesQuestion } from '../../../redis/cli-tls.ts';
 import { formedWithinMs } from '../../../rules/green-within.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
 import { type Former, formerOf } from '../../../topology/form.ts';
-import { isOfServers, livePods } from '../../../topology/state.ts';
+import { isOfServers, livePods, podUidOf } from '../../../topology/state.ts';
 import { type ObservedContext, SetupBroken, type TopologyContext } from '../../context.ts';
 import { probeOtherPorts } from '../../find/ask-servers.ts';
 import { owningResource } from '../../find/operators.ts';
@@ -13,6 +14,7 @@ import { untilAnswered } from '../../watch/until-answered.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../../watch/world.ts';
 import { formsItself, workloadsOf } from '../servers/wanted-pods.ts';
 import { throwIfInfrastructureFailed } from './infrastructure-failure.ts';
+import { readLayout } from './placement.ts';
 import { recordLogs, throwIfSentinelFailed, watchStarts } from './ready.ts';
 import { endedServer } from './start-failure.ts';
 import { watchRefusals, whyUnobservable } from './unobservable.ts';
@@ -96,13 +98,15 @@ async function createCluster(context: TopologyContext, former: Former) {
     a.pod.localeCompare(b.pod, 'en', { numeric: true }),
   );
   const meetAddress = await meetAddressOf(context, former, members[0]);
+  const layout = await readLayout(context);
   const formed = former.form({
     provider: context.provider,
-    members: members.map(({ pod, container, ip, port }, index) =>
-      index === 0 && meetAddress !== null
-        ? { pod, container, ip: meetAddress.host, port: meetAddress.port }
-        : { pod, container, ip, port },
-    ),
+    members: members.map(({ pod, uid, container, ip, port }, index) => {
+      const node = context.recorder.world.pods.get(podUidOf(uid))?.pod.nodeName ?? null;
+      const address = (index === 0 ? meetAddress : null) ?? { host: ip, port };
+      const zone = domainOf(layout, 'zone', node);
+      return { pod, container, ip: address.host, port: address.port, node, zone };
+    }),
     tls: await tlsArguments(context, members[0]),
     password: context.setup.password,
     user: context.setup.user,

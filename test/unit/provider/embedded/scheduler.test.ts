@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { zoneLabel } from '../../../../src/model/placement.ts';
 import { placePod } from '../../../../src/provider/embedded/agent/controllers/scheduler.ts';
 import { createNodes } from '../../../../src/provider/embedded/agent/nodes.ts';
 import type { PodSpec } from '../../../../src/provider/embedded/agent/store/pod-objects.ts';
@@ -8,9 +9,9 @@ const hostname = 'kubernetes.io/hostname';
 const app = { matchLabels: { app: 'a' } };
 
 /** A cluster of so many nodes, and pods that are placed one after the other. */
-function cluster(nodes: number) {
+function cluster(nodes: number, zones?: number) {
   const { store } = fakeCluster();
-  createNodes(store, nodes);
+  createNodes(store, nodes, zones);
   let number = 0;
   const place = (spec: Partial<PodSpec> = {}, labels: Record<string, string> = { app: 'a' }) => {
     const pod = store.create({
@@ -128,6 +129,39 @@ describe('several nodes', () => {
     expect(place({ affinity: near }, { app: 'b' })).toContain("didn't match pod affinity rules");
     place({ nodeSelector: { [hostname]: 'embedded-worker2' } });
     expect(place({ affinity: near }, { app: 'b' })).toBe('worker2');
+  });
+
+  it('affinity of a group to itself: the first pod goes anywhere, the others follow', () => {
+    const terms = [{ topologyKey: hostname, labelSelector: app }];
+    const affinity = { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } };
+    const { place, node } = cluster(3);
+    expect([place({ affinity }), place({ affinity })]).toEqual(['worker', 'worker']);
+    node('worker').spec.unschedulable = true;
+    expect(place({ affinity })).toContain("didn't match pod affinity rules");
+  });
+
+  it("a running pod's anti-affinity keeps others away", () => {
+    const terms = [{ topologyKey: hostname, labelSelector: app }];
+    const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } };
+    const { place } = cluster(2);
+    place({ affinity }, { app: 'b' });
+    expect(place()).toContain("didn't satisfy existing pods anti-affinity rules");
+  });
+
+  it.each(['DoNotSchedule', 'ScheduleAnyway'] as const)('zone spread: %s', (whenUnsatisfiable) => {
+    const spread = { maxSkew: 1, topologyKey: zoneLabel, labelSelector: app, whenUnsatisfiable };
+    const { place } = cluster(4, 2); // worker2 is alone in its zone
+    const placed = [1, 2, 3, 4, 5, 6].map(() => place({ topologySpreadConstraints: [spread] }));
+    expect(placed.filter((name) => name === 'worker2')).toHaveLength(3);
+  });
+
+  it('a required zone spread waits for zone labels, and for minDomains', () => {
+    const spread = { maxSkew: 1, topologyKey: zoneLabel, labelSelector: app };
+    expect(cluster(3).place({ topologySpreadConstraints: [spread] })).toContain('required label');
+    const { place } = cluster(3, 2);
+    const three = { topologySpreadConstraints: [{ ...spread, minDomains: 3 }] };
+    expect([place(three), place(three)]).toEqual(['worker', 'worker2']);
+    expect(place(three)).toContain("didn't match pod topology spread constraints");
   });
 
   it('a spread that may not be broken', () => {

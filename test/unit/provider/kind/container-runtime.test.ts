@@ -156,6 +156,14 @@ test('the configuration has one control plane, and ports only where they are nee
       { role: 'worker' },
     ],
   });
+  expect(clusterConfig({ ...base, nodes: 4, zones: 2, mappedPorts: [] })).toMatchObject({
+    nodes: [
+      { role: 'control-plane' },
+      ...['a', 'b', 'a'].map((zone) => ({
+        labels: { 'topology.kubernetes.io/zone': `zone-${zone}` },
+      })),
+    ],
+  });
   expect(clusterConfig({ ...base, nodes: 1, mappedPorts: [31801] })).toMatchObject({
     nodes: [{ extraPortMappings: [{ containerPort: 31801, listenAddress: '127.0.0.1' }] }],
   });

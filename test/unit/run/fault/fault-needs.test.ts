@@ -19,6 +19,13 @@ test.each(['rolling-restart', 'scale'] as const)('%s of what is there already', 
   expect(() => refuseUnsuitableFault(planOf(name, false), [], [])).not.toThrow();
 });
 
+test('zone-outage needs several zones', () => {
+  const plan = planOf('zone-outage', false);
+  expect(() => refuseUnsupportedFault(plan, 'kind')).toThrow('add --zones 3');
+  const provider = { ...plan.provider, nodes: 4, zones: 3 };
+  expect(() => refuseUnsupportedFault({ ...plan, provider }, 'kind')).not.toThrow();
+});
+
 test.each(['maxmemory', 'reshard'] as const)('%s where the data is not the run’s own', (name) => {
   expect(() => refuseUnsupportedFault(planOf(name, false), 'kubeconfig')).toThrow(
     'needs own-data, which the kubeconfig provider does not have',

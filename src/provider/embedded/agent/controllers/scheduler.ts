@@ -1,12 +1,15 @@
+import { zoneLabel } from '../../../../model/placement.ts';
 import { claimNames, isFinished } from '../kubelet/pod-facts.ts';
 import type { KubeNode } from '../store/objects.ts';
 import type { Pod } from '../store/pod-objects.ts';
 import type { ObjectStore } from '../store/store.ts';
 import {
   inDomain,
-  keepsSpread,
+  isRepelled,
+  keepsAffinity,
   nodePreference,
   type Placed,
+  skewWith,
   untolerated,
   wantsNode,
 } from './scheduling-rules.ts';
@@ -19,8 +22,9 @@ const selectedNode = 'volume.kubernetes.io/selected-node';
 
 /**
  * Decides where a pod runs. Claims, taints, selectors, required affinity and spread exclude nodes;
- * then the fewest unwanted neighbours, the fewest pods of the same controller, and the fewest pods
- * win. A single node takes every pod, because these rules have no meaning there.
+ * then preferred affinity, preferred spread, the fewest pods of the same controller on the node and
+ * in its zone, and the fewest pods win. A single node takes every pod, because these rules have no
+ * meaning there.
  */
 export function placePod(store: ObjectStore, pod: Pod): Placement {
   const nodes = store.list('Node');
@@ -74,39 +78,61 @@ function whyNot(
     return home !== undefined && home !== name;
   });
   if (elsewhere) return 'node(s) had volume node affinity conflict';
-  const { podAffinity, podAntiAffinity } = pod.spec.affinity ?? {};
-  const near = podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  const { podAntiAffinity } = pod.spec.affinity ?? {};
   const far = podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
-  if (near.some((term) => inDomain(term, node, nodes, placed) === 0)) {
+  if (!keepsAffinity(pod, node, nodes, placed)) {
     return "node(s) didn't match pod affinity rules";
   }
   if (far.some((term) => inDomain(term, node, nodes, placed) > 0)) {
     return "node(s) didn't match pod anti-affinity rules";
   }
-  const spread = (pod.spec.topologySpreadConstraints ?? []).filter(
-    ({ whenUnsatisfiable = 'DoNotSchedule' }) => whenUnsatisfiable === 'DoNotSchedule',
+  if (isRepelled(pod, node, nodes, placed)) {
+    return "node(s) didn't satisfy existing pods anti-affinity rules";
+  }
+  const broken = skewsOf(pod, 'DoNotSchedule', node, nodes, placed).find(
+    ({ skew, maxSkew }) => skew > maxSkew,
   );
+  if (broken === undefined) return null;
+  const missing = Number.isFinite(broken.skew) ? '' : ' (missing required label)';
+  return `node(s) didn't match pod topology spread constraints${missing}`;
+}
+
+function skewsOf(
+  pod: Pod,
+  when: 'DoNotSchedule' | 'ScheduleAnyway',
+  node: KubeNode,
+  nodes: readonly KubeNode[],
+  placed: Placed,
+) {
   const open = nodes.filter((each) => wantsNode(pod, each) && !untolerated(pod, each));
-  return spread.every((constraint) => keepsSpread(constraint, node, open, placed))
-    ? null
-    : "node(s) didn't match pod topology spread constraints";
+  return (pod.spec.topologySpreadConstraints ?? [])
+    .filter(({ whenUnsatisfiable = 'DoNotSchedule' }) => whenUnsatisfiable === when)
+    .map((one) => ({ maxSkew: one.maxSkew, skew: skewWith(pod, one, node, open, placed) }));
 }
 
 /** Compared from left to right; lower is better. */
 function costOf(pod: Pod, node: KubeNode, nodes: readonly KubeNode[], placed: Placed): number[] {
-  const here = placed.get(node.metadata.name) ?? [];
+  const podsOn = ({ metadata }: KubeNode) => placed.get(metadata.name) ?? [];
   const owner = pod.metadata.ownerReferences.find(({ controller }) => controller)?.uid;
-  const siblings = here.filter(({ metadata }) =>
-    metadata.ownerReferences.some(({ uid }) => uid === owner),
-  );
-  const avoided =
-    pod.spec.affinity?.podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
-  const unwanted = avoided.reduce(
-    (sum, { weight, podAffinityTerm }) =>
-      sum + weight * inDomain(podAffinityTerm, node, nodes, placed),
-    0,
-  );
-  return [unwanted - nodePreference(pod, node), owner ? siblings.length : 0, here.length];
+  const siblingsOn = (some: readonly KubeNode[]) =>
+    some
+      .flatMap(podsOn)
+      .filter(({ metadata }) => metadata.ownerReferences.some(({ uid }) => uid === owner)).length;
+  const zone = node.metadata.labels[zoneLabel];
+  const zoneNodes = nodes.filter(({ metadata }) => zone && metadata.labels[zoneLabel] === zone);
+  const weightOf = (kind: 'podAffinity' | 'podAntiAffinity') =>
+    (pod.spec.affinity?.[kind]?.preferredDuringSchedulingIgnoredDuringExecution ?? []).reduce(
+      (sum, { weight, podAffinityTerm }) =>
+        sum + weight * inDomain(podAffinityTerm, node, nodes, placed),
+      0,
+    );
+  return [
+    weightOf('podAntiAffinity') - weightOf('podAffinity') - nodePreference(pod, node),
+    skewsOf(pod, 'ScheduleAnyway', node, nodes, placed).reduce((sum, { skew }) => sum + skew, 0),
+    siblingsOn([node]),
+    siblingsOn(zoneNodes),
+    podsOn(node).length,
+  ];
 }
 
 function compare(a: readonly number[], b: readonly number[]): number {

@@ -41,6 +41,8 @@ export interface Affinity {
 
 export interface SpreadConstraint {
   maxSkew: number;
+  minDomains?: number;
+  matchLabelKeys?: string[];
   topologyKey: string;
   whenUnsatisfiable?: 'DoNotSchedule' | 'ScheduleAnyway';
   labelSelector?: LabelSelector;

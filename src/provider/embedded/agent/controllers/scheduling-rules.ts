@@ -79,16 +79,78 @@ export function inDomain(
     .filter((pod) => labelSelector && matchesSelector(labelSelector, pod.metadata.labels)).length;
 }
 
-/** Whether another pod here keeps all domains within `maxSkew` of the emptiest one. */
-export function keepsSpread(
-  constraint: SpreadConstraint,
+function selects({ labelSelector }: Pick<PodAffinityTerm, 'labelSelector'>, pod: Pod): boolean {
+  return labelSelector !== undefined && matchesSelector(labelSelector, pod.metadata.labels);
+}
+
+/**
+ * Checks the required terms of `podAffinity`. The first pod of a group with affinity to itself has
+ * no pod to join yet, so it may go to any node that has the topology keys.
+ */
+export function keepsAffinity(
+  pod: Pod,
   node: KubeNode,
   nodes: readonly KubeNode[],
   placed: Placed,
 ): boolean {
-  const counts = nodes
-    .filter(({ metadata }) => metadata.labels[constraint.topologyKey] !== undefined)
-    .map((each) => inDomain(constraint, each, nodes, placed));
-  if (counts.length === 0) return false;
-  return inDomain(constraint, node, nodes, placed) + 1 - Math.min(...counts) <= constraint.maxSkew;
+  const terms =
+    pod.spec.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  if (terms.every((term) => inDomain(term, node, nodes, placed) > 0)) return true;
+  return terms.every(
+    (term) =>
+      node.metadata.labels[term.topologyKey] !== undefined &&
+      selects(term, pod) &&
+      nodes.every((each) => inDomain(term, each, nodes, placed) === 0),
+  );
+}
+
+/** Whether the required anti-affinity of a pod that already runs keeps this one from the node. */
+export function isRepelled(
+  pod: Pod,
+  node: KubeNode,
+  nodes: readonly KubeNode[],
+  placed: Placed,
+): boolean {
+  const { labels } = node.metadata;
+  return nodes.some(({ metadata }) =>
+    (placed.get(metadata.name) ?? [])
+      .flatMap(
+        ({ spec }) =>
+          spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
+      )
+      .some(
+        (term) =>
+          labels[term.topologyKey] !== undefined &&
+          labels[term.topologyKey] === metadata.labels[term.topologyKey] &&
+          selects(term, pod),
+      ),
+  );
+}
+
+/**
+ * How many more pods the node's domain would have than the emptiest one, with this pod in it.
+ * Infinite for a node without the topology key.
+ */
+export function skewWith(
+  pod: Pod,
+  constraint: SpreadConstraint,
+  node: KubeNode,
+  nodes: readonly KubeNode[],
+  placed: Placed,
+): number {
+  const { topologyKey, labelSelector, matchLabelKeys = [], minDomains = 1 } = constraint;
+  if (node.metadata.labels[topologyKey] === undefined) return Number.POSITIVE_INFINITY;
+  const own = Object.entries(pod.metadata.labels).filter(([key]) => matchLabelKeys.includes(key));
+  const matchLabels = { ...labelSelector?.matchLabels, ...Object.fromEntries(own) };
+  const term = {
+    topologyKey,
+    ...(labelSelector && { labelSelector: { ...labelSelector, matchLabels } }),
+  };
+  const labelled = nodes.filter(({ metadata }) => metadata.labels[topologyKey] !== undefined);
+  const domains = new Set(labelled.map(({ metadata }) => metadata.labels[topologyKey]));
+  const fewest =
+    domains.size < minDomains
+      ? 0
+      : Math.min(...labelled.map((each) => inDomain(term, each, nodes, placed)));
+  return inDomain(term, node, nodes, placed) + (selects(term, pod) ? 1 : 0) - fewest;
 }

@@ -1,0 +1,55 @@
+import { traitsOf } from '../../fault/catalogue.ts';
+import type { FailureDomain } from '../../model/placement.ts';
+import { type Concentration, concentrations } from '../../topology/concentration.ts';
+import { type Cause, hasFailed } from './cause.ts';
+
+const checks = ['promotion', 'outage-within-budget'] as const;
+
+/** Matches when nothing was promoted and the node or zone that lost power held such a group. */
+function lostTogether(of: Concentration['of'], level?: FailureDomain): Cause['matches'] {
+  return (_, context) => {
+    const { fault } = context;
+    if (fault === null || traitsOf(fault.name).ends !== 'power') return false;
+    if (!hasFailed(context, 'promotion')) return false;
+    const { before, expectation, targets } = fault;
+    const nodes = targets.map(({ uid }) => before.pods.get(uid)?.pod.nodeName);
+    const lost = concentrations(before, expectation).find(
+      (one) =>
+        one.of === of &&
+        one.level === (level ?? one.level) &&
+        (one.level === 'node' || traitsOf(fault.name).takesZone) &&
+        one.pods.some(({ nodeName }) => nodes.includes(nodeName)),
+    );
+    return lost !== undefined && `Before the fault: ${lost.text}`;
+  };
+}
+
+/** Why the loss of a node or zone left nothing to fail over with. */
+export const placementCauses: readonly Cause[] = [
+  {
+    id: 'shard-on-one-node',
+    checks,
+    evidence: 'The lost node held a master and all its replicas, and there were other nodes',
+    explanation: 'A master and all its replicas were on the lost node, so none could take over',
+    remedy:
+      'Keep the pods of a shard apart with podAntiAffinity on kubernetes.io/hostname, and pair each replica with a master on another node',
+    matches: lostTogether('shard', 'node'),
+  },
+  {
+    id: 'shard-in-one-zone',
+    checks,
+    evidence: 'The lost zone held a master and all its replicas, and there were other zones',
+    explanation: 'A master and all its replicas were in the lost zone, so none could take over',
+    remedy:
+      'Spread the pods with topologySpreadConstraints on topology.kubernetes.io/zone, and pair each replica with a master in another zone',
+    matches: lostTogether('shard', 'zone'),
+  },
+  {
+    id: 'sentinels-lost-together',
+    checks: ['promotion'],
+    evidence: 'The lost node or zone held so many Sentinels that the rest cannot elect a leader',
+    explanation: 'Too many Sentinels shared the lost node or zone for the rest to start a failover',
+    remedy: 'Spread the Sentinels over at least three nodes and zones',
+    matches: lostTogether('sentinels'),
+  },
+];
