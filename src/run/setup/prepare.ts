@@ -10,6 +10,7 @@ import { isShipped, type Plan } from '../../model/plan.ts';
 import { refuseUnsuitableFault, withoutUnsupportedHolds } from '../fault/fault-needs.ts';
 import { operatorsIn } from '../find/operators.ts';
 import { newAccess } from './harness/access.ts';
+import { awayFromLostNodes } from './harness/control-plane.ts';
 import { credentialsOf } from './harness/credentials.ts';
 import { renamedForExisting } from './harness/existing-names.ts';
 import { mayExpose, shippedExposure, withLoadBalancerSettings } from './harness/exposure.ts';
@@ -62,7 +63,7 @@ export async function prepareSetup(
           redis,
           sentinels,
           topology: setup.topology,
-        })
+        }).then((own) => awayFromLostNodes(own, plan))
       : app.entry;
   const forwarded = plan.provider.name === 'kubeconfig';
   const access = newAccess(runId, shipped, userObjects);
