@@ -169,7 +169,9 @@ function faultLines(fault: FaultRecord): Line[] {
     moments.every((ms) => ms === null) ? [] : [`  ${name.padEnd(12)}${text}`];
   const { suspectedMs, failedMs, promotedMs, firstAckMs, firstOkMs } = timeline;
   const { podReadyMs, redundantMs } = timeline;
-  const predicted = fault.predictedMs;
+  // The prediction is for a master that is gone, not for one that hands over before it exits.
+  const isHandover = promotedMs !== null && zeroMs !== null && promotedMs < zeroMs;
+  const predicted = isHandover ? null : fault.predictedMs;
   const expected = predicted
     ? ` (predicted +${formatMs(predicted.lowMs)} to +${formatMs(predicted.highMs)})`
     : '';

@@ -14,7 +14,7 @@ import { spanAt } from '../guards/coverage.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
 import { during, type IndexedFault, ofKind, type RunIndex, worldAt } from '../run-index.ts';
 import { restartedAtUs } from './restarted.ts';
-import type { Moments } from './timeline.ts';
+import { isHandedOver, type Moments } from './timeline.ts';
 
 /**
  * The prediction for a fault, computed from the node timeout if the fault recorded none. Null when
@@ -263,6 +263,12 @@ function naturalResult(
   const away = awayMs === null ? '' : `; the pod was away for ${formatMs(awayMs)}`;
   if (promotedUs === null) {
     return { verdict: 'pass', observed: `nothing was promoted, the master came back${away}` };
+  }
+  if (goneUs !== null && isHandedOver(moments)) {
+    const observed = `a replica was promoted ${whenText((promotedUs - goneUs) / 1000, ending(fault))}`;
+    const note =
+      'the master was replaced before it exited, as in a handover; --fault process-kill tests a master that ends without one';
+    return { verdict: 'pass', observed, note };
   }
   const observed = `a replica was promoted${away}`;
   const early = prediction !== null && awayMs !== null && awayMs < prediction.lowMs;

@@ -182,6 +182,13 @@ describe('a natural delete', () => {
       'nothing was promoted, the master came back',
     );
   });
+  test('a promotion before the exit is reported as a handover', () => {
+    expect(judged({}, { ...stopped, promotedUs: 18e6 }, [back(21_000)])).toMatchObject({
+      verdict: 'pass',
+      observed: 'a replica was promoted 2.0s before the exit',
+      note: expect.stringContaining('as in a handover; --fault process-kill'),
+    });
+  });
   test('promoted although it was away for less than a failover takes: a note', () => {
     const promoted = { ...stopped, promotedUs: 22e6 };
     expect(judged({}, promoted, [back(25_999)])).toMatchObject({
