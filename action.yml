@@ -55,7 +55,7 @@ inputs:
     description: 'kubeconfig: give your internal app or the shipped Redis Services a LoadBalancer, one a line: app, redis'
     required: false
   topology:
-    description: 'the Redis topology to test: cluster, cluster-auth, cluster-dns, cluster-tls, standalone, sentinel, sentinel-claims, sentinel-proxy (default: cluster; with manifests, read from the servers)'
+    description: 'the Redis topology to test: cluster, cluster-auth, cluster-dns, cluster-handover, cluster-tls, standalone, sentinel, sentinel-claims, sentinel-handover, sentinel-proxy (default: cluster; with manifests, read from the servers)'
     required: false
   manifests:
     description: 'your own manifests: a file, a folder, a glob, a kustomization or - for standard input, one a line (default: the shipped ones)'

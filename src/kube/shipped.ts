@@ -21,6 +21,7 @@ const secretPlaces: Readonly<Partial<Record<TopologyName, SecretPlace>>> = {
   'cluster-auth': { kind: 'secret', name: 'redis-cluster-auth', key: 'password' },
   sentinel: { kind: 'secret', name: 'redis-sentinel-auth', key: 'password' },
   'sentinel-claims': { kind: 'secret', name: 'redis-sentinel-auth', key: 'password' },
+  'sentinel-handover': { kind: 'secret', name: 'redis-sentinel-auth', key: 'password' },
   'sentinel-proxy': { kind: 'secret', name: 'redis-sentinel-auth', key: 'password' },
 };
 
@@ -153,6 +154,7 @@ const appSettings: Readonly<Partial<Record<TopologyName, Readonly<Record<string,
   standalone: { REDIS_MODE: 'single', REDIS_HOST: 'redis', REDIS_PORT: '6379' },
   sentinel: viaSentinels,
   'sentinel-claims': viaSentinels,
+  'sentinel-handover': viaSentinels,
   'sentinel-proxy': { REDIS_MODE: 'single', REDIS_HOST: 'redis-proxy', REDIS_PORT: '6379' },
 };
 

@@ -151,7 +151,7 @@ function stepOf(step: StepValues, values: PlanValues): FaultStep {
 
 /** The classes of faults that a shipped set-up is built to survive. */
 function shippedClaims(topology: TopologyName | undefined): readonly FaultClass[] {
-  return topology === 'cluster-dns' || topology === 'sentinel-claims'
+  return ['cluster-dns', 'cluster-handover', 'sentinel-claims'].includes(topology ?? '')
     ? ['one-pod', 'all']
     : ['one-pod'];
 }

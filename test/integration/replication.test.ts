@@ -286,3 +286,16 @@ test.concurrent('Sentinels with claims lose all pods at once: one master again, 
     expect(finding(report, id).verdict, id).toBe('pass');
   }
 });
+
+test.concurrent('sentinel-handover promotes a replica before its master exits, and a rolling restart loses nothing', async () => {
+  using workspace = openWorkspace();
+  const args = ['--provider', 'embedded', '--topology', 'sentinel-handover', '--rate', '40'];
+  const fault = ['--fault', 'rolling-restart', '--loss', 'strict', '--failovers', '1'];
+  const { exitCode, stdout, stderr } = await runForVerdict(workspace, ['run', ...args, ...fault]);
+  const { report } = readReport(workspace.reportDir);
+  expect(redChecks(report), stderr + stdout).toEqual([]);
+  expect(exitCode, stderr + stdout).toBe(0);
+  expect(finding(report, 'counter-continuity').verdict).toBe('pass');
+  const master = report.faults.find(({ target }) => target.role === 'master');
+  expect(master?.timeline.promotedMs).toBeLessThan(master?.timeline.stoppedMs ?? 0);
+});

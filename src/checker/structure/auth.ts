@@ -24,6 +24,7 @@ const shippedWithPassword: readonly RunIndex['topologyName'][] = [
   'cluster-auth',
   'sentinel',
   'sentinel-claims',
+  'sentinel-handover',
 ];
 
 type Refusal = EventOf<'refusal'>;
@@ -146,7 +147,7 @@ function sentinelsHavePassword({ plan: { setup }, topologyName }: RunIndex): boo
   const shipped =
     isShipped(setup) &&
     sentinelAuth === null &&
-    ['sentinel', 'sentinel-claims'].includes(topologyName);
+    ['sentinel', 'sentinel-claims', 'sentinel-handover'].includes(topologyName);
   return shipped || (sentinelAuth ?? null) !== null;
 }
 

@@ -7,10 +7,12 @@ export const topologyNames = [
   'cluster',
   'cluster-auth',
   'cluster-dns',
+  'cluster-handover',
   'cluster-tls',
   'standalone',
   'sentinel',
   'sentinel-claims',
+  'sentinel-handover',
   'sentinel-proxy',
 ] as const;
 

@@ -34,7 +34,7 @@ import { withoutDuplicateHandshakes } from './snapshot.ts';
 
 /** Redis Cluster: shards are ranges of hash slots, and the servers elect new masters themselves. */
 export const clusterTopology: Topology = {
-  names: ['cluster', 'cluster-auth', 'cluster-dns', 'cluster-tls'],
+  names: ['cluster', 'cluster-auth', 'cluster-dns', 'cluster-handover', 'cluster-tls'],
   displayName: 'cluster',
   failovers: 1,
   checks: clusterChecks,

@@ -98,6 +98,7 @@ describe('shippedManifests', () => {
     'standalone',
     'sentinel',
     'sentinel-claims',
+    'sentinel-handover',
     'sentinel-proxy',
   ] as const)('prints an app for %s that connects as the app of a run does', async (topology) => {
     const theirs = await shippedManifests(topology, { nodeTimeoutMs: 2000, password: 'p' });
@@ -128,10 +129,12 @@ describe.each([
   'cluster',
   'cluster-auth',
   'cluster-dns',
+  'cluster-handover',
   'cluster-tls',
   'standalone',
   'sentinel',
   'sentinel-claims',
+  'sentinel-handover',
   'sentinel-proxy',
   'hit-counter',
   'observer',

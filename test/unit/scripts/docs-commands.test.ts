@@ -77,6 +77,10 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   'run --image redis:8.0=valkey/valkey:8.1': ['test/integration/valkey.test.ts', "'--image'"],
   'run --hold none': ['test/integration/campaign.test.ts', 'none'],
   'run --topology sentinel': ['test/integration/replication.test.ts', 'sentinel'],
+  'run --topology sentinel-handover --fault rolling-restart --loss strict': [
+    'test/integration/replication.test.ts',
+    'sentinel-handover',
+  ],
   'run --topology sentinel-claims --fault all-delete': [
     'test/integration/replication.test.ts',
     'sentinel-claims',
