@@ -394,6 +394,17 @@ describe.concurrent('a worker for each pod, and nodes that are lost one after th
   });
 });
 
+test.concurrent('a zone of two workers: the tool paired across zones, so a replica takes over', async () => {
+  const run = await strike('zone-outage', '--zones', '3', '--nodes', '7');
+  expect(redChecks(run.report), run.output).toEqual([]);
+  expect(run.exitCode, run.output).toBe(0);
+  expect(hit(run)).toEqual({
+    pods: [expect.stringMatching(/ master$/), expect.stringMatching(/ slave$/)],
+    landed: 2,
+  });
+  expect(run.report.faults[0]?.mode).toBe('promoted');
+});
+
 test.concurrent.each([
   ['1', 64, 'needs a worker node to lose, and there is only one node'],
   ['2', 3, 'carries 3 of 3 masters, which no cluster survives'],

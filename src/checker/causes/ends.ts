@@ -1,8 +1,8 @@
-import { traitsOf } from '../../fault/catalogue.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import { type ContainerState, type PodState, restartedContainer } from '../../model/pod.ts';
 import { successorOf } from '../../topology/successor.ts';
 import { longestOutageMs, outageSpan } from '../availability/outage/longest-gaps.ts';
+import { lostPower } from '../lost-power.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
 /** A victim that SIGTERM did not end, so that the kubelet killed it after its grace period. */
@@ -94,17 +94,12 @@ export function appTrouble(run: RunIndex, fault: IndexedFault): AppTrouble | nul
       .filter(({ service }) => service === app.service)
       .flatMap(({ addresses }) => addresses),
   );
-  // Pods on a node without power ended because of that, and not by themselves.
-  const poweredOff = new Set(
-    traitsOf(fault.name).ends === 'power'
-      ? fault.targets.map(({ uid }) => fault.before.pods.get(uid)?.pod.nodeName)
-      : [],
-  );
   const within = (atUs: number) => atUs >= fault.beginUs && atUs <= fault.endUs;
   const before = new Map<string, PodState>();
   for (const { atUs, part, pod } of ofKind(run.events, 'pod')) {
     if (part === 'redis' || part === 'observer') continue;
-    if (!pod.ips.some((ip) => endpoints.has(ip)) || poweredOff.has(pod.nodeName)) continue;
+    // Pods on a node without power ended because of that, and not by themselves.
+    if (!pod.ips.some((ip) => endpoints.has(ip)) || lostPower(fault, pod)) continue;
     const restarted = restartedContainer(before.get(pod.uid), pod);
     if (within(atUs) && restarted) {
       return { kind: 'restarted', pod: pod.name, exitCode: restarted.lastExit?.exitCode ?? null };

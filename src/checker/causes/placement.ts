@@ -1,6 +1,6 @@
-import { traitsOf } from '../../fault/catalogue.ts';
 import type { FailureDomain } from '../../model/placement.ts';
 import { type Concentration, concentrations } from '../../topology/concentration.ts';
+import { lostPower } from '../lost-power.ts';
 import { type Cause, hasFailed } from './cause.ts';
 
 const checks = ['promotion', 'outage-within-budget'] as const;
@@ -9,16 +9,12 @@ const checks = ['promotion', 'outage-within-budget'] as const;
 function lostTogether(of: Concentration['of'], level?: FailureDomain): Cause['matches'] {
   return (_, context) => {
     const { fault } = context;
-    if (fault === null || traitsOf(fault.name).ends !== 'power') return false;
-    if (!hasFailed(context, 'promotion')) return false;
-    const { before, expectation, targets } = fault;
-    const nodes = targets.map(({ uid }) => before.pods.get(uid)?.pod.nodeName);
-    const lost = concentrations(before, expectation).find(
+    if (fault === null || !hasFailed(context, 'promotion')) return false;
+    const lost = concentrations(fault.before, fault.expectation).find(
       (one) =>
         one.of === of &&
         one.level === (level ?? one.level) &&
-        (one.level === 'node' || traitsOf(fault.name).takesZone) &&
-        one.pods.some(({ nodeName }) => nodes.includes(nodeName)),
+        one.pods.every((pod) => lostPower(fault, pod)),
     );
     return lost !== undefined && `Before the fault: ${lost.text}`;
   };

@@ -1,0 +1,20 @@
+import { traitsOf } from '../fault/catalogue.ts';
+import { domainOf } from '../model/placement.ts';
+import type { PodState } from '../model/pod.ts';
+import type { IndexedFault } from './run-index.ts';
+
+/** Whether the fault powered off the pod's node. Its targets are only the data servers there. */
+export function lostPower(
+  { name, targets, before }: Pick<IndexedFault, 'name' | 'targets' | 'before'>,
+  { nodeName }: Pick<PodState, 'nodeName'>,
+): boolean {
+  const { ends, takesZone } = traitsOf(name);
+  if (ends !== 'power') return false;
+  const placeOf = (node: string | null) =>
+    domainOf(before.placement, takesZone ? 'zone' : 'node', node);
+  const place = placeOf(nodeName);
+  return (
+    place !== null &&
+    targets.some(({ uid }) => placeOf(before.pods.get(uid)?.pod.nodeName ?? null) === place)
+  );
+}
