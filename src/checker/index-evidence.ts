@@ -17,7 +17,8 @@ import { type Evidence, inOrder, ofKind, type RunIndex, worldAt } from './run-in
 
 /** Sorts the evidence by time and derives from it what the checks need. */
 export function indexEvidence(evidence: Evidence): RunIndex {
-  const events = inOrder(evidence.events);
+  const recorded = inOrder(evidence.events);
+  const events = withoutProvoked(recorded);
   const history = isHistory(evidence.operations)
     ? evidence.operations
     : historyOf(evidence.operations);
@@ -54,22 +55,38 @@ export function indexEvidence(evidence: Evidence): RunIndex {
     allowance: ofKind(events, 'allowance')[0] ?? { podMs: 0, allMs: 0, ordered: false },
     stalls: hostStalls(events),
     coverage: coverageOf(events, endUs),
-    eventsIncomplete: missingEvents(events),
+    eventsIncomplete: missingEvents(recorded),
     historyIncomplete: missingRequests({ events, history, plan: evidence.plan }),
     takeovers: takeovers({ events, faults, topology, load }),
   };
 }
 
+/** What the run itself records after it has stopped observing. */
+const ownKinds: ReadonlySet<RunEvent['kind']> = new Set([
+  'phase',
+  'timing',
+  'note',
+  'infrastructure',
+]);
+
+/** Leaves out what was observed while the run provoked a measurement, so that it decides nothing. */
+function withoutProvoked(events: readonly RunEvent[]): readonly RunEvent[] {
+  const [measuring] = ofKind(events, 'measuring');
+  if (!measuring) return events;
+  return inOrder(events.filter(({ atUs, kind }) => atUs <= measuring.atUs || ownKinds.has(kind)));
+}
+
 /**
- * When the report or the tear-down began. What happens later is not the set-up's doing, and a
- * stored run must end at the same moment as when it was first judged.
+ * When a measurement, the report or the tear-down began. What happens later is not the set-up's
+ * doing, and a stored run must end at the same moment as when it was first judged.
  */
 function lastLook(events: readonly RunEvent[]): number {
   const end = events.findIndex(
     (event) =>
-      event.kind === 'phase' &&
-      event.edge === 'begin' &&
-      (event.name === 'report' || event.name === 'dispose'),
+      event.kind === 'measuring' ||
+      (event.kind === 'phase' &&
+        event.edge === 'begin' &&
+        (event.name === 'report' || event.name === 'dispose')),
   );
   return (end < 0 ? events.at(-1) : events[end - 1])?.atUs ?? 0;
 }

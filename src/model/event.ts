@@ -4,6 +4,7 @@ import type { AroundFaultEvent } from './event/fault.ts';
 import type { HarnessEvent } from './event/harness.ts';
 import type { KubeEvent } from './event/kube.ts';
 import type { LifecycleEvent } from './event/lifecycle.ts';
+import type { ProfileEvent } from './event/profile.ts';
 import type { ServerEvent } from './event/servers.ts';
 
 /**
@@ -24,6 +25,7 @@ export type EventBody =
   | LifecycleEvent
   | KubeEvent
   | ServerEvent
+  | ProfileEvent
   | AroundFaultEvent
   | CounterEvent
   | DataEvent

@@ -5,6 +5,7 @@ import type { Violation } from '../../model/violation.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
 import { hasTakenOver, isHandedOver } from '../availability/timeline.ts';
+import { type PromotedDifference, promotedDifferences } from '../profile/replica-differences.ts';
 import {
   concurrentFaults,
   during,
@@ -60,6 +61,8 @@ export interface CauseContext {
   /** A server has no `min-replicas-to-write`. */
   readonly unfenced: boolean;
   readonly hasPassword: boolean;
+  /** How the replicas that this fault promoted differed from their masters. */
+  readonly promotedDifferences: readonly PromotedDifference[];
   /** The clients that a server should have rejected and did not. */
   readonly accepted: readonly ('no-password' | 'no-tls')[];
 }
@@ -120,6 +123,7 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
       ofKind(run.events, 'ledger').length === 0 && snapshots.some((one) => one.writableReplica),
     unfenced: snapshots.some(({ fencedAfterMs }) => fencedAfterMs === null),
     hasPassword: hasPassword(run),
+    promotedDifferences: fault ? promotedDifferences(run, fault) : [],
     accepted: ofKind(run.events, 'refusal')
       .filter(({ refused }) => !refused)
       .map(({ client }) => (client === 'plain' ? 'no-tls' : 'no-password')),

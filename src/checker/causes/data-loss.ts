@@ -10,6 +10,7 @@ import {
   symptomsOfKind,
 } from './cause.ts';
 import { affectedShards, type CauseContext } from './context.ts';
+import { differenceText } from './promoted-replica.ts';
 
 const writeChecks = ['counter-continuity', 'linearizable'] as const;
 const checks = [...writeChecks, 'data-kept'] as const;
@@ -52,7 +53,9 @@ export const dataLossCauses: readonly Cause[] = [
     explanation:
       'The new master has a smaller maxmemory than the old one. A replica ignores its limit, so that shows only when it is promoted or restarted',
     remedy: 'Give every server of a shard the same maxmemory, in its configuration file',
-    matches: anySymptom('evicted'),
+    matches: (symptoms, context) =>
+      has(symptoms, 'evicted') &&
+      (differenceText(context, ({ about }) => about.startsWith('maxmemory')) || true),
   },
   {
     id: 'keys-deleted-elsewhere',

@@ -2,6 +2,7 @@ import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import { anySymptom, type Cause, hasFailed, symptomsOfKind } from './cause.ts';
 import { wasSignalled } from './ends.ts';
+import { promotedReplicaCauses } from './promoted-replica.ts';
 import { tooFewMasters } from './votes.ts';
 
 const checks = ['outage-within-budget'] as const;
@@ -113,6 +114,7 @@ export const outageCauses: readonly Cause[] = [
     remedy: 'Connect through an address that leads only to the master, and reconnect on READONLY',
     matches: persistentErrors('replica'),
   },
+  ...promotedReplicaCauses,
   {
     id: 'app-restarted',
     checks,

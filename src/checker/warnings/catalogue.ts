@@ -1,5 +1,7 @@
 import type { Finding } from '../../model/finding.ts';
 import type { Risk } from '../../model/warning.ts';
+import { exceededMemoryLimit } from '../profile/embedded-gaps.ts';
+import { unfitReplicas } from '../profile/replica-differences.ts';
 import type { RunIndex } from '../run-index.ts';
 import { appRestarts, staleSentinelReplicas, unpersistedMasters } from './detectors.ts';
 import { notSpread } from './placement.ts';
@@ -72,5 +74,15 @@ export const warningCatalogue: Readonly<
   },
   'hanging-connection': {
     summary: 'a client that kept its connection was not served again after the recovery',
+  },
+  'replica-differs': {
+    summary:
+      'a replica differs from its master in maxmemory or its policy, persistence, keyspace events, ACL users, modules or functions',
+    detect: unfitReplicas,
+  },
+  'memory-limit-exceeded': {
+    summary:
+      "on the embedded provider, a server's resident size and copy-on-write exceeded its memory limit",
+    detect: exceededMemoryLimit,
   },
 };

@@ -3,6 +3,7 @@ import { describeError, WriteError } from '../../model/errors.ts';
 import type { SnapshotEvent } from '../../model/event/fault.ts';
 import { workloadOf } from '../../model/pod.ts';
 import type { TopologyContext } from '../context.ts';
+import { recordProfiles } from '../profile/record-profiles.ts';
 import { nodeTimeoutElsewhere } from '../setup/servers/node-timeout.ts';
 import { workloadsOf } from '../setup/servers/wanted-pods.ts';
 import { type RedisServer, redisServers } from '../watch/world.ts';
@@ -20,6 +21,7 @@ export async function takeSnapshots(
   await Promise.all([
     ...redisServers(context).map((server) => takeSnapshot(context, server, when, faultId)),
     recordKeyspaces(context, when, faultId),
+    recordProfiles(context, when, faultId),
   ]);
 }
 

@@ -32,6 +32,7 @@ export function explained(finding: Finding, change: Partial<CauseContext> = {}):
     writableReplica: false,
     unfenced: false,
     hasPassword: false,
+    promotedDifferences: [],
     accepted: [],
     ...change,
   });

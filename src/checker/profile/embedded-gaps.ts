@@ -1,0 +1,68 @@
+import { traitsOf } from '../../fault/catalogue.ts';
+import type { ServerProfileEvent } from '../../model/event/profile.ts';
+import { formatBytes } from '../../model/size.ts';
+import { ofKind, type RunIndex } from '../run-index.ts';
+
+/** From this share of the limit on, a fork that copies every page does not fit. */
+const tightShare = 0.5;
+
+function simulatedServers({ events }: Pick<RunIndex, 'events'>): readonly ServerProfileEvent[] {
+  return ofKind(events, 'server-profile').filter(({ container }) => container?.simulated);
+}
+
+/** The server that came closest to its memory limit; undefined when none has a limit. */
+function tightestMemory(run: Pick<RunIndex, 'events'>) {
+  return simulatedServers(run)
+    .flatMap(({ pod, memory: { residentBytes, copyOnWriteBytes }, container }) => {
+      const limitBytes = container?.memoryLimitBytes;
+      if (!limitBytes) return [];
+      return {
+        share: (residentBytes + copyOnWriteBytes) / limitBytes,
+        text: `${pod} had ${formatBytes(residentBytes)} resident and ${formatBytes(copyOnWriteBytes)} of copy-on-write under a limit of ${formatBytes(limitBytes)}`,
+      };
+    })
+    .toSorted((a, b) => b.share - a.share)[0];
+}
+
+/** The warning: a server survived only because nothing enforced its limit. */
+export function exceededMemoryLimit(run: Pick<RunIndex, 'events'>) {
+  const tightest = tightestMemory(run);
+  if (!tightest || tightest.share <= 1) return [];
+  const message =
+    'A server needed more memory than its limit, which the embedded provider does not enforce. On a cluster, expect an OOM kill. Leave room above maxmemory for a fork, and confirm with --provider kind';
+  return [{ message, evidence: [tightest.text] }];
+}
+
+/** What the embedded provider cannot show and this set-up depends on, a sentence each. */
+export function embeddedGaps(run: Pick<RunIndex, 'events' | 'faults'>): readonly string[] {
+  const servers = simulatedServers(run);
+  const memory = tightestMemory(run);
+  const unowned = servers.find(({ container }) => container?.needsWritableClaim);
+  const powerLoss = run.faults.find(({ name }) => traitsOf(name).ends === 'power');
+  const appending = servers.find(
+    ({ faultId, pod, settings, container }) =>
+      settings.appendonly === 'yes' &&
+      container?.dataClaim &&
+      run.faults.some(
+        ({ id, name, targets }) =>
+          id === faultId &&
+          traitsOf(name).ends === 'power' &&
+          targets.some((target) => target.pod === pod),
+      ),
+  );
+  return [
+    ...(memory && memory.share > tightShare && memory.share <= 1
+      ? [`Memory limits are not enforced, and a fork under more writes may not fit: ${memory.text}`]
+      : []),
+    ...(unowned
+      ? [
+          `Any user may write to a claim. ${unowned.pod} runs without root and without fsGroup, so it may be unable to write to a volume that belongs to root`,
+        ]
+      : []),
+    ...(powerLoss && appending
+      ? [
+          `Unsynced bytes survive ${powerLoss.name}. A real power loss may cut off or tear the end of the append-only file of ${appending.pod}`,
+        ]
+      : []),
+  ];
+}

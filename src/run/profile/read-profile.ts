@@ -1,0 +1,113 @@
+import { createHash } from 'node:crypto';
+import {
+  type AclUser,
+  type ServerMemory,
+  type ServerProfileEvent,
+  type SettingName,
+  settingNames,
+} from '../../model/event/profile.ts';
+import type { AskReply } from '../../pod/observer/observer-protocol.ts';
+import { parseInfo, serverInfo } from '../../redis/info.ts';
+import type { ObserverQuestions } from '../watch/observer-questions.ts';
+
+/** The part of a profile that the server itself tells. */
+export type ServerAnswers = Omit<
+  ServerProfileEvent,
+  'kind' | 'stage' | 'faultId' | 'shard' | 'pod' | 'master' | 'container'
+>;
+
+/**
+ * Reads a server's profile with read-only commands; null when it does not answer INFO.
+ * `rejectedUsers` is not filtered yet.
+ */
+export async function readProfile(
+  observer: Pick<ObserverQuestions, 'askAll'>,
+  address: string,
+): Promise<ServerAnswers | null> {
+  const [infoReply, users, aclLog, modules, libraries, ...configs] = await observer.askAll(
+    address,
+    [
+      ['INFO'],
+      ['ACL', 'LIST'],
+      ['ACL', 'LOG', '128'],
+      ['MODULE', 'LIST'],
+      ['FUNCTION', 'LIST'],
+      ...settingNames.map((name) => ['CONFIG', 'GET', name]),
+    ],
+  );
+  if (!infoReply?.ok) return null;
+  const info = parseInfo(String(infoReply.reply));
+  const fields = new Map([...info.values()].flatMap((section) => [...section]));
+  const { runId, version } = serverInfo(info);
+  return {
+    runId,
+    version,
+    settings: settingsOf(configs, fields),
+    users: listIn(users)?.map((line) => aclUser(String(line))) ?? null,
+    modules: namesIn(modules, 'name'),
+    functionLibraries: namesIn(libraries, 'library_name'),
+    rejectedUsers: namesIn(aclLog, 'username') ?? [],
+    oomErrors: Number(/count=(\d+)/.exec(fields.get('errorstat_OOM') ?? '')?.[1] ?? 0),
+    memory: memoryOf(fields),
+  };
+}
+
+type InfoFields = ReadonlyMap<string, string>;
+
+/** Where CONFIG is renamed or denied, INFO still tells some settings. */
+function settingsOf(configs: readonly AskReply[], info: InfoFields): ServerAnswers['settings'] {
+  const aof = info.get('aof_enabled');
+  const fromInfo: Partial<Record<SettingName, string | undefined>> = {
+    maxmemory: info.get('maxmemory'),
+    'maxmemory-policy': info.get('maxmemory_policy'),
+    appendonly: aof && (aof === '1' ? 'yes' : 'no'),
+    'repl-backlog-size': info.get('repl_backlog_size'),
+  };
+  return Object.fromEntries(
+    settingNames.flatMap((name, index) => {
+      const value = listIn(configs[index])?.[1] ?? fromInfo[name];
+      return typeof value === 'string' ? [[name, value]] : [];
+    }),
+  );
+}
+
+/** `user NAME RULE…`, where a rule that begins with `#` is the hash of a password. */
+function aclUser(line: string): AclUser {
+  const [, name = '', ...rules] = line.split(' ');
+  // Redis adds the sanitize-payload flags by itself, depending on how the user was created.
+  const permissions = rules.filter((rule) => !/^[#<>!]|sanitize-payload$/.test(rule)).sort();
+  const digest = createHash('sha256').update(permissions.join(' ')).digest('hex');
+  return { name, permissions: digest.slice(0, 12) };
+}
+
+function listIn(answer: AskReply | undefined): readonly unknown[] | null {
+  return answer?.ok && Array.isArray(answer.reply) ? answer.reply : null;
+}
+
+/** The distinct values of one field in a list of `[field, value, …]` entries. */
+function namesIn(answer: AskReply | undefined, field: string): readonly string[] | null {
+  const names = listIn(answer)?.flatMap((entry) => {
+    const pairs: readonly unknown[] = Array.isArray(entry) ? entry : [];
+    const at = pairs.findIndex((name, index) => index % 2 === 0 && name === field);
+    return at < 0 ? [] : [String(pairs[at + 1])];
+  });
+  return names ? [...new Set(names)].sort() : null;
+}
+
+function memoryOf(info: InfoFields): ServerMemory {
+  const number = (name: string) => Number(info.get(name)) || 0;
+  const overheadBytes =
+    number('used_memory_startup') +
+    number('mem_replication_backlog') +
+    number('mem_clients_slaves') +
+    number('mem_clients_normal') +
+    number('mem_aof_buffer');
+  return {
+    dataBytes: Math.max(0, number('used_memory') - overheadBytes),
+    residentBytes: number('used_memory_rss'),
+    copyOnWriteBytes: Math.max(
+      ...['rdb_last_cow_size', 'aof_last_cow_size', 'current_cow_peak'].map(number),
+    ),
+    forks: number('total_forks'),
+  };
+}

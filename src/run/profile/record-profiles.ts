@@ -1,0 +1,70 @@
+import { ofKind } from '../../checker/run-index.ts';
+import { describeError } from '../../model/errors.ts';
+import type { ContainerLimits, ServerProfileEvent } from '../../model/event/profile.ts';
+import type { KubeObject } from '../../model/kube-object.ts';
+import type { TopologyContext } from '../context.ts';
+import { mountedFiles } from '../find/config-texts.ts';
+import { type RedisServer, redisServers } from '../watch/world.ts';
+import { containerLimits } from './container-limits.ts';
+import { readProfile } from './read-profile.ts';
+
+/** The fault is due, so a slow API server is not waited for. */
+const listTimeoutMs = 5000;
+
+/** Records the profile of every data server that answers. It changes nothing. */
+export async function recordProfiles(
+  context: TopologyContext,
+  stage: ServerProfileEvent['stage'],
+  faultId: string | null,
+): Promise<void> {
+  const { topology, recorder, observer, provider, redact, signal } = context;
+  const shards = topology.shards(recorder.world);
+  const members = redisServers(context).flatMap((server) => {
+    const view = recorder.world.views.get(server.uid);
+    const id = view ? topology.identityOf(view) : null;
+    const shard = shards.find((one) => id !== null && one.members.includes(id));
+    return shard ? [{ server, shard: shard.name, master: shard.masterId === id }] : [];
+  });
+  const unread = (what: string) => (error: unknown) => {
+    signal.throwIfAborted();
+    recorder.record({ kind: 'note', text: `${what}: ${describeError(error)}` });
+    return null;
+  };
+  const deadline = AbortSignal.any([signal, AbortSignal.timeout(listTimeoutMs)]);
+  const [pods, answers] = await Promise.all([
+    provider.list('Pod', null, deadline).catch(unread('limits of the pods')),
+    Promise.all(
+      members.map(({ server }) =>
+        readProfile(observer, server.address).catch(unread(`profile of ${server.pod}`)),
+      ),
+    ),
+  ]);
+  const knownUsers = new Set(
+    [...ofKind(recorder.events, 'server-profile'), ...answers].flatMap((one) =>
+      (one?.users ?? []).map(({ name }) => redact(name)),
+    ),
+  );
+  for (const [index, { server, shard, master }] of members.entries()) {
+    const answer = answers[index];
+    if (!answer) continue;
+    recorder.record({
+      ...{ kind: 'server-profile', stage, faultId, shard, pod: server.pod, master },
+      ...answer,
+      users: answer.users?.map((user) => ({ ...user, name: redact(user.name) })) ?? null,
+      rejectedUsers: answer.rejectedUsers.map(redact).filter((name) => knownUsers.has(name)),
+      container: limitsOf(context, pods ?? [], server, answer.settings.dir),
+    });
+  }
+}
+
+function limitsOf(
+  { setup, provider }: TopologyContext,
+  pods: readonly KubeObject[],
+  { uid, container }: RedisServer,
+  dataFolder: string | undefined,
+): ContainerLimits | null {
+  const pod = pods.find(({ metadata }) => metadata.uid === uid);
+  if (!pod) return null;
+  const limits = containerLimits(pod, container, dataFolder, mountedFiles(setup.objects, pod));
+  return { simulated: provider.name === 'embedded', ...limits };
+}

@@ -1,0 +1,55 @@
+import { expect, test } from 'vitest';
+import {
+  embeddedGaps,
+  exceededMemoryLimit,
+} from '../../../../src/checker/profile/embedded-gaps.ts';
+import type { ContainerLimits } from '../../../../src/model/event/profile.ts';
+import type { FaultName } from '../../../../src/model/fault.ts';
+import { victim } from '../script-plan.ts';
+import { at, faultStory } from '../small-story.ts';
+import { container, MiB, profile } from './build-profile.ts';
+
+/** A server with 60 MiB resident and 40 MiB of copy-on-write, which is the fault's target. */
+function run(limits: Partial<ContainerLimits>, name: FaultName = 'master-delete') {
+  const memory = { dataBytes: 0, residentBytes: 60 * MiB, copyOnWriteBytes: 40 * MiB, forks: 1 };
+  const settings = { appendonly: 'yes' };
+  return {
+    events: [at(1, profile(victim.pod, { memory, settings, container: container(limits) }))],
+    faults: [faultStory({ id: 'f1', name, targets: [victim] })],
+  };
+}
+
+test('warns when only the copy-on-write takes a server over its limit', () => {
+  expect(exceededMemoryLimit(run({ memoryLimitBytes: 64 * MiB }))).toMatchObject([
+    { evidence: [expect.stringContaining('60 MiB resident and 40 MiB of copy-on-write')] },
+  ]);
+});
+
+test('a tight limit is a note and no warning', () => {
+  const tight = run({ memoryLimitBytes: 128 * MiB });
+  expect(exceededMemoryLimit(tight)).toEqual([]);
+  expect(embeddedGaps(tight)).toEqual([expect.stringContaining('limit of 128 MiB')]);
+});
+
+test('says nothing to a set-up that depends on none of the gaps', () => {
+  expect(embeddedGaps(run({ memoryLimitBytes: 1024 * MiB, dataClaim: 'data' }))).toEqual([]);
+});
+
+test('names a claim that the server may be unable to write to', () => {
+  expect(embeddedGaps(run({ needsWritableClaim: true }))).toEqual([
+    expect.stringContaining('without fsGroup'),
+  ]);
+});
+
+test('names unsynced bytes after node-stop only for a file that outlives the pod', () => {
+  expect(embeddedGaps(run({ dataClaim: 'data' }, 'node-stop'))).toEqual([
+    expect.stringContaining('Unsynced bytes survive node-stop'),
+  ]);
+  expect(embeddedGaps(run({}, 'node-stop'))).toEqual([]);
+});
+
+test('says nothing on a real cluster', () => {
+  const limits = { memoryLimitBytes: MiB, needsWritableClaim: true, dataClaim: 'data' };
+  const real = run({ ...limits, simulated: false }, 'node-stop');
+  expect([...embeddedGaps(real), ...exceededMemoryLimit(real)]).toEqual([]);
+});
