@@ -99,20 +99,19 @@ function readme(): string {
   );
   return `# Known-bad set-ups
 
-Set-ups and apps that are model-written after public charts and bug reports. Each has one thing wrong
-and names the check of redis-k8s-chaos that must fail on it; these expected verdicts are
-model-labelled. Complete manifests; the node timeout is 2 s to keep runs
-short. \`npm run test:known-bad\` runs them all, each with its control: a healthy set-up that must pass.
+These set-ups and apps are model-written after public charts and bug reports, and their expected verdicts are
+model-labelled. Each is a complete manifest with one defect and names the check that must fail on it. The node timeout
+is 2 s to keep runs short. \`npm run test:known-bad\` runs each one with its control, a healthy set-up that must pass.
 
     redis-k8s-chaos run --manifests manifests/known-bad/no-rewrite.yaml --form tool
 
-| file | what is wrong | how it comes about | flags | failing check | what hides it |
+| file | defect | typical origin | flags | failing check | why it goes unnoticed |
 |---|---|---|---|---|---|
 ${rows.join('\n')}
 
-Controls: \`../cluster.yaml\`, \`../cluster-auth.yaml\`, \`../cluster-dns.yaml\`, \`../standalone.yaml\`, \`../sentinel.yaml\`, \`../sentinel-proxy.yaml\` in front of it; for the apps [${ownAppName}](${ownAppName}.yaml), and with a password
-[${passwordName}](${passwordName}.yaml).
+The controls are \`../cluster.yaml\`, \`../cluster-auth.yaml\`, \`../cluster-dns.yaml\`, \`../standalone.yaml\`, \`../sentinel.yaml\` and \`../sentinel-proxy.yaml\`;
+[${ownAppName}](${ownAppName}.yaml) for the apps; and [${passwordName}](${passwordName}.yaml) for a cluster with a password.
 
-Made by \`npm run known-bad\` (scripts/known-bad) of the shipped manifests; do not edit.
+Generated from the shipped manifests by \`npm run known-bad\` (scripts/known-bad); do not edit.
 `;
 }

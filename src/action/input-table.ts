@@ -17,10 +17,7 @@ interface ActionInput {
   readonly plan: PlanFieldId | null;
 }
 
-/**
- * The CLI prefers the embedded provider where it can run; the Action uses kind
- * (docs/design/contract.md).
- */
+/** The CLI prefers the embedded provider where it can run; the Action uses kind. */
 export const defaultProvider = 'kind';
 
 const own = (

@@ -59,10 +59,7 @@ function knownLosses(report: Report): number | null {
   return count > 0 || lost === false || (lost === true && exact) ? count : null;
 }
 
-/**
- * Counted from the container's exit, or else from the injection, as the predictions are
- * (docs/design/contract.md).
- */
+/** Counted from the container's exit, or else from the injection, as the predictions are. */
 function longestPromotionMs(faults: readonly FaultRecord[]): number | null {
   const durations = faults.flatMap(({ timeline }) => {
     const zeroMs = silentFromMs(timeline);

@@ -1,5 +1,5 @@
 /**
- * An id of up to 16 ASCII bytes, the longest that the contract allows, fits into four words of 32
+ * An id of up to 16 ASCII bytes, the longest that `x-op-id` allows, fits into four words of 32
  * bits.
  */
 const wordsPerId = 4;

@@ -17,7 +17,7 @@ export interface RunOutput {
   readonly failOn: FailOn;
 }
 
-/** `run`: the exit codes are those of docs/design/contract.md. */
+/** `run`: the exit codes are those of docs/cli.md. */
 export async function runCommand(
   plan: Plan,
   output: RunOutput,

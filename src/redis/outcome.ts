@@ -14,7 +14,7 @@ export class NotSentError extends ChaosError {
 }
 
 /**
- * What a failed write proves (docs/design/contract.md; Jepsen's ok / fail / info):
+ * What a failed write proves (Jepsen's ok / fail / info):
  * - not sent (refused, connect timeout, no DNS answer, failed AUTH): rejected
  * - an error reply (`MOVED`, `CLUSTERDOWN`, `READONLY`, `NOAUTH`…): rejected, because Redis answers
  * so before it executes anything; EXECABORT says so for a whole transaction

@@ -2,7 +2,7 @@ import type { FaultStep } from '../model/fault-step.ts';
 
 /**
  * How long a shard without a spare replica stays under load, ms, to show what no longer works
- * (docs/design/contract.md, `--away`).
+ * (`--away`).
  */
 const defaultAwayMs = 5000;
 

@@ -1,7 +1,4 @@
-/**
- * How long all pods must be ready without a restart before a set-up counts as steady, ms
- * (docs/design/contract.md).
- */
+/** How long all pods must be ready without a restart before a set-up counts as steady, ms. */
 export const steadyMs = 10_000;
 
 /**

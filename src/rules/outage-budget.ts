@@ -1,9 +1,6 @@
 import type { Prediction } from '../model/fault.ts';
 
-/**
- * Added to the upper end of the prediction when the plan names no budget, ms
- * (docs/design/contract.md).
- */
+/** Added to the upper end of the prediction when the plan names no budget, ms. */
 export const budgetSlackMs = 3000;
 
 /** Caps the victim's downtime under a large outage budget, ms. */

@@ -1,7 +1,7 @@
 import { classifyAnswer } from './http-answer.ts';
 import type { HttpProtocol } from './http-target.ts';
 
-/** The text on the hit-counter's page according to docs/design/contract.md. */
+/** The text on the hit-counter's page according to docs/your-app.md. */
 export const ownPattern = /I have been hit (\d+) times since deployment\./;
 
 /** Our hit-counter increments `hits` at `/` and any other key at `/?key=K`. */

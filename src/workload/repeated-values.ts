@@ -16,7 +16,7 @@ const maxSpan = 1 << 28;
 /**
  * A counter gives each number only once. If the same number is acknowledged twice, the counter has
  * two histories: a contradiction, unless an injected fault may rightly cause that
- * (docs/design/contract.md, the counter model), which the caller must know. Each value takes one
+ * (docs/verdict.md, the counter model), which the caller must know. Each value takes one
  * bit, so ten million requests need little more than a megabyte.
  */
 export function watchRepeatedValues(): RepeatedValues {

@@ -135,7 +135,7 @@ export function finding(report: Report, id: CheckId): Finding {
 
 /**
  * What a plain delete comes to, by the fault's own timeline: usually the pod is back before anybody misses it,
- * but on a slow machine its replica may be sooner, and that is as well (docs/design/contract.md, promotion).
+ * but on a slow machine its replica may be sooner, and that is as well.
  */
 export function modeOfPlain({ timeline }: FaultRecord): FaultRecord['mode'] {
   return timeline.promotedMs === null ? 'restarted' : 'promoted';

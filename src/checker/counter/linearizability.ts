@@ -8,7 +8,7 @@ import type { Losses } from './losses.ts';
 import type { Legality } from './model/legality.ts';
 import { repeatedIds, unanswered } from './unread.ts';
 
-/** `linearizable`: the history of each key fits the counter model in docs/design/contract.md. */
+/** `linearizable`: the history of each key fits the counter model in docs/verdict.md. */
 export const linearizable = findingsOf(
   'linearizable',
   'every key behaves like one counter, except within the window of a fault that may lose writes',

@@ -12,8 +12,8 @@ import type { KeyAccount } from './accounting.ts';
 import type { DeadBranch } from './model/counter-history.ts';
 
 /**
- * If the clocks' error may be larger than this, whatever depends on it is inconclusive, µs
- * (docs/design/contract.md). On one machine it is a few µs, because all read one clock.
+ * If the clocks' error may be larger than this, whatever depends on it is inconclusive, µs.
+ * On one machine it is a few µs, because all read one clock.
  */
 const maxClockErrorUs = 5000;
 

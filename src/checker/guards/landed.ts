@@ -3,7 +3,7 @@ import { formatMs, momentText } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
-/** How long a held pod must have no successor after its deletion, ms (docs/design/contract.md). */
+/** How long a held pod must have no successor after its deletion, ms. */
 const heldForMs = 2000;
 
 /**

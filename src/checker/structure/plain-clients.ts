@@ -15,7 +15,7 @@ type Answers = EventOf<'client'>;
  * before a fault, µs.
  */
 const beforeUs = 5_000_000;
-/** This many new connections after the recovery must reach the master (docs/design/sentinel.md). */
+/** This many new connections after the recovery must reach the master. */
 const minConnections = 20;
 /** A Service's rules and a proxy's checks follow the servers a moment later, µs. */
 const routingLagUs = 3_000_000;

@@ -18,7 +18,7 @@ import { SingleCounter } from './single-counter.ts';
 const statusOf = { ok: 200, rejected: 503, indeterminate: 504 } as const;
 
 /**
- * The hit-counter of docs/design/contract.md: `GET /` and `GET /?key=K` increment a counter. `GET
+ * The hit-counter of docs/your-app.md: `GET /` and `GET /?key=K` increment a counter. `GET
  * /healthz` only says that this process works and nothing about Redis, because restarting the app
  * when Redis is away would not help.
  *

@@ -8,7 +8,7 @@ import { serverIn } from '../watch/world.ts';
 import { incarnationOf } from './incarnation.ts';
 import { type InjectedFault, recordFault } from './injected.ts';
 
-/** A held pod must have no successor for this long (docs/design/contract.md, fault-landed). */
+/** A held pod must have no successor for this long (`fault-landed`). */
 const noSuccessorMs = 2000;
 const landTimeoutMs = 60_000;
 /** How long to wait for a restarted container's new run_id, which is the better proof. */

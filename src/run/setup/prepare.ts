@@ -25,7 +25,7 @@ import { serverWorkloads } from './servers/workloads.ts';
 import type { Setup } from './setup.ts';
 import { objectsOf, type Where } from './source.ts';
 
-/** The app's Service when the plan names no other (docs/design/contract.md). */
+/** The app's Service when the plan names no other. */
 const defaultAppService = 'hit-counter-lb';
 const observerService = 'rkc-observer';
 

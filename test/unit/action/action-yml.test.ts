@@ -52,7 +52,7 @@ test('no setting of the plan has a declared default, which would win over the pl
   expect(Object.values(inputs).filter(({ required }) => required)).toEqual([]);
 });
 
-test('the inputs and outputs of docs/design/contract.md are all there', () => {
+test('every released input and output is still there', () => {
   const names = new Set(actionInputs.map(({ name }) => name));
   const contract =
     'provider topology manifests chart values images fault failovers plan seed rate report-dir keep node-image kind-version kubeconfig context namespace allow-context baseline fail-on-inconclusive';

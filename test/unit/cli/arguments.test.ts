@@ -131,7 +131,7 @@ describe('helpText', () => {
     }
   });
 
-  it('has the flags that the contract names', () => {
+  it('keeps every released flag', () => {
     const names = planFlags.map(({ name }) => name);
     const contract =
       'provider topology manifests chart values image fault hold grace failovers node-timeout rate outage-budget loss form auth seed report-dir keep node-image kubeconfig context namespace allow-context assert-only';

@@ -74,7 +74,7 @@ describe('shippedManifests', () => {
     ).rejects.toThrow('there is no proxy for the hit-counter to use');
   });
 
-  it('has six pods, a claim each, both ports, and the names of the contract', async () => {
+  it('has six pods, a claim each, both ports, and the documented names', async () => {
     const objects = await shippedObjects('cluster');
     const set = objects.find(({ kind }) => kind === 'StatefulSet');
     expect(set).toMatchObject({

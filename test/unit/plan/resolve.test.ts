@@ -25,7 +25,7 @@ function resolve(
 }
 
 describe('resolvePlan', () => {
-  it('fills in the defaults of the contract', () => {
+  it('fills in the documented defaults', () => {
     expect(resolvePlan(null, emptySource, defaults)).toEqual({
       provider: {
         name: 'auto',

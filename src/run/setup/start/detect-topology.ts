@@ -40,7 +40,7 @@ export async function detectTopology(context: ObservedContext): Promise<Topology
   return only;
 }
 
-/** A master still standalone after this long stays so (docs/design/contract.md). */
+/** A master still standalone after this long stays so. */
 const standaloneTimeoutMs = 15_000;
 
 /**

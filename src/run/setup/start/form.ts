@@ -19,10 +19,7 @@ import { recordLogs, throwIfSentinelFailed, watchStarts } from './ready.ts';
 import { endedServer } from './start-failure.ts';
 import { watchRefusals, whyUnobservable } from './unobservable.ts';
 
-/**
- * Nodes that know only themselves for this long will not form a cluster on their own
- * (docs/design/contract.md).
- */
+/** Nodes that know only themselves for this long will not form a cluster on their own. */
 const selfFormTimeoutMs = 15_000;
 /** How long a running server may take to answer before the problem counts as permanent. */
 const answerTimeoutMs = 30_000;
