@@ -30,6 +30,6 @@ function reason(finding: Finding): string {
     ? ` (expected: ${asPlanned ? 'the plan says so' : 'not claimed'})`
     : verdict === 'fail'
       ? ''
-      : ' undecided';
+      : ' inconclusive';
   return `${id}${mark}: ${observed}${why ? `. ${why}` : ''}`;
 }

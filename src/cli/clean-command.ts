@@ -21,7 +21,7 @@ export async function cleanCommand(
   const failures: string[] = [];
   for (const journal of findJournals(journalDir(stateDir()))) {
     if (journal.ownerAlive) {
-      say(`run ${journal.runId} is still going on; left alone`);
+      say(`run ${journal.runId} is still running; skipped`);
       continue;
     }
     const outcome = await undoJournal(journal, signal);

@@ -55,7 +55,7 @@ function notes(checks: readonly Finding[]): readonly Cause[] {
  * is one cause.
  */
 const busy =
-  'This machine was too busy to tell: for seconds its programs got no CPU. Run it again with more CPU, a longer --node-timeout or a lower --rate';
+  'The host was overloaded: its processes got no CPU for seconds. Run again with more CPU, a longer --node-timeout or a lower --rate';
 
 function textOf(finding: Finding): string {
   if (finding.why === unknownCause) return `${finding.observed}. ${unknownCause}`;

@@ -41,7 +41,7 @@ export function takeovers({
     // The old master may say so before its successor does, and others may have been promoted before.
     const next = promoted.get(masterIdOf(server) ?? '');
     const fromUs = next && next.uid !== uid ? next.atUs : atUs;
-    const text = `${pod}, which the fault did not aim at, was replaced as master at ${momentText(fromUs)} while it was running`;
+    const text = `${pod}, which the fault did not target, was replaced as master at ${momentText(fromUs)} while it was running`;
     return [{ pod, node: server.myId ?? server.runId, fromUs, toUs: atUs, text }];
   });
 }

@@ -151,7 +151,7 @@ export function stallWindows(run: RunIndex): readonly LossWindow[] {
         fromUs,
         toUs,
         node,
-        text: 'by a master that was replaced while the machine stood still',
+        text: 'by a master that was replaced while the host was stalled',
         doubt: {
           fromUs: Number.NEGATIVE_INFINITY,
           text: `${text}; ${stallText(stalledMs(run, fromUs, toUs))}`,

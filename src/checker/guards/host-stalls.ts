@@ -15,7 +15,7 @@ export function stalledMs({ stalls }: StallEvidence, fromUs: number, toUs: numbe
  * sentence. `period` is what it is a part of, where the sentence has not just named it.
  */
 export function stallText(ms: number, period = 'it'): string {
-  return `the generator or the host stood still for ${formatMs(ms)} of ${period}; give the machine more CPU, a longer --node-timeout or a lower --rate`;
+  return `the generator or the host stalled for ${formatMs(ms)} of ${period}; give the machine more CPU, a longer --node-timeout or a lower --rate`;
 }
 
 /** If the host stalled for a fifth of a period, that explains what was slow in it. */

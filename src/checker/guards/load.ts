@@ -143,8 +143,8 @@ function loadEvidence(run: RunIndex, recovery: Recovery, counts: LoadCounts): re
     `before: ${[...before].map(([key, count]) => `${key} ${count}`).join(', ')} acknowledged`,
     `during: ${during?.started ?? 0} of ${Math.round(during?.scheduled ?? 0)} scheduled requests started, ${during?.victims ?? 0} for the victim's keys`,
     recovery.greenUs === null
-      ? 'after: it was never green'
-      : `after everything was green at ${momentText(recovery.greenUs)}: ${after} acknowledged`,
+      ? 'after: the set-up never recovered'
+      : `after recovery at ${momentText(recovery.greenUs)}: ${after} acknowledged`,
     `the generator was at most ${formatMs(lagUs / 1000)} late in ${samples.length} samples, with at most ${inFlight} requests at a time`,
     `the observer was silent for at most ${formatMs(blindUs / 1000)}`,
   ];
@@ -197,10 +197,10 @@ function afterGuards(
     // load.
     const deadlineUs = recoveryMs(run, fault) * 1000;
     const watched = recovery.baseUs !== null && fault.endUs - recovery.baseUs >= deadlineUs;
-    return watched ? [] : ['the run ended before everything was green again'];
+    return watched ? [] : ['the run ended before the set-up had recovered'];
   }
   if (after >= needs.after) return [];
-  const few = `after everything was green only ${after} requests were acknowledged, ${needs.after} are needed`;
+  const few = `after recovery only ${after} requests were acknowledged, ${needs.after} are needed`;
   const span = { fromUs: recovery.greenUs ?? fault.endUs, toUs: run.load?.toUs ?? fault.endUs };
   const answers = errorsInGap(run, { key: null, ...span });
   const isStarved = stalledDuring(run, span.fromUs, span.toUs);

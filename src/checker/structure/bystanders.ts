@@ -238,4 +238,4 @@ function recoveredVictimIncidents(
 }
 
 const returned = 'which had come back';
-const notTargeted = 'which the fault did not aim at';
+const notTargeted = 'which the fault did not target';

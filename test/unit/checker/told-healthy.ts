@@ -36,7 +36,7 @@ export const told: readonly Told[] = [
     [
       'before: hits 140, k0 140, k1 140, k2 140 acknowledged',
       "during: 561 of 560 scheduled requests started, 281 for the victim's keys",
-      'after everything was green at 34.000 s: 2640 acknowledged',
+      'after recovery at 34.000 s: 2640 acknowledged',
       'the generator was at most 1ms late in 94 samples, with at most 3 requests at a time',
       'the observer was silent for at most 0ms',
     ],

@@ -36,7 +36,7 @@ describe('the verdict of a run', () => {
     const unclear = judge({ events: (events) => adding(leftover)(missed(events)) });
     expect(unclear.verdict).toBe('inconclusive');
     expect(unclear.reasons).toEqual([
-      'fault-landed undecided: the fault missed: redis-0: landed',
+      'fault-landed inconclusive: the fault missed: redis-0: landed',
       'a namespace is left',
     ]);
   });

@@ -52,7 +52,7 @@ describe('one verdict of many', () => {
     ]);
     expect(reasons).toEqual([
       'one-owner: broken. Because',
-      'one-owner undecided: unclear',
+      'one-owner inconclusive: unclear',
       'one-owner (expected: not claimed): known',
       'one-owner (expected: not claimed): excused',
       'one-owner: odd',

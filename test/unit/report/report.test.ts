@@ -230,7 +230,7 @@ describe('the terminal', () => {
     const busy = { ...report, checks, reasons: reasonsOf(checks) };
     expect(causesOf(busy)).toEqual([
       {
-        text: expect.stringMatching(/^This machine was too busy to tell/),
+        text: expect.stringMatching(/^The host was overloaded/),
         checks: checks.slice(0, 4),
       },
     ]);

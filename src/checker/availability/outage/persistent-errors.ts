@@ -61,7 +61,7 @@ export function withPersistentErrors(
   const errors = [...new Set(halves.flatMap((half) => [...half.errors.keys()]))].filter(counts);
   const forMs = (toUs - greenUs) / 1000;
   const what = isRefused ? 'refused' : 'not served';
-  const observed = `${sum((half) => failures(half, counts))} of ${sum(({ asked }) => asked)} requests were ${what} (${errors.join(', ')}) in the ${formatMs(forMs)} after everything was green`;
+  const observed = `${sum((half) => failures(half, counts))} of ${sum(({ asked }) => asked)} requests were ${what} (${errors.join(', ')}) in the ${formatMs(forMs)} after recovery`;
   const common = {
     id: 'outage-within-budget',
     expected: finding?.expected ?? 'visitors are served again once everything is green',

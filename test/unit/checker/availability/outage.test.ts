@@ -177,7 +177,7 @@ describe('outage-within-budget', () => {
     });
     expect(judged(silent(11, 44), full)?.verdict).toBe('fail');
     expect(judged(silent(11, 52))?.verdict).toBe('fail'); // nobody else refuses them
-    // nor does a shard which the fault did not aim at
+    // nor does a shard which the fault did not target
     const other = load(every(1), [10, 11, 52, 53, 60, 70, 80, 89], [at(1000, initial('k0', 9000))]);
     expect(judged(other, full)?.verdict).toBe('fail');
   });
@@ -272,7 +272,7 @@ describe('outage-within-budget', () => {
       expect(judged(run(generator(21, 0), generator(23, 3e5)))).toMatchObject({
         verdict: 'inconclusive',
         observed:
-          'longest: 14.0s of hits from 20.0 s on; the generator or the host stood still for 2.0s of it; give the machine more CPU, a longer --node-timeout or a lower --rate',
+          'longest: 14.0s of hits from 20.0 s on; the generator or the host stalled for 2.0s of it; give the machine more CPU, a longer --node-timeout or a lower --rate',
         evidence: ['14.0s of hits from 20.0 s on', '14.0s at the LoadBalancer from 20.0 s on'],
       });
     });

@@ -61,5 +61,5 @@ test('green for too short before the run ended says for how long it was watched'
         ? nodes(server, (node) => (node.id === idOf(0) ? { ...node, ip: ipOf(0) } : node))
         : server,
   });
-  expect(check(evaluation, 'topology-converged').observed).toMatch(/watched for only 8\.\ds/);
+  expect(check(evaluation, 'topology-converged').observed).toMatch(/observed for only 8\.\ds/);
 });

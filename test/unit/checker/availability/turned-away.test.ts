@@ -29,7 +29,7 @@ test('every second one to the end is red', () => {
   expect(judged((index) => index % 2 === 0)).toMatchObject({
     id: 'outage-within-budget',
     verdict: 'fail',
-    observed: '100 of 200 requests were refused (http-500) in the 20.0s after everything was green',
+    observed: '100 of 200 requests were refused (http-500) in the 20.0s after recovery',
   });
 });
 test.each<[string, (index: number) => boolean, string?]>([
@@ -98,7 +98,7 @@ test('silence before the fault too is a limit on visitors only where the machine
     judged((index) => index % 2 === 0, 'timeout', { ...fault, beginUs: 20e6 }, host);
   expect(on([])?.observed).toContain('as under a rate limit');
   expect(on(still)).toMatchObject({ verdict: 'inconclusive', starved: true });
-  expect(on(still)?.observed).toContain('stood still for 20.0s of it; give the machine more CPU');
+  expect(on(still)?.observed).toContain('stalled for 20.0s of it; give the machine more CPU');
 });
 test('a red of its own stays as it is', () => {
   const red = { id: 'outage-within-budget', verdict: 'fail', expected: '' } as const;

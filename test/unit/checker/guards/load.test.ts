@@ -107,7 +107,7 @@ describe('load-sufficient', () => {
       evidence: [
         'before: hits 100, k1 100 acknowledged',
         "during: 202 of 200 scheduled requests started, 101 for the victim's keys",
-        'after everything was green at 20.000 s: 800 acknowledged',
+        'after recovery at 20.000 s: 800 acknowledged',
         'the generator was at most 2ms late in 2 samples, with at most 9 requests at a time',
         'the observer was silent for at most 0ms',
       ],
@@ -118,13 +118,13 @@ describe('load-sufficient', () => {
     const long = { endUs: 70e6 };
     expect(judged(operations, [sample()], never, long)).toMatchObject({ verdict: 'pass' });
     expect(judged(operations, [sample()], never, long).evidence[2]).toBe(
-      'after: it was never green',
+      'after: the set-up never recovered',
     );
     expect(unmet(operations, [sample()], never, { endUs: 70e6 - 1 })).toEqual([
-      'the run ended before everything was green again',
+      'the run ended before the set-up had recovered',
     ]);
     expect(unmet(operations, [sample()], { ...never, baseUs: null }, long)).toEqual([
-      'the run ended before everything was green again',
+      'the run ended before the set-up had recovered',
     ]);
   });
   test('before: forty of each key', () => {
@@ -188,7 +188,7 @@ describe('load-sufficient', () => {
     expect(until(21_901_000).verdict).toBe('pass');
     expect(until(21_900_999)).toMatchObject({
       verdict: 'inconclusive',
-      observed: 'after everything was green only 38 requests were acknowledged, 40 are needed',
+      observed: 'after recovery only 38 requests were acknowledged, 40 are needed',
     });
     const refused = operations.map((op) =>
       op.startUs < 20e6 ? op : ({ ...op, outcome: 'rejected', error: 'http-500' } as const),

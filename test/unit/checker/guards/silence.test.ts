@@ -20,8 +20,8 @@ describe('load from 5 s, faults at 10 s and 30 s, the drain at 50 s', () => {
     at(50_000, { kind: 'phase', name: 'drain', edge: 'begin' }),
   ];
   const unmet = (events: readonly RunEvent[], observer: readonly Span[] = []) => {
-    const proof = { servers: new Map(), pods: [], observer };
-    const run = { ...storyOf([]), events: [...phases, ...events], faults, proof };
+    const coverage = { servers: new Map(), pods: [], observer };
+    const run = { ...storyOf([]), events: [...phases, ...events], faults, coverage };
     return faults.map((fault) => observerGuards(run, fault));
   };
   const doubted = (...events: RunEvent[]) =>

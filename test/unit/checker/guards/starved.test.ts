@@ -128,7 +128,7 @@ describe('before the fault', () => {
   test('a standstill is told as a part of the whole start, not of one wait in it', () => {
     const waited = broken('waited 90000 ms for 6 Redis pods to be ready; last seen: 5 of 6');
     expect(check(run([waited], true), 'topology-formed').observed).toMatch(
-      /last seen: 5 of 6; .* stood still for \S+ of the \S+ since the set-up was deployed; give/,
+      /last seen: 5 of 6; .* stalled for \S+ of the \S+ since the set-up was deployed; give/,
     );
   });
   test('the wait that was given up counts by itself', () => {
@@ -142,7 +142,7 @@ describe('before the fault', () => {
         'topology-formed',
       );
     expect(found(75).observed).toMatch(
-      / stood still for \S+ of the 25.0s before it was given up; /,
+      / stalled for \S+ of the 25.0s before it was given up; /,
     );
     expect(found(90).verdict).toBe('fail');
   });

@@ -63,7 +63,7 @@ test('a failover that a standstill brought about loses writes, and decides nothi
   expect(findings.filter((finding) => finding.verdict === 'fail')).toEqual([]);
   expect(verdict).toBe('inconclusive');
   expect(findings.find(({ id }) => id === 'counter-continuity')?.observed).toMatch(
-    /redis-2, which the fault did not aim at, was replaced as master at 119.*stood still for/,
+    /redis-2, which the fault did not target, was replaced as master at 119.*stalled for/,
   );
 });
 
@@ -78,7 +78,7 @@ test('the same on a machine that never stood still is red, and the other failove
   });
   const lost = red(calm, stored).find(({ id }) => id === 'counter-continuity');
   expect(lost?.cause?.id).toBe('unplanned-failover');
-  expect(lost?.evidence.join('\n')).toContain('redis-2, which the fault did not aim at');
+  expect(lost?.evidence.join('\n')).toContain('redis-2, which the fault did not target');
 });
 
 /** The key's counter begins anew at a moment, and its ledger with it. */

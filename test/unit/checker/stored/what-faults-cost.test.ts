@@ -41,7 +41,7 @@ test('clients reached it for longer than it may take writes: red, and undecided 
   expect(later(false)).toMatchObject({ verdict: 'fail', contradiction: 'sure' });
   const busy = later(true);
   expect(busy?.verdict).toBe('inconclusive');
-  expect(busy?.observed).toMatch(/cut off should have stopped taking them; .* stood still for/);
+  expect(busy?.observed).toMatch(/cut off should have stopped taking them; .* stalled for/);
 });
 
 test('what a cut costs is no red where a ledger or requests are missing; what it cannot cost is', () => {

@@ -113,7 +113,7 @@ describe('a pod that was ready and is not any more when the fault begins', () =>
   test('is inconclusive where the host stalled since then, however well it ran before', () => {
     const finding = check(unreadySince(15e6, 400), 'topology-formed');
     expect(finding).toMatchObject({ verdict: 'inconclusive' });
-    expect(finding.observed).toMatch(/redis-2 .* not ready.* stood still for/);
+    expect(finding.observed).toMatch(/redis-2 .* not ready.* stalled for/);
   });
 });
 

@@ -184,7 +184,7 @@ describe('a server that came back', () => {
 });
 
 test.each([
-  [1, 'redis-1, which the fault did not aim at, restarted: redis Error, exit code 1'],
+  [1, 'redis-1, which the fault did not target, restarted: redis Error, exit code 1'],
   [0, undefined],
 ])('a Sentinel that restarts in pod %d of its own is noted, unless it is the victim', (index, note) => {
   const own = (event: ReturnType<typeof podAt>) => ({ ...event, part: 'sentinel' }) as const;

@@ -5,7 +5,7 @@ import type { ScriptOptions } from '../script.ts';
 import { podState } from '../script-cluster.ts';
 import { ipOf, newIp } from '../script-plan.ts';
 
-/** Goal: a server which the fault did not aim at neither crashes nor stays unready without a word. */
+/** Goal: a server which the fault did not target neither crashes nor stays unready without a word. */
 const podAt = (ms: number, change: Partial<PodState>): ScriptOptions => ({
   events: (events) => [
     ...events,
@@ -24,12 +24,12 @@ const converged = (options: ScriptOptions) => {
   return { ...check(evaluation, 'topology-converged'), reds: red(evaluation) };
 };
 
-describe('a server which the fault did not aim at', () => {
+describe('a server which the fault did not target', () => {
   test.each([25_000, 30_000, 60_000])('crashes at %d ms, and heals', (ms) => {
     expect(converged(podAt(ms, restarted('OOMKilled', 137)))).toMatchObject({
       reds: ['topology-converged'],
       observed:
-        'redis-2, which the fault did not aim at, restarted: redis OOMKilled, exit code 137',
+        'redis-2, which the fault did not target, restarted: redis OOMKilled, exit code 137',
     });
   });
   test.each([
@@ -76,7 +76,7 @@ describe('a server which the fault did not aim at', () => {
     expect(converged(still)).toMatchObject({
       reds: [],
       verdict: 'inconclusive',
-      observed: expect.stringContaining('stood still'),
+      observed: expect.stringContaining('stalled'),
     });
   });
   test('is killed from outside and stays unready: the kill is the cause', () => {
@@ -101,7 +101,7 @@ describe('a server which the fault did not aim at', () => {
     expect(judge(beside).warnings).toMatchObject([
       {
         id: 'unrelated-disruption',
-        message: 'redis-2, which the fault did not aim at, restarted: exporter Error, exit code 1',
+        message: 'redis-2, which the fault did not target, restarted: exporter Error, exit code 1',
       },
     ]);
     // whose process it was, only a server that was seen since can tell
@@ -126,7 +126,7 @@ describe('a server which the fault did not aim at', () => {
     });
     expect(evaluation).toMatchObject({
       reds: ['topology-converged'],
-      observed: expect.stringContaining('the server of redis-2, which the fault did not aim at'),
+      observed: expect.stringContaining('the server of redis-2, which the fault did not target'),
     });
   });
   test('whose pod is removed: inconclusive', () => {
@@ -137,7 +137,7 @@ describe('a server which the fault did not aim at', () => {
       ],
     });
     expect(removed).toMatchObject({ verdict: 'inconclusive' });
-    expect(removed.observed).toContain('redis-2, which the fault did not aim at, was removed');
+    expect(removed.observed).toContain('redis-2, which the fault did not target, was removed');
   });
   test('is not ready for good after the first green', () => {
     expect(converged(podAt(60_000, { ready: false }))).toMatchObject({

@@ -38,7 +38,7 @@ test('a finding stays when it is red already, nothing became green, or there was
 
 test('refusals are counted up to the next fault, without the timeouts beside them', () => {
   expect(judged(all({ ok: 9, timeout: 1, 'http-500': 10 }))?.observed).toBe(
-    '30 of 60 requests were refused (http-500) in the 20.0s after everything was green',
+    '30 of 60 requests were refused (http-500) in the 20.0s after recovery',
   );
 });
 

@@ -95,7 +95,7 @@ describe.each<[string, PodState['owner'], KubeObject[]]>([
     expect(judged().verdict).toBe('fail');
     expect(judged().findings[0]).toMatchObject({
       id: 'topology-formed',
-      why: expect.stringContaining('The operator of RedisCluster/cache'),
+      why: expect.stringMatching(/^An operator owns the pods .* RedisCluster\/cache/),
     });
   });
 
