@@ -47,7 +47,7 @@ export async function awaitLandingAndPromotion(
  * Waits until other servers own the shards of the held victims.
  * @returns whether every one of these shards has a new master
  */
-async function awaitPromotions(
+export async function awaitPromotions(
   context: TopologyContext,
   injected: InjectedFault,
 ): Promise<boolean> {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { watchRepeatedValues } from '../../../src/workload/repeated-values.ts';
+import { announceRepeat, watchRepeatedValues } from '../../../src/workload/repeated-values.ts';
 import { request } from '../checker/small-story.ts';
 
 test('a number that two requests were given is told once, with who got it', () => {
@@ -22,4 +22,13 @@ test('a number that two requests were given is told once, with who got it', () =
   );
   add(1000, 'more');
   expect(watch.first).toContain('399999');
+});
+
+test('announces the first repeated value once, and nothing for distinct values', () => {
+  const repeated = watchRepeatedValues();
+  const lines = [1, 2, 3, 2, 3].map((value) => announceRepeat(repeated, request({ value })));
+  const alert = expect.stringMatching(
+    /^counter-continuity is at risk: hits gave 2 to two requests/,
+  );
+  expect(lines).toEqual([null, null, null, alert, null]);
 });

@@ -141,9 +141,7 @@ describe('before the fault', () => {
         run([phase, waited], (second) => second >= fromS),
         'topology-formed',
       );
-    expect(found(75).observed).toMatch(
-      / stalled for \S+ of the 25.0s before it was given up; /,
-    );
+    expect(found(75).observed).toMatch(/ stalled for \S+ of the 25.0s before it was given up; /);
     expect(found(90).verdict).toBe('fail');
   });
   test.each([

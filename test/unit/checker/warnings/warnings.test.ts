@@ -1,9 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { evaluate } from '../../../../src/checker/evaluate.ts';
+import { type Evaluation, evaluate } from '../../../../src/checker/evaluate.ts';
 import { warningsOf } from '../../../../src/checker/warnings/warnings.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Finding } from '../../../../src/model/finding.ts';
-import { storyOf } from '../small-story.ts';
+import { judge } from '../judging.ts';
+import { podState } from '../script-cluster.ts';
+import { ipOf } from '../script-plan.ts';
+import { at, storyOf } from '../small-story.ts';
 import { evidenceOf, storedRun } from '../stored/stored-run.ts';
 
 describe('master-without-persistence', () => {
@@ -34,6 +37,92 @@ describe('master-without-persistence', () => {
 
   test('is not raised when the master was not held down', () => {
     expect(judged(false, false).warning).toBeUndefined();
+  });
+});
+
+describe('app-restarted', () => {
+  const appPod = (ms: number, restarts: number) => {
+    const pod = podState(1, ipOf(0));
+    const lastExit = restarts === 0 ? null : { reason: 'Error', exitCode: 137 };
+    const containers = pod.containers.map((container) => ({ ...container, restarts, lastExit }));
+    const own = { name: 'web-1', uid: 'w1', ips: ['10.9.0.1'], containers };
+    return at(ms, { kind: 'pod', part: 'other', pod: { ...pod, ...own } });
+  };
+  const restartedAt = (ms: number) =>
+    judge({
+      events: (events) => [
+        ...events,
+        at(1000, { kind: 'app', own: true, service: 'web' }),
+        at(1000, { kind: 'endpoint', service: 'web', addresses: ['10.9.0.1'] }),
+        appPod(1000, 0),
+        appPod(ms, 1),
+      ],
+    });
+
+  test('is raised for a restart during the fault, and the run still passes', () => {
+    expect(restartedAt(25_000)).toMatchObject({
+      verdict: 'pass',
+      warnings: [
+        { id: 'app-restarted', evidence: [expect.stringContaining('web-1 exited with code 137')] },
+      ],
+    });
+  });
+
+  test('is not raised for a restart before the fault', () => {
+    expect(restartedAt(2000)).toMatchObject({ verdict: 'pass', warnings: [] });
+  });
+});
+
+describe('liveness-probe-failing', () => {
+  const withProbe = (state: 'failing' | 'delayed') =>
+    judge({
+      events: (events) => {
+        const faultId = events.find((event) => event.kind === 'fault')?.faultId ?? '';
+        const probes = [{ pod: 'redis-2', container: 'redis', state, inMs: 290_000 }];
+        return [...events, at(40_000, { kind: 'unprobed', faultId, probes })];
+      },
+    });
+
+  test('is raised for a probe that kept failing, and the run still passes', () => {
+    expect(withProbe('failing')).toMatchObject({
+      verdict: 'pass',
+      warnings: [{ id: 'liveness-probe-failing', message: expect.stringContaining('redis-2') }],
+    });
+  });
+
+  test('is not raised for a probe that had not started', () => {
+    expect(withProbe('delayed')).toMatchObject({ verdict: 'pass', warnings: [] });
+  });
+});
+
+describe('stale-sentinel-replicas', () => {
+  const staleWarnings = ({ warnings }: Evaluation) =>
+    warnings.filter(({ id }) => id === 'stale-sentinel-replicas');
+
+  test('is raised for a replica at an address without a pod, and the run still passes', () => {
+    const evidence = evidenceOf(storedRun('sentinel'));
+    const faultUs = evidence.events.find(({ kind }) => kind === 'fault')?.atUs ?? 0;
+    const address = { ip: '10.99.0.9', host: '10.99.0.9' };
+    const events = evidence.events.map((event): RunEvent => {
+      if (event.kind !== 'view' || !event.view.sentinel || event.atUs < faultUs) return event;
+      const { sentinel } = event.view;
+      const masters = sentinel.masters.map((master) => {
+        const stale = master.replicas
+          .slice(0, 1)
+          .map((replica) => ({ ...replica, ...address, flags: ['slave', 's_down'] }));
+        return { ...master, replicas: [...master.replicas, ...stale] };
+      });
+      return { ...event, view: { ...event.view, sentinel: { ...sentinel, masters } } };
+    });
+    const evaluation = evaluate({ ...evidence, events });
+    expect(evaluation.verdict).toBe('pass');
+    expect(staleWarnings(evaluation)).toMatchObject([
+      { message: expect.stringContaining('a replica at 10.99.0.9') },
+    ]);
+  });
+
+  test('is not raised when every listed replica has a pod', () => {
+    expect(staleWarnings(evaluate(evidenceOf(storedRun('sentinel'))))).toEqual([]);
   });
 });
 

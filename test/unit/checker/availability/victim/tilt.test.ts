@@ -9,8 +9,8 @@ import { masterAt, seenAt, sentinelFault, sentinelStory, unseenMoments } from '.
 /** The master is held down from 10 s to 50 s, and nothing is promoted. Times are seconds. */
 function judged(events: readonly RunEvent[]) {
   const sorted = events.toSorted((a, b) => a.atUs - b.atUs);
-  const proof = { servers: new Map(), pods: [], observer: [] };
-  const run = { ...sentinelStory(), events: sorted, stalls: hostStalls(sorted), proof };
+  const coverage = { servers: new Map(), pods: [], observer: [] };
+  const run = { ...sentinelStory(), events: sorted, stalls: hostStalls(sorted), coverage };
   return promotionFinding(run, sentinelFault({ held: true, releaseUs: 50e6 }), {
     target: masterAt(0),
     moments: { ...unseenMoments, stoppedUs: 10e6 },

@@ -117,3 +117,41 @@ test('announces a failing check once, at the deadline', async () => {
     expect.stringMatching(/^topology-converged is failing: .*redis-5/),
   ]);
 });
+
+/** The lines printed in a stability window of 10 s, in which a pod is not ready at the given times. */
+async function alertsInWindow(isUnready: (seconds: number) => boolean) {
+  let nowUs = 0;
+  const clock: Clock = {
+    nowUs: () => nowUs,
+    wallMs: () => nowUs / 1000,
+    sleep: async (ms) => {
+      const wasUnready = isUnready(nowUs / 1e6);
+      nowUs += ms * 1000;
+      if (isUnready(nowUs / 1e6) === wasUnready) return;
+      const pod = { ...podState(5, ipOf(0)), ready: wasUnready };
+      recorder.record({ kind: 'pod', part: 'redis', pod });
+    },
+  };
+  const recorder = openRecorder(clock, 0, { write: () => {} } as unknown as NdjsonWriter);
+  for (const index of indices) {
+    recorder.record({ kind: 'pod', part: 'redis', pod: podState(index, ipOf(0)) });
+    recorder.record(viewEvent(index, 0, now, undefined));
+  }
+  const lines: unknown[] = [];
+  const progress = { status: () => {}, say: (...line: unknown[]) => lines.push(line) };
+  const { signal } = new AbortController();
+  const context = { topology: clusterTopology, recorder, clock, signal, progress };
+  const expectation = expectationOf(recorder.world);
+  await awaitHealthy(context as unknown as TopologyContext, expectation, 10_000, 20_000);
+  return lines;
+}
+
+test('announces a relapse in the stability window once, as a risk', async () => {
+  expect(await alertsInWindow(between(3, 5))).toEqual([
+    [expect.stringMatching(/^topology-converged is at risk: .*redis-5/), 'open'],
+  ]);
+});
+
+test('announces nothing while the set-up stays healthy', async () => {
+  expect(await alertsInWindow(() => false)).toEqual([]);
+});
