@@ -112,7 +112,7 @@ inputs:
     description: 'test what already runs in --namespace on your own cluster, instead of deploying it (default: false; true with assert-only on your own cluster)'
     required: false
   fault:
-    description: 'the fault to inject (master-delete: the master that owns hits): master-delete, replica-delete, proxy-delete, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, process-kill, process-pause, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, loss, dns, maxmemory, reshard, scale, operator-away, noop, none (default: master-delete)'
+    description: 'the fault to inject (master-delete: the master that owns hits): master-delete, replica-delete, proxy-delete, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, upgrade, process-kill, process-pause, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, loss, dns, maxmemory, reshard, scale, operator-away, noop, none (default: master-delete)'
     required: false
   hold:
     description: 'whether a deleted pod is kept down until its replica is promoted, and a while longer: auto, none (default: auto)'
@@ -130,13 +130,25 @@ inputs:
     description: 'the target server, resolved just before the fault: master-of:KEY, master-of-slot:N, replica-of:KEY, replica-of-slot:N, any-master, each-master, any-replica, random, sentinel, pod:NAME (default: the fault''s own; with several faults, the master of the next shard each time)'
     required: false
   beside:
-    description: 'another fault after the first one, on the same set-up, to compare how long writes stop (process-kill: without a shutdown): master-delete, replica-delete, proxy-delete, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, process-kill, process-pause, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, loss, dns, maxmemory, reshard, scale, operator-away, noop, none'
+    description: 'another fault after the first one, on the same set-up, to compare how long writes stop (process-kill: without a shutdown): master-delete, replica-delete, proxy-delete, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, upgrade, process-kill, process-pause, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, loss, dns, maxmemory, reshard, scale, operator-away, noop, none'
     required: false
   operator:
     description: 'Deployment of the operator that operator-away scales down (default: the one whose service account may create pods)'
     required: false
   to-images:
     description: 'the image that image-upgrade upgrades the servers to, one a line'
+    required: false
+  to-manifests:
+    description: 'the manifests that the fault upgrade rolls out, one a line'
+    required: false
+  to-chart:
+    description: 'the Helm chart that the fault upgrade rolls out (default: the same chart)'
+    required: false
+  to-values:
+    description: 'the values files after the upgrade, in place of the first ones, one a line (default: the same values)'
+    required: false
+  to-set:
+    description: 'one value of the chart that the upgrade adds or changes, one a line'
     required: false
   repetitions:
     description: 'how often the steps of a plan file are repeated (default: 1)'
@@ -205,7 +217,7 @@ inputs:
     description: 'which acknowledged writes may be lost: those of the fault''s window, or none: window, strict (default: window)'
     required: false
   must-fail:
-    description: 'checks that are expected to fail (a list); the run passes only if they do: topology-formed, promotion, ip-rewrite, identity-kept, topology-converged, slots-covered, replication-restored, one-owner, counter-continuity, no-duplicates, linearizable, outage-within-budget, data-kept, auth-enforced, single-master, sentinels-agree, no-ghosts, endpoint-follows-master, metrics'
+    description: 'checks that are expected to fail (a list); the run passes only if they do: topology-formed, promotion, ip-rewrite, identity-kept, topology-converged, slots-covered, replication-restored, one-owner, counter-continuity, no-duplicates, linearizable, outage-within-budget, data-kept, auth-enforced, single-master, sentinels-agree, no-ghosts, endpoint-follows-master, metrics, upgrade-accepted'
     required: false
   seed:
     description: 'the same seed makes the same choices (default: random, printed)'

@@ -25,6 +25,7 @@ const words: Readonly<Record<CheckId, string>> = {
   'sentinels-agree': 'every Sentinel names the same master',
   'no-ghosts': 'no Sentinel remembers anybody who is gone',
   'endpoint-follows-master': "the master's Service leads only to the current master",
+  'upgrade-accepted': 'the API server accepts the new set-up, and every server its password',
   metrics: 'the exporter tells what the server tells',
   'expected-failure': 'what must be red is red',
 };
@@ -39,6 +40,7 @@ const structural = {
 const elsewhere: Readonly<Partial<Record<CheckId, string>>> = {
   promotion: 'where somebody can take over',
   'auth-enforced': 'where there is a password or TLS',
+  'upgrade-accepted': 'with the fault `upgrade`',
   metrics: 'where a server has an exporter beside it',
   'expected-failure': 'with `--must-fail`',
 };

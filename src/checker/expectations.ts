@@ -20,6 +20,7 @@ const unconditional: readonly CheckId[] = [
   'fault-landed',
   'load-sufficient',
   'auth-enforced',
+  'upgrade-accepted',
 ];
 
 /** Whether a check is asked for after this fault. */

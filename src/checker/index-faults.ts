@@ -1,5 +1,6 @@
 import type { RunEvent } from '../model/event.ts';
 import { areTogether, type FaultPlan } from '../model/fault-step.ts';
+import { resized } from '../topology/resize.ts';
 import { advance, emptyWorld, type WorldState } from '../topology/state.ts';
 import type { Topology } from '../topology/topology.ts';
 import { phaseWithin } from './phases.ts';
@@ -40,11 +41,14 @@ export function indexFaults(
     events,
     parts.flatMap(({ begin, endPlace }) => [begin.place, endPlace]),
   );
+  const upgrades = ofKind(events, 'rollout').filter(({ refusal }) => refusal === null);
   return parts.map((part) => {
     const before = worlds.get(part.begin.place) ?? emptyWorld;
     const after = worlds.get(part.endPlace) ?? emptyWorld;
     const whole = worlds.get(part.togetherSince.place) ?? emptyWorld;
-    return { ...recorded(events, part), before, after, expectation: topology.expect(whole) };
+    const upgrade = upgrades.find(({ faultId }) => faultId === part.first.faultId);
+    const expectation = resized(topology, topology.expect(whole), upgrade?.resize);
+    return { ...recorded(events, part), before, after, expectation };
   });
 }
 

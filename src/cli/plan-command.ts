@@ -47,7 +47,8 @@ export async function planCommand(
   const setup = before?.setup ?? (await prepareSetup(plan, 'r0', where, { signal }));
   const objects = setup.applied.map(nameOf);
   const now = setup.existing === null || before ? [] : await livePlan(plan, setup, signal);
-  const shown = hideChartSecrets(plan, redactor(secretsOf(setup.objects, [])));
+  const known = [...setup.objects, ...(setup.upgrade?.objects ?? [])];
+  const shown = hideChartSecrets(plan, redactor(secretsOf(known, [])));
   const warnings = crlfWarnings(setup.objects);
   if (invocation.json) {
     process.stdout.write(printableJson({ plan: shown, objects, now, warnings }));
@@ -69,6 +70,7 @@ export async function planCommand(
           ...before.steps.flatMap(stepLines),
           '# would then look for the Redis pods that come of it, and apply its own app and observer',
         ]),
+    ...(setup.upgrade?.changes ?? []).map((change) => `# upgrade: ${change}`),
     ...warnings.map((warning) => `# warning: ${warning}`),
   ];
   process.stdout.write(`${formatPlan(shown)}${printable(comments.join('\n'))}\n`);

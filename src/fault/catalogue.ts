@@ -24,6 +24,7 @@ import { rollingRestart } from './pods/rolling-restart.ts';
 import { scale } from './pods/scale.ts';
 import { shardDelete } from './pods/shard-delete.ts';
 import { twoMasters } from './pods/two-masters.ts';
+import { upgrade } from './pods/upgrade.ts';
 import { maxmemory } from './server/maxmemory.ts';
 import { reshard } from './server/reshard.ts';
 
@@ -38,6 +39,7 @@ const faults: readonly Fault[] = [
   deleteWithClaim,
   rollingRestart,
   imageUpgrade,
+  upgrade,
   processKill,
   processPause,
   partition,

@@ -1,3 +1,4 @@
+import type { Resize } from '../model/event/fault.ts';
 import type { FaultClass, FaultName, FaultTarget, HoldMode } from '../model/fault.ts';
 import type { CheckId } from '../model/finding.ts';
 import type { KubeObject } from '../model/kube-object.ts';
@@ -8,6 +9,15 @@ import type { DisturbanceProof, PodRef } from '../provider/disturbance.ts';
 import type { Capability, Provider } from '../provider/provider.ts';
 import type { WorldState } from '../topology/state.ts';
 import type { Timing, Topology } from '../topology/topology.ts';
+
+/** The new set-up of an upgrade, and its effect on the servers' pods. */
+export interface Rollout {
+  /** The objects to apply, without our app and observer. */
+  readonly objects: readonly KubeObject[];
+  /** The servers' and Sentinels' workloads among them whose pods are replaced. */
+  readonly rolled: readonly KubeObject[];
+  readonly resize: Resize;
+}
 
 /** What a fault may look at when it chooses its victims. */
 export interface Choice {
@@ -30,6 +40,8 @@ export interface Choice {
   readonly turn: number;
   /** The uids of the servers that another active fault has hit; random draws exclude them. */
   readonly struck?: ReadonlySet<string>;
+  /** Only when the plan has an upgrade. */
+  readonly rollout?: Rollout | undefined;
   /** For choices that the seed decides. */
   readonly random: Random;
   /** Records a random draw. */
@@ -79,6 +91,8 @@ export interface Injection {
   readonly ownerAway?: boolean;
   /** The images to roll to, from the plan; none once the servers run them. */
   readonly toImages: Plan['setup']['images'];
+  /** Only if the plan has an upgrade. */
+  readonly rollout?: Rollout | undefined;
   readonly faultId: string;
   /**
    * When a node undoes a disturbance by itself if the run has not, ms: later than the end of any
@@ -175,8 +189,8 @@ export interface Fault extends FaultTraits {
   readonly overlaps?: 'held' | 'brief';
   /** It changes the workloads that create the servers' pods. */
   readonly changesWorkloads?: true;
-  /** It rolls the servers' pods and leaves their template changed: with the plan's images, or not. */
-  readonly rollsTo?: 'same-images' | 'to-images';
+  /** It rolls the servers' pods and leaves their template changed: in what, besides an annotation. */
+  readonly rollsTo?: 'same-images' | 'to-images' | 'to-setup';
   /** It takes down a whole node, so there must be several. */
   readonly takesNode?: true;
   /**

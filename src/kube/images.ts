@@ -31,6 +31,7 @@ interface ImageUse extends ImagePair {
 export function mapImages(
   objects: readonly KubeObject[],
   pairs: readonly ImagePair[],
+  { allowUnused = false } = {},
 ): { objects: KubeObject[]; used: ImageUse[] } {
   const rules = pairs.map((pair) => ({ pair, from: parseImageName(pair.from) }));
   for (const [index, rule] of rules.entries()) {
@@ -50,7 +51,7 @@ export function mapImages(
     return withSourceOf(withImages(object, change), object);
   });
   for (const { pair } of rules) {
-    if ([...used.values()].some((use) => use.from === pair.from)) continue;
+    if (allowUnused || [...used.values()].some((use) => use.from === pair.from)) continue;
     const present = [...new Set(objects.flatMap(imagesOf))].sort();
     throw new UsageError(
       `image ${pair.from}=${pair.to} matches nothing; the manifests use ${present.join(', ') || 'no image at all'}`,

@@ -7,6 +7,8 @@ export { faultClasses, faultNames } from './schema/names.ts';
 
 /** The fault that a run injects by default. */
 export const defaultFault: FaultName = 'master-delete';
+/** The fault that the plan's `--to-*` set-up is for. */
+export const upgradeFault = 'upgrade' satisfies FaultName;
 
 export type FaultName = (typeof faultNames)[number];
 

@@ -110,6 +110,11 @@ export interface KilledSymptom {
   readonly kind: 'others-killed';
 }
 
+/** The new set-up of an upgrade did not take effect. */
+interface UpgradeSymptom {
+  readonly kind: 'change-refused' | 'new-password-rejected';
+}
+
 /**
  * What a finding saw, as data. Causes are matched on this, never on its text.
  */
@@ -119,4 +124,5 @@ export type Symptom =
   | CounterSymptom
   | ExporterSymptom
   | ClientSymptom
+  | UpgradeSymptom
   | KilledSymptom;

@@ -1,5 +1,6 @@
 import { itemError, type Origin, originError } from './plan-source.ts';
 import type { PlanFieldId, PlanValues } from './plan-values.ts';
+import { checkUpgrade } from './upgrade.ts';
 
 export type Origins = Readonly<Partial<Record<PlanFieldId, Origin>>>;
 
@@ -39,6 +40,7 @@ export function checkConsistency(values: PlanValues, origins: Origins): void {
     refuse('tlsClient', 'a client certificate needs TLS; name the CA with --tls SOURCE');
   }
   checkFault(values, refuse);
+  checkUpgrade(values, refuse);
   checkExisting(values, own, refuse);
   checkSetupSteps(values, own, origins, refuse);
   checkSteps(values, origins, refuse);

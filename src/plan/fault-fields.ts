@@ -1,8 +1,8 @@
 import { defaultFault, faultClasses, faultNames } from '../model/fault.ts';
 import type { FaultStep } from '../model/fault-step.ts';
 import { targetForms } from '../model/target.ts';
-import { choice, duration, flag, integer, listOf, positive, text } from './codec/codec.ts';
-import { imagePair } from './codec/setup.ts';
+import { choice, duration, flag, integer, listOf, paths, positive, text } from './codec/codec.ts';
+import { chartValues, imagePair } from './codec/setup.ts';
 import { steps } from './codec/steps.ts';
 import { target } from './codec/target.ts';
 import type { PlanFieldId, PlanFieldsOf, StepValues } from './plan-values.ts';
@@ -112,6 +112,42 @@ export const faultFields = {
     defaultText: null,
     description: 'the image that image-upgrade upgrades the servers to (repeatable)',
     of: (plan) => plan.faults.toImages ?? null,
+  },
+  toManifests: {
+    path: 'faults.toManifests',
+    flag: 'to-manifests',
+    placeholder: 'PATH',
+    codec: paths(),
+    defaultText: null,
+    description: 'the manifests that the fault upgrade rolls out (repeatable)',
+    of: (plan) => plan.faults.toManifests ?? null,
+  },
+  toChart: {
+    path: 'faults.toChart',
+    flag: 'to-chart',
+    placeholder: 'PATH',
+    codec: text(),
+    defaultText: 'the same chart',
+    description: 'the Helm chart that the fault upgrade rolls out',
+    of: (plan) => plan.faults.toChart ?? null,
+  },
+  toValues: {
+    path: 'faults.toValues',
+    flag: 'to-values',
+    placeholder: 'FILE',
+    codec: listOf(text()),
+    defaultText: 'the same values',
+    description: 'the values files after the upgrade, in place of the first ones (repeatable)',
+    of: (plan) => plan.faults.toValues ?? null,
+  },
+  toSet: {
+    path: 'faults.toSet',
+    flag: 'to-set',
+    placeholder: 'KEY=VALUE',
+    codec: chartValues(),
+    defaultText: null,
+    description: 'one value of the chart that the upgrade adds or changes (repeatable)',
+    of: (plan) => plan.faults.toSet ?? null,
   },
   repetitions: {
     path: 'faults.repetitions',

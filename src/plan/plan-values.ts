@@ -68,6 +68,10 @@ export interface PlanValues {
   readonly minutes?: number;
   readonly jitterMs?: number;
   readonly toImages?: readonly ImagePair[];
+  readonly toManifests?: string;
+  readonly toChart?: string;
+  readonly toValues?: readonly string[];
+  readonly toSet?: readonly string[];
   readonly operator?: string;
   readonly keepGoing?: boolean;
   readonly assertOnly?: boolean;

@@ -3,7 +3,10 @@ import { type TlsIdentity, tlsIdentity } from '../redis/tls.ts';
 import type { Environment } from './environment.ts';
 
 /** The credentials for a server, and whether it uses TLS. Without a password no AUTH is sent. */
-export type Login = Pick<ConnectionOptions, 'username' | 'password' | 'tls' | 'borrowed'>;
+export type Login = Pick<
+  ConnectionOptions,
+  'username' | 'password' | 'nextPassword' | 'tls' | 'borrowed'
+>;
 
 /** Data servers and Sentinels may have different credentials. */
 export interface Logins {
@@ -17,19 +20,20 @@ export interface Logins {
  * same as the data servers: one without a password accepts everybody, also where the servers have
  * users that it does not know. With `REDIS_TLS_CA`
  * (PEM) both use TLS; `REDIS_TLS_CERT` and `REDIS_TLS_KEY` (PEM) are for servers that ask for a
- * client certificate.
+ * client certificate. `REDIS_NEXT_PASSWORD` and `SENTINEL_NEXT_PASSWORD` are those after an upgrade.
  */
 export function loginsOf(env: Environment): Logins {
   const tls = tlsOf(env);
-  const login = (username: string | undefined, password: string | undefined): Login => ({
+  const login = (username?: string, password?: string, nextPassword?: string): Login => ({
     username: username || null,
     password: password || null,
+    ...(nextPassword && { nextPassword }),
     tls,
   });
-  const data = login(env.REDIS_USERNAME, env.REDIS_PASSWORD);
+  const data = login(env.REDIS_USERNAME, env.REDIS_PASSWORD, env.REDIS_NEXT_PASSWORD);
   const own = env.SENTINEL_PASSWORD !== undefined;
   const sentinel = own
-    ? login(env.SENTINEL_USERNAME, env.SENTINEL_PASSWORD)
+    ? login(env.SENTINEL_USERNAME, env.SENTINEL_PASSWORD, env.SENTINEL_NEXT_PASSWORD)
     : { ...data, borrowed: true };
   return { data, sentinel };
 }

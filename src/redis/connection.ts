@@ -12,6 +12,8 @@ export interface ConnectionOptions {
   readonly address: Address;
   /** Null when no AUTH should be sent. */
   readonly password: string | null;
+  /** Tried when the server rejects `password`: during an upgrade a server may have either. */
+  readonly nextPassword?: string;
   /**
    * The ACL user; null or left out for `default`, for which AUTH has its form from before Redis 6.
    */

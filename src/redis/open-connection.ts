@@ -8,7 +8,7 @@ import { isReplyError, NotSentError } from './outcome.ts';
  * AUTH, or the signal's reason
  */
 export async function openConnection(options: ConnectionOptions): Promise<Connection> {
-  const { address, password, username, borrowed = false, signal, connectTimeoutMs } = options;
+  const { address, password, signal, connectTimeoutMs } = options;
   let connection: Connection | null = null;
   const onAbort = () => connection?.close();
   signal?.addEventListener('abort', onAbort, { once: true });
@@ -16,8 +16,7 @@ export async function openConnection(options: ConnectionOptions): Promise<Connec
     signal?.throwIfAborted();
     connection = new Connection(options);
     await connection.opened(connectTimeoutMs);
-    if (password !== null)
-      await authenticate(connection, username ? [username, password] : [password], borrowed);
+    if (password !== null) await authenticate(connection, password, options);
     else if (options.tls) await accepted(connection);
     return connection;
   } catch (error) {
@@ -45,11 +44,17 @@ async function accepted(connection: Connection): Promise<void> {
 
 async function authenticate(
   connection: Connection,
-  login: readonly string[],
-  borrowed: boolean,
+  password: string,
+  { username, nextPassword, borrowed = false }: ConnectionOptions,
 ): Promise<void> {
+  const logIn = (secret: string) =>
+    connection.send(username ? ['AUTH', username, secret] : ['AUTH', secret]);
   try {
-    await connection.send(['AUTH', ...login]);
+    await logIn(password).catch((error: unknown) => {
+      const isWrong = isReplyError(error) && error.message.startsWith('WRONGPASS');
+      if (nextPassword === undefined || !isWrong) throw error;
+      return logIn(nextPassword);
+    });
   } catch (error) {
     // A server without a password accepts everybody, as it does with any other client.
     const needless = /no password is set|without any password configured/;

@@ -8,9 +8,10 @@ export interface Replay {
 }
 
 /** The replay writes to a folder of its own, because a run empties its report folder. */
-export function replayOf({ reportDir, seed, setup }: Plan): Replay {
+export function replayOf({ reportDir, seed, setup, faults }: Plan): Replay {
   const folder = reportDir.replace(/(?<=.)\/+$/, '').replace(/^-/, './-');
-  const sources = [setup, ...(setup.steps ?? [])];
+  const upgrade = { manifests: faults.toManifests, set: faults.toSet };
+  const sources = [setup, ...(setup.steps ?? []), upgrade];
   const isPiped = sources.some(({ manifests }) => /^(-|\/dev\/stdin)$/m.test(manifests ?? ''));
   const hasHidden = sources.some(({ set }) => set?.some((text) => text.includes('=***')));
   return {

@@ -82,7 +82,8 @@ function contextOf(
   plan: Plan,
   setup: Setup,
 ): Pick<ProviderContext, 'namespace' | 'applied' | 'adopted'> {
-  const { namespace, applied, existing } = setup;
+  const { namespace, existing, upgrade } = setup;
+  const applied = [...setup.applied, ...(upgrade?.objects ?? [])];
   const isServerPod = (pod: KubeObject) => ['redis', 'sentinel'].includes(partOfPod(pod, setup));
   const adopted = { has: isServerPod, breakable: !plan.faults.assertOnly };
   return { namespace, applied, ...(existing && { adopted }) };

@@ -12,6 +12,7 @@ import { campaign } from './fault/campaign.ts';
 import { recoveryTimeoutMs } from './fault/fault-timing.ts';
 import { followFault } from './fault/follow-fault.ts';
 import { awaitLivenessProbes } from './fault/liveness-probes.ts';
+import { currentExpectation } from './fault/upgrade.ts';
 import { ownProxy, refuseForeignSentinels } from './find/foreign-servers.ts';
 import { refuseUnjoinedSetups } from './find/multiple-setups.ts';
 import { chooseKeys, type RunKeys, removeOwnKeys } from './load/keys.ts';
@@ -116,10 +117,11 @@ async function failover(
   const targets = faults.flatMap((fault) => fault.targets);
   const [{ timing }] = faults;
   const deadlineMs = recoveryTimeoutMs(context, { timing, targets });
-  if (await step('recover', () => awaitHealthy(context, expectation, 0, deadlineMs))) {
+  const expected = currentExpectation(context, expectation);
+  if (await step('recover', () => awaitHealthy(context, expected, 0, deadlineMs))) {
     const [stayed] = await step('window', () =>
       Promise.all([
-        awaitHealthy(context, expectation, timing.stableMs, deadlineMs),
+        awaitHealthy(context, expected, timing.stableMs, deadlineMs),
         awaitAcknowledgedLoad(context, load),
       ]),
     );

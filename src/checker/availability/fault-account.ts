@@ -10,6 +10,7 @@ import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../r
 import { withBystanders } from '../structure/bystanders.ts';
 import { convergenceFindings, type Recovery, recoveryOf } from '../structure/convergence.ts';
 import { withPlainClients } from '../structure/plain-clients.ts';
+import { upgradeFinding } from '../structure/upgrade.ts';
 import { withOpenEnd } from './outage/open-end.ts';
 import { outageFinding } from './outage/outage.ts';
 import { withPersistentErrors } from './outage/persistent-errors.ts';
@@ -69,8 +70,10 @@ function findingsOf(
   victims: readonly Victim[],
 ): readonly Finding[] {
   const landed = landedFinding(run, fault);
+  const upgrade = upgradeFinding(run, fault);
+  const injection = upgrade ? [landed, upgrade] : [landed];
   // If a fault was never injected, there is nothing else to check.
-  if (fault.injectedUs === null) return [landed];
+  if (fault.injectedUs === null) return injection;
   const snapshots = ofKind(run.events, 'snapshot');
   const refined = (finding: Finding) => run.topology.refine(finding, fault, snapshots);
   const promotions = applies('promotion', fault.name)
@@ -107,7 +110,7 @@ function findingsOf(
     return drifted && finding.verdict === 'pass' ? { ...finding, note: driftNote } : finding;
   });
   return [
-    landed,
+    ...injection,
     loadFinding(run, fault, recovery),
     ...promotions,
     ...(isFirst ? withPlainClients(run, fault, recovery.greenUs, structural) : []),

@@ -12,6 +12,7 @@ import { replicationCauses } from './replication.ts';
 import { securityAndMetricsCauses } from './security-and-metrics.ts';
 import { sentinelCauses } from './sentinels.ts';
 import { formingCauses, startCauses } from './start.ts';
+import { upgradeCauses } from './upgrade.ts';
 
 /** Every known cause. The first match wins, so a root cause comes before its consequences. */
 export const causes: readonly Cause[] = [
@@ -27,6 +28,7 @@ export const causes: readonly Cause[] = [
   ...dataLossCauses,
   ...duplicateCauses,
   ...securityAndMetricsCauses,
+  ...upgradeCauses,
 ];
 
 /** The `why` of a failure that matches no entry. Its `observed` says what was seen. */

@@ -46,6 +46,7 @@ const missing: Readonly<Record<CheckId, Missing>> = {
   'no-ghosts': nothing,
   'endpoint-follows-master': nothing,
   metrics: missingMetrics,
+  'upgrade-accepted': nothing, // the API server answered
   'expected-failure': nothing, // judged by the other findings
 };
 

@@ -53,7 +53,8 @@ export const rollingRestart: Fault = {
   landsWithinMs: (targets) => targets.length * onePodMs,
 };
 
-function rolloutObstacle({ kind, metadata: { name }, spec }: KubeObject): string | null {
+/** Why a new pod template would not replace all pods one by one; null when it would. */
+export function rolloutObstacle({ kind, metadata: { name }, spec }: KubeObject): string | null {
   if (kind !== 'StatefulSet') {
     return `restarts the pods of a StatefulSet one by one, and ${kind} ${name} is not a StatefulSet`;
   }

@@ -95,7 +95,7 @@ export async function renderChart(
  * The name of the chart's folder or file, which most people use for their release. It becomes part
  * of most objects' names.
  */
-function releaseName(path: string): string {
+export function releaseName(path: string): string {
   const base = basename(path.replace(/\/+$/, '')).replace(/(-\d+\.\d+\.\d+\S*)?\.tgz$/, '');
   const name = base.toLowerCase().replaceAll(/[^a-z0-9-]+/g, '-');
   return name.replaceAll(/^-+|-+$/g, '').slice(0, 40) || 'redis';

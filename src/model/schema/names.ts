@@ -30,6 +30,7 @@ export const faultNames = [
   'delete-with-claim',
   'rolling-restart',
   'image-upgrade',
+  'upgrade',
   'process-kill',
   'process-pause',
   'partition',
@@ -73,6 +74,7 @@ export const checkIds = [
   'no-ghosts',
   'endpoint-follows-master',
   'metrics',
+  'upgrade-accepted',
   'expected-failure',
 ] as const;
 

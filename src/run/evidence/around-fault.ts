@@ -1,5 +1,6 @@
 import type { TopologyContext } from '../context.ts';
 import { probeUnauthenticated } from '../fault/auth-probe.ts';
+import { probeNewPasswords } from '../fault/upgrade.ts';
 import { askExporters } from './exporters.ts';
 import { takeSnapshots } from './snapshot.ts';
 
@@ -16,5 +17,6 @@ export async function recordServers(
     takeSnapshots(context, when, faultId),
     probeUnauthenticated(context, when, faultId),
     askExporters(context, when, faultId),
+    when === 'after' ? probeNewPasswords(context, faultId) : null,
   ]);
 }

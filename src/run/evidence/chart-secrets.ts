@@ -17,7 +17,12 @@ export function hideChartSecrets(plan: Plan, redact: Redact): Plan {
   const hidden = <T extends { readonly set?: readonly string[] }>(chart: T): T =>
     chart.set ? { ...chart, set: chart.set.map((text) => hideValues(text, redact)) } : chart;
   const { steps } = plan.setup;
-  return { ...plan, setup: { ...hidden(plan.setup), ...(steps && { steps: steps.map(hidden) }) } };
+  const toSet = plan.faults.toSet?.map((text) => hideValues(text, redact));
+  return {
+    ...plan,
+    setup: { ...hidden(plan.setup), ...(steps && { steps: steps.map(hidden) }) },
+    faults: { ...plan.faults, ...(toSet && { toSet }) },
+  };
 }
 
 function hideValues(text: string, redact: Redact): string {

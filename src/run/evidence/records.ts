@@ -82,6 +82,8 @@ export function openRecords({ plan, setup, clock, ...options }: RecordsOptions):
   };
 }
 
-function hidingSecretsOf({ before = [], objects, password, sentinelPassword }: Setup): Redact {
-  return redactor(secretsOf([...before, ...objects], [password, sentinelPassword]));
+function hidingSecretsOf(setup: Setup): Redact {
+  const { before = [], objects, password, sentinelPassword, upgrade } = setup;
+  const all = [...before, ...objects, ...(upgrade?.objects ?? [])];
+  return redactor(secretsOf(all, [password, sentinelPassword]));
 }

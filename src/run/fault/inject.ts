@@ -14,6 +14,7 @@ import { faultDeadlineMs, timingOf } from './fault-timing.ts';
 import { incarnationOf } from './incarnation.ts';
 import { type InjectedFault, recordFault } from './injected.ts';
 import { injectionOf } from './injection.ts';
+import { injectAndRecordUpgrade } from './upgrade.ts';
 
 /**
  * Injects the nth fault of the plan, counted from 1, into the targets that it chooses at this
@@ -35,6 +36,7 @@ export async function injectFault(
   const choice = {
     key: keys.aim,
     target: aimOf(context, fault, planned, number),
+    rollout: context.setup.upgrade,
     number,
     turn: turnOf(context, planned, number),
     random: randomOfFault(plan.seed, number),
@@ -62,7 +64,8 @@ export async function injectFault(
   const injectedUs = recorder.nowUs();
   const runIds = runIdsOf(context, targets);
   const healAfterMs = faultDeadlineMs(plan, number, timing);
-  const holds = await fault.inject(injectionOf(context, keys, aimed, { number, healAfterMs }));
+  const injection = injectionOf(context, keys, aimed, { number, healAfterMs });
+  const holds = await injectAndRecordUpgrade(context, fault, injection);
   // A fault that lasts only for a moment is not held.
   const held =
     holds.length > 0 && fault.takeover === undefined && !(step.hold === 'none' && fault.lastsMs);

@@ -9,6 +9,7 @@ import type { RunKeys } from '../load/keys.ts';
 import { workloadsOf } from '../setup/servers/wanted-pods.ts';
 import { type RedisServer, redisServers, sentinelServers, serverIn } from '../watch/world.ts';
 import type { AimedFault } from './injected.ts';
+import { currentPassword } from './upgrade.ts';
 import { workloadsBeforeFault } from './workloads-before.ts';
 
 /** What a fault needs to act: the provider, Redis commands, and the servers' locations. */
@@ -19,7 +20,8 @@ export function injectionOf(
   { number, healAfterMs }: Pick<Injection, 'healAfterMs'> & { readonly number: number },
 ): Injection {
   const { observer, runId, topology, provider, plan, setup, signal } = context;
-  const { password, user } = setup;
+  const { user } = setup;
+  const password = currentPassword(context);
   const armed = new Map<string, readonly (readonly string[])[]>();
   const keyOf = (target: FaultTarget) =>
     topology.keyFor(`rkc:${runId}:none:`, masteredShard(target) ?? '');
@@ -35,7 +37,8 @@ export function injectionOf(
         : serverOfTarget(context, target).container,
     portOf: (target) => serverOfTarget(context, target).port,
     peersOf: (target) => peersOf(context, target),
-    ...workloadsBeforeFault(number, plan.faults, workloadsOf(setup)),
+    ...workloadsBeforeFault(number, plan.faults, workloadsOf(setup), setup.upgrade),
+    rollout: setup.upgrade,
     operators: operatorsIn(setup.objects, plan.faults.operator ?? null),
     faultId: id,
     healAfterMs,

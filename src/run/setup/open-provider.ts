@@ -31,7 +31,7 @@ export async function chooseProvider(plan: Plan, signal: AbortSignal): Promise<P
  */
 export async function whereOf(plan: Plan, runId: string, signal: AbortSignal): Promise<Where> {
   const where = await placeOf(plan, runId, signal);
-  return hasChart(plan.setup)
+  return hasChart(plan.setup) || plan.faults.toChart !== undefined
     ? { ...where, capabilities: await chartCapabilities(plan, signal) }
     : where;
 }

@@ -24,6 +24,12 @@ import { requireAccess } from './servers/server-access.ts';
 import { serverWorkloads } from './servers/workloads.ts';
 import type { Setup } from './setup.ts';
 import { objectsOf, type Where } from './source.ts';
+import {
+  hasUpgrade,
+  type PreparedSetup,
+  upgradedPlan,
+  withUpgrade,
+} from './upgrade/prepare-upgrade.ts';
 
 /** The app's Service when the plan names no other. */
 const defaultAppService = 'hit-counter-lb';
@@ -39,6 +45,23 @@ export async function prepareSetup(
   where: Where,
   search: Partial<ProgramSearch> = {},
 ): Promise<Setup> {
+  const first = await prepareOne(plan, runId, where, search);
+  if (!hasUpgrade(plan)) return first.setup;
+  const nextPlan = upgradedPlan(plan, first.setup.namespace);
+  const next = await prepareOne(nextPlan, runId, where, search).catch((error: unknown) => {
+    if (!(error instanceof UsageError)) throw error;
+    error.message += ' (in the set-up to upgrade to)';
+    throw error;
+  });
+  return withUpgrade(plan, runId, first, next);
+}
+
+async function prepareOne(
+  plan: Plan,
+  runId: string,
+  where: Where,
+  search: Partial<ProgramSearch>,
+): Promise<PreparedSetup> {
   const { setup } = plan;
   const shipped = isShipped(setup);
   const existing = where.existing !== undefined;
@@ -83,6 +106,7 @@ export async function prepareSetup(
       ? [...renamedForExisting(harness, app.entry[0] ?? null, runId), ...policies]
       : [...labelled, ...harness, ...policies],
     setup.images,
+    { allowUnused: hasUpgrade(plan) }, // an image may be in only one of the two set-ups
   );
   refuseUnsuitableFault(plan, asMapped(redis, objects), operators);
   const applied = addRunLabels(shipped ? objects.map(withServerProgram) : objects, {
@@ -92,7 +116,7 @@ export async function prepareSetup(
   });
   const runName = (name: string) => (existing ? `${name}-${runId}` : name);
   const { user, password, sentinelPassword, tls } = credentials;
-  return {
+  const prepared: Setup = {
     topology: setup.topology,
     shipped,
     namespace,
@@ -120,6 +144,7 @@ export async function prepareSetup(
       ...cronJobRemarks(userObjects),
     ],
   };
+  return { setup: prepared, credentials, harness, mappedImages: used.map(({ from }) => from) };
 }
 
 /** A CronJob may break the set-up outside the minute that a run observes. */

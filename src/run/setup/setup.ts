@@ -2,6 +2,7 @@ import type { PodEvent } from '../../model/event/kube.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import type { TopologyName } from '../../model/plan.ts';
 import type { ServerChoice } from './servers/part.ts';
+import type { DescribedRollout } from './upgrade/rollout.ts';
 
 /** What is deployed, and how its parts are told apart. Prepared before anything is touched. */
 export interface Setup {
@@ -50,6 +51,8 @@ export interface Setup {
   readonly tls: boolean;
   /** The Sentinels' password, where they are known to need one; otherwise null. */
   readonly sentinelPassword: string | null;
+  /** What the fault `upgrade` rolls out, with its passwords; left out without that fault. */
+  readonly upgrade?: DescribedRollout & Pick<Setup, 'password' | 'sentinelPassword'>;
   /** Remarks of one line each: replaced images, ignored fields. */
   readonly remarks: readonly string[];
 }

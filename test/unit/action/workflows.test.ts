@@ -19,7 +19,7 @@ const folders = ['workflows', '.github/workflows', 'test/fixtures/act'];
 const files = folders.flatMap((folder) =>
   readdirSync(join(root, folder)).map((name) => `${folder}/${name}`),
 );
-const examples = ['pull-request', 'nightly', 'version-matrix', 'bring-your-own'];
+const examples = ['pull-request', 'nightly', 'version-matrix', 'bring-your-own', 'upgrade'];
 
 interface Step {
   readonly uses?: string;

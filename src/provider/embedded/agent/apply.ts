@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { admissionRefusal } from './kubelet/pod-admission.ts';
@@ -141,6 +142,14 @@ function refuseImmutable(present: AnyObject, given: NewObject): void {
       `${present.kind}/${present.metadata.name}: roleRef cannot be changed after creation; delete the object first`,
     );
   }
+  const frozen =
+    Reflect.get(present, 'immutable') === true ? ['data', 'binaryData', 'immutable'] : [];
+  for (const field of frozen) {
+    if (isDeepStrictEqual(Reflect.get(present, field), given[field])) continue;
+    throw new UsageError(
+      `${present.kind}/${present.metadata.name}: ${field} cannot be changed when immutable is set; delete the object first`,
+    );
+  }
   const fixed = mutable
     ? Object.keys({ ...old, ...now }).filter((field) => !mutable.includes(field))
     : (fixedSpec[present.kind] ?? []);
@@ -148,11 +157,16 @@ function refuseImmutable(present: AnyObject, given: NewObject): void {
     if (field === 'nodeName') continue;
     const isFilledIn = present.kind === 'Pod' || present.kind === 'Service';
     if (isFilledIn && (now[field] ?? '') === '') continue; // by us
-    if (JSON.stringify(old[field]) === JSON.stringify(now[field])) continue;
+    if (isDeepStrictEqual(asJson(old[field]), asJson(now[field]))) continue;
     throw new UsageError(
       `${present.kind}/${present.metadata.name}: spec.${field} cannot be changed after creation; delete the object first`,
     );
   }
+}
+
+/** Drops undefined fields, which the API server never sees. */
+function asJson(value: unknown): unknown {
+  return JSON.parse(JSON.stringify(value ?? null));
 }
 
 const withStatus = ['StatefulSet', 'Deployment', 'ReplicaSet', 'Job', 'PodDisruptionBudget'];

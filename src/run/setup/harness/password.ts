@@ -36,6 +36,18 @@ export interface Passwords {
   readonly sentinelPassword: string | null;
 }
 
+/** Passes our own pods the passwords that an upgrade introduces; null is one that does not change. */
+export function withNextPassword(
+  objects: readonly KubeObject[],
+  { password, sentinelPassword }: Omit<Passwords, 'user'>,
+): KubeObject[] {
+  const held = [
+    { variable: 'REDIS_NEXT_PASSWORD', key: 'password', value: password },
+    { variable: 'SENTINEL_NEXT_PASSWORD', key: 'sentinel-password', value: sentinelPassword },
+  ].flatMap(({ value, ...place }) => (value === null ? [] : [{ ...place, value }]));
+  return withSecret(objects, `${secretName}-next`, held);
+}
+
 /** Passes the passwords, if any, to our own pods through a Secret. */
 export function withPassword(
   objects: readonly KubeObject[],

@@ -208,6 +208,20 @@ test('what cannot change after creation is refused as the API does', () => {
   expect(() => apply(changed)).toThrow(/serviceName cannot be changed/);
 });
 
+test('an immutable ConfigMap takes the same data in another order, and no other data', () => {
+  const { apply } = server();
+  const frozen = (data: object) => ({
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: 'c' },
+    immutable: true,
+    data,
+  });
+  apply(frozen({ a: '1', b: '2' }));
+  expect(() => apply(frozen({ b: '2', a: '1' }))).not.toThrow();
+  expect(() => apply(frozen({ a: '1', b: '3' }))).toThrow('data cannot be changed');
+});
+
 test('another namespace is refused', () => {
   const { apply } = server();
   const stranger = {

@@ -1,0 +1,61 @@
+import type { Finding } from '../../model/finding.ts';
+import { shortened } from '../evidence.ts';
+import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+
+/**
+ * `upgrade-accepted`: the API server accepted the new set-up, and afterwards every server accepts
+ * its password. Null for a fault that applied no new set-up.
+ */
+export function upgradeFinding(
+  { events }: Pick<RunIndex, 'events'>,
+  fault: Pick<IndexedFault, 'id'>,
+): Finding | null {
+  const upgrade = ofKind(events, 'rollout').find(({ faultId }) => faultId === fault.id);
+  if (!upgrade) return null;
+  const { refusal, changes, restarted, newPassword } = upgrade;
+  const result = (
+    verdict: Finding['verdict'],
+    observed: string,
+    lines: string[] = [],
+  ): Finding => ({
+    id: 'upgrade-accepted',
+    verdict,
+    expected: `the API server accepts the new set-up${newPassword ? ', and every server its new password' : ''}`,
+    observed,
+    evidence: shortened([...lines, ...changes]),
+    faultId: fault.id,
+  });
+  if (refusal !== null) {
+    const refused = result('fail', `the API server refused the change: ${refusal}`);
+    return { ...refused, symptoms: [{ kind: 'change-refused' }] };
+  }
+  const logins = ofKind(events, 'login').filter(({ faultId }) => faultId === fault.id);
+  const rejections = logins
+    .filter(({ accepted }) => accepted === false)
+    .map(({ pod, answer }) => `${pod} rejects the new password: ${answer}`);
+  if (rejections[0] !== undefined) {
+    const rejected = result('fail', rejections[0], rejections);
+    return { ...rejected, symptoms: [{ kind: 'new-password-rejected' }] };
+  }
+  const unanswered = logins.find(({ accepted }) => accepted === null);
+  if (unanswered) {
+    const { pod, answer } = unanswered;
+    return result('inconclusive', `the new password could not be tried on ${pod}: ${answer}`);
+  }
+  if (newPassword && logins.length === 0) {
+    return result('inconclusive', 'the new password was not tried');
+  }
+  const applied =
+    changes.length === 0 ? 'the two set-ups are identical' : 'the new set-up was applied';
+  const passed = result(
+    'pass',
+    `${applied}${newPassword ? ', and every server accepts the new password' : ''}`,
+  );
+  if (restarted.length === 0) return passed;
+  const note = `no server's pod template changed, so the run restarted ${restarted.join(', ')}; in production the change takes effect only when the pods next restart`;
+  return {
+    ...passed,
+    note:
+      changes.length === 0 ? `${applied}, so the run only restarted ${restarted.join(', ')}` : note,
+  };
+}

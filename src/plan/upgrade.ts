@@ -1,0 +1,50 @@
+import { upgradeFault } from '../model/fault.ts';
+import type { PlanFieldId, PlanValues } from './plan-values.ts';
+
+const targetFields = ['toManifests', 'toChart', 'toValues', 'toSet'] as const;
+const standardInput = /^(-|\/dev\/stdin)$/m;
+
+/** Refuses an upgrade without a set-up to roll to, and `--to-*` settings that nothing would use. */
+export function checkUpgrade(
+  values: PlanValues,
+  refuse: (id: PlanFieldId, message: string) => void,
+): void {
+  const { fault, beside, steps, manifests, chart, toManifests, toChart } = values;
+  const faults = [beside, ...(steps?.map((step) => step.fault ?? fault) ?? [fault])];
+  const given = targetFields.find((id) => values[id] !== undefined);
+  if (!faults.includes(upgradeFault)) {
+    if (given) refuse(given, 'it says what an upgrade rolls out; add --fault upgrade');
+    return;
+  }
+  const named = beside === upgradeFault ? 'beside' : fault === upgradeFault ? 'fault' : 'steps';
+  if (values.existing) {
+    refuse(
+      named,
+      'an upgrade cannot be undone, so it is refused on an existing set-up; test a copy with --manifests or --chart',
+    );
+  }
+  if (values.setupSteps !== undefined) {
+    refuse(named, 'upgrade rolls out StatefulSets; a set-up with setup.steps is not supported');
+  }
+  if (manifests === undefined && chart === undefined) {
+    refuse(named, 'upgrade starts from a set-up of your own; name it with --manifests or --chart');
+  }
+  if (given === undefined) {
+    refuse(
+      named,
+      'upgrade needs the set-up to roll out: --to-manifests, --to-chart, --to-values or --to-set',
+    );
+  }
+  if (toManifests !== undefined && toChart !== undefined) {
+    refuse('toChart', 'manifests and a chart exclude each other; give one of them');
+  }
+  const rollsToChart = toManifests === undefined && (toChart ?? chart) !== undefined;
+  for (const id of ['toValues', 'toSet'] as const) {
+    if (values[id] !== undefined && !rollsToChart) {
+      refuse(id, 'values belong to a chart, and the upgrade rolls out none');
+    }
+  }
+  if (standardInput.test(manifests ?? '') && standardInput.test(toManifests ?? '')) {
+    refuse('toManifests', 'standard input already holds the first set-up; give a path');
+  }
+}

@@ -1,0 +1,95 @@
+import type { Fault, Hold, Injection } from '../../fault/fault.ts';
+import { UpgradeRefused } from '../../fault/pods/upgrade.ts';
+import type { LoginEvent, UpgradeEvent } from '../../model/event/fault.ts';
+import type { AskReply } from '../../pod/observer/observer-protocol.ts';
+import { resized } from '../../topology/resize.ts';
+import type { Expectation } from '../../topology/topology.ts';
+import { NoFaultTarget, type TopologyContext } from '../context.ts';
+import { type RedisServer, redisServers, sentinelServers } from '../watch/world.ts';
+
+/**
+ * Injects a fault. For an upgrade it also records what changes and what the API server answered.
+ * @throws NoFaultTarget after a refusal, which ends the faults; the checker fails the run for it
+ */
+export async function injectAndRecordUpgrade(
+  { setup, recorder, progress }: TopologyContext,
+  fault: Fault,
+  injection: Injection,
+): Promise<readonly Hold[]> {
+  const { upgrade } = setup;
+  if (fault.rollsTo !== 'to-setup' || !upgrade) return fault.inject(injection);
+  const { changes, restarted, resize } = upgrade;
+  const newPassword =
+    upgrade.password !== setup.password || upgrade.sentinelPassword !== setup.sentinelPassword;
+  const { faultId } = injection;
+  const event = { kind: 'rollout', faultId, changes, restarted, resize, newPassword } as const;
+  for (const change of changes) progress.say(change);
+  try {
+    const holds = await fault.inject(injection);
+    recorder.record({ ...event, refusal: null });
+    if (restarted.length > 0) {
+      progress.say(`no server's pod template changed: restarting ${restarted.join(', ')}`);
+    }
+    return holds;
+  } catch (error) {
+    if (!(error instanceof UpgradeRefused)) throw error;
+    recorder.record({ ...event, refusal: error.message });
+    throw new NoFaultTarget(`the API server refused the upgrade: ${error.message}`);
+  }
+}
+
+function appliedUpgrade({ recorder }: Pick<TopologyContext, 'recorder'>): UpgradeEvent | null {
+  const event = recorder.events.findLast((one) => one.kind === 'rollout' && one.refusal === null);
+  return event?.kind === 'rollout' ? event : null;
+}
+
+/** What must hold now: the state before the first fault, with the new set-up's replica counts. */
+export function currentExpectation(context: TopologyContext, initial: Expectation): Expectation {
+  return resized(context.topology, initial, appliedUpgrade(context)?.resize);
+}
+
+/** The servers' password, which is the new set-up's once that is applied. */
+export function currentPassword(context: TopologyContext): string | null {
+  const { password, upgrade } = context.setup;
+  return upgrade && appliedUpgrade(context) ? upgrade.password : password;
+}
+
+const maxLoginAttempts = 5;
+const loginRetryMs = 200;
+
+/**
+ * Logs in to every server with the password that this fault introduced. Our pods try both
+ * passwords, so nothing else would show a server that kept the old one.
+ */
+export async function probeNewPasswords(context: TopologyContext, faultId: string): Promise<void> {
+  const { setup, observer, recorder, clock, signal } = context;
+  const { upgrade } = setup;
+  if (!upgrade || appliedUpgrade(context)?.faultId !== faultId) return;
+  const probe = async ({ address }: RedisServer, pod: string, login: readonly string[]) => {
+    for (let attempt = 1; ; attempt++) {
+      const result = loginResult(await observer.ask(address, ['AUTH', ...login], { auth: false }));
+      if (result.accepted !== null || attempt === maxLoginAttempts) {
+        return recorder.record({ kind: 'login', faultId, pod, ...result });
+      }
+      await clock.sleep(loginRetryMs, signal);
+    }
+  };
+  const { password, sentinelPassword } = upgrade;
+  const user = setup.user === null ? [] : [setup.user];
+  await Promise.all([
+    ...(password === null || password === setup.password
+      ? []
+      : redisServers(context).map((server) => probe(server, server.pod, [...user, password]))),
+    ...(sentinelPassword === null || sentinelPassword === setup.sentinelPassword
+      ? []
+      : sentinelServers(context).map((server) =>
+          probe(server, `${server.pod}/${server.container}`, [sentinelPassword]),
+        )),
+  ]);
+}
+
+function loginResult(reply: AskReply): Pick<LoginEvent, 'accepted' | 'answer'> {
+  if (reply.ok) return { accepted: true, answer: 'OK' };
+  const { class: errorClass, message } = reply.error;
+  return { accepted: errorClass === 'WRONGPASS' ? false : null, answer: message };
+}

@@ -1,0 +1,113 @@
+import { isDeepStrictEqual } from 'node:util';
+import { addRunLabels } from '../../../kube/labels.ts';
+import { releaseName } from '../../../kube/render/chart.ts';
+import { UsageError } from '../../../model/errors.ts';
+import type { KubeObject } from '../../../model/kube-object.ts';
+import type { Plan } from '../../../model/plan.ts';
+import type { Credentials } from '../harness/credentials.ts';
+import { withNextPassword } from '../harness/password.ts';
+import type { Setup } from '../setup.ts';
+import { nameOf, rolloutBetween } from './rollout.ts';
+
+/** A set-up, with what is needed to compare it with another. */
+export interface PreparedSetup {
+  readonly setup: Setup;
+  readonly credentials: Credentials;
+  /** Our app and observer with their Secrets. They stay as they are during an upgrade. */
+  readonly harness: readonly KubeObject[];
+  /** The `from` of each `--image` pair that matched. */
+  readonly mappedImages: readonly string[];
+}
+
+/** Whether the plan names a set-up to roll out. */
+export function hasUpgrade({ faults }: Plan): boolean {
+  return (faults.toManifests ?? faults.toChart ?? faults.toValues ?? faults.toSet) !== undefined;
+}
+
+/** The plan that would install the new set-up, in the same namespace and as the same release. */
+export function upgradedPlan(plan: Plan, namespace: string): Plan {
+  const { setup, faults } = plan;
+  const chart = faults.toManifests === undefined ? (faults.toChart ?? setup.chart) : null;
+  const release = setup.releaseName ?? (setup.chart === null ? null : releaseName(setup.chart));
+  return {
+    ...plan,
+    provider: { ...plan.provider, namespace },
+    setup: {
+      ...setup,
+      manifests: faults.toManifests ?? null,
+      chart,
+      values: faults.toValues ?? setup.values,
+      set: [...(setup.set ?? []), ...(faults.toSet ?? [])],
+      ...(release !== null && { releaseName: release }),
+    },
+  };
+}
+
+/**
+ * Adds the rollout to the first set-up. Our pods get the new passwords beside the old ones from the
+ * start, because restarting them would interrupt the load and the evidence.
+ * @throws UsageError for a change that the run could not follow
+ */
+export function withUpgrade(
+  { setup: { images } }: Plan,
+  runId: string,
+  first: PreparedSetup,
+  next: PreparedSetup,
+): Setup {
+  refuseChangedAccess(first, next);
+  const mapped = [...first.mappedImages, ...next.mappedImages];
+  const unused = images.find(({ from }) => !mapped.includes(from));
+  if (unused) {
+    throw new UsageError(`image ${unused.from}=${unused.to} matches nothing in either set-up`);
+  }
+  const { setup } = first;
+  const rollout = rolloutBetween(withoutHarness(first), withoutHarness(next));
+  const { password, sentinelPassword } = next.setup;
+  const tested = withoutHarness(first);
+  const harness = withNextPassword(
+    setup.applied.filter((object) => !tested.includes(object)),
+    {
+      password: password === setup.password ? null : password,
+      sentinelPassword: sentinelPassword === setup.sentinelPassword ? null : sentinelPassword,
+    },
+  );
+  const labels = { runId, namespace: setup.namespace, clusterScoped: 'allow' } as const;
+  const applied = [...tested, ...addRunLabels(harness, labels)];
+  return {
+    ...setup,
+    objects: applied,
+    applied,
+    redisPorts: new Map([...next.setup.redisPorts, ...setup.redisPorts]),
+    sentinelPorts: new Map([...next.setup.sentinelPorts, ...setup.sentinelPorts]),
+    remarks: [...new Set([...setup.remarks, ...next.setup.remarks])],
+    upgrade: { ...rollout, password, sentinelPassword },
+  };
+}
+
+function withoutHarness({ setup, harness }: PreparedSetup): readonly KubeObject[] {
+  const ours = new Set(harness.map(nameOf));
+  return setup.applied.filter((object) => !ours.has(nameOf(object)));
+}
+
+/** Our pods keep their settings, so they would lose the servers and the verdict would be wrong. */
+function refuseChangedAccess(first: PreparedSetup, next: PreparedSetup): void {
+  for (const ports of ['redisPorts', 'sentinelPorts'] as const) {
+    for (const [container, port] of first.setup[ports]) {
+      const nextPort = next.setup[ports].get(container) ?? port;
+      if (nextPort === port) continue;
+      throw new UsageError(
+        `fault upgrade cannot follow a server to another port, and that of ${container} changes from ${port} to ${nextPort}`,
+      );
+    }
+  }
+  if (!isDeepStrictEqual(first.credentials.tls, next.credentials.tls)) {
+    throw new UsageError(
+      'fault upgrade cannot follow a change of the CA or the client certificate; give both set-ups the same ones',
+    );
+  }
+  if (!isDeepStrictEqual(first.setup.app, next.setup.app)) {
+    throw new UsageError(
+      `fault upgrade keeps the load on Service ${first.setup.app.service}, so both set-ups must have the same app Service, or neither`,
+    );
+  }
+}

@@ -1,0 +1,142 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Rollout } from '../../../fault/fault.ts';
+import { rolloutObstacle } from '../../../fault/pods/rolling-restart.ts';
+import { UsageError } from '../../../model/errors.ts';
+import type { Resize } from '../../../model/event/fault.ts';
+import { asMap, isMap, valueAt } from '../../../model/json-value.ts';
+import type { KubeObject } from '../../../model/kube-object.ts';
+import { partLabel } from '../servers/part.ts';
+import { sentinelContainer } from '../servers/server-container.ts';
+
+/** A rollout with what the report says about it. */
+export interface DescribedRollout extends Rollout {
+  /** What differs, one line each. They name objects and never values, which may be secret. */
+  readonly changes: readonly string[];
+  /** The workloads that are restarted because no server's pod template changed. */
+  readonly restarted: readonly string[];
+}
+
+/**
+ * Compares two set-ups whose pods are labelled with their part, and decides which workloads roll.
+ * @throws UsageError when the servers' pods would not be replaced by a rolling update
+ */
+export function rolloutBetween(
+  before: readonly KubeObject[],
+  after: readonly KubeObject[],
+): DescribedRollout {
+  const old = new Map(before.map((object) => [nameOf(object), object]));
+  const dropped = before.filter((object) => !after.some((next) => nameOf(next) === nameOf(object)));
+  const droppedServer = dropped.find(isServerWorkload);
+  if (droppedServer) {
+    throw new UsageError(
+      `fault upgrade rolls workloads in place, and the new set-up has no ${nameOf(droppedServer)} that runs a server; a move to another workload needs a data migration`,
+    );
+  }
+  // Helm does not repeat the hooks of an installation, and a Job's template cannot be changed.
+  const objects = after.filter((object) => !(isHook(object) && old.has(nameOf(object))));
+  const differs = (object: KubeObject, path: readonly string[] = []) =>
+    !isDeepStrictEqual(valueAt(old.get(nameOf(object)), path), valueAt(object, path));
+  const changed = objects.filter((object) => differs(object));
+  const kept = objects.filter((object) => isServerWorkload(object) && old.has(nameOf(object)));
+  const updated = kept.filter((workload) => differs(workload, ['spec', 'template']));
+  const reconfigured = kept.filter((workload) => readsAny(workload, changed));
+  const restarted =
+    updated.length > 0 ? [] : reconfigured.length > 0 ? reconfigured : kept.filter(holdsData);
+  const rolled = [...updated, ...restarted];
+  for (const workload of rolled) {
+    const why =
+      holdsData(workload) || workload.kind === 'StatefulSet' ? rolloutObstacle(workload) : null;
+    if (why !== null) throw new UsageError(`fault upgrade ${why}`);
+  }
+  const changes = [
+    ...changed.map((object) => changeText(old.get(nameOf(object)), object)),
+    ...dropped.map((object) => `${nameOf(object)} is not in the new set-up, and is left in place`),
+    ...reconfigured
+      .filter((workload) => !rolled.includes(workload))
+      .map(
+        (workload) =>
+          `${nameOf(workload)} reads a changed ConfigMap or Secret but does not roll, because its pod template is the same`,
+      ),
+  ];
+  const resize = resizeOf(old, objects.filter(isServerWorkload));
+  return { objects, rolled, resize, changes, restarted: restarted.map(nameOf) };
+}
+
+export function nameOf({ kind, metadata }: KubeObject): string {
+  return `${kind} ${metadata.name}`;
+}
+
+function partOfWorkload(object: KubeObject): unknown {
+  return valueAt(object, ['spec', 'template', 'metadata', 'labels', partLabel]);
+}
+
+function holdsData(object: KubeObject): boolean {
+  return partOfWorkload(object) === 'redis';
+}
+
+function isServerWorkload(object: KubeObject): boolean {
+  return holdsData(object) || partOfWorkload(object) === 'sentinel';
+}
+
+function isHook(object: KubeObject): boolean {
+  return valueAt(object, ['metadata', 'annotations', 'helm.sh/hook']) !== undefined;
+}
+
+function replicasOf(workload: KubeObject): number {
+  return Number(asMap(workload.spec).replicas ?? 1);
+}
+
+function changeText(old: KubeObject | undefined, next: KubeObject): string {
+  if (!old) return `${nameOf(next)} is new`;
+  const [from, to] = [replicasOf(old), replicasOf(next)];
+  return `${nameOf(next)} changes${from === to ? '' : `, from ${from} to ${to} replicas`}`;
+}
+
+/** Whether the workload's pods mount one of these ConfigMaps or Secrets, or read variables from it. */
+function readsAny(workload: KubeObject, objects: readonly KubeObject[]): boolean {
+  const read = new Set(configurationIn(asMap(workload.spec).template));
+  return objects.some((object) => read.has(nameOf(object)));
+}
+
+function configurationIn(value: unknown): readonly string[] {
+  if (Array.isArray(value)) return value.flatMap(configurationIn);
+  if (!isMap(value)) return [];
+  return Object.entries(value).flatMap(([field, inner]) => {
+    const source = /^(configMap|secret)(Ref|KeyRef)?$/.exec(field)?.[1];
+    if (source === undefined) return configurationIn(inner);
+    const { name, secretName } = asMap(inner);
+    return `${source === 'secret' ? 'Secret' : 'ConfigMap'} ${secretName ?? name}`;
+  });
+}
+
+function resizeOf(old: ReadonlyMap<string, KubeObject>, workloads: readonly KubeObject[]): Resize {
+  const resized = workloads.map((workload) => {
+    const was = old.get(nameOf(workload));
+    if (workload.kind !== 'StatefulSet' && (!was || replicasOf(was) !== replicasOf(workload))) {
+      throw new UsageError(
+        `fault upgrade follows the replica count of StatefulSets only, and that of ${nameOf(workload)} changes`,
+      );
+    }
+    const [from, to] = [was ? podNames(was) : [], podNames(workload)];
+    const added = to.filter((name) => !from.includes(name));
+    const hasSentinel = sentinelContainer(asMap(workload.spec).template as KubeObject) !== null;
+    return {
+      addedServers: holdsData(workload) ? added : [],
+      addedSentinels: hasSentinel ? added : [],
+      removed: from.filter((name) => !to.includes(name)),
+    };
+  });
+  return {
+    addedServers: resized.flatMap(({ addedServers }) => addedServers),
+    addedSentinels: resized.flatMap(({ addedSentinels }) => addedSentinels),
+    removed: resized.flatMap(({ removed }) => removed),
+  };
+}
+
+function podNames(workload: KubeObject): readonly string[] {
+  const start = Number(valueAt(workload, ['spec', 'ordinals', 'start']) ?? 0);
+  return Array.from(
+    { length: replicasOf(workload) },
+    (_, index) => `${workload.metadata.name}-${start + index}`,
+  );
+}

@@ -1,0 +1,68 @@
+import { expect, test } from 'vitest';
+import { evaluate } from '../../../src/checker/evaluate.ts';
+import type { UpgradeEvent } from '../../../src/model/event/fault.ts';
+import type { EventBody } from '../../../src/model/event.ts';
+import { scriptRun } from './script.ts';
+
+/** Judges a healthy scripted run whose fault also applied a new set-up. */
+function judge(change: Partial<UpgradeEvent>, ...logins: readonly (boolean | null)[]) {
+  const evidence = scriptRun();
+  const added: EventBody[] = [
+    {
+      kind: 'rollout',
+      faultId: 'f1',
+      refusal: null,
+      changes: ['ConfigMap store changes'],
+      restarted: [],
+      resize: { addedServers: [], addedSentinels: [], removed: [] },
+      newPassword: logins.length > 0,
+      ...change,
+    },
+    ...logins.map(
+      (accepted, index) =>
+        ({ kind: 'login', faultId: 'f1', pod: `redis-${index}`, accepted, answer: 'x' }) as const,
+    ),
+  ];
+  const events = [...evidence.events, ...added.map((body) => ({ ...body, atUs: 20_000_000 }))].sort(
+    (a, b) => a.atUs - b.atUs,
+  );
+  const { verdict, reasons, findings } = evaluate({ ...evidence, events });
+  return {
+    verdict,
+    reasons,
+    findings,
+    finding: findings.find(({ id }) => id === 'upgrade-accepted'),
+  };
+}
+
+test('an accepted change passes, and a restart by the run is among the reasons', () => {
+  const { verdict, reasons } = judge({ restarted: ['StatefulSet store'] });
+  expect(verdict).toBe('pass');
+  expect(reasons).toContainEqual(expect.stringContaining('the run restarted StatefulSet store'));
+});
+
+test('a refused change fails with the API server’s message', () => {
+  const { verdict, finding } = judge({ refusal: 'spec: Forbidden' });
+  expect(verdict).toBe('fail');
+  expect(finding?.observed).toContain('spec: Forbidden');
+  expect(finding?.cause).toEqual({ id: 'change-refused' });
+});
+
+test('every server must accept the new password', () => {
+  expect(judge({}, true, true).verdict).toBe('pass');
+  expect(judge({}, true, null).verdict).toBe('inconclusive');
+  expect(judge({ newPassword: true }).verdict).toBe('inconclusive');
+  expect(judge({}, true, false).finding).toMatchObject({
+    verdict: 'fail',
+    observed: expect.stringContaining('redis-1 rejects the new password'),
+    cause: { id: 'new-password-rejected' },
+  });
+});
+
+test('the structure is judged against the new replica count', () => {
+  const { findings } = judge({
+    resize: { addedServers: ['redis-6'], addedSentinels: [], removed: [] },
+  });
+  expect(findings.find(({ id }) => id === 'identity-kept')?.verdict).not.toBe('pass');
+  expect(judge({}).findings.find(({ id }) => id === 'identity-kept')?.verdict).toBe('pass');
+});

@@ -1,0 +1,142 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import type { Injection } from '../../../../../src/fault/fault.ts';
+import { UpgradeRefused, upgrade } from '../../../../../src/fault/pods/upgrade.ts';
+import { KubeApiError } from '../../../../../src/kube/client/errors.ts';
+import { UsageError } from '../../../../../src/model/errors.ts';
+import type { Plan } from '../../../../../src/model/plan.ts';
+import { hideChartSecrets } from '../../../../../src/run/evidence/chart-secrets.ts';
+import { workloadsBeforeFault } from '../../../../../src/run/fault/workloads-before.ts';
+import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
+import { workloadsOf } from '../../../../../src/run/setup/servers/wanted-pods.ts';
+import { upgradedPlan } from '../../../../../src/run/setup/upgrade/prepare-upgrade.ts';
+import { plan } from '../../../checker/script-plan.ts';
+
+const fixture = (name: string) =>
+  readFileSync(join(import.meta.dirname, `../../../../fixtures/upgrade/${name}.yaml`), 'utf8');
+const standalone = fixture('standalone');
+const replicated = fixture('replicated');
+const auth = { kind: 'secret', name: 'store', key: 'password' } as const;
+const folder = mkdtempSync(join(tmpdir(), 'rkc-upgrade-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function prepare(before: string, after: string, setup: Partial<Plan['setup']> = {}) {
+  const [manifests, toManifests] = [join(folder, 'before.yaml'), join(folder, 'after.yaml')];
+  writeFileSync(manifests, before);
+  writeFileSync(toManifests, after);
+  return prepareSetup(
+    {
+      ...plan,
+      setup: { ...plan.setup, topology: null, manifests, ...setup },
+      faults: { ...plan.faults, name: 'upgrade', toManifests },
+    },
+    'r1',
+    { namespace: 'default', clusterScoped: 'allow' },
+  );
+}
+
+test('a changed setting restarts the pods, and none of our objects is applied again', async () => {
+  const setup = await prepare(standalone, standalone.replace('appendonly no', 'appendonly yes'));
+  expect(setup.upgrade).toMatchObject({
+    changes: ['ConfigMap store changes'],
+    restarted: ['StatefulSet store'],
+  });
+  expect(setup.upgrade?.objects.map(({ metadata }) => metadata.name)).toEqual(
+    Array(3).fill('store'),
+  );
+});
+
+test('only the workload with a new template rolls', async () => {
+  const other = `---\n${standalone.split('---\n')[2]?.replace('{name: store}', '{name: other}')}`;
+  const next = standalone.replace('appendonly no', 'appendonly yes').replace(':7.0', ':8.0');
+  const { upgrade } = await prepare(standalone + other, next + other);
+  expect(upgrade?.rolled.map(({ metadata }) => metadata.name)).toEqual(['store']);
+  expect(upgrade?.restarted).toEqual([]);
+  expect(upgrade?.changes.at(-1)).toMatch(/^StatefulSet other reads a changed .* does not roll/);
+});
+
+test('a later fault starts from the new workloads', async () => {
+  const setup = await prepare(standalone, standalone.replace(':7.0', ':8.0'));
+  const faults = { ...plan.faults, name: 'upgrade' } as const;
+  const imageBefore = (number: number) =>
+    JSON.stringify(workloadsBeforeFault(number, faults, workloadsOf(setup), setup.upgrade));
+  expect(imageBefore(1)).toContain('redis:7.0');
+  expect(imageBefore(2)).toContain('redis:8.0');
+});
+
+test('our pods get a new password beside the old one', async () => {
+  const setup = await prepare(replicated, replicated.replace('first-Pw', 'second-Pw'), { auth });
+  expect([setup.password, setup.upgrade?.password]).toEqual(['first-Pw-81723', 'second-Pw-81723']);
+  const holding = (text: string) =>
+    setup.applied
+      .filter((object) => JSON.stringify(object).includes(text))
+      .filter(({ kind }) => kind !== 'ConfigMap') // our program
+      .map(({ metadata }) => metadata.name);
+  expect(holding('second-Pw')).toEqual(['rkc-redis-auth-next']);
+  expect(holding('REDIS_NEXT_PASSWORD')).toEqual(['hit-counter', 'rkc-observer']);
+});
+
+test.each([
+  [4, { addedServers: ['store-2', 'store-3'], removed: [] }],
+  [1, { addedServers: [], removed: ['store-1'] }],
+])('names the pods that a replica count of %i adds or removes', async (count, resize) => {
+  const next = replicated.replace('replicas: 2', `replicas: ${count}`);
+  expect((await prepare(replicated, next, { auth })).upgrade?.resize).toMatchObject(resize);
+});
+
+test('--image must match in one of the two set-ups', async () => {
+  const mapping = (from: string) =>
+    prepare(standalone, standalone.replace(':7.0', ':8.0'), { images: [{ from, to: 'mirror:1' }] });
+  expect(JSON.stringify((await mapping('redis:8.0')).upgrade?.rolled)).toContain('mirror:1');
+  await expect(mapping('redis:6.2')).rejects.toThrow('matches nothing in either set-up');
+});
+
+test.each([
+  ['replicas: 1', 'replicas: many', /after\.yaml:\d+:\d+: .*to upgrade to/],
+  ['replicas: 1', 'updateStrategy: {type: OnDelete}', /OnDelete/],
+  [
+    'StatefulSet\nmetadata: {name: store}',
+    'StatefulSet\nmetadata: {name: b}',
+    /no StatefulSet store/,
+  ],
+  ['dir /data', 'port 7000', /from 6379 to 7000/],
+])('refuses %j changed to %j before anything starts', async (from, to, message) => {
+  const changed = standalone.replace(from, to);
+  const next = to.startsWith('port') ? changed.replaceAll('6379', '7000') : changed;
+  const error = await prepare(standalone, next).catch((thrown: unknown) => thrown);
+  expect(error).toBeInstanceOf(UsageError);
+  expect(String(error)).toMatch(message);
+});
+
+test('another chart keeps the release name and the values, with --to-set on top', () => {
+  const setup = { ...plan.setup, chart: 'base/cache', values: ['a.yaml'], set: ['x=1'] };
+  const faults = { ...plan.faults, toChart: 'head/next', toSet: ['x=2'] };
+  expect(upgradedPlan({ ...plan, setup, faults }, 'ns').setup).toMatchObject({
+    chart: 'head/next',
+    releaseName: 'cache',
+    values: ['a.yaml'],
+    set: ['x=1', 'x=2'],
+  });
+});
+
+test('a password in --to-set is hidden in the stored plan', () => {
+  const faults = { ...plan.faults, toSet: ['auth.password=hunter22,tag=8'] };
+  const shown = hideChartSecrets({ ...plan, faults }, (text) => text);
+  expect(shown.faults.toSet).toEqual(['auth.password=******,tag=8']);
+});
+
+test.each([
+  [new UsageError('spec: Forbidden: updates to statefulset spec'), true],
+  [new KubeApiError('apply', 400, '', 'admission webhook "p" denied the request: no'), true],
+  [new KubeApiError('apply', 403, 'Forbidden', 'User "u" cannot patch resource'), false],
+  [new KubeApiError('apply', 500, '', 'failed calling webhook "p"'), false],
+])('%s is the set-up’s failure: %s', async (error, isRefusal) => {
+  const rollout = (await prepare(standalone, standalone)).upgrade;
+  const provider = { apply: () => Promise.reject(error) };
+  const injection = { provider, rollout, workloads: [], faultId: 'f1' } as unknown as Injection;
+  const thrown = await upgrade.inject(injection).catch((reason: unknown) => reason);
+  expect(thrown instanceof UpgradeRefused).toBe(isRefusal);
+  expect(thrown).toHaveProperty('message', error.message);
+});
