@@ -1,9 +1,9 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
-# What is wrong: Nothing: it is the shipped set-up, asked for more than any rewrite of the own
-# address gives.
+# What is wrong: The shipped cluster, after all pods are deleted: rewriting a pod’s own address is
+# not enough.
 # How it comes about: A node pool is replaced, the power fails (redis#15136): every stored peer
 # address is stale.
-# What hides it: For some seconds all looks well, also to writes; then it never heals.
+# What hides it: Writes succeed for a few seconds; then the cluster fails and never recovers.
 # Shown by: run --fault all-delete --claims one-pod,all; the check topology-converged must fail.
 # Control: ../cluster-dns.yaml.
 # Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.

@@ -1,8 +1,8 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The start script rewrites every node’s address in nodes.conf, not only its own.
 # How it comes about: A sed without the /myself/ in front.
-# What hides it: Split brain without an error: the pod says state ok, all slots, its own address
-# right.
+# What hides it: The split brain raises no error: the pod reports state ok, all slots and its
+# correct address.
 # Shown by: run --fault master-delete; the check topology-converged must fail.
 # Control: ../cluster.yaml.
 # Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.

@@ -1,8 +1,8 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: cluster-require-full-coverage yes: one shard without a master stops all others.
 # How it comes about: Redis’s default.
-# What hides it: Every check after the recovery; only a key of another shard shows it, while it
-# lasts.
+# What hides it: Every check after the recovery passes; only another shard’s keys show it, during
+# the fault.
 # Shown by: run --fault shard-delete --outage-budget 3s --claims one-pod,shard --away 10s; the
 # check outage-within-budget must fail.
 # Control: ../cluster.yaml.

@@ -1,7 +1,8 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
-# What is wrong: The app keeps its page for a second: most hits are acknowledged and never counted.
+# What is wrong: The app caches its page for a second: most hits are acknowledged and never
+# counted.
 # How it comes about: A cache in front of Redis, or a page cache in front of the app.
-# What hides it: Every check of Redis, and the eye: the number grows.
+# What hides it: Redis is healthy, and the number still grows.
 # Shown by: run --fault noop; the check counter-continuity must fail.
 # Control: healthy-hit-counter.yaml.
 # Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.

@@ -1,7 +1,7 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The app increments twice for one hit.
 # How it comes about: A middleware that counts, and a page that counts too.
-# What hides it: Every check of Redis; the number only looks like more traffic.
+# What hides it: Redis is healthy, and the surplus looks like more traffic.
 # Shown by: run --fault noop; the check no-duplicates must fail.
 # Control: healthy-hit-counter.yaml.
 # Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.

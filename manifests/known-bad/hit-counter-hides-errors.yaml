@@ -1,7 +1,7 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The app answers 200 with the last number it knows when Redis fails.
 # How it comes about: A catch that logs and goes on, "the page must never show an error".
-# What hides it: Every uptime monitor: no request ever fails.
+# What hides it: No request fails, so uptime monitors pass.
 # Shown by: run --fault master-delete; the check counter-continuity must fail.
 # Control: healthy-hit-counter.yaml.
 # Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.

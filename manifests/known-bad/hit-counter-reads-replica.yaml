@@ -1,9 +1,9 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
-# What is wrong: The app writes to the master and reads from a replica that is late: numbers repeat
-# or go back.
+# What is wrong: The app writes to the master and reads from a lagging replica: numbers repeat or
+# go back.
 # How it comes about: scaleReads: slave, and repl-disable-tcp-nodelay yes (up to 40 ms, says
 # redis.conf).
-# What hides it: Totals: nothing is missing in the end.
+# What hides it: The final total is correct.
 # Shown by: run --fault noop; the check linearizable must fail.
 # Control: healthy-hit-counter.yaml.
 # Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.

@@ -1,9 +1,9 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
-# What is wrong: The app tries again what may still be carried out: hits are counted twice and
-# more.
+# What is wrong: The app retries writes that may still be applied, so hits are counted more than
+# once.
 # How it comes about: A client library’s offline queue (ioredis’s default) under a handler with a
 # retry of its own.
-# What hides it: Every check of Redis; nobody sees an error that lasts.
+# What hides it: Redis is healthy, and no client sees a lasting error.
 # Shown by: run --fault master-delete; the check no-duplicates must fail.
 # Control: healthy-hit-counter.yaml.
 # Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.

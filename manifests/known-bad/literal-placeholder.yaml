@@ -3,7 +3,8 @@
 # it.
 # How it comes about: A template engine that eats the $, single quotes around sed’s script
 # (sanderploegsma/redis-cluster#8).
-# What hides it: The pod is ready, its peers know it; only clients that ask it are sent nowhere.
+# What hides it: The pod is ready and its peers know it; only clients that ask it get an invalid
+# address.
 # Shown by: run --fault master-delete; the check ip-rewrite must fail.
 # Control: ../cluster.yaml.
 # Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.

@@ -1,5 +1,5 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
-# What is wrong: requirepass without masterauth: no replica may copy from its master.
+# What is wrong: requirepass without masterauth: no replica can sync with its master.
 # How it comes about: A password added to a set-up that had none; a chart value set for one of the
 # two.
 # What hides it: Forming says OK, all slots are covered, clients with the password are served;

@@ -1,5 +1,5 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
-# What is wrong: The replicas may not copy (PSYNC is denied), and validity factor 0 lets them be
+# What is wrong: The replicas cannot sync (PSYNC is denied), and validity factor 0 lets them be
 # promoted empty.
 # How it comes about: Access rules that deny "dangerous" commands.
 # What hides it: Forming succeeds, the cluster is ok, a replica exists, and the counter restarts at

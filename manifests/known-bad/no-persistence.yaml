@@ -3,8 +3,8 @@
 # replica copies that.
 # How it comes about: appendonly no and save "", "it is only a cache" (Redis’s replication page
 # warns of it).
-# What hides it: Held down, it passes. Deleted plainly it is back in 2 s, every structural check
-# passes, and the counter starts at 1.
+# What hides it: With a hold it passes. Without one it returns in 2 s and every structural check
+# passes, but the counter restarts at 1.
 # Shown by: run --fault master-delete --hold none; the check counter-continuity must fail.
 # Control: ../cluster.yaml.
 # Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.

@@ -1,5 +1,5 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
-# What is wrong: Three masters and no replica: nobody can take over.
+# What is wrong: Three masters and no replica, so no failover is possible.
 # How it comes about: replicas: 3 and --cluster-replicas 0, "a cluster is highly available".
 # What hides it: A plain delete is survived, because the pod is back soon enough.
 # Shown by: any fault: it is seen before one is injected; the check topology-formed must fail.

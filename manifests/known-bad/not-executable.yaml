@@ -1,7 +1,7 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The start script is mounted without the execute bit: permission denied.
 # How it comes about: A ConfigMap volume’s default mode is 0644.
-# What hides it: The logs are empty; only the pod’s reason says it.
+# What hides it: The logs are empty; only the pod’s status shows the reason.
 # Shown by: any fault: it is seen before one is injected; the check topology-formed must fail.
 # Control: ../cluster.yaml.
 # Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.

@@ -1,6 +1,6 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
-# What is wrong: requirepass is set only at the first start: a pod that comes back lets everybody
-# in.
+# What is wrong: requirepass is set only at the first start: a pod that comes back needs no
+# password.
 # How it comes about: A start script that skips its set-up where it finds data.
 # What hides it: The open pod owns no key, so it answers an unauthenticated GET with MOVED: an
 # error too.

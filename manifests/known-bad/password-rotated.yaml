@@ -3,7 +3,7 @@
 # How it comes about: A rotated Secret: pods take it over one by one, each when it happens to
 # start.
 # What hides it: A replica is promoted, the counter goes on, five pods agree on everything; the
-# sixth lets nobody in.
+# sixth refuses every client.
 # Shown by: run --fault master-delete --auth secret:redis-cluster-auth/password; the check
 # one-owner must fail.
 # Control: ../cluster-auth.yaml.

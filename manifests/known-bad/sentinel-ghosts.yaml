@@ -1,6 +1,7 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
-# What is wrong: Sentinels with random ids that go by addresses: each restart leaves a stale entry.
-# How it comes about: A sentinel.conf made anew at each start, without announce-hostnames and a
+# What is wrong: Sentinels with random ids that use IP addresses: each restart leaves a stale
+# entry.
+# How it comes about: A sentinel.conf generated at each start, without announce-hostnames and a
 # fixed myid.
 # What hides it: The failover works. The stale entries count for the majority of the next
 # elections.

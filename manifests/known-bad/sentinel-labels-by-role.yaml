@@ -1,9 +1,8 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
-# What is wrong: What labels the pods with their roles trusts ROLE alone, and does not ask a
-# Sentinel.
+# What is wrong: The role labeller trusts ROLE alone, and does not ask a Sentinel.
 # How it comes about: A sidecar with redis-cli role and kubectl label in a loop.
-# What hides it: Every deletion of a pod. One that was only paused gets its label back, and the
-# master’s Service leads to two.
+# What hides it: Pod deletions pass. Only a paused master gets its label back, so that the Service
+# leads to two pods.
 # Shown by: run --fault process-pause --failovers 1 --auth secret:redis-sentinel-auth/password; the
 # check endpoint-follows-master must fail.
 # Control: ../sentinel-proxy.yaml.

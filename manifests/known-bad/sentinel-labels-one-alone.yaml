@@ -1,5 +1,5 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
-# What is wrong: What labels the pods with their roles may patch pod 0 only.
+# What is wrong: The role labeller may patch pod 0 only.
 # How it comes about: A Role made when there was one pod; a labeller that died.
 # What hides it: The Service leads to the master, until another is promoted.
 # Shown by: run --fault master-delete --failovers 1 --auth secret:redis-sentinel-auth/password; the

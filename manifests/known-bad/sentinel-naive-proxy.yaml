@@ -1,8 +1,8 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The proxy leads clients to any server that reports the master role.
 # How it comes about: HAProxy with a check for role:master, as in most examples.
-# What hides it: Every deletion of a pod. One that was only paused says master as well, and half of
-# the connections go there.
+# What hides it: Pod deletions pass. Only a paused master still reports that role and gets half of
+# the connections.
 # Shown by: run --fault process-pause --failovers 1 --auth secret:redis-sentinel-auth/password
 # --topology sentinel-proxy; the check endpoint-follows-master must fail.
 # Control: ../sentinel-proxy.yaml.

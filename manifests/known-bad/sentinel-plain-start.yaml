@@ -3,7 +3,7 @@
 # How it comes about: The start script of most examples: ordinal 0 is the master, all others follow
 # it.
 # What hides it: The pod is back before the Sentinels miss it: nothing fails over, all agree, and
-# the replicas copy the emptiness.
+# the replicas sync the empty data set.
 # Shown by: run --fault master-delete --hold none --failovers 1 --auth
 # secret:redis-sentinel-auth/password; the check data-kept must fail.
 # Control: ../sentinel.yaml.

@@ -2,7 +2,7 @@
 # What is wrong: Three Sentinels and a quorum of three: the one that died with the master is
 # missing.
 # How it comes about: quorum: 3, "to be safe"; or two Sentinels and a quorum of two.
-# What hides it: Everything before the fault: the Sentinels agree, and know each other.
+# What hides it: Before the fault, the Sentinels agree and know each other.
 # Shown by: run --fault master-delete --failovers 1 --auth secret:redis-sentinel-auth/password; the
 # check promotion must fail.
 # Control: ../sentinel.yaml.

@@ -1,8 +1,8 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
 # What is wrong: The Service redis-master selects every pod.
-# How it comes about: The usual chart has one Service over all pods; somebody calls it the
+# How it comes about: Charts often have one Service over all pods, which is mistaken for the
 # master’s.
-# What hides it: PING and GET work on every connection; one write in three, too.
+# What hides it: PING and GET work on every connection, and so does one write in three.
 # Shown by: run --fault master-delete --failovers 1 --auth secret:redis-sentinel-auth/password; the
 # check endpoint-follows-master must fail.
 # Control: ../sentinel.yaml.

@@ -1,9 +1,9 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
-# What is wrong: A preStop hook stops the writes and waits: a graceful end takes longer than a
+# What is wrong: A preStop hook stops the writes and waits: a graceful stop takes longer than a
 # crash.
 # How it comes about: A hook that shuts the clients out so that the replicas catch up, and asks for
 # no failover.
-# What hides it: A kill of the master, and every figure that counts from its exit.
+# What hides it: A SIGKILL skips the hook, and times measured from the exit leave it out.
 # Shown by: run --fault master-delete --failovers 1 --auth secret:redis-sentinel-auth/password; the
 # check outage-within-budget must fail.
 # Control: ../sentinel.yaml.

@@ -1,5 +1,5 @@
 # KNOWN BAD: do not use. A set-up that looks right, to try a chaos test on.
-# What is wrong: down-after-milliseconds 30000: nobody takes writes for 30 s and more.
+# What is wrong: down-after-milliseconds 30000: writes stop for at least 30 s.
 # How it comes about: Sentinel’s default is 30 s, and that of the most used chart 60 s.
 # What hides it: The failover works, as configured.
 # Shown by: run --fault master-delete --failovers 1 --auth secret:redis-sentinel-auth/password

@@ -2,8 +2,7 @@
 # What is wrong: The start script’s pattern covers three of the four octets: 10.1.2.3 becomes
 # 10.1.2.4.3.
 # How it comes about: The sed line of many tutorials, copied with one group lost.
-# What hides it: The address gets longer with each restart, and any search for "contains the pod’s
-# address".
+# What hides it: The wrong address still contains the pod’s IP, so a substring search passes.
 # Shown by: run --fault master-delete; the check ip-rewrite must fail.
 # Control: ../cluster.yaml.
 # Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.

@@ -2,7 +2,7 @@
 # What is wrong: A misspelt directive in redis.conf: the server exits at once.
 # How it comes about: A typing error, or a directive that this version does not have yet or any
 # more.
-# What hides it: A single readiness sample: between restarts a pod may be Ready for a moment.
+# What hides it: A pod may be Ready for a moment between restarts.
 # Shown by: any fault: it is seen before one is injected; the check topology-formed must fail.
 # Control: ../cluster.yaml.
 # Made by `npm run known-bad` (scripts/known-bad) of manifests/cluster.yaml; do not edit.

@@ -108,8 +108,7 @@ export const entries: readonly Entry[] = [
     mistake:
       'The start script’s pattern covers three of the four octets: 10.1.2.3 becomes 10.1.2.4.3.',
     origin: 'The sed line of many tutorials, copied with one group lost.',
-    hiddenBy:
-      'The address gets longer with each restart, and any search for "contains the pod’s address".',
+    hiddenBy: 'The wrong address still contains the pod’s IP, so a substring search passes.',
     fault: held,
     failingCheck: 'ip-rewrite',
     cause: 'partial-address-rewrite',
@@ -121,7 +120,8 @@ export const entries: readonly Entry[] = [
     mistake: 'The start script writes {POD_IP}, without the $, into nodes.conf; Redis accepts it.',
     origin:
       'A template engine that eats the $, single quotes around sed’s script (sanderploegsma/redis-cluster#8).',
-    hiddenBy: 'The pod is ready, its peers know it; only clients that ask it are sent nowhere.',
+    hiddenBy:
+      'The pod is ready and its peers know it; only clients that ask it get an invalid address.',
     fault: held,
     failingCheck: 'ip-rewrite',
     cause: 'placeholder-address',
@@ -133,7 +133,7 @@ export const entries: readonly Entry[] = [
     mistake: 'The start script rewrites every node’s address in nodes.conf, not only its own.',
     origin: 'A sed without the /myself/ in front.',
     hiddenBy:
-      'Split brain without an error: the pod says state ok, all slots, its own address right.',
+      'The split brain raises no error: the pod reports state ok, all slots and its correct address.',
     fault: held,
     failingCheck: 'topology-converged',
     cause: 'all-addresses-rewritten',
@@ -169,7 +169,7 @@ export const entries: readonly Entry[] = [
     origin:
       'appendonly no and save "", "it is only a cache" (Redis’s replication page warns of it).',
     hiddenBy:
-      'Held down, it passes. Deleted plainly it is back in 2 s, every structural check passes, and the counter starts at 1.',
+      'With a hold it passes. Without one it returns in 2 s and every structural check passes, but the counter restarts at 1.',
     fault: natural,
     failingCheck: 'counter-continuity',
     cause: 'master-restarted-empty',
@@ -179,7 +179,7 @@ export const entries: readonly Entry[] = [
   },
   {
     name: 'no-replicas',
-    mistake: 'Three masters and no replica: nobody can take over.',
+    mistake: 'Three masters and no replica, so no failover is possible.',
     origin: 'replicas: 3 and --cluster-replicas 0, "a cluster is highly available".',
     hiddenBy: 'A plain delete is survived, because the pod is back soon enough.',
     fault: held,
@@ -191,7 +191,7 @@ export const entries: readonly Entry[] = [
   {
     name: 'never-synced-replica',
     mistake:
-      'The replicas may not copy (PSYNC is denied), and validity factor 0 lets them be promoted empty.',
+      'The replicas cannot sync (PSYNC is denied), and validity factor 0 lets them be promoted empty.',
     origin: 'Access rules that deny "dangerous" commands.',
     hiddenBy:
       'Forming succeeds, the cluster is ok, a replica exists, and the counter restarts at 1.',
@@ -203,7 +203,7 @@ export const entries: readonly Entry[] = [
   },
   {
     name: 'masterauth-missing',
-    mistake: 'requirepass without masterauth: no replica may copy from its master.',
+    mistake: 'requirepass without masterauth: no replica can sync with its master.',
     origin: 'A password added to a set-up that had none; a chart value set for one of the two.',
     hiddenBy:
       'Forming says OK, all slots are covered, clients with the password are served; nothing could be promoted.',
@@ -218,7 +218,7 @@ export const entries: readonly Entry[] = [
     mistake: 'The Secret was changed: a pod that comes back has another password than its peers.',
     origin: 'A rotated Secret: pods take it over one by one, each when it happens to start.',
     hiddenBy:
-      'A replica is promoted, the counter goes on, five pods agree on everything; the sixth lets nobody in.',
+      'A replica is promoted, the counter goes on, five pods agree on everything; the sixth refuses every client.',
     fault: [...held, ...withSecret],
     failingCheck: 'one-owner',
     cause: 'password-mismatch',
@@ -229,7 +229,7 @@ export const entries: readonly Entry[] = [
   },
   {
     name: 'password-once',
-    mistake: 'requirepass is set only at the first start: a pod that comes back lets everybody in.',
+    mistake: 'requirepass is set only at the first start: a pod that comes back needs no password.',
     origin: 'A start script that skips its set-up where it finds data.',
     hiddenBy:
       'The open pod owns no key, so it answers an unauthenticated GET with MOVED: an error too.',
@@ -246,7 +246,7 @@ export const entries: readonly Entry[] = [
     mistake: 'cluster-require-full-coverage yes: one shard without a master stops all others.',
     origin: 'Redis’s default.',
     hiddenBy:
-      'Every check after the recovery; only a key of another shard shows it, while it lasts.',
+      'Every check after the recovery passes; only another shard’s keys show it, during the fault.',
     fault: [
       ...['--fault', 'shard-delete', '--outage-budget', '3s', '--claims', 'one-pod,shard'],
       // so much longer than the budget that a machine which is busy meanwhile does not explain it
@@ -260,10 +260,10 @@ export const entries: readonly Entry[] = [
   {
     name: 'all-pods',
     mistake:
-      'Nothing: it is the shipped set-up, asked for more than any rewrite of the own address gives.',
+      'The shipped cluster, after all pods are deleted: rewriting a pod’s own address is not enough.',
     origin:
       'A node pool is replaced, the power fails (redis#15136): every stored peer address is stale.',
-    hiddenBy: 'For some seconds all looks well, also to writes; then it never heals.',
+    hiddenBy: 'Writes succeed for a few seconds; then the cluster fails and never recovers.',
     // held: all are down at one moment; let go one after the other the first ones tell their new address
     fault: ['--fault', 'all-delete', '--claims', 'one-pod,all'],
     failingCheck: 'topology-converged',
@@ -275,7 +275,7 @@ export const entries: readonly Entry[] = [
     name: 'unknown-directive',
     mistake: 'A misspelt directive in redis.conf: the server exits at once.',
     origin: 'A typing error, or a directive that this version does not have yet or any more.',
-    hiddenBy: 'A single readiness sample: between restarts a pod may be Ready for a moment.',
+    hiddenBy: 'A pod may be Ready for a moment between restarts.',
     fault: held,
     failingCheck: 'topology-formed',
     cause: 'container-crashes',
@@ -297,7 +297,7 @@ export const entries: readonly Entry[] = [
     name: 'not-executable',
     mistake: 'The start script is mounted without the execute bit: permission denied.',
     origin: 'A ConfigMap volume’s default mode is 0644.',
-    hiddenBy: 'The logs are empty; only the pod’s reason says it.',
+    hiddenBy: 'The logs are empty; only the pod’s status shows the reason.',
     fault: held,
     failingCheck: 'topology-formed',
     cause: 'container-crashes',
@@ -318,10 +318,11 @@ export const entries: readonly Entry[] = [
   },
   {
     name: 'hit-counter-retries',
-    mistake: 'The app tries again what may still be carried out: hits are counted twice and more.',
+    mistake:
+      'The app retries writes that may still be applied, so hits are counted more than once.',
     origin:
       'A client library’s offline queue (ioredis’s default) under a handler with a retry of its own.',
-    hiddenBy: 'Every check of Redis; nobody sees an error that lasts.',
+    hiddenBy: 'Redis is healthy, and no client sees a lasting error.',
     fault: held,
     failingCheck: 'no-duplicates',
     cause: 'request-retried',
@@ -333,7 +334,7 @@ export const entries: readonly Entry[] = [
     name: 'hit-counter-hides-errors',
     mistake: 'The app answers 200 with the last number it knows when Redis fails.',
     origin: 'A catch that logs and goes on, "the page must never show an error".',
-    hiddenBy: 'Every uptime monitor: no request ever fails.',
+    hiddenBy: 'No request fails, so uptime monitors pass.',
     fault: held,
     failingCheck: 'counter-continuity',
     cause: 'app-returns-duplicate-values',
@@ -343,9 +344,9 @@ export const entries: readonly Entry[] = [
   },
   {
     name: 'hit-counter-caches',
-    mistake: 'The app keeps its page for a second: most hits are acknowledged and never counted.',
+    mistake: 'The app caches its page for a second: most hits are acknowledged and never counted.',
     origin: 'A cache in front of Redis, or a page cache in front of the app.',
-    hiddenBy: 'Every check of Redis, and the eye: the number grows.',
+    hiddenBy: 'Redis is healthy, and the number still grows.',
     fault: noFault,
     failingCheck: 'counter-continuity',
     cause: 'app-returns-duplicate-values',
@@ -356,9 +357,9 @@ export const entries: readonly Entry[] = [
   {
     name: 'hit-counter-reads-replica',
     mistake:
-      'The app writes to the master and reads from a replica that is late: numbers repeat or go back.',
+      'The app writes to the master and reads from a lagging replica: numbers repeat or go back.',
     origin: 'scaleReads: slave, and repl-disable-tcp-nodelay yes (up to 40 ms, says redis.conf).',
-    hiddenBy: 'Totals: nothing is missing in the end.',
+    hiddenBy: 'The final total is correct.',
     fault: noFault,
     // two at a time may get the same number; that one goes back is a matter of how late the replica is
     failingCheck: 'linearizable',
@@ -371,7 +372,7 @@ export const entries: readonly Entry[] = [
     name: 'hit-counter-counts-twice',
     mistake: 'The app increments twice for one hit.',
     origin: 'A middleware that counts, and a page that counts too.',
-    hiddenBy: 'Every check of Redis; the number only looks like more traffic.',
+    hiddenBy: 'Redis is healthy, and the surplus looks like more traffic.',
     fault: noFault,
     failingCheck: 'no-duplicates',
     cause: 'request-counted-repeatedly',
@@ -396,7 +397,7 @@ export const entries: readonly Entry[] = [
     mistake: 'Pod 0 always starts as the master, without asking the Sentinels, and without data.',
     origin: 'The start script of most examples: ordinal 0 is the master, all others follow it.',
     hiddenBy:
-      'The pod is back before the Sentinels miss it: nothing fails over, all agree, and the replicas copy the emptiness.',
+      'The pod is back before the Sentinels miss it: nothing fails over, all agree, and the replicas sync the empty data set.',
     fault: [...natural, ...once, ...withSentinelSecret],
     failingCheck: 'data-kept',
     cause: 'master-restarted-empty',
@@ -406,8 +407,8 @@ export const entries: readonly Entry[] = [
   },
   {
     name: 'sentinel-ghosts',
-    mistake: 'Sentinels with random ids that go by addresses: each restart leaves a stale entry.',
-    origin: 'A sentinel.conf made anew at each start, without announce-hostnames and a fixed myid.',
+    mistake: 'Sentinels with random ids that use IP addresses: each restart leaves a stale entry.',
+    origin: 'A sentinel.conf generated at each start, without announce-hostnames and a fixed myid.',
     hiddenBy: 'The failover works. The stale entries count for the majority of the next elections.',
     fault: [...held, ...once, ...withSentinelSecret],
     failingCheck: 'no-ghosts',
@@ -420,7 +421,7 @@ export const entries: readonly Entry[] = [
     name: 'sentinel-quorum-of-all',
     mistake: 'Three Sentinels and a quorum of three: the one that died with the master is missing.',
     origin: 'quorum: 3, "to be safe"; or two Sentinels and a quorum of two.',
-    hiddenBy: 'Everything before the fault: the Sentinels agree, and know each other.',
+    hiddenBy: 'Before the fault, the Sentinels agree and know each other.',
     fault: [...held, ...once, ...withSentinelSecret],
     failingCheck: 'promotion',
     cause: 'sentinel-quorum-lost',
@@ -430,7 +431,7 @@ export const entries: readonly Entry[] = [
   },
   {
     name: 'sentinel-waits-too-long',
-    mistake: 'down-after-milliseconds 30000: nobody takes writes for 30 s and more.',
+    mistake: 'down-after-milliseconds 30000: writes stop for at least 30 s.',
     origin: 'Sentinel’s default is 30 s, and that of the most used chart 60 s.',
     hiddenBy: 'The failover works, as configured.',
     fault: [...held, ...once, ...withSentinelSecret, '--outage-budget', '8s'],
@@ -456,8 +457,8 @@ export const entries: readonly Entry[] = [
   {
     name: 'sentinel-service-over-all',
     mistake: 'The Service redis-master selects every pod.',
-    origin: 'The usual chart has one Service over all pods; somebody calls it the master’s.',
-    hiddenBy: 'PING and GET work on every connection; one write in three, too.',
+    origin: 'Charts often have one Service over all pods, which is mistaken for the master’s.',
+    hiddenBy: 'PING and GET work on every connection, and so does one write in three.',
     fault: [...held, ...once, ...withSentinelSecret],
     failingCheck: 'endpoint-follows-master',
     cause: 'service-selects-replicas',
@@ -467,7 +468,7 @@ export const entries: readonly Entry[] = [
   },
   {
     name: 'sentinel-labels-one-alone',
-    mistake: 'What labels the pods with their roles may patch pod 0 only.',
+    mistake: 'The role labeller may patch pod 0 only.',
     origin: 'A Role made when there was one pod; a labeller that died.',
     hiddenBy: 'The Service leads to the master, until another is promoted.',
     fault: [...held, ...once, ...withSentinelSecret],
@@ -479,11 +480,10 @@ export const entries: readonly Entry[] = [
   },
   {
     name: 'sentinel-labels-by-role',
-    mistake:
-      'What labels the pods with their roles trusts ROLE alone, and does not ask a Sentinel.',
+    mistake: 'The role labeller trusts ROLE alone, and does not ask a Sentinel.',
     origin: 'A sidecar with redis-cli role and kubectl label in a loop.',
     hiddenBy:
-      'Every deletion of a pod. One that was only paused gets its label back, and the master’s Service leads to two.',
+      'Pod deletions pass. Only a paused master gets its label back, so that the Service leads to two pods.',
     fault: [...paused, ...once, ...withSentinelSecret],
     failingCheck: 'endpoint-follows-master',
     cause: 'routed-to-old-master',
@@ -493,10 +493,11 @@ export const entries: readonly Entry[] = [
   },
   {
     name: 'sentinel-slow-hook',
-    mistake: 'A preStop hook stops the writes and waits: a graceful end takes longer than a crash.',
+    mistake:
+      'A preStop hook stops the writes and waits: a graceful stop takes longer than a crash.',
     origin:
       'A hook that shuts the clients out so that the replicas catch up, and asks for no failover.',
-    hiddenBy: 'A kill of the master, and every figure that counts from its exit.',
+    hiddenBy: 'A SIGKILL skips the hook, and times measured from the exit leave it out.',
     fault: [...held, ...once, ...withSentinelSecret],
     failingCheck: 'outage-within-budget',
     cause: 'slow-prestop-hook',
@@ -523,7 +524,7 @@ export const entries: readonly Entry[] = [
     mistake: 'The proxy leads clients to any server that reports the master role.',
     origin: 'HAProxy with a check for role:master, as in most examples.',
     hiddenBy:
-      'Every deletion of a pod. One that was only paused says master as well, and half of the connections go there.',
+      'Pod deletions pass. Only a paused master still reports that role and gets half of the connections.',
     fault: [...paused, ...once, ...withSentinelSecret, '--topology', 'sentinel-proxy'],
     failingCheck: 'endpoint-follows-master',
     cause: 'routed-to-old-master',
