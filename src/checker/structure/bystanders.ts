@@ -6,6 +6,7 @@ import type { Risk } from '../../model/warning.ts';
 import { livePods, liveServerPods } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
 import { stalledDuring, stalledMs, stallText } from '../guards/host-stalls.ts';
+import { lostPower } from '../lost-power.ts';
 import {
   concurrentFaults,
   during,
@@ -123,7 +124,9 @@ function sentinelRestarts(run: RunIndex, fault: IndexedFault): readonly Incident
   const targeted = concurrentFaults(run, fault).flatMap(({ targets }) =>
     targets.map(({ uid }) => uid),
   );
-  const others = liveServerPods(fault.before).filter(({ uid }) => !targeted.includes(uid));
+  const others = liveServerPods(fault.before).filter(
+    (pod) => !targeted.includes(pod.uid) && !lostPower(fault, pod),
+  );
   return ofKind(during(run.events, fault), 'pod').flatMap((event) => {
     const before = others.find(({ uid }) => uid === event.pod.uid);
     const restart =
