@@ -10,7 +10,7 @@ import { toolProgram } from '../support/tool-program.ts';
 
 /**
  * Goal: the Action's two steps as processes, on the embedded provider: a set-up that does not hold turns
- * the step red with the right annotation, and a killed step leaves nothing. Green, kind and act: test/e2e.
+ * the step fail with the right annotation, and a killed step leaves nothing. Passing runs, kind and act: test/e2e.
  */
 
 const openStep = (inputs: Readonly<Record<string, string>> = {}) =>
@@ -20,9 +20,9 @@ const openStep = (inputs: Readonly<Record<string, string>> = {}) =>
     inputs: { provider: 'embedded', ...inputs },
   });
 
-test('a check that does not hold: red, with its annotation, outputs, summary and report', async () => {
+test('a failed check fails the step, with its annotation, outputs, summary and report', async () => {
   using _berth = await takeBerth();
-  // an app that counts twice contradicts itself at each hit: no machine is so busy that this is undecided
+  // an app that counts twice contradicts itself at each hit: no machine is so busy that this is inconclusive
   const manifests = join(knownBadFolder, 'hit-counter-counts-twice.yaml');
   await using step = openStep({ manifests, form: 'tool', fault: 'noop', rate: '40' });
   const { exitCode, output } = await step.startMain().ended;
@@ -48,7 +48,7 @@ test('a check that does not hold: red, with its annotation, outputs, summary and
   expect(step.journals()).toEqual([]);
   expect(await step.post()).toMatchObject({ exitCode: 0 });
 
-  // and `check` of a red one is red
+  // and `check` of a failed run fails
   using workspace = openWorkspace();
   const again = await runTool(workspace, ['check', reportDir, '--json']);
   expect(again.exitCode).toBe(1);

@@ -96,7 +96,7 @@ describe.concurrent('set-ups from the field', () => {
     await expectPass(fileOf('kustomize-overlay/overlays/ci'), [held]);
   });
 
-  test('app-probes-count passes, and says that somebody else counts', async () => {
+  test('app-probes-count passes, and reports the external increments', async () => {
     const flags = ['--pattern', '(\\d+) page views'];
     const { reasons } = await expectPass(fileOf('app-probes-count'), [held], ...flags);
     expect(reasons.join('\n')).toContain('also incremented by others');
@@ -115,7 +115,7 @@ describe.concurrent('set-ups from the field', () => {
   test.each<[fault: string, flags: string[]]>([
     ['master-delete', []],
     ['node-stop', ['--nodes', '7']],
-  ])('min-replicas-to-write is red while the victim of %s is away', async (fault, flags) => {
+  ])('min-replicas-to-write fails while the victim of %s is down', async (fault, flags) => {
     const { report, output } = await run(fileOf('min-replicas-to-write'), [{ fault }], ...flags);
     expect(report.verdict, output).toBe('fail');
     expect(redChecks(report), output).toContain('outage-within-budget');

@@ -27,7 +27,7 @@ describe.skipIf(!helm).concurrent('run --chart', () => {
       'Pod single-test of the chart is a hook for test',
     );
   });
-  test('with a value that loses the data: red', async () => {
+  test('fails with a value that loses the data', async () => {
     using workspace = openWorkspace();
     const { exitCode, stdout, stderr } = await runForVerdict(workspace, [
       ...['run', ...given, '--set', 'persistence=false', '--hold', 'none'],

@@ -17,7 +17,7 @@ import { starvation } from '../support/machine/run-for-verdict.ts';
 import { openWorkspace, readReport, redChecks } from '../support/run-tool.ts';
 
 /**
- * Goal: a set-up that was there before the run is only looked at: green when it is healthy, red by its check when it
+ * Goal: a set-up that was there before the run is only observed: it passes when it is healthy, and fails its check when it
  * is not. Method: one that was deployed before on the embedded provider, which outlives both looks; what an API
  * server adds to it is in test/e2e.
  */
@@ -67,7 +67,7 @@ const until = (provider: Provider, pod: string, argv: readonly string[], wanted:
 type Change = () => Promise<unknown>;
 const noChange: Change = async () => {};
 
-/** What a busy machine left undecided is looked at again, with more room; a red never. */
+/** What a busy machine left inconclusive is run again with more headroom; a failure never is. */
 async function look(provider: Provider, runId: string, change: Change = noChange): Promise<Report> {
   const first = await lookOnce(provider, runId, 'many', change);
   if (first.report.verdict !== 'inconclusive' || first.starved === null) return first.report;
@@ -117,7 +117,7 @@ async function lookOnce(provider: Provider, runId: string, company: Company, cha
   return { report, starved: starvation(readReport(workspace.reportDir).events) };
 }
 
-test.concurrent('a master and its replica: green while healthy, red by its check when broken', async () => {
+test.concurrent('a master and its replica pass while healthy, and fail the matching check when broken', async () => {
   const provider = await deployed('monitored.yaml', 2);
   const isLinked = () => until(provider, 'kv-1', ['info', 'replication'], /master_link_status:up/);
   await isLinked();
@@ -137,7 +137,7 @@ test.concurrent('a master and its replica: green while healthy, red by its check
   expect(redChecks(missing), missing.reasons.join('\n')).toContain('topology-formed');
 });
 
-test.concurrent('a cluster: green while healthy, red by the check for each way to break it', async () => {
+test.concurrent('a cluster passes while healthy, and fails the matching check for each defect', async () => {
   const provider = await deployed('lonely.yaml', 6);
   const pods = Array.from({ length: 6 }, (_, index) => `kv-${index}`);
   for (const pod of pods) await until(provider, pod, ['ping'], /PONG/);

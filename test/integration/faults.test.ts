@@ -17,8 +17,8 @@ import { latestMs } from '../support/timelines.ts';
 
 /**
  * Goal: each delete fault lands on what it says, and the shipped set-up comes out of it as its class
- * says: one pod all green, a majority nothing promoted and all green, a shard, all pods and a lost
- * volume red where stock Redis is, reported as expected because it is not claimed.
+ * says: one pod passes, a majority passes without a promotion, a shard, all pods and a lost
+ * volume fail where stock Redis does, reported as expected because it is not claimed.
  * Method: the shipped manifests on the embedded provider, node timeout 2 s. Faults that leave a whole
  * cluster follow one another on one; what stays broken has a run of its own.
  */
@@ -133,7 +133,7 @@ function longestSilenceMs(
   return longestUs / 1000;
 }
 
-describe.concurrent('pods that are deleted, one fault after the other: all green, nothing lost', () => {
+describe.concurrent('sequential pod deletions pass without data loss', () => {
   let run: RunInTurn;
   beforeAll(async () => {
     run = await strikeInTurn([
@@ -192,7 +192,7 @@ describe.concurrent('pods that are deleted, one fault after the other: all green
   });
 });
 
-describe.concurrent('from the node, the pod left as it is: all green, and what is lost is in its window', () => {
+describe.concurrent('node-level faults that leave the pod in place pass, with losses only in their window', () => {
   let run: RunInTurn;
   beforeAll(async () => {
     run = await strikeInTurn([
@@ -214,7 +214,7 @@ describe.concurrent('from the node, the pod left as it is: all green, and what i
   test('paused for less than the node timeout: nobody takes over', () => {
     const { proof, records, silentMs } = faultOf(run, 1);
     expect(proof).toMatch(/^redis-cluster-0: .* in state T$/);
-    // where the machine stands still as well it may come to more than the node timeout
+    // where the host stalls as well it may come to more than the node timeout
     if (starvation(run.events) === null) expect(records[0]?.mode).toBe('restarted');
     expect(silentMs).toBeGreaterThan(900);
   });
@@ -288,7 +288,7 @@ function withImpatientKubelet(manifest: string): string {
   return changed;
 }
 
-test.concurrent('around servers that stay where they are: all green, and nothing is lost', async () => {
+test.concurrent('faults around running servers pass without data loss', async () => {
   const proofs = {
     loss: /^redis-cluster-0: [1-9]\d* of \d+ packets dropped, a client does$/,
     maxmemory: /^redis-cluster-0: it refuses writes with OOM, a client does$/,
@@ -307,7 +307,7 @@ test.concurrent('around servers that stay where they are: all green, and nothing
 
 // a shard, and all pods that know each other by name: controls of the known-bad suite
 describe.concurrent('more than stock Redis survives', () => {
-  test('all pods: red, as expected where they are not claimed', async () => {
+  test('deleting all pods fails, which is expected when it is not claimed', async () => {
     // held, so that all are down at one moment: one that is back early tells the others its new address
     const run = await strike('all-delete', ...soon);
     expect(hit(run)).toMatchObject({ landed: 6 });
@@ -319,7 +319,7 @@ describe.concurrent('more than stock Redis survives', () => {
     expect(run.exitCode, run.output).toBe(0);
   });
 
-  test('a master with its claim: promoted, nothing lost, a stranger comes back', async () => {
+  test('deleting a master with its claim promotes a replica, loses nothing and returns a new node', async () => {
     const run = await strike('delete-with-claim', ...soon);
     expect(run.exitCode, run.output).toBe(0);
     expect(hit(run).landed).toBe(1);
@@ -381,7 +381,7 @@ describe.concurrent('a worker for each pod, and nodes that are lost one after th
     const { stoppedMs, promotedMs } = fault?.timeline ?? {};
     const afterMs = (promotedMs ?? 0) - (stoppedMs ?? 0);
     const lateMs = worstLagMs(run.events);
-    // the power went at some moment of the deed, and its end is what counts as the stop
+    // the power went at some moment of the injection, and its end is what counts as the stop
     const begun = run.events.find((event) => event.kind === 'fault' && event.faultId === 'f2');
     const deedMs = (stoppedMs ?? 0) - (begun?.atUs ?? Number.NaN) / 1000;
     const leastMs = (fault?.predictedMs?.lowMs ?? Infinity) - lateMs - deedMs;

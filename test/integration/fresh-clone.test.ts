@@ -11,14 +11,14 @@ import { starvation, withMoreRoom } from '../support/machine/run-for-verdict.ts'
 import { readReport } from '../support/run-tool.ts';
 
 /**
- * Goal: what a stranger does, as the README says it: clone, `npm start`, read the report.
+ * Goal: what a new user does, as the README says it: clone, `npm start`, read the report.
  * Method: a clone of the commit under test, the machine's own Node, no Docker on PATH.
  */
 const root = join(import.meta.dirname, '..', '..');
 const isRoot = process.getuid?.() === 0;
 const nobody = 65_534;
 
-/** Without what this test's own Node brought: a stranger has the machine's. */
+/** Without what this test's own Node brought: a new user has the machine's. */
 function machinePath(): string {
   const entries = (process.env.PATH ?? '').split(':');
   return entries.filter((entry) => !entry.includes('node_modules')).join(':');
@@ -41,7 +41,7 @@ describe('a fresh clone', () => {
     readonly output: string;
   }
 
-  /** As the README says it; what a busy machine left undecided again, with more room. */
+  /** As the README says it; what a busy machine left inconclusive again, with more room. */
   async function npmStart(home: string, asUser: readonly string[]): Promise<Started> {
     mkdirSync(home, { recursive: true });
     if (asUser.length > 0) spawnSync('chown', ['-R', `${nobody}:${nobody}`, dir]);

@@ -16,7 +16,7 @@ import { formsOf, type SecretWatch, watchForSecrets } from '../support/secret-wa
 import { expectWholeFailovers } from '../support/timelines.ts';
 
 /**
- * Goal: what is shipped beside the cluster survives its master's loss, and each of its own checks is green for
+ * Goal: what is shipped beside the cluster survives its master's loss, and each of its own checks passes for
  * something that was seen. Method: a run each; what breaks is in the known-bad suite.
  */
 const twoMasters = join(import.meta.dirname, '..', 'fixtures', 'field', 'two-masters');
@@ -80,7 +80,7 @@ test.concurrent('Sentinels that know each server by a Service of its own: one is
 describe.concurrent('a master and its replicas without Sentinels', () => {
   const folder = join(import.meta.dirname, '..', 'fixtures', 'field', 'replication');
   const given = ['run', '--provider', 'embedded', '--image', 'redis:8.0=redis:7.0', '--rate', '40'];
-  test('nobody takes over, the data and the replicas come back: green', async () => {
+  test('passes without a failover when the data and the replicas return', async () => {
     using workspace = openWorkspace();
     const ended = await runForVerdict(workspace, [...given, '--manifests', folder]);
     const { report } = readReport(workspace.reportDir);
@@ -90,7 +90,7 @@ describe.concurrent('a master and its replicas without Sentinels', () => {
     expect(report.faults.map(({ mode }) => mode)).toEqual(['restarted']);
     expect(finding(report, 'replication-restored').verdict).toBe('pass');
   });
-  test('a master that comes back empty empties them: red', async () => {
+  test('fails when a master restarts empty and its replicas copy that', async () => {
     using workspace = openWorkspace();
     const file = join(workspace.dir, 'all.yaml');
     const text = readFileSync(join(folder, 'all.yaml'), 'utf8');
@@ -201,7 +201,7 @@ describe.concurrent('--assert-only', () => {
     ...['run', '--provider', 'embedded', '--image', 'redis:8.0=redis:7.0', '--assert-only'],
     ...['--manifests', join(folder, file)],
   ];
-  test('green on a healthy set-up: every structural check, and no server sees a write', async () => {
+  test('a healthy set-up passes every structural check, and no server sees a write', async () => {
     using workspace = openWorkspace();
     const { exitCode, stderr, stdout } = await runTool(workspace, given('monitored.yaml'));
     const { report } = readReport(workspace.reportDir);
@@ -232,7 +232,7 @@ describe.concurrent('--assert-only', () => {
     ];
     expect([...seen].filter((name) => !reads.includes(name ?? ''))).toEqual([]);
   });
-  test('red with the check on a cluster of masters alone', async () => {
+  test('a cluster without replicas fails the matching check', async () => {
     using workspace = openWorkspace();
     const { exitCode, stdout } = await runTool(workspace, [
       ...given('lonely.yaml'),

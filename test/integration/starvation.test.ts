@@ -7,7 +7,7 @@ import { openWorkspace, readReport, startTool } from '../support/run-tool.ts';
 import { acceptable, startBusyLoops, starvedSetUps } from '../support/starvation.ts';
 
 /**
- * Goal: on a machine with far too little CPU a healthy set-up is never red and a broken one never green.
+ * Goal: on a machine with far too little CPU a healthy set-up never fails and a broken one never passes.
  * Method: six runs on embedded at the same time, beside eight busy loops; nobody else has the machine
  * meanwhile. What each run says of its own stalls is its evidence, so `check` must agree.
  */

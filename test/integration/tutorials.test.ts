@@ -6,8 +6,8 @@ import { runForVerdict } from '../support/machine/run-for-verdict.ts';
 import { finding, openWorkspace, readReport, redChecks } from '../support/run-tool.ts';
 
 /**
- * Goal: manifests as people have them from the tutorials are judged as they are: green when they are
- * right, red for the named check when one thing in them is wrong. Method: the whole tool on the embedded
+ * Goal: manifests as people have them from the tutorials are judged as they are: they pass when they are
+ * right, and fail the named check when one thing in them is wrong. Method: the whole tool on the embedded
  * provider, a held master delete.
  */
 const tutorials = join(import.meta.dirname, '..', 'fixtures', 'tutorials');
@@ -72,7 +72,7 @@ function expectRed({ report, exitCode, output }: Judged, check: 'ip-rewrite'): v
 }
 
 describe.concurrent('the plain one: a start script, no probes, an app of its own', () => {
-  test('green, counted by bounds, the app asked is theirs', async () => {
+  test('passes by bounds, with the load sent to the user’s app', async () => {
     const judged = await judge('plain', [], [...oldImage, '--service', 'hit-counter-lb']);
     expectGreen(judged);
     expect(judged.formedBy).toBe('tool');
@@ -80,7 +80,7 @@ describe.concurrent('the plain one: a start script, no probes, an app of its own
     expect(judged.report.operations.finalCounter).toBeGreaterThan(200);
   });
 
-  test('green without an app: ours is put beside it and counts request by request', async () => {
+  test('passes without an app: ours is deployed and accounts for each request', async () => {
     const judged = await judge('plain', [], ['--no-app', ...oldImage]);
     expectGreen(judged);
     expect(finding(judged.report, 'counter-continuity').observed).not.toContain('keeps no ledger');
@@ -93,7 +93,7 @@ describe.concurrent('the plain one: a start script, no probes, an app of its own
 });
 
 describe.concurrent('the announced one: no script, formed by its last pod', () => {
-  test('green, formed by itself, although nodes.conf on disk is stale', async () => {
+  test('passes when it forms itself, although nodes.conf on disk is stale', async () => {
     const judged = await judge('announced');
     expectGreen(judged);
     // on a slow machine its last pod is still at it when the tool looks
@@ -115,7 +115,7 @@ describe.concurrent('the announced one: no script, formed by its last pod', () =
 });
 
 describe.concurrent('one that a Job forms, with Redis’s own image', () => {
-  test('green, formed by the Job: its pod is no server, and nobody waits for it', async () => {
+  test('passes when a Job forms it: the Job’s pod is not a server and is not awaited', async () => {
     const judged = await judge('job');
     expectGreen(judged);
     expect(['self', 'already']).toContain(judged.formedBy);

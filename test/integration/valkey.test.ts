@@ -9,7 +9,7 @@ import { runForVerdict } from '../support/machine/run-for-verdict.ts';
 import { finding, modeOfPlain, openWorkspace, readReport, redChecks } from '../support/run-tool.ts';
 
 /**
- * Goal: what is green and what is red on Redis is so on Valkey.
+ * Goal: what passes or fails on Redis does the same on Valkey.
  * Method: the shipped set-up and one that is broken, on the Valkey of this machine: the one on PATH, or
  * one taken out of a local image with its libraries. Skipped where there is neither.
  */
@@ -37,7 +37,7 @@ async function run(...flags: readonly string[]) {
 }
 
 describe.skipIf(server === null).concurrent('Valkey', () => {
-  test('held down and promoted, then deleted plainly and restarted in place: green', async () => {
+  test('passes a held delete with promotion, then a plain delete and a restart in place', async () => {
     const steps = [{ away: '1s' }, { hold: 'none' }];
     const plan = join(folder, 'plan.yaml');
     writeFileSync(plan, JSON.stringify({ apiVersion: 'redis-k8s-chaos/v1', faults: { steps } }));

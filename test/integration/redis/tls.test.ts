@@ -48,7 +48,7 @@ test('it answers who shows a certificate of its CA', async () => {
 
 test.each([
   ['none', null, /ask for a client certificate, and the run has none/],
-  ['one that somebody else signed', foreign, /do not accept the client certificate/],
+  ['one that another CA signed', foreign, /do not accept the client certificate/],
 ])('it refuses %s, and says why', async (_, client, words) => {
   const reply = await asked(client);
   if (reply?.ok !== false) throw new Error('it answered');

@@ -43,7 +43,7 @@ const contradictions: Readonly<Record<string, ScriptOptions>> = {
 };
 
 function everyContradictionIsRed(name: FaultName): void {
-  test.each(Object.entries(contradictions))('%s is red', (_, options) => {
+  test.each(Object.entries(contradictions))('%s fails', (_, options) => {
     const evaluation = judge({ name, ...options });
     expect(evaluation.verdict).toBe('fail');
     const reds = evaluation.findings.filter(({ contradiction }) => contradiction === 'sure');
@@ -175,13 +175,13 @@ describe('all pods deleted, and every counter begins again', () => {
     ];
   };
 
-  test('is red where the same nodes came back and write to their volumes', () => {
+  test('fails when the same nodes returned and persist to their volumes', () => {
     expect(seen(true)).toEqual(['fail', 'fail', 'fail', 'fail']);
   });
   test('is expected where nothing is written', () => {
     expect(seen(false)).toEqual(['pass', 'fail expected', 'fail expected', 'fail expected']);
   });
-  test('is undecided where nobody asked whether it is', () => {
+  test('is inconclusive when persistence was not queried', () => {
     for (const unknown of [null, undefined]) {
       const evaluation = judged(unknown);
       expect(evaluation.verdict).toBe('inconclusive');
@@ -201,15 +201,15 @@ describe('all pods deleted, and every counter begins again', () => {
       pod === 'redis-3' ? server : anew(pod, ms, server);
     expect(seen(true, { view: almost })[0]).toBe('fail');
   });
-  test('is undecided where nobody saw who came back', () => {
+  test('is inconclusive when the returning nodes were not observed', () => {
     const silent = (_: string, ms: number, server: ServerView) => (ms > after ? null : server);
     const evaluation = judged(true, { view: silent });
     expect(check(evaluation, 'counter-continuity').verdict).toBe('inconclusive');
   });
-  test('is red where a member of the shard was not touched', () => {
+  test('fails when a member of the shard was not targeted', () => {
     expect(seen(false, {}, all.slice(0, 3))[0]).toBe('fail');
   });
-  test('is red where something earlier is still there', () => {
+  test('fails when earlier data survived', () => {
     const keepsSome = (h: History) => {
       const first = h.ledgers.get('hits')?.[0] ?? '';
       wipe(h);
@@ -219,7 +219,7 @@ describe('all pods deleted, and every counter begins again', () => {
     expect(continuity).toMatchObject({ verdict: 'fail', contradiction: 'sure' });
     expect(continuity.expectedRed).toBeUndefined();
   });
-  test('is red whatever is written where it is claimed', () => {
+  test('fails regardless of persistence when it is claimed', () => {
     const plan: ScriptOptions['plan'] = (p) => ({
       ...p,
       faults: { ...p.faults, claims: ['all'] },
@@ -291,9 +291,9 @@ describe('all pods deleted, and every counter begins again', () => {
   });
 });
 
-describe('undecided for a class that is not claimed', () => {
+describe('an inconclusive check in an unclaimed class', () => {
   const name = 'shard-delete';
-  /** Red, as expected, whatever else is edited. */
+  /** Fails, as expected, whatever else is edited. */
   const view = (pod: string, ms: number, server: ServerView): ServerView =>
     pod === 'redis-0' && ms > after
       ? { ...server, replication: { ...server.replication, masterHost: '10.0.0.99' } }
@@ -353,7 +353,7 @@ describe('undecided for a class that is not claimed', () => {
     );
     expect(check(one, 'data-kept').expectedRed).toBeUndefined();
   });
-  test('a structure that was not seen red is not excused for being looked at too briefly', () => {
+  test('a structural check that was not seen to fail is not excused for a short observation', () => {
     const brief = judge({
       name,
       view,

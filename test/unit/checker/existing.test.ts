@@ -8,7 +8,7 @@ import { ipOf, plan } from './script-plan.ts';
 
 /**
  * Goal: of a set-up that was there before the run and is only looked at, whatever is wrong is told by the check that
- * it belongs to, and nothing else is red. Method: ten seconds of a cluster of six, with one thing wrong each.
+ * it belongs to, and nothing else fails. Method: ten seconds of a cluster of six, with one thing wrong each.
  */
 interface Look {
   readonly view?: ViewChange;
@@ -60,7 +60,7 @@ const says =
   (pod, _, server) =>
     pod === who ? change(server) : server;
 
-test('green on a healthy one, by every check', () => {
+test('a healthy set-up passes every check', () => {
   const { verdict, findings, reasons } = lookAt({ more: refusals(null) });
   expect(findings.map(({ id, verdict: one }) => `${id} ${one}`)).toEqual([
     'topology-formed pass',
@@ -144,7 +144,7 @@ test.each<readonly [string, Look, readonly string[]]>([
     ['topology-formed'],
   ],
   ['a server that is open', { more: refusals('redis-2') }, ['auth-enforced']],
-])('%s: red, by its check', (_, { more = refusals(null), ...look }, checks) => {
+])('%s fails the matching check', (_, { more = refusals(null), ...look }, checks) => {
   const given = more[0]?.kind === 'refusal' ? more : [...refusals(null), ...more];
   const { verdict, findings } = lookAt({ ...look, more: given });
   const red = findings.filter((one) => one.verdict === 'fail');
@@ -155,7 +155,7 @@ test.each<readonly [string, Look, readonly string[]]>([
   expect(verdict).toBe('fail');
 });
 
-test('whom nobody asked without a password is undecided', () => {
+test('is inconclusive for a server that was not probed without a password', () => {
   const { findings } = lookAt({ more: refusals(null).slice(1) });
   expect(findings.find(({ id }) => id === 'auth-enforced')?.verdict).toBe('inconclusive');
 });

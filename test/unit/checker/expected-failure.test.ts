@@ -49,12 +49,12 @@ describe('a plan that says that the set-up must fail', () => {
     expect(run.verdict).toBe('fail');
     expect(check(run, 'topology-converged').expectedRed).toBeUndefined();
   });
-  test('every check that is named must be red', () => {
+  test('every named check must fail', () => {
     const run = judge({ view: stale, plan: asking('topology-converged', 'identity-kept') });
     expect(run.verdict).toBe('fail');
     expect(check(run, 'expected-failure').observed).toContain('identity-kept');
   });
-  test('a contradiction that it does not name stays red', () => {
+  test('a contradiction that it does not name still fails', () => {
     const run = judge({ view: stale, history: loseOne, plan: asking('topology-converged') });
     expect(run.verdict).toBe('fail');
     expect(check(run, 'counter-continuity').expectedRed).toBeUndefined();

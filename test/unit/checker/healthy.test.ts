@@ -28,7 +28,7 @@ describe('a healthy run', () => {
   test.each([
     ['held', {}],
     ['natural', { hold: 'none' as const }],
-  ])('%s: every check is there, green, and nothing is said against it', (_, options) => {
+  ])('%s: every check is present and passes, with no reasons against it', (_, options) => {
     const evaluation = judge(options);
     expect(evaluation.reasons).toEqual([]);
     expect(evaluation.verdict).toBe('pass');
@@ -38,7 +38,7 @@ describe('a healthy run', () => {
   test.each([
     ['held', {}],
     ['natural', { hold: 'none' as const }],
-  ])('%s: every green check shows a person what it saw, in 12 lines at most', (_, options) => {
+  ])('%s: every passed check shows its evidence in at most 12 lines', (_, options) => {
     for (const { id, evidence } of judge(options).findings) {
       expect(evidence.length, id).toBeGreaterThan(0);
       expect(evidence.length, id).toBeLessThanOrEqual(12);
@@ -136,7 +136,7 @@ describe('a run that ended early', () => {
     expect(evaluation.verdict).toBe('inconclusive');
     expect(evaluation.findings.map(({ id }) => id)).toEqual(['topology-formed']);
   });
-  test('after the injection: every check that needs more is undecided, none is green by silence', () => {
+  test('after the injection: every check that needs more evidence is inconclusive, and none passes by default', () => {
     const evaluation = judge({ events: (events) => events.filter(({ atUs }) => atUs < 24e6) });
     expect(
       withVerdict(evaluation, 'pass').filter(

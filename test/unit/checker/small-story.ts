@@ -9,7 +9,7 @@ import { emptyWorld } from '../../../src/topology/state.ts';
 import { proven } from './proven.ts';
 import { plan, victim } from './script-plan.ts';
 
-/** The few events and requests that one check looks at, as a story. */
+/** The few events and requests that one check looks at, indexed. */
 export const storyOf = (
   events: readonly RunEvent[],
   operations: readonly Operation[] = [],

@@ -8,7 +8,7 @@ import { after, isSelf, judge, nodes } from './judging.ts';
 import { ranges } from './script-plan.ts';
 import { evidenceOf, storedRun } from './stored/stored-run.ts';
 
-/** Goal: two masters of one thing, to the end, are red whatever a plan claims, also where it claims nothing. */
+/** Goal: two masters of one thing, to the end, fail whatever a plan claims, also where it claims nothing. */
 const claims: readonly { readonly claimed: readonly FaultClass[] }[] = [
   { claimed: [] },
   ...faultClasses.map((one) => ({ claimed: [one] })),
@@ -38,7 +38,7 @@ describe.each(claims)('with the claims $claimed', ({ claimed }) => {
     const last = views.findLast(({ view }) => view.server?.replication.role === 'slave');
     const endUs = run.events.at(-1)?.atUs ?? 0;
     if (!last?.view.server) throw new Error('the fixture has no replica');
-    // all was green for 10 s by then, and for as long as a master may be silent it does not heal
+    // all was healthy for 10 s by then, and for as long as a master may be silent it does not heal
     const atUs = endUs - 7e6;
     const alone = { role: 'master', masterHost: null, masterPort: null, masterLink: null } as const;
     const replication = { ...last.view.server.replication, ...alone, connectedReplicas: [] };

@@ -64,7 +64,7 @@ test.each(names)('%s: the same verdict, failed checks and causes', (name) => {
   }
 });
 
-test('all pods at once: a pass for a plan that expects its red, a fail for one that expects another', () => {
+test('all pods at once: passes a plan that expects this failure, and fails one that expects another', () => {
   const { dir, report } = unpacked('all-delete');
   const verdictFor = (...mustFail: CheckId[]) => {
     const plan = { ...report.plan, assert: { ...report.plan.assert, mustFail } };

@@ -29,7 +29,7 @@ const note = (ms: number): RunEvent => at(ms, { kind: 'note', text: 'hm' });
 const pod = (ms: number, change: Partial<PodState> = {}, part: 'redis' | 'app' = 'redis') =>
   at(ms, { kind: 'pod', part, pod: { ...podState(0, ipOf(0)), ...change } });
 
-describe('a fault’s story', () => {
+describe('the index of a fault', () => {
   const told = (...events: RunEvent[]) => storyOf(events).faults;
   const first = (...events: RunEvent[]) => {
     const [fault] = told(...events);
@@ -130,7 +130,7 @@ describe('a fault’s story', () => {
   });
 });
 
-describe('a run’s story', () => {
+describe('the index of a run', () => {
   test('ends with the last event before the report or the tear-down', () => {
     expect(storyOf([]).endUs).toBe(0);
     expect(storyOf([note(5), note(9)]).endUs).toBe(9000);

@@ -109,7 +109,7 @@ describe('what is checked', () => {
     expect(idsOf(null)).not.toContain('outage-within-budget');
     expect(idsOf(1000)).toContain('outage-within-budget');
   });
-  test('what a red means is told by its own fault’s end', () => {
+  test('the cause of a failure comes from the state at the end of its own fault', () => {
     const evaluation = judge({
       name: 'shard-delete',
       plan: (p) => ({ ...p, assert: { ...p.assert, outageBudgetMs: 50 } }),

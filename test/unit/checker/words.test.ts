@@ -34,14 +34,18 @@ describe('one verdict of many', () => {
     ['nothing', [], 'inconclusive'],
     ['only what is expected', [finding('fail', { expectedRed })], 'inconclusive'],
     ['green', [finding('pass'), finding('fail', { expectedRed })], 'pass'],
-    ['one undecided', [finding('pass'), finding('inconclusive')], 'inconclusive'],
+    ['one inconclusive', [finding('pass'), finding('inconclusive')], 'inconclusive'],
     ['one red', [finding('pass'), finding('inconclusive'), finding('fail')], 'fail'],
-    ['undecided as expected', [finding('pass'), finding('inconclusive', { expectedRed })], 'pass'],
+    [
+      'inconclusive as expected',
+      [finding('pass'), finding('inconclusive', { expectedRed })],
+      'pass',
+    ],
   ])('%s', (_, findings, verdict) => {
     expect(compose(findings)).toBe(verdict);
   });
 
-  test('what decides is told first, and a green only with a note', () => {
+  test('deciding findings come first, and a pass is listed only with a note', () => {
     const reasons = reasonsOf([
       finding('pass'),
       finding('pass', { note: 'odd' }),
@@ -88,7 +92,7 @@ describe('what is claimed', () => {
     const guards = ['topology-formed', 'fault-landed', 'load-sufficient', 'auth-enforced'] as const;
     for (const id of guards) expect(excused({ id }), id).toBeUndefined();
   });
-  test('a fault that takes the volume brings reds by design, and no others', () => {
+  test('a fault that removes the volume excuses only the failures that it causes by design', () => {
     const byDesign: readonly CheckId[] = [
       'ip-rewrite',
       'identity-kept',
@@ -100,7 +104,7 @@ describe('what is claimed', () => {
     for (const id of byDesign) expect(excused({ id }, 'delete-with-claim'), id).toBe(true);
     expect(excused({ id: 'data-kept' }, 'delete-with-claim')).toBeUndefined();
   });
-  test('undecided is excused only by a red that is expected', () => {
+  test('an inconclusive check is excused only by an expected failure', () => {
     const unclear = finding('inconclusive', { expectedRed: true });
     const verdicts = (findings: readonly Finding[]) =>
       withoutIdleExcuses(findings, new Set()).map(({ expectedRed }) => expectedRed);

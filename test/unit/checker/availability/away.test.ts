@@ -5,7 +5,7 @@ import { check, judge, red } from '../judging.ts';
 import type { ScriptOptions } from '../script.ts';
 
 /**
- * Goal: a shard that takes no write while its victim stays away is red however soon its replica was
+ * Goal: a shard that takes no write while its victim stays away fails however soon its replica was
  * promoted, and a victim that was released at once shows nothing of that.
  * Method: the scripted held master delete, promoted at 27.6 s, with a release at 33 s.
  */
@@ -56,7 +56,7 @@ const silentUntil = (ms: number, probeMs = ms): ScriptOptions => ({
 const outage = (options: ScriptOptions) => check(judge(options), 'outage-within-budget');
 
 describe('a victim that stays away after the promotion', () => {
-  test('is red where the app serves nobody before its return, although the new master took writes', () => {
+  test('fails when the app serves no request before the victim returns, although the new master accepted writes', () => {
     const waits = { ...silentUntil(38_000, 28_000), releasedMs: 37_000, backMs: 38_000 };
     const found = outage({ ...waits, plan: away(null) });
     expect(found.verdict).toBe('fail');
@@ -77,14 +77,14 @@ describe('a victim that stays away after the promotion', () => {
     const generous = { plan: away(null, { outageBudgetMs: 60_000 }) };
     expect(outage({ ...silentUntil(33_200), ...generous }).verdict).toBe('fail');
   });
-  test('is undecided where only the observer’s writes went through: perhaps its return helped the app', () => {
+  test('is inconclusive when only the observer’s writes succeeded: the victim’s return may have helped the app', () => {
     const generous = { plan: away(null, { outageBudgetMs: 60_000 }) };
     const found = outage({ ...silentUntil(33_200, 27_700), ...generous });
     expect(found.verdict).toBe('inconclusive');
     expect(found.observed).toContain('perhaps only its return ended the outage');
     expect(outage({ ...silentUntil(32_000, 27_700), ...generous }).verdict).toBe('pass');
   });
-  test('is undecided where the observer wrote nothing: nobody knows which of both it was', () => {
+  test('is inconclusive when the observer wrote nothing to tell the two cases apart', () => {
     const quiet = silentUntil(33_200);
     const found = outage({
       ...quiet,
@@ -101,7 +101,7 @@ describe('a victim that stays away after the promotion', () => {
     };
     expect(outage(healthy).verdict).toBe('pass');
   });
-  test('stays red on a machine that stood still: the answers say why', () => {
+  test('still fails on a stalled host when the replies show the cause', () => {
     const slow = (options: ScriptOptions): ScriptOptions => ({
       ...options,
       events: (events) =>

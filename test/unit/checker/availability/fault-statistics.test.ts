@@ -69,7 +69,7 @@ describe('the statistics of failovers', () => {
     expect(statistics([finding('f1'), finding('f2', { verdict: 'inconclusive' })])).toBeNull();
     expect(statistics([finding('f1'), finding('f2', { id: 'promotion' })])).toBeNull();
   });
-  test('count those with a red of their own that was not expected', () => {
+  test('count the faults with an unexpected failure of their own', () => {
     const red = (change: Partial<Finding>) =>
       statistics([...landed, finding('f2', { id: 'promotion', ...change })])?.red.count;
     expect(red({ verdict: 'fail' })).toBe(1);
@@ -77,7 +77,7 @@ describe('the statistics of failovers', () => {
     expect(red({ verdict: 'inconclusive' })).toBe(0);
     expect(red({ verdict: 'fail', faultId: 'f9' })).toBe(0);
   });
-  test('an undecided one is no trial of a red, and a red one is whatever else is undecided', () => {
+  test('an inconclusive fault is not a trial, and a failed one is, even with inconclusive checks', () => {
     const open = finding('f2', { id: 'load-sufficient', verdict: 'inconclusive' });
     expect(statistics([...landed, open])?.red).toMatchObject({ count: 0, of: 1 });
     expect(statistics([...landed, open])?.red.upper).toBeCloseTo(0.95, 6);
@@ -98,13 +98,13 @@ describe('the statistics of failovers', () => {
       return [red?.count, red?.of];
     };
     const continuity = ofRun('counter-continuity', 'fail');
-    test('undecided leaves nobody without a red for sure', () => {
+    test('when inconclusive, no fault counts as a certain pass', () => {
       const unread = ofRun('linearizable', 'inconclusive');
       expect(reds([unread])).toEqual([0, 0]);
       expect(reds([unread, finding('f1', { id: 'promotion', verdict: 'fail' })])).toEqual([1, 1]);
       expect(reds([ofRun('linearizable', 'inconclusive', { expectedRed: true })])).toEqual([0, 2]);
     });
-    test('a lost write is red for the fault in whose time it was acknowledged', () => {
+    test('a lost write counts against the fault during which it was acknowledged', () => {
       expect(reds([continuity], [55])).toEqual([1, 2]);
       expect(reds([continuity], [40, 55])).toEqual([2, 2]);
       expect(reds([ofRun('linearizable', 'fail')], [40, 55])).toEqual([2, 2]);
@@ -117,7 +117,7 @@ describe('the statistics of failovers', () => {
       const window = lossWindowAt({ fromUs: 55e6, toUs: 55e6, node: 'n' });
       expect(reds([continuity], [40, 55], [window])).toEqual([1, 2]);
     });
-    test('a drop is red for the fault in whose time the lower number came, if no window allows it', () => {
+    test('a drop outside the loss windows counts against the fault during which the lower value came', () => {
       const back = [{ second: 55, value: 3 }];
       const faults = [one, two];
       const own = finding('f2', { id: 'promotion', verdict: 'fail' });
@@ -126,7 +126,7 @@ describe('the statistics of failovers', () => {
           ?.red.count;
       expect(count([continuity])).toBe(1);
       expect(count([continuity, own])).toBe(1);
-      // what came before it was lost and excused: then nothing tells whose red it is
+      // what came before it was lost and excused: then nothing shows which fault the failure belongs to
       const window = lossWindowAt({ fromUs: 54e6, toUs: 54e6 });
       expect(count([continuity, own], [window])).toBe(2);
     });
@@ -135,7 +135,7 @@ describe('the statistics of failovers', () => {
       const back = [...deep, { second: 55, value: 54 }];
       expect(statistics([...landed, continuity], [], [one, two], [], back)?.red.count).toBe(2);
     });
-    test('a duplicate is red for the fault in whose time it was asked for', () => {
+    test('a duplicate counts against the fault during which it was requested', () => {
       const twice = ofRun('no-duplicates', 'fail');
       const own = finding('f2', { id: 'promotion', verdict: 'fail' });
       const count = (findings: readonly Finding[], second: number) =>

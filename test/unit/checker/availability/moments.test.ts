@@ -83,10 +83,10 @@ describe('stopped', () => {
   });
   describe('a node without power, which nobody has told yet', () => {
     const deed = { name: 'node-stop', beginUs: 10e6, injectedUs: 11e6 } as const;
-    test('held: when the deed is done', () => {
+    test('held: when the injection ends', () => {
       expect(stopped([lost(0, 12_000)], { ...deed, hold: 'auto', held: true })).toBe(11_000);
     });
-    test('not held: when the deed began, because at its end the power is back', () => {
+    test('not held: when the injection began, because the power is back at its end', () => {
       expect(stopped([lost(0, 12_000)], deed)).toBe(10_000);
     });
   });

@@ -4,7 +4,7 @@ import { at, faultStory, request, storyOf } from '../small-story.ts';
 import { withOpenEnd } from '../verdict/weighed-checks.ts';
 
 /**
- * Goal: an app that serves nobody any more when the load ends is not green, because nobody saw for how long.
+ * Goal: an app that serves nobody any more when the load ends does not pass, because the outage has no known length.
  * Method: a request each 100 ms from 10 s to 40 s; those from some moment on get another answer.
  */
 const green: Finding = {
@@ -35,7 +35,7 @@ test.each(['timeout', 'http-502', 'ECONNREFUSED'])('nobody served in the last 4 
 });
 test.each<[string, number, string, number?]>([
   ['an answer that is still to come', 38_500, 'timeout'],
-  ['a limit on visitors', 30_000, 'http-429'],
+  ['a rate limit', 30_000, 'http-429'],
   ['a load that could not send', 30_000, 'generator-late'],
   ['a load so slow that it may be chance', 36_000, 'timeout', 1000],
 ])('%s is no outage', (_, fromMs, error, intervalMs) => {

@@ -81,7 +81,7 @@ describe('outage-within-budget', () => {
     return outageFinding({ ...run, faults: [told] }, told, noMoments);
   };
 
-  test('a limit on visitors is no outage, and hides none that those let through saw', () => {
+  test('rate limiting is not an outage, and does not hide one that the admitted requests saw', () => {
     const refused = (error: (second: number) => string) => {
       const served = [10, 11, ...every(1).slice(31)].map((second, index) =>
         request({ id: `s${index}`, startUs: second * 1e6, endUs: second * 1e6 }),
@@ -182,7 +182,7 @@ describe('outage-within-budget', () => {
     expect(judged(other, full)?.verdict).toBe('fail');
   });
 
-  test('undecided without load, and when the last fault’s load did not end', () => {
+  test('is inconclusive without load, and when the last fault’s load did not end', () => {
     expect(judged(storyOf([]))).toMatchObject({
       verdict: 'inconclusive',
       observed: 'there was no load',

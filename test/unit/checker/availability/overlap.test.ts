@@ -95,7 +95,7 @@ describe('a replica that is deleted while a master of another shard is down', ()
     ]);
   });
 
-  test('as two faults in turn it is red: the second would have begun in a broken cluster', () => {
+  test('fails as two sequential faults, because the second would have begun in a broken cluster', () => {
     expect(red(judged({ overlap: false }))).toContain('identity-kept');
   });
 
@@ -105,13 +105,13 @@ describe('a replica that is deleted while a master of another shard is down', ()
     expect(check(evaluation, 'fault-landed').verdict).toBe('pass'); // of the first
   });
 
-  test('a replica that stays away is red, and both faults say so', () => {
+  test('a replica that stays down fails both faults', () => {
     const evaluation = judged({ backMs: 99_000 });
     expect(red(evaluation)).toContain('replication-restored');
     expect(evaluation.faults.map(({ verdict }) => verdict)).toEqual(['fail', 'fail']);
   });
 
-  test('what a plan wants red after the second may be told of both', () => {
+  test('a failure that the plan expects after the second fault may be reported for both', () => {
     const mustFail = ['replication-restored'] as const;
     expect(check(judged({ mustFail }), 'expected-failure').verdict).toBe('fail');
     expect(judged({ mustFail, backMs: 99_000 }).verdict).toBe('pass');

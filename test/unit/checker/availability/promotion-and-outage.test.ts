@@ -5,7 +5,7 @@ import type { ScriptOptions } from '../script.ts';
 import type { plan } from '../script-plan.ts';
 
 describe('promotion', () => {
-  test('red when a held master was replaced by nobody for long enough', () => {
+  test('fails when a held master is not replaced in time', () => {
     const evaluation = judge({
       promotedMs: null,
       releasedMs: 52_000,
@@ -17,12 +17,12 @@ describe('promotion', () => {
     expect(check(evaluation, 'outage-within-budget').cause?.id).toBe('no-promotion');
   });
 
-  test('undecided when the hold ended before one failed election could have been overcome', () => {
+  test('is inconclusive when the hold ended before a failed election could be retried', () => {
     const evaluation = judge({ promotedMs: null, releasedMs: 32_000, backMs: 36_000 });
     expect(check(evaluation, 'promotion')).toMatchObject({ verdict: 'inconclusive' });
   });
 
-  test('late, but while the master was down: green with a note', () => {
+  test('passes with a note when it is late but the master was still down', () => {
     const evaluation = judge({ promotedMs: 31_000, releasedMs: 32_000, backMs: 36_000 });
     expect(check(evaluation, 'promotion')).toMatchObject({
       verdict: 'pass',
@@ -41,7 +41,7 @@ describe('promotion', () => {
 
 describe('outage-within-budget', () => {
   const late: ScriptOptions = { promotedMs: 35_000, releasedMs: 36_000, backMs: 40_000 };
-  test('red when a key waits longer than the prediction allows, and the plan’s budget overrides it', () => {
+  test('fails when a key waits longer than predicted, and the plan’s budget overrides the prediction', () => {
     expect(red(judge(late))).toEqual(['outage-within-budget']);
     const generous = (p: typeof plan) => ({
       ...p,
@@ -50,7 +50,7 @@ describe('outage-within-budget', () => {
     expect(judge({ ...late, plan: generous }).verdict).toBe('pass');
     expect(judge().operations.longestOutageMs).toBe(7500);
   });
-  test('undecided when an election that failed explains it, red when it explains less or the plan says how long', () => {
+  test('is inconclusive when a failed election explains it; fails when it explains less or the plan sets a budget', () => {
     const epochs = (growth: number, more: ScriptOptions = late) =>
       judge({
         ...more,
@@ -82,7 +82,7 @@ describe('outage-within-budget', () => {
     };
     expect(check(epochs(2, silentLater), 'outage-within-budget').verdict).toBe('fail');
   });
-  test('undecided when our own stall explains the excess, red when it explains less than that', () => {
+  test('is inconclusive when our own stall explains the excess, and fails when it explains less', () => {
     const stalled = (seconds: readonly number[]) => (events: readonly RunEvent[]) =>
       events.map((e) =>
         e.kind === 'host' && seconds.includes(e.atUs / 1e6) ? { ...e, loopLagMs: 900 } : e,
@@ -111,7 +111,7 @@ describe('claims', () => {
     pod === 'redis-0' && ms > after
       ? { ...server, replication: { ...server.replication, masterHost: '10.0.0.99' } }
       : server;
-  test('a red of a class that is not claimed is told as expected and decides nothing', () => {
+  test('a failure in an unclaimed class is reported as expected and does not affect the verdict', () => {
     const evaluation = judge({ name: 'shard-delete', view: wrong, endMs: 110_000 });
     expect(check(evaluation, 'replication-restored')).toMatchObject({
       verdict: 'fail',
@@ -120,7 +120,7 @@ describe('claims', () => {
     expect(evaluation.verdict).toBe('pass');
     expect(evaluation.reasons[0]).toContain('replication-restored (expected: not claimed)');
   });
-  test('without any red nothing is excused: a run that ended early stays undecided', () => {
+  test('excuses nothing without a failure: a run that ended early stays inconclusive', () => {
     const evaluation = judge({
       name: 'shard-delete',
       events: (events) => events.filter(({ atUs }) => atUs < 40e6),

@@ -79,7 +79,7 @@ describe('a held master', () => {
     expect(until(100e6, { releaseUs: null })).toBe('pass');
     expect(until(100e6 + 1, { releaseUs: null })).toBe('fail');
   });
-  test('not promoted: red from the prediction and one failed election on, 30 s', () => {
+  test('fails without a promotion after the prediction plus one failed election, 30 s', () => {
     expect(judged(held, stopped)).toMatchObject({
       verdict: 'fail',
       observed: 'nothing was promoted in the 30.0s that the master was down',
@@ -97,7 +97,7 @@ describe('a held master', () => {
     expect(judged(short, stopped)?.verdict).toBe('inconclusive');
     expect(judged({ ...short, before }, stopped)?.verdict).toBe('fail');
   });
-  test('its exit was not seen: the deed counts; it was not done: undecided', () => {
+  test('counts from the injection when the exit was not seen, and is inconclusive without an injection', () => {
     expect(judged(held, { promotedUs: 17e6 })?.observed).toBe('promoted 7.0s after the exit');
     expect(judged(held, { stoppedUs: 17e6, promotedUs: 17e6 })?.observed).toBe(
       'promoted 0ms after the exit',
@@ -118,7 +118,7 @@ describe('a held master', () => {
   });
 });
 
-describe('a master that stands still until its kubelet starts it again', () => {
+describe('a master that hangs until its kubelet restarts it', () => {
   const now: ClusterNow = { promoted: false, back: true, victimIp: ipOf(0), flag: null };
   const view = (ms: number, runId: string) => {
     const event = viewEvent(0, ms, now, (_, __, server) => ({ ...server, runId }));
@@ -138,7 +138,7 @@ describe('a master that stands still until its kubelet starts it again', () => {
     });
     expect(startedAgain(20_000)?.verdict).toBe('pass');
   });
-  test('after somebody had to: red, or undecided while an election may have failed', () => {
+  test('fails once a promotion was due, or is inconclusive while an election may have failed', () => {
     expect(startedAgain(20_001)).toMatchObject({
       verdict: 'inconclusive',
       observed: expect.stringContaining('one failed election alone may take until 30.0s'),

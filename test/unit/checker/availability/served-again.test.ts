@@ -4,8 +4,8 @@ import { at, faultStory, initial, noMoments, request, storyOf } from '../small-s
 import { outageFinding } from '../verdict/weighed-checks.ts';
 
 /**
- * Goal: where nobody can take over, an app that does not find its master again is red, although the servers are
- * whole. Method: a master that takes writes again at 20 s, and the seconds at which visitors are served.
+ * Goal: where nobody can take over, an app that does not find its master again fails, although the servers are
+ * whole. Method: a master that takes writes again at 20 s, and the seconds at which requests are served.
  */
 const fault = faultStory();
 const judged = (seconds: readonly number[], endS = 60, firstAckUs: number | null = 20e6) => {
@@ -19,20 +19,20 @@ const judged = (seconds: readonly number[], endS = 60, firstAckUs: number | null
 };
 
 describe('after a master came back that nobody replaces', () => {
-  test('visitors who are served again are a pass, however long it was away', () => {
+  test('passes when requests succeed again, however long the master was down', () => {
     expect(judged([5, 9, 24, 59])).toMatchObject({
       verdict: 'pass',
       observed: 'all served 4.0s after the master took writes again',
     });
   });
-  test('an app that serves nobody for long afterwards is red although it does in the end', () => {
+  test('fails an app that serves no request for long afterwards, even if it recovers in the end', () => {
     expect(judged([5, 9, 34.9, 59])?.verdict).toBe('pass');
     expect(judged([5, 9, 35, 59])).toMatchObject({
       verdict: 'fail',
       observed: 'all served only 15.0s after the master took writes again',
     });
   });
-  test('an app that never finds it again is red, and told as that', () => {
+  test('fails an app that never reconnects, and says so', () => {
     const finding = judged([5, 9]);
     expect(finding).toMatchObject({
       id: 'outage-within-budget',
@@ -42,7 +42,7 @@ describe('after a master came back that nobody replaces', () => {
     });
     expect(causeOf(finding ?? expect.fail(), { fault })).toBe('app-never-recovers');
   });
-  test('where somebody takes over, the outage that never ends is told as that, too', () => {
+  test('reports an outage that never ends after a promotion in the same way', () => {
     const drain = at(60_000, { kind: 'phase', name: 'drain', edge: 'begin' });
     const run = storyOf([at(0, initial('hits', 1)), drain], [request({ startUs: 9e6 })]);
     const moments = { ...noMoments, lastAckUs: 10e6, firstAckUs: 20e6 };

@@ -56,14 +56,14 @@ function renumber(history: History): void {
 }
 
 describe('a shard is gone', () => {
-  test('its own keys may wait, the others go on: green', () => {
+  test('passes when only the shard’s own keys wait', () => {
     const evaluation = judge({ ...shard, plan: claimed });
     expect(check(evaluation, 'outage-within-budget')).toMatchObject({ verdict: 'pass' });
     expect(evaluation.findings.some(({ id }) => id === 'promotion')).toBe(false);
     expect(evaluation.faults[0]?.mode).toBe('restarted');
   });
 
-  test('the other shards stop too: red, and it decides when the shard is claimed', () => {
+  test('fails when the other shards stop too, which decides the verdict if the shard is claimed', () => {
     const evaluation = judge({ ...shard, plan: claimed, history: everyKeyStops });
     const outage = check(evaluation, 'outage-within-budget');
     expect(outage.verdict).toBe('fail');
@@ -72,7 +72,7 @@ describe('a shard is gone', () => {
     expect(evaluation.verdict).toBe('fail');
   });
 
-  test('not claimed: the same red is reported as expected', () => {
+  test('reports the same failure as expected when it is not claimed', () => {
     const outage = check(judge({ ...shard, history: everyKeyStops }), 'outage-within-budget');
     expect(outage).toMatchObject({ verdict: 'fail', expectedRed: true });
   });
@@ -122,7 +122,7 @@ describe('all were gone, and take writes again', () => {
       history: (history) => stop(history, ['hits', 'k1', 'k2'], untilUs),
     }).findings.find(({ id }) => id === 'outage-within-budget');
 
-  test('an app that does not find them is red', () => {
+  test('fails an app that does not reconnect to them', () => {
     const finding = outage(Number.POSITIVE_INFINITY);
     expect(finding?.verdict).toBe('fail');
     expect(finding?.observed).toMatch(

@@ -55,7 +55,7 @@ function judged({
   return outageFinding(run, fault, noMoments)?.verdict;
 }
 
-test('the app stood still: shards without a fault were not written to either, and took the observer’s writes', () => {
+test('the app stalled: unaffected shards got no writes from it, but accepted the observer’s', () => {
   expect(judged({ hits: 30, k1: 20 })).toBe('inconclusive');
 });
 test('only as much is excused as it lasted', () => {
@@ -68,10 +68,10 @@ test('the other shards are at fault where they refuse the observer too', () => {
 test('nobody starves on a host with a CPU to spare', () => {
   expect(judged({ hits: 30, k1: 20, cpuPressure: 0.8 })).toBe('fail');
 });
-test('a user’s app may be the one that stood still', () => {
+test('a user’s app may be what stalled', () => {
   expect(judged({ hits: 30, k1: 20, ownApp: false })).toBe('fail');
 });
-test('a slow load leaves every key silent between two requests, and that is no standstill', () => {
+test('gaps between the requests of a slow load are not a stall', () => {
   expect(judged({ hits: 30, k1: 0, every: 1.25 })).toBe('fail');
 });
 test('an outage is not longer because requests are rare', () => {

@@ -9,7 +9,7 @@ const adding =
   (events: readonly RunEvent[]) => [...events, ...more];
 const at = (ms: number, body: EventBody): RunEvent => ({ atUs: ms * 1000, ...body });
 
-test('a victim that still answers after the deed has not stopped', () => {
+test('a victim that still answers after the injection has not stopped', () => {
   const evaluation = judge({
     events: (events) => {
       const last = events.findLast(
@@ -53,7 +53,7 @@ test('a pod that is not ready after two restarts crashes, after one it may still
   expect(check(restarted(1), 'topology-formed').verdict).toBe('inconclusive');
 });
 
-test('green for too short before the run ended says for how long it was watched', () => {
+test('a recovery that was observed too briefly says for how long', () => {
   const evaluation = judge({
     endMs: 60_000,
     view: (pod, ms, server) =>

@@ -4,7 +4,7 @@ import { at, faultStory, request, storyOf } from '../small-story.ts';
 import { withPersistentErrors } from '../verdict/weighed-checks.ts';
 
 /**
- * Goal: visitors who are refused for good beside others that are served are red, although no key is ever silent.
+ * Goal: requests that are refused permanently beside others that are served fail, although no key is ever silent.
  * Method: a request each 100 ms from 10 s on, the set-up whole from 20 s to 40 s; some are answered with an error.
  */
 const fault = faultStory({ endUs: 40e6 });
@@ -25,7 +25,7 @@ const judged = (
   return withPersistentErrors(storyOf([...host, drain], requests), of, { greenUs: 20e6 }, null);
 };
 
-test('every second one to the end is red', () => {
+test('fails when every second request is refused until the end', () => {
   expect(judged((index) => index % 2 === 0)).toMatchObject({
     id: 'outage-within-budget',
     verdict: 'fail',
@@ -43,7 +43,7 @@ test.each<[string, (index: number) => boolean, string?]>([
 ])('%s is not', (_, isRefused, error) => {
   expect(judged(isRefused, error)).toBeNull();
 });
-test('a limit on visitors that answers 503 is told by the time before the first fault', () => {
+test('recognises a rate limit that answers 503 from the time before the first fault', () => {
   const always = (index: number) => index % 2 === 0;
   const since = (index: number) => always(index) && index >= 100;
   const late = { ...fault, beginUs: 20e6 };
@@ -55,7 +55,7 @@ test('a limit on visitors that answers 503 is told by the time before the first 
   expect(of(since, 'http-503-retry-after')).toBe('fail');
   expect(of(since, 'http-503')).toBe('fail');
 });
-test('silence is red too, or an error page that looks like any other', () => {
+test('also fails on timeouts, and on an error page that looks like a normal one', () => {
   const symptoms = (error: string) => judged((index) => index % 2 === 0, error)?.symptoms;
   expect(symptoms('timeout')).toEqual([{ kind: 'persistent-errors', by: 'silence' }]);
   expect(symptoms('READONLY')).toEqual([{ kind: 'persistent-errors', by: 'replica' }]);
@@ -70,7 +70,7 @@ test('one connection of twelve is enough where there was no refusal before, but 
   expect(judged(since, 'timeout', late)?.verdict).toBe('fail');
   expect(judged((index) => index >= 100 && index % 11 === 0, 'timeout', late)).toBeNull();
 });
-test('a machine that was busy all the time explains silence, and one that stood still any failure', () => {
+test('a constantly busy host explains timeouts, and a stalled host explains any failure', () => {
   const half = (index: number) => index % 2 === 0;
   const seconds = Array.from({ length: 30 }, (_, second) => second + 11);
   const host = (loopLagMs: number) =>
@@ -90,7 +90,7 @@ test('a machine that was busy all the time explains silence, and one that stood 
     starved: true,
   });
 });
-test('silence before the fault too is a limit on visitors only where the machine had time', () => {
+test('timeouts before the fault count as a rate limit only when the host was not busy', () => {
   const still = Array.from({ length: 30 }, (_, second) =>
     at((second + 11) * 1000, { kind: 'host', cpuPressure: 1, steal: 0, loopLagMs: 400 }),
   );
@@ -100,7 +100,7 @@ test('silence before the fault too is a limit on visitors only where the machine
   expect(on(still)).toMatchObject({ verdict: 'inconclusive', starved: true });
   expect(on(still)?.observed).toContain('stalled for 20.0s of it; give the machine more CPU');
 });
-test('a red of its own stays as it is', () => {
+test('leaves an existing failure unchanged', () => {
   const red = { id: 'outage-within-budget', verdict: 'fail', expected: '' } as const;
   const finding = { ...red, observed: 'longest', evidence: [] };
   expect(withPersistentErrors(storyOf([]), fault, { greenUs: 20e6 }, finding)).toBe(finding);

@@ -23,7 +23,7 @@ describe('the counters', () => {
       h.operations = h.operations.map((op) => ({ ...op, value: value.get(op.id) ?? op.value }));
     };
 
-  test('one acknowledged write lost in a graceful delete is red', () => {
+  test('fails on one acknowledged write lost in a graceful delete', () => {
     const evaluation = judge({ history: losing(1) });
     expect(red(evaluation)).toEqual(['counter-continuity', 'linearizable']);
     expect(evaluation.operations).toMatchObject({ lost: 1, stale: 1 });
@@ -65,7 +65,7 @@ describe('the counters', () => {
     expect(red(elsewhere)).toContain('counter-continuity');
   });
 
-  test('losses in a window are undecided when the clocks may differ by more than 5 ms', () => {
+  test('losses in a window are inconclusive when the clocks may differ by more than 5 ms', () => {
     const evaluation = judge({
       name: 'process-kill',
       hold: 'none',
@@ -79,7 +79,7 @@ describe('the counters', () => {
     expect(check(evaluation, 'linearizable').observed).toContain('the clocks may differ');
   });
 
-  test('no persistence: the counter starts anew, and everything structural is green', () => {
+  test('without persistence the counter restarts, and every structural check passes', () => {
     const evaluation = judge({
       hold: 'none',
       history: (h) => {
@@ -117,7 +117,7 @@ describe('the counters', () => {
     }
   });
 
-  test('applied twice is red', () => {
+  test('fails on a request applied twice', () => {
     const evaluation = judge({
       history: (h) => h.ledgers.get('k1')?.push(h.ledgers.get('k1')?.at(-1) ?? ''),
     });
@@ -125,7 +125,7 @@ describe('the counters', () => {
     expect(evaluation.operations.duplicate).toBe(1);
   });
 
-  test('rejected and yet applied is red', () => {
+  test('fails on a request that was rejected but applied', () => {
     const evaluation = judge({
       history: (h) => {
         const rejected = h.operations.findLast(({ outcome }) => outcome === 'rejected');
@@ -151,7 +151,7 @@ describe('the counters', () => {
     expect(red(judge(late('ok')))).toEqual(['counter-continuity']);
   });
 
-  test('a counter that is not what its ledger makes it is red', () => {
+  test('fails on a counter that differs from its ledger', () => {
     expect(red(judge({ history: (h) => h.finals.set('k2', 7) }))).toEqual(['counter-continuity']);
   });
 
@@ -185,7 +185,7 @@ describe('the counters', () => {
     ]);
   });
 
-  test('an op id that stands twice in the history is undecided: nobody can join it', () => {
+  test('is inconclusive when an op id appears twice in the history, because the join is ambiguous', () => {
     const evaluation = judge({
       history: (h) => {
         const twin = h.operations.findLast(({ key }) => key === 'hits');

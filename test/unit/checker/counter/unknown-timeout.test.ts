@@ -4,7 +4,7 @@ import { check, judge } from '../judging.ts';
 import type { ScriptOptions } from '../script.ts';
 
 /**
- * Goal: a node timeout that is unknown is not silently the default: what follows from it is no red, and
+ * Goal: a node timeout that is unknown is not silently the default: what follows from it is no failure, and
  * there is no prediction. Method: the scripted run with manifests of a user's.
  */
 const unknown =

@@ -6,7 +6,7 @@ import { after, isSelf, nodes } from '../judging.ts';
 import { type ScriptedEvidence, type ScriptOptions, scriptRun } from '../script.ts';
 
 /**
- * Goal: what is missing never makes a green red, nor a red green, and a green stays one only when what is
+ * Goal: what is missing never turns a pass into a failure or the reverse, and a pass stays one only when what is
  * left proves it. Method: whole runs from which a random share of some kinds of evidence is taken away.
  */
 const kinds = [
@@ -102,9 +102,9 @@ function damaged(evidence: ScriptedEvidence, { of, share, seed }: Damage) {
 /** Mutation testing runs this file hundreds of times. */
 const numRuns = process.env.MUTATION ? 10 : 60;
 
-describe.each(Object.entries(greens))('a green run (%s)', (_, options) => {
+describe.each(Object.entries(greens))('a passing run (%s)', (_, options) => {
   const evidence: ScriptedEvidence = { ...scriptRun(options), topology: 'cluster-auth' };
-  test('never turns red, and stays green only with all that it needs', () => {
+  test('never fails, and passes only with all required evidence', () => {
     expect(evaluate(evidence).verdict).toBe('pass');
     fc.assert(
       fc.property(damage, (what) => {
@@ -117,7 +117,7 @@ describe.each(Object.entries(greens))('a green run (%s)', (_, options) => {
       { numRuns, seed: 11 },
     );
   });
-  test('is not green without any one of its proofs of looking at the end, nor a view in its window', () => {
+  test('does not pass without each final coverage event, or without a view in its window', () => {
     const last = evidence.events.findLast(({ kind }) => kind === 'view');
     const held = evidence.events.filter((event) => event.kind === 'looks' && event.atUs > 90e6);
     for (const gone of [[last], held]) {
@@ -127,10 +127,10 @@ describe.each(Object.entries(greens))('a green run (%s)', (_, options) => {
   });
 });
 
-describe.each(Object.entries(reds))('a red run (%s)', (name, options) => {
+describe.each(Object.entries(reds))('a failing run (%s)', (name, options) => {
   const topology = name === 'an open server' ? 'cluster-auth' : 'cluster';
   const evidence: ScriptedEvidence = { ...scriptRun(options), topology };
-  test('never turns green', () => {
+  test('never passes', () => {
     expect(evaluate(evidence).verdict).toBe('fail');
     fc.assert(
       fc.property(damage, (what) => {

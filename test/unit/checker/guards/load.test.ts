@@ -26,7 +26,7 @@ const counts = (some = operations, change: Partial<IndexedFault> = {}, recovery 
   loadCounts(run(some), { ...fault, ...change }, recovery);
 
 describe('the load around a fault is counted', () => {
-  test('before: what was acknowledged until the deed began', () => {
+  test('before: counts what was acknowledged until the injection began', () => {
     expect([...counts().before]).toEqual([
       ['hits', 100],
       ['k1', 100],
@@ -34,7 +34,7 @@ describe('the load around a fault is counted', () => {
     expect(counts(operations, { beginUs: 9_901_000 }).before.get('hits')).toBe(100);
     expect(counts(operations, { beginUs: 9_900_999 }).before.get('hits')).toBe(99);
   });
-  test('during: what was due and what was started, both ends included, until all was green', () => {
+  test('during: counts scheduled and started requests until recovery, both ends included', () => {
     expect(counts().during).toEqual({
       scheduled: 200,
       started: 202,
@@ -46,7 +46,7 @@ describe('the load around a fault is counted', () => {
     expect(counts(operations, {}, never).during).toMatchObject({ scheduled: 1000, started: 1000 });
     expect(counts(operations, { endUs: 30e6 }, never).during?.scheduled).toBe(400);
   });
-  test('during: nothing without load or deed, and no victims without slots', () => {
+  test('during: nothing without load or injection, and no victims without slots', () => {
     expect(counts([]).during).toBeNull();
     expect(counts(operations, { injectedUs: null }).during).toBeNull();
     const replica = { targets: [{ ...victim, slots: [] }] };
@@ -57,7 +57,7 @@ describe('the load around a fault is counted', () => {
     expect(counts(operations, nobody).during?.victims).toBe(0);
     expect(counts(operations, {}, { ...greenAt20, greenUs: 5e6 }).during?.started).toBe(0);
   });
-  test('after: what was started and acknowledged from all green to the end of the span', () => {
+  test('after: counts started and acknowledged requests from recovery to the end of the span', () => {
     expect(counts().after).toBe(800);
     expect(counts(operations, {}, { ...greenAt20, greenUs: 20e6 + 1 }).after).toBe(798);
     expect(counts(operations, { endUs: 30_000_999 }).after).toBe(200);
@@ -114,7 +114,7 @@ describe('load-sufficient', () => {
       faultId: 'f1',
     });
   });
-  test('never green and watched for long enough: another check says so', () => {
+  test('leaves it to another check when the set-up was observed long enough and never recovered', () => {
     const long = { endUs: 70e6 };
     expect(judged(operations, [sample()], never, long)).toMatchObject({ verdict: 'pass' });
     expect(judged(operations, [sample()], never, long).evidence[2]).toBe(
@@ -169,7 +169,7 @@ describe('load-sufficient', () => {
     ]);
   });
   test('during: of what was over in a moment, half of what its schedule had for the victim', () => {
-    // green 0.8 s after the deed: 16 were due, 8 of them for the victim, and it had 9
+    // recovered 0.8 s after the injection: 16 were due, 8 of them for the victim, and it had 9
     const moment = { ...greenAt20, greenUs: 10.8e6 };
     expect(judged(operations, [sample()], moment).verdict).toBe('pass');
     const kept = (count: number) => {
@@ -239,7 +239,7 @@ describe('load-sufficient', () => {
     expect(blind(41, 49, drain).verdict).toBe('pass');
     expect(blind(39, 49, drain).verdict).toBe('inconclusive');
     expect(blind(49.9, 64).verdict).toBe('inconclusive');
-    // our connection stood still, and what the observer saw meanwhile came later
+    // our connection stalled, and what the observer saw meanwhile came later
     const looked = (s: number) =>
       at(s * 1000, { kind: 'looks', looks: [{ uid: victim.uid, turn: 1, agoUs: 100_000 }] });
     expect(blind(12, 15, looked(13.1))).toMatchObject({ verdict: 'pass' });
@@ -251,7 +251,7 @@ describe('load-sufficient', () => {
   });
 });
 
-test('a green run says which apps of the manifests got no load', () => {
+test('a passing run names the apps in the manifests that got no load', () => {
   const judged = (untried: readonly string[]) => {
     const app = at(0, { kind: 'app', own: true, service: 'hit-counter-lb', untried });
     return loadFinding(run(operations, app, sample()), fault, greenAt20);

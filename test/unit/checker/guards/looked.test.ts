@@ -5,7 +5,7 @@ import type { EventBody } from '../../../../src/model/event.ts';
 import type { CheckId, Finding } from '../../../../src/model/finding.ts';
 import { at, faultStory, initial, request, storyOf } from '../small-story.ts';
 
-/** Goal: a green says what nobody looked at. Method: the few events on which a check depends, less one. */
+/** Goal: a check with a coverage gap names what was not observed. Method: the few events on which a check depends, less one. */
 const app = (own: boolean): EventBody => ({ kind: 'app', own, service: 'shop' });
 const ledger: EventBody = {
   ...{ kind: 'ledger', key: 'hits', owner: 'x', offset: 0, entries: [], last: true },
@@ -71,7 +71,7 @@ test('of a fault: its targets, unless it does nothing', () => {
   expect(landed('master-delete')).toBe('nobody looked at a target of the fault');
 });
 
-test('nothing is green on an incomplete record, and what is not green stays as it is', () => {
+test('nothing passes on an incomplete record, and other verdicts are unchanged', () => {
   const incomplete = 'events are missing';
   expect(looked('promotion', [], { eventsIncomplete: incomplete })).toBe(incomplete);
   expect(looked('promotion', [], { eventsIncomplete: incomplete }, { verdict: 'fail' })).toBe(

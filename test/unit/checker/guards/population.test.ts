@@ -5,7 +5,7 @@ import { check, judge, red, undecided } from '../judging.ts';
 import { idOf } from '../script-plan.ts';
 
 /**
- * Goal: a check is green only when somebody looked at every server, shard and key that it speaks of.
+ * Goal: a check passes only when every server, shard and key that it covers was observed.
  * Method: a healthy run from which one look is taken away.
  */
 type Change = (event: RunEvent) => readonly RunEvent[];
@@ -90,7 +90,7 @@ const cases: readonly (readonly [string, Change, readonly CheckId[], string])[] 
   ],
 ];
 
-describe('undecided', () => {
+describe('inconclusive', () => {
   test.each(cases)('%s', (_, change, ids, text) => {
     const evaluation = judged(change);
     expect(evaluation.verdict).toBe('inconclusive');

@@ -10,7 +10,7 @@ import { ipOf } from '../script-plan.ts';
 import { at } from '../small-story.ts';
 
 /**
- * Goal: time in which nobody looked counts as unseen, whatever the last view says, up to the end of each
+ * Goal: time without polling counts as unseen, whatever the last view says, up to the end of each
  * window and of the run. Method: healthy runs whose proof of looking has a hole, a view less, or no end.
  */
 const now = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
@@ -167,7 +167,7 @@ test('nobody has to look while every pod is on its way out and no new one was se
   if (first.kind !== 'view') throw new Error('no view');
   const answering = at(2800, { ...first, view: { ...first.view, uid: 'uid-2' }, turn: 1 });
   expect(observer(...seen.toSpliced(3, 0, gone, starting, answering, ready))).toEqual(gap);
-  // somebody looked for longer than had to
+  // polling went on for longer than required
   const longer = [pod(0, 1), view(1000, 1), leaving, looks(4000, 1), pod(5000, 1, 'uid-2')];
   const late = coverageOf([...longer, at(10_100, next)], 10.1e6);
   expect(ms(late?.observer)).toEqual([[4000, 10_100]]);
@@ -276,7 +276,7 @@ describe('a healthy run', () => {
   });
 });
 
-test('that nothing was promoted is no finding where nobody looked at who could have been', () => {
+test('a missing promotion is not a failure when the candidates were not observed', () => {
   const options = { promotedMs: null, releasedMs: 60_000, backMs: 64_000 };
   expect(red(judge(options))).toContain('promotion');
   const blind = scriptRun(options);

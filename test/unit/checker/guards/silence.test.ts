@@ -38,7 +38,7 @@ describe('load from 5 s, faults at 10 s and 30 s, the drain at 50 s', () => {
     expect(doubted(blind(fromS, toS))).toEqual(ids);
     expect(doubted(echo(fromS, 0), echo(toS, 2_000_001))).toEqual(ids);
   });
-  test('a silence during one fault does not hide that nobody looked during the next', () => {
+  test('a silence during one fault does not hide a coverage gap during the next', () => {
     expect(unmet([blind(20, 23)], [span(20, 40)]).map((lines) => lines.length)).toEqual([1, 1]);
   });
   test('a step of 2 s is borne', () => {

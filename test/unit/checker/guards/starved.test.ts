@@ -9,8 +9,8 @@ import { type ScriptOptions, scriptRun } from '../script.ts';
 import { request } from '../small-story.ts';
 
 /**
- * Goal: whatever a machine that stood still explains is undecided and says so; the same without the
- * standstill is red, and what no slowness explains is red with it.
+ * Goal: whatever a stalled host explains is inconclusive and says so; the same without the
+ * stall fails, and what no slowness explains fails with it.
  * Method: the scripted run with the host's samples changed in one span of it.
  */
 const starve =
@@ -25,7 +25,7 @@ const starved = (options: ScriptOptions, fromS: number, toS: number) =>
   judge({ ...options, events: starve(fromS, toS) });
 const remedy = /give the machine more CPU, a longer --node-timeout or a lower --rate/;
 
-/** A peer that calls redis-4 failed for a while after all had been green for long. */
+/** A peer that calls redis-4 failed for a while after all had been healthy for long. */
 const flagged = (fromMs: number, toMs: number): ScriptOptions => ({
   view: (pod, ms, server) =>
     pod === 'redis-1' && ms >= fromMs && ms < toMs
@@ -37,7 +37,7 @@ const flagged = (fromMs: number, toMs: number): ScriptOptions => ({
       : server,
 });
 
-describe('a machine that stood still', () => {
+describe('a stalled host', () => {
   test('explains an outage over the budget, and only as far as it reaches', () => {
     const late: ScriptOptions = { promotedMs: 35_000, releasedMs: 36_000, backMs: 40_000 };
     expect(check(judge(late), 'outage-within-budget').verdict).toBe('fail');
@@ -76,7 +76,7 @@ describe('a machine that stood still', () => {
     };
     expect(red(starved(stale, 28, 100))).toContain('ip-rewrite');
   });
-  test('never makes a red a pass', () => {
+  test('never turns a failure into a pass', () => {
     for (const broken of [
       flagged(60_000, 66_000),
       { backMs: null },
@@ -125,7 +125,7 @@ describe('before the fault', () => {
     expect(check(run([broken(message)], true), 'topology-formed').verdict).toBe(verdict);
     expect(check(run([broken(message)], false), 'topology-formed').verdict).toBe('fail');
   });
-  test('a standstill is told as a part of the whole start, not of one wait in it', () => {
+  test('a stall is reported as a share of the whole start, not of one wait in it', () => {
     const waited = broken('waited 90000 ms for 6 Redis pods to be ready; last seen: 5 of 6');
     expect(check(run([waited], true), 'topology-formed').observed).toMatch(
       /last seen: 5 of 6; .* stalled for \S+ of the \S+ since the set-up was deployed; give/,
@@ -206,13 +206,13 @@ describe('a run of the shipped manifests on kind, two cores beside other program
     const evaluation = evaluate({ plan, topology, events, operations });
     return check(evaluation, 'outage-within-budget');
   };
-  test('40 s without a write of some keys, under a pressure of 0.9 and more: undecided', () => {
+  test('40 s without writes to some keys is inconclusive under a CPU pressure of 0.9 or more', () => {
     const found = outage();
     expect(found.verdict).toBe('inconclusive');
     expect(found.observed).toMatch(/^longest: 40\.7s of /);
     expect(found.observed).toMatch(remedy);
   });
-  test('the same is red where our own programs hardly waited for a CPU, and were not late', () => {
+  test('the same fails when our own processes hardly waited for a CPU and were not late', () => {
     expect(outage(0.1).verdict).toBe('fail');
   });
 });
@@ -230,7 +230,7 @@ describe('a load that did not get far enough', () => {
         .map((operation) => ({ ...operation, ...change })),
     });
   };
-  test('ends the run undecided, with what was missing, and nothing broken', () => {
+  test('ends the run as inconclusive, names what was missing, and injects no fault', () => {
     const evaluation = ended(40);
     expect(evaluation.verdict).toBe('inconclusive');
     expect(check(evaluation, 'load-sufficient').observed).toBe(
@@ -246,7 +246,7 @@ describe('a load that did not get far enough', () => {
       /only 0 requests for hits were acknowledged.*; answers before the fault: no-slot-owner \d+$/,
     );
   });
-  test('names a machine that stood still where nobody answered in time, and only there', () => {
+  test('names a host stall only when no server answered in time', () => {
     const busy: ScriptOptions = { events: starve(0, 19) };
     const observed = (error: string, options?: ScriptOptions) => {
       const late = { outcome: 'indeterminate', value: null, error } as const;

@@ -6,7 +6,7 @@ import { evidenceOf, storedRun } from '../stored/stored-run.ts';
 
 /**
  * Goal: what is on record is shown to be all that was recorded, of one clock: nothing passes with a hole in it.
- * Method: a stored green run, its events numbered as they were written, with lines taken out and times changed.
+ * Method: a stored passing run, its events numbered as they were written, with lines taken out and times changed.
  */
 const run = storedRun('standalone');
 const numbered = run.events.map((event, index): RunEvent => ({ ...event, seq: index + 1 }));
@@ -25,11 +25,11 @@ const requestLater = (operation: Operation, byUs: number): Operation =>
         endUs: operation.endUs + byUs,
       };
 
-test('all of it: green', () => {
+test('passes with the complete record', () => {
   expect(judged(numbered).verdict).toBe('pass');
 });
 
-describe('no pass, and nothing red', () => {
+describe('neither passes nor fails', () => {
   const refused = ({ outcome }: Operation) => outcome === 'rejected';
   const [first] = run.operations.filter(refused);
   const aroundRefused = ({ kind, atUs }: RunEvent) =>

@@ -5,7 +5,7 @@ import { checked, type StoredRun, storedRun } from './stored-run.ts';
 
 /**
  * Goal: `check` is not fooled by evidence that contradicts itself or the model, and finds no fault in what is
- * harmless. Method: one edit each in the folder of a real green run, judged by the code of `check`.
+ * harmless. Method: one edit each in the folder of a real passing run, judged by the code of `check`.
  */
 type Of<K extends RunEvent['kind']> = Extract<RunEvent, { readonly kind: K }>;
 type Loose<T> = { -readonly [K in keyof T]: T[K] extends object | null ? Loose<T[K]> : T[K] };
@@ -157,7 +157,7 @@ const harmless: readonly (readonly [string, Edit])[] = [
     },
   ],
   [
-    'an increment of somebody else',
+    'an increment by another client',
     (run) => {
       last(ledger(run)).entries.push('foreign');
       grow(run, 1);
@@ -203,10 +203,10 @@ describe.each([
   ['sentinel', []],
   ['cluster', ofCluster],
 ] as const)('%s', (name, own) => {
-  test('as it is: green', () => {
+  test('passes unedited', () => {
     expect(checked(storedRun(name)).verdict).toBe('pass');
   });
-  test.each(fooled)('%s: red', (_, edit, id) => {
+  test.each(fooled)('%s: fails', (_, edit, id) => {
     const { verdict, of } = verdicts(storedRun(name), edit, id);
     expect(of).toContain('fail');
     expect(verdict).toBe('fail');
@@ -216,7 +216,7 @@ describe.each([
     expect(of.some((one) => one !== 'pass')).toBe(true);
     expect(['fail', 'inconclusive']).toContain(verdict);
   });
-  test.each(harmless)('%s: not red', (_, edit) => {
+  test.each(harmless)('%s: does not fail', (_, edit) => {
     const run = storedRun(name);
     const report = checked(edit(run) ?? run);
     expect(report.checks.filter(({ verdict }) => verdict === 'fail')).toEqual([]);

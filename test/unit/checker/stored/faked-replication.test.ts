@@ -8,8 +8,8 @@ import type { SentinelMaster } from '../../../../src/model/view.ts';
 import { checked, evidenceOf, storedRun } from './stored-run.ts';
 
 /**
- * Goal: a split brain, a ghost or a stale endpoint that outlasts a recovery is red by its own check.
- * Method: in a green run of two fail-overs, the last word of one server or Service about each is
+ * Goal: a split brain, a ghost or a stale endpoint that outlasts a recovery fails its own check.
+ * Method: in a passing run of two fail-overs, the last word of one server or Service about each is
  * falsified. An edit gets the events up to there.
  */
 type Fake = (events: readonly RunEvent[]) => void;
@@ -43,7 +43,11 @@ const dead = { ip: nowhere, flags: ['sentinel', 's_down'] };
 const fakes: readonly (readonly [string, CheckId, Fake])[] = [
   ['a replica says that it is a master', 'single-master', secondMaster],
   ['a Sentinel too many', 'no-ghosts', peers((one) => [one, { ...one, ...dead, runId: 'gone' }])],
-  ['a stranger in place of a Sentinel', 'no-ghosts', peers((one) => [{ ...one, runId: 'gone' }])],
+  [
+    'an unknown peer in place of a Sentinel',
+    'no-ghosts',
+    peers((one) => [{ ...one, runId: 'gone' }]),
+  ],
   ['a Sentinel at a dead address', 'no-ghosts', peers((one) => [{ ...one, ...dead }])],
   ['the Service leads elsewhere', 'endpoint-follows-master', endpoint(() => [nowhere])],
   ['the Service leads to two', 'endpoint-follows-master', endpoint((all) => [...all, nowhere])],
@@ -51,7 +55,7 @@ const fakes: readonly (readonly [string, CheckId, Fake])[] = [
 ];
 
 describe.each(['f1', 'f2'])('after %s', (faultId) => {
-  test.each(fakes)('%s: red by %s', (_, id, fake) => {
+  test.each(fakes)('%s: fails %s', (_, id, fake) => {
     const run = storedRun('sentinel');
     const own = run.events.filter((one) => one.kind === 'phase' && one.faultId === faultId);
     const endUs = phaseUs(own, 'window', 'end') ?? 0;

@@ -5,8 +5,8 @@ import type { RunEvent } from '../../../../src/model/event.ts';
 import { evidenceOf, type RunName, storedRun } from './stored-run.ts';
 
 /**
- * Goal: no green survives a statement that contradicts it, whoever made it; nor a line that is missing. Method:
- * all statements of a green run that a check rests on, found by kind and field; one of them, drawn by seed, says
+ * Goal: no pass survives a statement that contradicts it, whoever made it; nor a line that is missing. Method:
+ * all statements of a passing run that a check rests on, found by kind and field; one of them, drawn by seed, says
  * something else in the last line that says it.
  */
 type Path = readonly (string | number)[];
@@ -130,7 +130,7 @@ describe.each<RunName>(['cluster', 'sentinel', 'standalone'])('%s', (name) => {
     );
   });
 
-  test('lines are missing: neither a pass nor a red', () => {
+  test('neither passes nor fails when lines are missing', () => {
     const closing = numbered.findIndex(
       (event) => event.kind === 'phase' && event.name === 'report',
     );

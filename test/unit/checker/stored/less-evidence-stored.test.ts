@@ -7,8 +7,8 @@ import type { Plan } from '../../../../src/model/plan.ts';
 import { evidenceOf, type RunName, type StoredRun, storedRun } from './stored-run.ts';
 
 /**
- * Goal: of real runs of every topology, what is missing never makes a green red, and a green stays one only with
- * what proves it; a red never turns green. Method: stored runs, green and red, that lose some of their events and
+ * Goal: of real runs of every topology, what is missing never turns a pass into a failure, and a pass stays one only with
+ * what proves it; a failure never becomes a pass. Method: stored runs, passed and failed, that lose some of their events and
  * of their requests: a share of a kind, a kind in a stretch of time, a key's, a worker's, an outcome's.
  */
 const kinds = [
@@ -89,7 +89,7 @@ describe.each<RunName>(['sentinel', 'standalone', 'cluster', 'two-masters'])('%s
         verdict === 'fail' && !expectedRed && id !== 'outage-within-budget',
     );
 
-  test('never turns red, and stays green only with all that it needs', () => {
+  test('never fails, and passes only with all required evidence', () => {
     expect(evaluate(evidence).verdict).toBe('pass');
     fc.assert(
       fc.property(damage, (what) => {
@@ -172,7 +172,7 @@ const redRuns: readonly (readonly [RunName, string, (run: StoredRun) => StoredRu
   ],
 ];
 
-test.each(redRuns)('%s, red because %s, never turns green', (name, _, redden) => {
+test.each(redRuns)('%s, which fails because %s, never passes', (name, _, redden) => {
   const run = redden(storedRun(name));
   const verdictOf = ({ events, operations }: Pick<StoredRun, 'events' | 'operations'>) => {
     // numbered anew: a gap in the numbers alone would keep any run from passing
@@ -180,7 +180,7 @@ test.each(redRuns)('%s, red because %s, never turns green', (name, _, redden) =>
     return evaluate({ ...evidenceOf(run), events: numbered, operations }).verdict;
   };
   expect(verdictOf(run)).toBe('fail');
-  // what the reds rest on, which chance seldom takes away whole
+  // what the failures rest on, which chance seldom takes away whole
   const whole = { share: 1, from: 0, length: 1, requests: 'none', seed: 1 } as const;
   const examples: [Damage][] = [[{ ...whole, of: ['ledger'] }], [{ ...whole, of: ['canary'] }]];
   fc.assert(

@@ -7,7 +7,7 @@ import { type RunName, storedRun } from './stored-run.ts';
 
 /**
  * Goal: with a user's own app, which keeps no ledger, a fault that took the data excuses what went with it, and
- * nothing later; and a visitor of the page is no red. Method: real runs as such an app would have shown them. From a
+ * nothing later; and an external request is no failure. Method: real runs as such an app would have shown them. From a
  * moment on the counter is `more` higher.
  */
 function asOwnApp(name: RunName, more = 0, sinceUs = Number.POSITIVE_INFINITY, total = 0) {
@@ -54,14 +54,14 @@ const judged = (...of: Parameters<typeof evaluated>) => {
 };
 const green = { verdict: 'pass', red: [] };
 
-test('strangers’ visits are no red, before the fault and after it', () => {
+test('external requests cause no failure, before or after the fault', () => {
   expect(judged('standalone')).toEqual(green);
   expect(judged('standalone', 1, 8e6)).toEqual(green);
   expect(judged('standalone', 1, 30e6)).toEqual(green);
   expect(judged('standalone', 300, 30e6)).toEqual({ verdict: 'inconclusive', red: [] });
 });
 
-test('one more in the outage may be a request that was sent again: undecided; hundreds are red', () => {
+test('one extra increment in the outage may be a retry and is inconclusive; hundreds fail', () => {
   expect(judged('standalone', 1, 23.5e6)).toEqual({ verdict: 'inconclusive', red: [] });
   expect(judged('standalone', 300, 23.5e6).red).toEqual(['no-duplicates']);
 });

@@ -7,14 +7,14 @@ import type { Operation } from '../../../../src/model/operation.ts';
 import { evidenceOf, type RunName, type StoredRun, storedRun } from './stored-run.ts';
 
 /**
- * Goal: what somebody else did to the set-up during the run is told as what it is, and a master that is replaced
- * because the machine stood still is no fault of the set-up. Method: a real run of both, and real green ones in
+ * Goal: an external change to the set-up during the run is reported as such, and a master that is replaced
+ * because the host stalled is no fault of the set-up. Method: a real run of both, and real passing ones in
  * which a key is emptied, as FLUSHALL would, while its server runs.
  */
 const red = (events: readonly RunEvent[], stored: StoredRun) =>
   evaluate({ ...evidenceOf(stored), events }).findings.filter(({ verdict }) => verdict === 'fail');
 
-test('a failover that no fault accounts for is one of a master that ran, not of a victim that comes back', () => {
+test('an unexplained failover is that of a running master, not of a returning victim', () => {
   const replaced = (name: RunName) =>
     takeovers(indexEvidence(evidenceOf(storedRun(name)))).map(({ pod, fromUs }) => [
       pod,
@@ -27,7 +27,7 @@ test('a failover that no fault accounts for is one of a master that ran, not of 
   expect([...replaced('cluster'), ...replaced('sentinel'), ...replaced('two-masters')]).toEqual([]);
 });
 
-test('it began when its own successor took over, also where the old master says so first', () => {
+test('it begins when the successor takes over, even if the old master reports it first', () => {
   const stored = storedRun('cluster');
   const run = indexEvidence(evidenceOf(stored));
   const [first, other] = stored.events.flatMap((event) =>
@@ -57,7 +57,7 @@ test('it began when its own successor took over, also where the old master says 
   expect(takeovers({ ...run, events: own, faults: [] })).toMatchObject([{ fromUs: 10e6 }]);
 });
 
-test('a failover that a standstill brought about loses writes, and decides nothing', () => {
+test('writes lost in a failover that a host stall caused do not decide the verdict', () => {
   const stored = storedRun('starved-sentinel');
   const { verdict, findings } = evaluate(evidenceOf(stored));
   expect(findings.filter((finding) => finding.verdict === 'fail')).toEqual([]);
@@ -67,7 +67,7 @@ test('a failover that a standstill brought about loses writes, and decides nothi
   );
 });
 
-test('the same on a machine that never stood still is red, and the other failover is named', () => {
+test('the same fails without a host stall, and the other failover is named', () => {
   const stored = storedRun('starved-sentinel');
   const calm = stored.events.map((event): RunEvent => {
     if (event.kind === 'generator') return { ...event, maxLagUs: 0 };
@@ -111,7 +111,7 @@ test.each<[RunName, number]>([
   ['cluster', 38e6],
   ['sentinel', 54e6],
   ['standalone', 30e6],
-])('%s: a key that is emptied while its server runs is somebody else’s doing', (name, atUs) => {
+])('%s: a key that is emptied while its server runs is blamed on another client', (name, atUs) => {
   const stored = storedRun(name);
   const { events, operations } = emptied(stored, 'hits', atUs);
   const { findings } = evaluate({ ...evidenceOf(stored), events, operations });
@@ -121,7 +121,7 @@ test.each<[RunName, number]>([
   expect(lost?.cause?.id).toBe('key-overwritten');
 });
 
-test('nobody forgot where the higher number came from another process, as of one that is still ending', () => {
+test('no key was overwritten when the higher value came from another process, such as a terminating one', () => {
   const stored = storedRun('standalone');
   const { events, operations } = emptied(stored, 'hits', 30e6);
   const ofTwo = operations.map((operation) =>
@@ -133,7 +133,7 @@ test('nobody forgot where the higher number came from another process, as of one
   expect(lost?.observed).not.toContain('had kept running');
 });
 
-test('increments of somebody else are no loss and no broken counter', () => {
+test('external increments are neither a loss nor a broken counter', () => {
   const stored = storedRun('standalone');
   const more = <T extends { readonly value: string | number | null }>(read: T, by: number): T => ({
     ...read,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { checked, storedRun } from './stored-run.ts';
 
-test('an outage of 40 s on a starved machine, once judged red, is undecided and names the remedy', () => {
+test('an outage of 40 s on a starved host is inconclusive and names the remedy', () => {
   const run = storedRun('starved-kind');
   expect(run.report.verdict).toBe('fail');
   const { verdict, checks } = checked(run);

@@ -9,12 +9,12 @@ import type { Operation } from '../../../../src/model/operation.ts';
 import type { Report } from '../../../../src/model/report.ts';
 
 /**
- * Green runs of the embedded provider (seed 7, 40 requests a second), whole report folders each: two failovers
+ * Passing runs of the embedded provider (seed 7, 40 requests a second), whole report folders each: two failovers
  * of `sentinel` and of `cluster`, `standalone`, and `two-masters` of `cluster`. `starved-sentinel` is none of them: on two
  * cores with sixty programs that wanted them the others took the new master for dead as well (118.8 s), and while it
- * was watched somebody asked for a failover by hand (SENTINEL FAILOVER, 151.2 s). `partition` (of `cluster`) and
+ * was watched a manual failover was requested (SENTINEL FAILOVER, 151.2 s). `partition` (of `cluster`) and
  * `wiped-sentinel` (all its servers deleted at once) lost writes, as such faults do. `starved-kind` is the shipped
- * cluster on kind under a CPU pressure of 0.9 and more, which an early version judged red.
+ * cluster on kind under a CPU pressure of 0.9 and more, which an early version judged a failure.
  */
 export type RunName =
   | 'sentinel'

@@ -4,8 +4,8 @@ import type { RunEvent } from '../../../../src/model/event.ts';
 import { evidenceOf, storedRun } from './stored-run.ts';
 
 /**
- * Goal: a Sentinel that does not trust its clock when the fault begins is no broken set-up: the machine stood still
- * for a moment, and that lasts for 30 s in a Sentinel. Method: a green run in which one has said so since before the
+ * Goal: a Sentinel that does not trust its clock when the fault begins is no broken set-up: the host stalled
+ * for a moment, and that lasts for 30 s in a Sentinel. Method: a passing run in which one has said so since before the
  * load, and nothing else shows that moment.
  */
 test('a Sentinel in TILT before the fault decides nothing', () => {

@@ -4,7 +4,7 @@ import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { evidenceOf, type RunName, storedRun } from './stored-run.ts';
 
-/** Goal: writes that a fault costs by its nature are counted, allowed where the plan allows them, and red where not. */
+/** Goal: writes that a fault costs by its nature are counted, allowed where the plan allows them, and fail otherwise. */
 function judged(name: RunName, change: (plan: Plan) => Plan = (plan) => plan) {
   const evidence = evidenceOf(storedRun(name));
   const { verdict, findings, operations } = evaluate({ ...evidence, plan: change(evidence.plan) });
@@ -14,7 +14,7 @@ function judged(name: RunName, change: (plan: Plan) => Plan = (plan) => plan) {
 
 const moved = (event: RunEvent, byUs: number) => Object.assign(event, { atUs: event.atUs + byUs });
 
-test('clients reach the master that is cut off: a loss in its window, and red with --loss strict', () => {
+test('writes to a partitioned master are lost within the window, and fail with --loss strict', () => {
   // The app of that run stayed with the old master for as long as the cut lasted.
   const undecided = ['outage-within-budget'];
   expect(judged('partition')).toEqual({ verdict: 'inconclusive', lost: 158, red: [], undecided });
@@ -23,7 +23,7 @@ test('clients reach the master that is cut off: a loss in its window, and red wi
   expect(strict.red).toEqual(['counter-continuity', 'linearizable']);
 });
 
-test('clients reached it for longer than it may take writes: red, and undecided where the machine stood still', () => {
+test('writes accepted for longer than allowed fail, or are inconclusive on a stalled host', () => {
   const later = (isBusy: boolean) => {
     const run = storedRun('partition');
     for (const event of run.events) {
@@ -44,7 +44,7 @@ test('clients reached it for longer than it may take writes: red, and undecided 
   expect(busy?.observed).toMatch(/cut off should have stopped taking them; .* stalled for/);
 });
 
-test('what a cut costs is no red where a ledger or requests are missing; what it cannot cost is', () => {
+test('with a ledger or requests missing, only losses that a partition cannot cause fail', () => {
   const run = storedRun('partition');
   const said = (change: Partial<typeof run>) =>
     Object.fromEntries(

@@ -14,8 +14,8 @@ import { plan } from '../script-plan.ts';
 import { storyOf } from '../small-story.ts';
 
 /**
- * The tests of this folder ask one source file alone. Their stories state outright what is wrong, who
- * looked and when the machine stood still. Times are seconds.
+ * The tests of this folder ask one source file alone. Their indexes state outright what is wrong, who
+ * looked and when the host stalled. Times are seconds.
  */
 export const us = (seconds: number) => Math.round(seconds * 1e6);
 export const span = (from: number, to: number) => ({ fromUs: us(from), toUs: us(to) });
@@ -69,7 +69,7 @@ export const toldTopology: Topology = {
     ),
 };
 
-/** It ends at 100 s. Green must begin within 30 s and last for 10 s; the node timeout is 5 s. */
+/** It ends at 100 s. Recovery must begin within 30 s and last for 10 s; the node timeout is 5 s. */
 export function bareStory(events: readonly RunEvent[], change: Partial<RunIndex> = {}): RunIndex {
   const empty = storyOf([]);
   return {

@@ -9,7 +9,7 @@ import { sentinelView, serverView, worldOf } from '../../topology/replication-wo
 import { faultStory } from '../small-story.ts';
 import { bareStory, greenFinding, stillFrom, us, viewAt } from './bare-story.ts';
 
-/** The fault begins at 10 s, redis-1 takes over from redis-0 at 15 s, and all is green from 30 s to 100 s. */
+/** The fault begins at 10 s, redis-1 takes over from redis-0 at 15 s, and all is healthy from 30 s to 100 s. */
 const key = 'rkc:r1:client:@mymaster';
 const topology: Topology = {
   ...sentinelTopology,

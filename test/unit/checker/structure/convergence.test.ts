@@ -123,7 +123,7 @@ describe('topology-converged', () => {
     expect(check(judge(wrongUntil(52_000)), 'topology-converged').verdict).toBe('inconclusive');
   });
 
-  describe('a relapse after a green that had lasted', () => {
+  describe('a relapse after a stable recovery', () => {
     /** Wrong (or out of sight) from `fromMs` to `untilMs`; views come once a second. */
     const relapse = (
       fromMs: number,
@@ -153,13 +153,13 @@ describe('topology-converged', () => {
       expect(relapse(50_000, 51_900).verdict).toBe('inconclusive');
       expect(relapse(50_000, 53_900).verdict).toBe('inconclusive');
     });
-    test('of one second passes, with a note, when the green after it lasts', () => {
+    test('of one second passes with a note when the recovery after it lasts', () => {
       const finding = relapse(50_000, 50_900);
       expect(finding).toMatchObject({ verdict: 'pass' });
       expect(finding.note).toContain('then unhealthy for 1.0s from 50.001 s on');
       expect(relapse(50_000, 50_900, undefined, 59_000).verdict).toBe('inconclusive');
     });
-    test('counts all relapses together: a cluster that flaps is not green', () => {
+    test('counts all relapses together: a flapping cluster does not pass', () => {
       const flapping = check(
         judge({
           endMs: 90_000,
@@ -222,7 +222,7 @@ describe('topology-converged', () => {
     expect(check(drained, 'topology-converged').verdict).toBe('pass');
   });
 
-  test('green only after the deadline fails', () => {
+  test('recovery after the deadline fails', () => {
     const evaluation = judge({
       endMs: 120_000,
       view: (pod, ms, server) =>
@@ -334,7 +334,7 @@ describe('replication-restored', () => {
     expect(red(evaluation)).toEqual(['replication-restored']);
     expect(check(evaluation, 'replication-restored').cause?.id).toBe('replica-cannot-sync');
   });
-  test('a replica that moved to another master is drift: green with a note, and the mode says so', () => {
+  test('a replica that moved to another master is drift: it passes with a note, and the mode says so', () => {
     const moved = (node: ClusterNode) =>
       node.id === idOf(0) ? { ...node, masterId: idOf(1) } : node;
     const evaluation = judge({

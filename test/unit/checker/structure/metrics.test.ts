@@ -32,7 +32,7 @@ const afterwards = (pod: string, change: Partial<Said> | null, lagMs = 0) =>
 const metrics = (evaluation: ReturnType<typeof judge>) => check(evaluation, 'metrics');
 
 describe('metrics', () => {
-  test('are green where every exporter says what its server says, and show it', () => {
+  test('pass when every exporter agrees with its server, and show the values', () => {
     const { verdict, evidence } = metrics(asked(() => ({})));
     expect(verdict).toBe('pass');
     expect(evidence).toContain('redis-3: redis_up 1, role master; the server says master');

@@ -8,7 +8,7 @@ import { sentinelView, serverView, worldOf } from '../../topology/replication-wo
 
 /**
  * Goal: what clients meet that know an address alone is judged: writes to a master that was replaced, and where they
- * end up. Method: redis-0 is cut off at 10 s, redis-1 takes over at 15 s, all is green at 30 s, the end is at 50 s.
+ * end up. Method: redis-0 is cut off at 10 s, redis-1 takes over at 15 s, all is healthy at 30 s, the end is at 50 s.
  */
 const s = 1_000_000;
 const at = (seconds: number, view: ReturnType<typeof serverView>): RunEvent => ({

@@ -6,7 +6,7 @@ import { idOf } from '../script-plan.ts';
 
 /**
  * Goal: a pod that comes back under another name, as those of a Deployment do, is the node that its
- * server says it is; one that is another node, or not there, is red as under its old name.
+ * server says it is; one that is another node, or not there, fails as under its old name.
  */
 const renamed = (events: readonly RunEvent[]): RunEvent[] => {
   const owner = { kind: 'ReplicaSet', name: 'kv-0' };

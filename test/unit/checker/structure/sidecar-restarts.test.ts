@@ -19,7 +19,7 @@ import {
   viewAt,
 } from './bare-story.ts';
 
-/** The fault aims at redis-0 from 10 s to 100 s; redis-3 replaces it. Green begins at 30 s and has lasted at 40 s. */
+/** The fault aims at redis-0 from 10 s to 100 s; redis-3 replaces it. Recovery begins at 30 s and has lasted at 40 s. */
 const fault = faultStory({ before: worldOf(), after: worldOf() });
 const judged = (
   events: readonly RunEvent[],

@@ -2,7 +2,7 @@ import type { CheckId } from '../../../../src/model/finding.ts';
 import { clusterChecks } from '../../../../src/topology/cluster/checks.ts';
 import type { FaultObservation } from '../../../../src/topology/topology.ts';
 
-/** What a green structural check of a cluster shows of an instant. */
+/** What a passed structural check of a cluster shows of an instant. */
 export function structureEvidence(
   id: CheckId,
   looked: Pick<FaultObservation, 'after' | 'expectation'>,

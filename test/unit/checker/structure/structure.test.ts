@@ -7,7 +7,7 @@ import { violationText } from '../../../../src/topology/violation-text/violation
 
 /**
  * Goal: every limit in time of the structural checks, to the microsecond. Method: hand-made stretches
- * against a deadline of 60 s, 10 s of green that are needed, and a node timeout of 5 s.
+ * against a deadline of 60 s, 10 s of health that are needed, and a node timeout of 5 s.
  */
 const violation = (
   code: CheckViolation['code'],
@@ -119,9 +119,9 @@ test('two owners are a contradiction when they stay to the end for a node timeou
 describe('until the check is stable', () => {
   test.each<[name: string, parts: readonly Part[], verdict: string, observed: string]>([
     ['nothing', [], 'inconclusive', 'nothing was observed after the fault'],
-    ['green for 10 s', [[10]], 'pass', 'healthy after 0ms'],
+    ['healthy for 10 s', [[10]], 'pass', 'healthy after 0ms'],
     [
-      'green for less',
+      'healthy for less',
       [[9.999999]],
       'inconclusive',
       'healthy, but observed for only 10.0s before the run ended',
@@ -152,25 +152,25 @@ describe('until the check is stable', () => {
       'not healthy after 1m6s: there is no live pod slot-coverage of redis-1',
     ],
     [
-      'red and not watched to the deadline',
+      'unhealthy and not watched to the deadline',
       [[59.999999, sl]],
       'inconclusive',
       'the run observed only 60.0s, and it was not healthy then',
     ],
     [
-      'red to the deadline',
+      'unhealthy to the deadline',
       [[60, sl]],
       'fail',
       'not healthy after 1m0s: there is no live pod slot-coverage of redis-1',
     ],
     [
-      'green for too short, then red',
+      'healthy for too short, then unhealthy',
       [[9], [61, sl]],
       'fail',
       'not healthy after 1m1s: there is no live pod slot-coverage of redis-1',
     ],
     [
-      'green for too short, then red for less than the deadline',
+      'healthy for too short, then unhealthy for less than the deadline',
       [[9], [59, sl]],
       'inconclusive',
       'the run observed only 59.0s, and it was not healthy then',
@@ -242,22 +242,26 @@ describe('until the check is stable', () => {
 describe('after a stable period', () => {
   const relapse = (...parts: readonly Part[]) => judged([[20], ...parts]);
   test.each<[name: string, parts: readonly Part[], verdict: string]>([
-    ['red for a node timeout', [[25, sl], [60]], 'fail'],
-    ['red for less', [[24.999999, sl], [60]], 'inconclusive'],
-    ['red for 1 s', [[21, sl], [60]], 'pass'],
-    ['red for more than 1 s', [[21.000001, sl], [60]], 'inconclusive'],
-    ['red for 1 s in two parts', [[20.5, sl], [40], [40.5, sl], [60]], 'pass'],
-    ['red for more than 1 s in two parts', [[20.5, sl], [40], [40.6, sl], [60]], 'inconclusive'],
-    ['red for a node timeout in two parts', [[23, sl], [40], [42, sl], [60]], 'fail'],
+    ['unhealthy for a node timeout', [[25, sl], [60]], 'fail'],
+    ['unhealthy for less', [[24.999999, sl], [60]], 'inconclusive'],
+    ['unhealthy for 1 s', [[21, sl], [60]], 'pass'],
+    ['unhealthy for more than 1 s', [[21.000001, sl], [60]], 'inconclusive'],
+    ['unhealthy for 1 s in two parts', [[20.5, sl], [40], [40.5, sl], [60]], 'pass'],
+    [
+      'unhealthy for more than 1 s in two parts',
+      [[20.5, sl], [40], [40.6, sl], [60]],
+      'inconclusive',
+    ],
+    ['unhealthy for a node timeout in two parts', [[23, sl], [40], [42, sl], [60]], 'fail'],
     ['out of sight for 2 s', [[22, unseen()], [60]], 'pass'],
     ['out of sight for more than 2 s', [[22.000001, unseen()], [60]], 'inconclusive'],
     ['out of sight for a node timeout', [[25, unseen()], [60]], 'inconclusive'],
-    ['a short red and out of sight, 2 s together', [[21, sl], [22, unseen()], [60]], 'pass'],
+    ['briefly unhealthy and out of sight, 2 s together', [[21, sl], [22, unseen()], [60]], 'pass'],
     ['the same and more', [[21, sl], [22.1, unseen()], [60]], 'inconclusive'],
-    ['red for 1 s, and green for 10 s then', [[21, sl], [31]], 'pass'],
-    ['red for 1 s, and green for less then', [[21, sl], [30.999999]], 'inconclusive'],
+    ['unhealthy for 1 s, and healthy for 10 s then', [[21, sl], [31]], 'pass'],
+    ['unhealthy for 1 s, and healthy for less then', [[21, sl], [30.999999]], 'inconclusive'],
     [
-      'red and out of sight at the end, a node timeout',
+      'unhealthy and out of sight at the end, a node timeout',
       [
         [22, sl],
         [25, unseen()],
@@ -265,7 +269,7 @@ describe('after a stable period', () => {
       'fail',
     ],
     [
-      'red and out of sight at the end, less',
+      'unhealthy and out of sight at the end, less',
       [
         [22, sl],
         [24.9, unseen()],

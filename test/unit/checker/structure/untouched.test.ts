@@ -139,7 +139,7 @@ describe('a server which the fault did not target', () => {
     expect(removed).toMatchObject({ verdict: 'inconclusive' });
     expect(removed.observed).toContain('redis-2, which the fault did not target, was removed');
   });
-  test('is not ready for good after the first green', () => {
+  test('stays unready after the first recovery', () => {
     expect(converged(podAt(60_000, { ready: false }))).toMatchObject({
       reds: ['topology-converged'],
       observed: expect.stringContaining('then not ready for the last'),
@@ -149,7 +149,7 @@ describe('a server which the fault did not target', () => {
 });
 
 describe('a server that had come back', () => {
-  /** The successor of the victim, from this moment (ms) on; all is green from 34 s on. */
+  /** The successor of the victim, from this moment (ms) on; all is healthy from 34 s on. */
   const anew = (fromMs: number, kind?: ScriptOptions): ScriptOptions => ({
     ...kind,
     view: (pod, ms, server) =>
@@ -170,7 +170,7 @@ describe('a server that had come back', () => {
       },
     ],
   });
-  test('crashes after all was green: fails, also when it heals at once', () => {
+  test('crashes after recovery: fails, even when it restarts at once', () => {
     expect(converged(anew(60_000))).toMatchObject({
       reds: ['topology-converged'],
       observed: 'the server of redis-0, which had come back, was restarted (its run_id changed)',

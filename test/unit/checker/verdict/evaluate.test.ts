@@ -33,7 +33,7 @@ describe('a run that ended early', () => {
   const broken = at(1, { kind: 'broken', message: 'no master' });
   const uncountable = at(2, { kind: 'uncountable', message: 'no page counts' });
 
-  test('by an error has its failures for reasons, but not what stayed undecided', () => {
+  test('by an error lists its failures as reasons, but not its inconclusive checks', () => {
     const error = at(9, { kind: 'infrastructure', message: 'the node is gone' });
     const { reasons } = judged([broken, stage(5, 'inject'), error]);
     expect(reasons.map((text) => text.split(':')[0])).toEqual([
@@ -41,7 +41,7 @@ describe('a run that ended early', () => {
       'topology-formed',
     ]);
   });
-  test('with nothing to count is undecided and says that first, unless a check failed', () => {
+  test('with nothing to count is inconclusive and says that first, unless a check failed', () => {
     const { verdict, reasons } = judged([uncountable]);
     expect([verdict, reasons[0]]).toEqual(['inconclusive', 'no page counts']);
     expect(judged([broken, uncountable]).verdict).toBe('fail');

@@ -38,8 +38,8 @@ describe('the expected failure of a check', () => {
   const open = finding('promotion', { verdict: 'inconclusive' });
   const other = finding('topology-formed', green);
   test.each([
-    ['is undecided if the check once was', [finding('promotion', green), open], 'inconclusive'],
-    ['is undecided if the run ended before it', [other], 'inconclusive'],
+    ['is inconclusive if the check once was', [finding('promotion', green), open], 'inconclusive'],
+    ['is inconclusive if the run ended before it', [other], 'inconclusive'],
     ['is not met if another failed before it', [other, finding('metrics')], 'fail'],
   ])('%s', (_, findings, verdict) => {
     const judged = withExpectedFailure(mustFail('promotion'), ['f1'], findings);

@@ -80,7 +80,7 @@ describe('an outage over the budget', () => {
     ]);
   });
 
-  test('is marked as starved where a standstill explains it', () => {
+  test('is marked as starved when a host stall explains it', () => {
     const run = { ...loadOf(silent('hits', 10, 21)), stalls: [still(12, 13)] };
     expect(judged(run)).toMatchObject({ verdict: 'inconclusive', starved: true });
   });
@@ -94,7 +94,7 @@ describe('an outage over the budget', () => {
       (to: number) => [...silent('hits', 10, to), ...silent('k1', 10, to)],
       22,
     ],
-  ])('is undecided up to two pauses between the requests of %s', (_, rate, requests, until) => {
+  ])('is inconclusive up to two request intervals of %s', (_, rate, requests, until) => {
     expect(judged(loadOf(requests(until), [], rate))?.observed).toContain(
       'run again with a higher --rate',
     );
@@ -104,12 +104,12 @@ describe('an outage over the budget', () => {
   test.each([
     [24, 'inconclusive'],
     [24.001, 'fail'],
-  ])('a standstill and rare requests add up: until %d s it is %s', (until, verdict) => {
+  ])('a host stall and a low request rate add up: until %d s it is %s', (until, verdict) => {
     const run = { ...loadOf(silent('hits', 10, until), [], 1), stalls: [still(12, 14)] };
     expect(judged(run)?.verdict).toBe(verdict);
   });
 
-  test('is undecided while the errors behind a limit on visitors fit the budget', () => {
+  test('is inconclusive while the errors behind a rate limit fit the budget', () => {
     const limited = [...silent('hits', 10, 30), ...refused('hits', 'http-429', [25])];
     const until = (last: number) =>
       judged(loadOf([...limited, ...refused('hits', 'timeout', [11, last])]));
@@ -138,7 +138,7 @@ describe('an outage over the budget', () => {
   });
 });
 
-describe('the cause of a red outage', () => {
+describe('the cause of an outage over budget', () => {
   const causes = (...what: Parameters<typeof judged>) => {
     const finding = judged(...what);
     expect(finding?.verdict).toBe('fail');

@@ -5,7 +5,7 @@ import { withPersistentErrors } from '../../verdict/weighed-checks.ts';
 import { loadOf, passed, refused, served, still } from './visitors.ts';
 
 /**
- * Goal: how many visitors must be turned away, and when, for a red. Method: all is green from 20 s to 40 s; the
+ * Goal: how many requests must be refused, and when, for a failure. Method: all is healthy from 20 s to 40 s; the
  * answers are counted out for the time before the fault, the first half, the third quarter and the last.
  */
 type Answers = Readonly<Record<string, number>>;
@@ -29,7 +29,7 @@ function visited({ before, first, third, last }: Parts): RunIndex {
 const judged = (parts: Parts, change: Partial<RunIndex> = {}) =>
   withPersistentErrors({ ...visited(parts), ...change }, fault, green, passed);
 
-test('a finding stays when it is red already, nothing became green, or there was no load', () => {
+test('leaves a finding unchanged when it already failed, nothing recovered, or there was no load', () => {
   const red = { ...passed, verdict: 'fail' } as const;
   expect(withPersistentErrors(visited(half), fault, green, red)).toBe(red);
   expect(withPersistentErrors(visited(half), fault, { greenUs: null }, passed)).toBe(passed);
@@ -61,13 +61,13 @@ test.each<[string, string, Answers]>([
   expect(judged({ ...half, before, first: { 'http-500': 10, ok: 190 } })?.verdict).toBe(verdict);
 });
 
-test('nobody served is red, but after a single served visitor it is an outage with a length', () => {
+test('fails when no request is served; after one served request it is an outage with a length', () => {
   const nobody = all({ 'http-500': 10 });
   expect(judged(nobody)?.verdict).toBe('fail');
   expect(judged({ ...nobody, third: { ok: 1, 'http-500': 10 } })).toBe(passed);
 });
 
-describe('503 may be a limit on visitors', () => {
+describe('503 may be a rate limit', () => {
   const unavailable = { ok: 10, 'http-503': 10 };
   const always = { ...all(unavailable), before: unavailable };
 
@@ -95,7 +95,7 @@ describe('503 may be a limit on visitors', () => {
   });
 });
 
-test('a standstill explains refusals when it took more than a tenth of the time', () => {
+test('a host stall explains refusals when it took more than a tenth of the time', () => {
   expect(judged(half, { stalls: [still(20, 22)] })?.verdict).toBe('fail');
   expect(judged(half, { stalls: [still(20, 22.001)] })?.verdict).toBe('inconclusive');
 });

@@ -72,7 +72,7 @@ test('without an exit the first failed writes are the outage, but never that of 
   expect(timeline(early, { targets: [masterAt(2, { role: 'slave' })] }).firstAckMs).toBeNull();
 });
 
-describe('visitors are served again', () => {
+describe('requests succeed again', () => {
   const servedMs = [1, 11_800, 14_100, 19_000, 21_000, 23_000, 24_000];
   test.each<[string, RunEvent[], number | null]>([
     ['after a hand-over, long before the exit', [exit, ...early, promoted(13_000)], 14_100],

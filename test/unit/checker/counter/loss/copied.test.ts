@@ -71,7 +71,7 @@ describe('a replica had what its master acknowledged', () => {
     expect(copied([...told, back(20_400, 'ok', 'redis-1')])).toBe('yes');
     expect(copied([...told, back(20_000, 'ok')])).toBe('yes');
   });
-  test('not somebody else, and not once it is a master itself', () => {
+  test('ignores other servers, and the replica once it is a master itself', () => {
     const stays = [master(19_600, 7), offset(20_100, 3, 6)];
     expect(copied([...stays, offset(20_100, 4, 9)])).toBe('no');
     expect(copied([...stays, offset(20_200, 3, 9, 'master')])).toBe('no');
@@ -87,7 +87,7 @@ describe('a replica had what its master acknowledged', () => {
     const of = replicatedAt(stranger, fault, victim, { deathUs: 20e6, promotedUid: 'new' });
     expect(of(19.5e6)).toMatchObject({ by: expect.stringContaining('new had copied up to 9') });
   });
-  test('is unknown where nobody looked at either in the last second and a half', () => {
+  test('is unknown when neither was polled in the last 1.5 s', () => {
     expect(copied([])).toBe('unknown');
     expect(copied([master(19_600, 7)])).toBe('unknown');
     expect(copied([offset(20_100, 3, 9)])).toBe('unknown');
@@ -141,7 +141,7 @@ for (const [what, how] of outcomes) {
     const seen = (...args: Parameters<typeof killed>) =>
       counted.map((id) => check(killed(...args), id).verdict);
 
-    test('lost what its replica had: red, and it says so', () => {
+    test('fails on a lost write that the replica had, and says so', () => {
       const evaluation = killed(losing(3), withOffsets());
       expect(counted.map((id) => check(evaluation, id).verdict)).toEqual(['fail', 'fail']);
       const { observed, evidence, cause } = check(evaluation, 'counter-continuity');
@@ -161,7 +161,7 @@ for (const [what, how] of outcomes) {
       expect(seen(losing(3), withOffsets({ copiedMs: 20_000 }))).toEqual(['fail', 'fail']);
       expect(seen(losing(1), withOffsets({ lastMasterMs: 20_104 }))).toEqual(['pass', 'pass']);
     });
-    test('lost some, and nobody looked how far its replica was: undecided', () => {
+    test('is inconclusive on a loss when the replica’s offset was not observed', () => {
       expect(seen(losing(3))).toEqual(['inconclusive', 'inconclusive']);
       expect(check(killed(losing(3)), 'linearizable').observed).toContain(
         'and is missing; how much its replicas had copied by then was not recorded',

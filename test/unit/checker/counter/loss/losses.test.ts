@@ -79,7 +79,7 @@ describe('the window of loss', () => {
     expect(toUs(5000)).toBe(18e6);
     expect([toUs(null), toUs(undefined)]).toEqual([100e6, 100e6]);
   });
-  test('cut off on a machine that stood still: so much longer, and that decides nothing', () => {
+  test('a host stall during a partition extends the window, and losses there are inconclusive', () => {
     const still = (second: number, loopLagMs: number) =>
       at(second * 1000, { kind: 'host', loopLagMs, steal: 0, cpuPressure: 0 });
     const events = [still(11, 0), still(12, 900), still(13, 900), still(14, 0)];
@@ -127,7 +127,7 @@ describe('the window of loss', () => {
 
 test('a master that was replaced after a host stall may have lost what it took since it fell silent', () => {
   const takeover = { pod: 'redis-1', node: 'n', fromUs: 30e6, toUs: 31e6, text: 'replaced' };
-  /** The node timeout of 5 s and 2 s of lag before the takeover, a fifth of which stood still. */
+  /** The node timeout of 5 s and 2 s of lag before the takeover, a fifth of which stalled. */
   const windows = (untilUs: number) =>
     stallWindows({
       ...storyOf([]),

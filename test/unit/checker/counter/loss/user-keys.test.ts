@@ -115,7 +115,7 @@ describe('sampled keys without a TTL', () => {
   });
 
   test.each<[string, Change]>([
-    ['somebody else wrote', { otherWrites: 8 }],
+    ['another client wrote', { otherWrites: 8 }],
     ['the server does not tell who wrote', { otherWrites: null }],
     ['a restart reset the count of writes', { runId: 'c', otherWrites: 0 }],
   ])('is a note when %s', (_, change) => {
