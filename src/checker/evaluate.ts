@@ -19,6 +19,7 @@ import { withCause } from './causes/catalogue.ts';
 import { causeContext } from './causes/context.ts';
 import { compose } from './compose.ts';
 import { dataKeptFinding } from './data/data-kept.ts';
+import { withDataSet } from './data/data-set.ts';
 import { lossWindow, stallWindows } from './data/loss-window.ts';
 import { oneOwnerFinding } from './data/one-owner.ts';
 import { withUserKeys } from './data/user-keys.ts';
@@ -79,9 +80,14 @@ export function judge({ run, ...analysis }: JoinedEvidence): Evaluation {
   const windows = perFault.flatMap(({ fault, victims }) =>
     victims.flatMap((victim) => lossWindow(run, fault, victim) ?? []),
   );
-  const workload = analysis.check([...windows, ...stallWindows(run)], dataKept);
+  const allWindows = [...windows, ...stallWindows(run)];
+  const workload = analysis.check(allWindows, dataKept);
   const whole = dataKept
-    ? [oneOwnerFinding(run), ...workload.findings, withUserKeys(dataKept, run)]
+    ? [
+        oneOwnerFinding(run),
+        ...workload.findings,
+        withDataSet(withUserKeys(dataKept, run), run, allWindows),
+      ]
     : [];
   const existing = isExisting(run);
   const wasObserved = existing

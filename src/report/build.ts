@@ -32,12 +32,24 @@ export function buildReport(input: ReportInput): Report {
     warnings: evaluation.warnings,
     faults: evaluation.faults,
     operations: evaluation.operations,
+    ...testedData(events),
     statistics: evaluation.statistics,
     trials: evaluation.trials,
     beside: evaluation.beside,
     evidence: input.evidence,
     phases,
     time: timeShares(phases, input.run.wallMs),
+  };
+}
+
+/** Nothing for a run that never got as far as writing data. */
+function testedData(events: readonly RunEvent[]): Pick<Report, 'data'> {
+  const [filled] = ofKind(events, 'data-filled');
+  const [churned] = ofKind(events, 'data-churned');
+  if (!filled) return {};
+  const { keys, bytes, reason } = filled;
+  return {
+    data: { keys, bytes, ...(churned && { churnedKeys: churned.keys }), ...(reason && { reason }) },
   };
 }
 
@@ -67,6 +79,8 @@ function phaseTimes(events: readonly RunEvent[]): readonly PhaseTime[] {
 const shareOf: Readonly<Record<string, keyof TimeShares>> = {
   form: 'redisMs',
   settle: 'redisMs',
+  fill: 'redisMs',
+  verify: 'redisMs',
   observe: 'redisMs',
   recover: 'redisMs',
   'load-before': 'windowsMs',

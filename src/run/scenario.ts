@@ -4,7 +4,10 @@ import type { Expectation } from '../topology/topology.ts';
 import { assertExisting } from './assert-existing.ts';
 import { watchOnly } from './assert-only.ts';
 import { type RunContext, SetupBroken, type TopologyContext } from './context.ts';
+import { startChurn } from './data/churn.ts';
 import { emptyDataSet, fillDataSet, removeDataSet } from './data/fill.ts';
+import { watchTransfers } from './data/transfers.ts';
+import { verifyDataSet } from './data/verify.ts';
 import { recordServers } from './evidence/around-fault.ts';
 import { audit } from './evidence/audit.ts';
 import { keepLogsBeforeFault } from './evidence/collect-logs.ts';
@@ -75,8 +78,14 @@ export async function runScenario(context: RunContext): Promise<void> {
     await using load = await phase(context, 'load-before', () =>
       steadyLoad(observed, keys, session),
     );
+    await using churn = startChurn(observed, data);
+    const verify: VerifyData = async (faultId, recovered) => {
+      if (data.every(({ blocks }) => blocks.length === 0)) return;
+      const read = () => verifyDataSet(observed, data, churn.log, { faultId, recovered });
+      await phase(observed, 'verify', () => churn.paused(read), faultId);
+    };
     await campaign(observed, {
-      failover: (number) => failover(observed, keys, load, expectation, number),
+      failover: (number) => failover(observed, keys, load, expectation, number, verify),
       contradiction: load.contradiction,
     });
     await phase(context, 'drain', () => load.drain());
@@ -86,6 +95,8 @@ export async function runScenario(context: RunContext): Promise<void> {
     await removeDataSet(observed, data);
   }
 }
+
+type VerifyData = (faultId: string, recovered: boolean) => Promise<void>;
 
 /**
  * One fault from beginning to end, with those that overlap it: snapshot, inject, watch, release the
@@ -97,6 +108,7 @@ async function failover(
   load: Load,
   expectation: Expectation,
   number: number,
+  verify: VerifyData,
 ): Promise<void> {
   const faultId = faultIdOf(number);
   const step = <T>(name: PhaseName, action: () => Promise<T>) =>
@@ -113,11 +125,13 @@ async function failover(
   const numbers = [number, ...overlapping(context.plan.faults, number)];
   using _logs = await keepLogsBeforeFault(context, faultId);
   await record('before', numbers);
+  using _transfers = watchTransfers(context);
   const { faults, refused } = await followFault(context, { keys, load, expectation }, number);
   const targets = faults.flatMap((fault) => fault.targets);
   const [{ timing }] = faults;
   const deadlineMs = recoveryTimeoutMs(context, { timing, targets });
   const expected = currentExpectation(context, expectation);
+  let recovered = false;
   if (await step('recover', () => awaitHealthy(context, expected, 0, deadlineMs))) {
     const [stayed] = await step('window', () =>
       Promise.all([
@@ -125,10 +139,12 @@ async function failover(
         awaitAcknowledgedLoad(context, load),
       ]),
     );
+    recovered = stayed;
     if (!stayed) await throwIfInfrastructureFailed(context);
     const victims = targets.map(({ uid }) => uid);
     await awaitLivenessProbes(context, faultId, victims);
   } else await throwIfInfrastructureFailed(context);
   await record('after', numbers.slice(0, faults.length));
+  await verify(faultId, recovered);
   if (refused) throw refused;
 }

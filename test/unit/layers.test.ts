@@ -155,7 +155,7 @@ test('what is true of one fault stays in its file: nobody else asks for its name
           .filter((name) => !(name === 'loss' && file.startsWith('plan/')))
           .filter((name) => !(name === 'scale' && file.includes('/kube-api/')))
           // INFO has a field maxmemory
-          .filter((name) => !(name === 'maxmemory' && file === 'run/evidence/keyspace.ts'))
+          .filter((name) => !(name === 'maxmemory' && /(keyspace|capacity)\.ts$/.test(file)))
           .filter((name) => new RegExp(`['"]${name}['"]`).test(text))
           .map((name) => `${file} asks for ${name}`)
       );

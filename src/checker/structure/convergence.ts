@@ -2,6 +2,7 @@ import { formatMs } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
 import { recoveredWithinMs } from '../../rules/green-within.ts';
 import { deadlineAfterStallsUs } from '../../rules/host-stall.ts';
+import { transferMs } from '../../rules/transfer.ts';
 import { livePods } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
 import { spanAt } from '../guards/coverage.ts';
@@ -51,12 +52,18 @@ function lastEndUs(faults: readonly IndexedFault[]): number | null {
 
 /** How long after the release the set-up may take to recover, ms, not counting stalls. */
 export function recoveryMs(
-  run: Pick<RunIndex, 'plan' | 'timing' | 'allowance' | 'faults'>,
+  run: Pick<RunIndex, 'plan' | 'timing' | 'allowance' | 'faults' | 'events'>,
   fault: IndexedFault,
 ): number {
   const { plan, timing, allowance } = run;
   const victims = concurrentFaults(run, fault).flatMap(({ targets }) => targets);
-  return recoveredWithinMs(plan.assert, timing, allowance, victims.length);
+  const withinMs = recoveredWithinMs(plan.assert, timing, allowance, victims.length);
+  // The default deadline does not count the progress of a sync or a load; the plan's own does.
+  if (plan.assert.greenWithinMs != null) return withinMs;
+  const waiting = ofKind(run.events, 'phase').find(
+    ({ name, atUs }) => name === 'recover' && atUs >= fault.beginUs,
+  );
+  return withinMs + (waiting ? transferMs(run.events, waiting.atUs, fault.endUs) : 0);
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { Finding } from '../../model/finding.ts';
 import type { Risk } from '../../model/warning.ts';
+import { evictionBeforeFault } from '../data/data-set.ts';
 import { exceededMemoryLimit } from '../profile/embedded-gaps.ts';
 import { unfitReplicas } from '../profile/replica-differences.ts';
 import type { RunIndex } from '../run-index.ts';
@@ -42,6 +43,10 @@ export const warningCatalogue: Readonly<
   'sentinels-not-spread': {
     summary: 'one node or zone holds so many Sentinels that the rest cannot start a failover',
     detect: notSpread('sentinels'),
+  },
+  'evicting-before-fault': {
+    summary: 'keys of the data set are missing, and their master was evicting before the fault',
+    detect: evictionBeforeFault,
   },
   'app-restarted': {
     summary:

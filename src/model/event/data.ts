@@ -1,5 +1,5 @@
 /** The data set that the run writes before the load, and servers that copy or load data. */
-export type DataEvent = DataFilledEvent | DataVerifiedEvent | TransferEvent;
+export type DataEvent = DataFilledEvent | DataChurnedEvent | DataVerifiedEvent | TransferEvent;
 
 /** What was written before the load. */
 export interface DataFilledEvent {
@@ -12,6 +12,12 @@ export interface DataFilledEvent {
   readonly tookMs: number;
   /** Why there is no data, or less than the default. */
   readonly reason?: string;
+}
+
+/** How many rewrites of `--data-churn` were acknowledged in the whole run. */
+interface DataChurnedEvent {
+  readonly kind: 'data-churned';
+  readonly keys: number;
 }
 
 /** One shard's part of the data set as one server has it after a fault. */

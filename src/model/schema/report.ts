@@ -56,6 +56,13 @@ const environment = object('What it ran on', {
   clockErrorMs: orNull(number('Largest possible error between the observer’s clock and ours, ms')),
 });
 
+const data = object('The data that the run wrote before the load', {
+  keys: count('Keys, number'),
+  bytes: count('Their size at 1 KiB a key, bytes'),
+  churnedKeys: optional(count('Acknowledged rewrites during the run, number')),
+  reason: optional(text('Why there was none, or less than the default')),
+});
+
 /** The parts that comparing and merging need. Every version writes them, except `warnings`. */
 const compared = {
   tool: object('The program that wrote the report', {
@@ -94,6 +101,7 @@ export const report = object(
     schemaVersion: constant(1, 'Version of this format'),
     ...compared,
     plan,
+    data: optional(data),
     statistics: orNull(statistics),
     trials: migrated(trials),
     beside: optional(orNull(stopModeComparison)),

@@ -2,6 +2,7 @@ import { formatMs } from '../../model/duration.ts';
 import { faultsText, stepsOf } from '../../model/fault-step.ts';
 import { checkIds, type Finding } from '../../model/finding.ts';
 import type { Report } from '../../model/report.ts';
+import { formatBytes } from '../../model/size.ts';
 import type { CheckVerdict, Verdict } from '../../model/verdict.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { type Figure, type FigureId, figuresOf } from './figures.ts';
@@ -58,9 +59,9 @@ export function compareReports(
 ): Comparison {
   // A target that is held down longer is back in sync later, through no fault of the set-up.
   const baseFigures = base.map((report) =>
-    figuresOf(report).filter(
-      ({ id }) => id !== 'redundancy' || awayText(report) === awayText(head),
-    ),
+    figuresOf(report)
+      .filter(({ id }) => id !== 'redundancy' || awayText(report) === awayText(head))
+      .filter(({ id }) => !growsWithData(id, head) || dataText(report) === dataText(head)),
   );
   const figures = figuresOf(head).map((figure) =>
     figureChange(
@@ -119,6 +120,18 @@ function awayText({ plan }: Report): string {
   return stepsOf(plan.faults)
     .map(({ awayMs }) => (awayMs === null ? 'the default' : formatMs(awayMs)))
     .join(', ');
+}
+
+/** The default set counts as one size, although a slow machine may write less of it. */
+function dataText({ plan, data }: Report): string {
+  if (!data?.keys) return 'none';
+  return plan.load.dataBytes === undefined ? 'the default set' : formatBytes(data.bytes);
+}
+
+/** A sync takes longer with more data, and so does an outage that ends by a restart. */
+function growsWithData(id: FigureId, { faults }: Report): boolean {
+  const restarts = faults.some(({ timeline }) => timeline.promotedMs === null);
+  return id === 'redundancy' || (id === 'outage' && restarts);
 }
 
 function figureChange(
@@ -182,6 +195,7 @@ function differencesOf(base: Report, head: Report): readonly string[] {
     ['tool', base.tool.version, head.tool.version],
     ['processors', base.environment.host.cpus, head.environment.host.cpus],
     ['--away', awayText(base), awayText(head)],
+    ['test data', dataText(base), dataText(head)],
   ] as const;
   const lacking = (report: Report, other: Report, where: string) => {
     const ids = (report.notApplicable ?? []).filter((id) => verdictOf(other, id) !== null);

@@ -13,6 +13,9 @@ const keysPerDatabase = 500;
 const maxDatabases = 16;
 /** SCAN may return an empty page in a sparse table. */
 const maxScanPages = 4;
+/** Pages that a SCAN may spend on the run's own data set, and their size. */
+const maxOwnPages = 8;
+const ownPageKeys = 2500;
 /** Keeps a request to the observer below its size limit. */
 const maxNameLength = 256;
 const ownKey = /^\{?rkc:/;
@@ -35,6 +38,8 @@ export async function recordKeyspaces(
   const shards = topology.shards(recorder.world);
   const kept = samples.get(recorder) ?? new Map<string, Sample>();
   samples.set(recorder, kept);
+  const filled = recorder.events.find((event) => event.kind === 'data-filled');
+  const ownKeys = (filled?.keys ?? 0) / Math.max(1, shards.length);
   const servers = [...recorder.world.views.values()].flatMap((view) => {
     const id = topology.identityOf(view);
     const shard = shards.find(({ members }) => id !== null && members.includes(id));
@@ -53,7 +58,7 @@ export async function recordKeyspaces(
         recorder.record({ kind: 'keyspace', ...where, ...read.counts, ...sample });
         if (earlier) kept.delete(name);
         if (master && when === 'before') {
-          kept.set(name, await sampleKeys(observer, address, read.databases));
+          kept.set(name, await sampleKeys(observer, address, read.databases, ownKeys));
         }
       } catch (error) {
         signal.throwIfAborted();
@@ -120,20 +125,24 @@ async function otherWrites(
 
 /**
  * Some keys without a TTL of each database. SCAN goes by hash, so its first pages are a random
- * sample. Neither it nor PTTL or EXISTS counts as a use of a key for eviction.
+ * sample. Neither it nor PTTL or EXISTS counts as a use of a key for eviction. The `ownKeys` of the
+ * data set dilute database 0, so more of it is scanned.
  */
 export async function sampleKeys(
   observer: Observer,
   address: string,
   databases: readonly string[],
+  ownKeys = 0,
 ): Promise<Sample> {
   const sample = new Map<string, readonly string[]>();
   for (const database of databases.slice(0, maxDatabases)) {
     const ask = (argvs: readonly string[][]) => askIn(observer, address, database, argvs);
     const found = new Set<string>();
     let cursor = '0';
-    for (let page = 0; page < maxScanPages && found.size < keysPerDatabase; page++) {
-      const [answer] = await ask([['SCAN', cursor, 'COUNT', String(keysPerDatabase)]]);
+    const ownPages = database === '0' ? Math.min(maxOwnPages, Math.ceil(ownKeys / ownPageKeys)) : 0;
+    const pageKeys = ownPages > 0 ? ownPageKeys : keysPerDatabase;
+    for (let page = 0; page < maxScanPages + ownPages && found.size < keysPerDatabase; page++) {
+      const [answer] = await ask([['SCAN', cursor, 'COUNT', String(pageKeys)]]);
       if (!answer?.ok) break;
       const [next, keys] = answer.reply as readonly [string, readonly string[]];
       for (const key of keys) if (key.length <= maxNameLength && !ownKey.test(key)) found.add(key);

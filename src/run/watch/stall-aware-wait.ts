@@ -1,6 +1,7 @@
 import type { RunEvent } from '../../model/event.ts';
 import { type Look, type WaitOptions, waitFor } from '../../platform/wait.ts';
 import { hostStalls, stalledUs } from '../../rules/host-stall.ts';
+import { transferMs } from '../../rules/transfer.ts';
 import type { RunContext } from '../context.ts';
 
 /** However long the host stalls, a wait takes at most this many times its deadline. */
@@ -13,8 +14,8 @@ type WaitContext = Pick<RunContext, 'recorder' | 'clock' | 'signal'> &
   Partial<Pick<RunContext, 'progress'>>;
 
 /**
- * Like `waitFor`, but stalls of the machine do not count towards the deadline, and the user sees
- * what is awaited.
+ * Like `waitFor`, but neither stalls of the machine nor the progress of a sync or a load count
+ * towards the deadline, and the user sees what is awaited.
  * @throws DeadlineError naming what was awaited and what was seen last; the signal's reason when
  * aborted
  */
@@ -25,7 +26,8 @@ export async function waitExcludingStalls<T>(
 ): Promise<T> {
   const { signal, clock } = context;
   const extension = stallExtension(context, wait.timeoutMs);
-  const moreMs = () => extension() + (wait.moreMs?.() ?? 0);
+  const transfers = transferExtension(context);
+  const moreMs = () => extension() + transfers() + (wait.moreMs?.() ?? 0);
   using _shown = context.progress?.waiting?.(wait);
   return await waitFor({ ...wait, signal, clock, moreMs }, poll);
 }
@@ -56,6 +58,13 @@ export function stallExtension(
       (stalledUs(hostStalls(samples), startUs, nowUs - unsampledUs) + unsampledUs) / 1000;
     return Math.min(stalledMs, (maxDeadlineFactor - 1) * timeoutMs);
   };
+}
+
+/** Returns a function that gives the ms for which a sync or a load has advanced from now on. */
+export function transferExtension({ recorder }: Pick<RunContext, 'recorder'>): () => number {
+  const startUs = recorder.nowUs();
+  const first = recorder.events.length;
+  return () => transferMs(recorder.events.slice(first), startUs, recorder.nowUs());
 }
 
 function isSample({ kind }: RunEvent): boolean {

@@ -11,7 +11,11 @@ import type { Expectation } from '../../../topology/topology.ts';
 import { violationText } from '../../../topology/violation-text/violation-text.ts';
 import { SetupBroken, type TopologyContext } from '../../context.ts';
 import { refuseCrowdedPods } from '../../find/crowded-pods.ts';
-import { stallExtension, waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
+import {
+  stallExtension,
+  transferExtension,
+  waitExcludingStalls,
+} from '../../watch/stall-aware-wait.ts';
 import { podsOf } from '../../watch/world.ts';
 import { workloadsOf } from '../servers/wanted-pods.ts';
 import { throwIfInfrastructureFailed } from './infrastructure-failure.ts';
@@ -117,6 +121,9 @@ export async function awaitHealthy(
   const { recorder } = context;
   const startUs = recorder.nowUs();
   const stillMs = stallExtension(context, timeoutMs);
+  // A deadline that the plan sets is the user's own objective, so it does not move.
+  const transfers = transferExtension(context);
+  const syncingMs = () => (context.plan.assert.greenWithinMs == null ? transfers() : 0);
   using health = trackHealth(context, expectation);
   let coveredFromUs = startUs;
   const what =
@@ -160,7 +167,8 @@ export async function awaitHealthy(
       if (healthySinceUs !== null && healthyForMs >= forMs) return { done: true, value: true };
       // A set-up that became healthy before the deadline is watched for the whole window.
       const waitedMs = (nowUs - startUs) / 1000;
-      if (healthySinceUs === null && waitedMs >= timeoutMs && waitedMs >= timeoutMs + stillMs()) {
+      const isLate = waitedMs >= timeoutMs && waitedMs >= timeoutMs + stillMs() + syncingMs();
+      if (healthySinceUs === null && isLate) {
         announce('is failing');
         return { done: true, value: false };
       }

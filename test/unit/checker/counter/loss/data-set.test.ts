@@ -1,0 +1,113 @@
+import { describe, expect, test } from 'vitest';
+import { dataKeptFinding } from '../../../../../src/checker/data/data-kept.ts';
+import { evictionBeforeFault, withDataSet } from '../../../../../src/checker/data/data-set.ts';
+import type { DataVerifiedEvent } from '../../../../../src/model/event/data.ts';
+import type { RunEvent } from '../../../../../src/model/event.ts';
+import { at, initial, storyOf } from '../../small-story.ts';
+
+const shard = '0-16383';
+const canary = (stage: 'before' | 'after', value: string | null) =>
+  at(stage === 'after' ? 9000 : 1000, {
+    ...{ kind: 'canary', purpose: 'canary', stage, seed: 'kv-1', key: 'c' },
+    ...{ expected: 'v', value, owner: 'n@10.0.0.1:6379', error: null },
+  });
+const master = (change: Partial<DataVerifiedEvent> = {}) =>
+  at(5000, {
+    ...{ kind: 'data-verified', faultId: 'f1', shard, pod: 'kv-1', master: true, recovered: true },
+    ...{ keys: 10_240, missing: 0, changed: 0, stale: [], error: null, ...change },
+  });
+const replica = (change: Partial<DataVerifiedEvent> = {}) =>
+  master({ pod: 'kv-0', master: false, ...change });
+const evicting = (stage: 'before' | 'after') =>
+  at(2000, {
+    ...{ kind: 'keyspace', stage, faultId: 'f1', shard, pod: 'kv-1', runId: 'a', master: true },
+    ...{ keys: 9000, evictedKeys: 40, otherWrites: 0, usedMemoryBytes: 10, maxmemoryBytes: 100 },
+    maxmemoryPolicy: 'volatile-lru',
+  });
+
+function judged(events: readonly RunEvent[], { requested = true, canaryKept = true } = {}) {
+  const run = storyOf([
+    at(0, initial('c', 5)),
+    at(500, { kind: 'data-filled', requested, keys: 10_240, bytes: 10 * 2 ** 20, tookMs: 100 }),
+    canary('before', 'v'),
+    ...events,
+    canary('after', canaryKept ? 'v' : null),
+  ]);
+  const canaries = dataKeptFinding(run);
+  return { run, canaries, finding: withDataSet(canaries, run, [{ fromUs: 3e6, toUs: 4e6 }]) };
+}
+
+test('passes and states the amount when masters and replicas have every key', () => {
+  const { finding } = judged([master(), replica()]);
+  expect(finding.verdict).toBe('pass');
+  expect(finding.observed).toContain('10,240 keys of the data set (10 MiB), 0 are missing');
+  expect(finding.note).toBeUndefined();
+});
+
+test('leaves evidence without a data set as it is', () => {
+  const run = storyOf([canary('before', 'v'), canary('after', 'v')]);
+  const canaries = dataKeptFinding(run);
+  expect(withDataSet(canaries, run, [])).toBe(canaries);
+});
+
+test('fails with the counts when a master lacks keys, and does not repeat them for its replica', () => {
+  const { finding } = judged([master({ missing: 7, changed: 2 }), replica({ missing: 7 })]);
+  expect(finding).toMatchObject({ verdict: 'fail', contradiction: 'sure' });
+  expect(finding.observed).toContain('7 are missing and 2 changed on kv-1, the master');
+  expect(finding.evidence).toHaveLength(1);
+});
+
+test('fails when only a caught-up replica lacks keys', () => {
+  const { finding } = judged([master(), replica({ missing: 3 })]);
+  expect(finding.verdict).toBe('fail');
+  expect(finding.observed).toContain('on kv-0, a caught-up replica');
+});
+
+test('only adds the counts when the canary is gone too', () => {
+  const { finding, canaries } = judged([master({ missing: 10_240 })], { canaryKept: false });
+  const { observed, expected, evidence } = canaries;
+  expect({ ...finding, observed, expected, evidence }).toEqual(canaries);
+  expect(finding.observed).toContain('10,240 are missing');
+});
+
+describe('churn', () => {
+  const lostAt = (fromUs: number) => master({ stale: [{ keys: 112, fromUs, toUs: fromUs + 10 }] });
+
+  test('allows an older value within a loss window', () => {
+    const { finding } = judged([lostAt(3.5e6)]);
+    expect(finding).toMatchObject({ verdict: 'pass', note: expect.stringContaining('112') });
+  });
+
+  test('fails for an older value outside it', () => {
+    const { finding } = judged([lostAt(2e6)]);
+    expect(finding.verdict).toBe('fail');
+    expect(finding.observed).toContain('112 lost a rewrite outside any loss window');
+  });
+});
+
+describe('eviction', () => {
+  test('explains missing keys, and is a warning when it began before the fault', () => {
+    const { finding, run } = judged([evicting('before'), master({ missing: 40 })]);
+    expect(finding).toMatchObject({ verdict: 'pass', note: expect.stringContaining('eviction') });
+    expect(evictionBeforeFault(run)).toHaveLength(1);
+    expect(evictionBeforeFault(judged([evicting('after'), master({ missing: 40 })]).run)).toEqual(
+      [],
+    );
+  });
+
+  test('does not explain a changed value', () => {
+    expect(judged([evicting('before'), master({ changed: 1 })]).finding.verdict).toBe('fail');
+  });
+});
+
+test.each([
+  ['an unreadable master', [master({ error: 'NOPERM' })]],
+  ['a loss seen before any recovery', [master({ missing: 5, recovered: false })]],
+  ['no verification', []],
+])('%s is inconclusive with --data, and a note with the default set', (_, events) => {
+  expect(judged(events).finding.verdict).toBe('inconclusive');
+  expect(judged(events, { requested: false }).finding).toMatchObject({
+    verdict: 'pass',
+    note: expect.stringContaining('the data set was not verified'),
+  });
+});
