@@ -9,10 +9,7 @@ import { type Recovery, recoveryMs } from '../structure/convergence.ts';
 import { stalledDuring, stalledMs, stallText } from './host-stalls.ts';
 import { maxBlindMs, observerGuards, silences } from './silence.ts';
 
-/**
- * The acknowledged requests that are enough evidence at the contract's 200/s over four keys
- * (docs/design/contract.md).
- */
+/** The acknowledged requests that are enough evidence at the default of 200/s over four keys. */
 const atDefaultRate = { before: 200, duringVictim: 20, after: 200, ratePerKey: 50 } as const;
 /** Fewer requests than this prove nothing, however slow the load. */
 const floor = 10;

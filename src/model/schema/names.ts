@@ -51,7 +51,7 @@ export const faultNames = [
 
 export const faultClasses = ['one-pod', 'majority', 'shard', 'all'] as const;
 
-/** The checks of docs/design/contract.md, in the order of the report. */
+/** The checks of docs/checks.md, in the order of the report. */
 export const checkIds = [
   'topology-formed',
   'fault-landed',

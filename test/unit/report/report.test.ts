@@ -79,7 +79,7 @@ describe('report.json', () => {
     expect(besideEarlier([report], report)?.regressed).toBe(false);
   });
 
-  test('the schema refuses what the contract forbids', () => {
+  test('the schema refuses invalid reports', () => {
     const report = reportOf();
     const without = { ...report, operations: { ...report.operations, lost: undefined } };
     for (const wrong of [
