@@ -10,7 +10,7 @@ import { openBrowser } from './chromium.ts';
 /** Writes the report of such a run and its page, and returns the page's file. */
 function pageOf(dir: string, count: number, outcome: ScaledOutcome): string {
   writeScaledReport(dir, count, outcome);
-  const program = join(import.meta.dirname, '..', '..', 'bench', 'page-of-report.ts');
+  const program = join(import.meta.dirname, '..', 'support', 'performance', 'page-of-report.ts');
   execFileSync(process.execPath, [program, dir]);
   return join(dir, 'report.html');
 }

@@ -22,7 +22,7 @@ export interface StaleReads {
  */
 export function staleReads(history: History, members: Uint32Array): StaleReads {
   let count = 0;
-  each(history, members, () => count++);
+  forEachStaleRead(history, members, () => count++);
   return {
     count,
     deepest(most, excused) {
@@ -30,7 +30,7 @@ export function staleReads(history: History, members: Uint32Array): StaleReads {
       const kept: Stale[] = [];
       const depth = ({ operation, earlier }: Stale) =>
         (history.value[earlier] ?? 0) - (history.value[operation] ?? 0);
-      each(history, members, (stale) => {
+      forEachStaleRead(history, members, (stale) => {
         if (excused(stale)) return;
         const least = kept.at(-1);
         if (kept.length === most && least && depth(stale) <= depth(least)) return;
@@ -44,7 +44,12 @@ export function staleReads(history: History, members: Uint32Array): StaleReads {
   };
 }
 
-function each(history: History, members: Uint32Array, found: (stale: Stale) => void): void {
+/** Visits each acknowledged value that is not above one acknowledged before its request began. */
+function forEachStaleRead(
+  history: History,
+  members: Uint32Array,
+  found: (stale: Stale) => void,
+): void {
   const { startUs, value, outcome } = history;
   const pending = endHeap(history);
   let highest: OpIndex | null = null;
