@@ -219,6 +219,9 @@ inputs:
   must-fail:
     description: 'checks that are expected to fail (a list); the run passes only if they do: topology-formed, promotion, ip-rewrite, identity-kept, topology-converged, slots-covered, replication-restored, one-owner, counter-continuity, no-duplicates, linearizable, outage-within-budget, data-kept, auth-enforced, single-master, sentinels-agree, no-ghosts, endpoint-follows-master, metrics, upgrade-accepted'
     required: false
+  project-to:
+    description: 'size of the production data; warns of limits that the measured rates would pass at that size'
+    required: false
   seed:
     description: 'the same seed makes the same choices (default: random, printed)'
     required: false

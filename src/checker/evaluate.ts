@@ -26,6 +26,8 @@ import { withUserKeys } from './data/user-keys.ts';
 import { loadWithoutFault } from './guards/load.ts';
 import { indexEvidence } from './index-evidence.ts';
 import { phaseUs } from './phases.ts';
+import { embeddedGaps } from './profile/embedded-gaps.ts';
+import { type Projection, project } from './profile/projection.ts';
 import { responsibleFault } from './responsible-fault.ts';
 import { type Evidence, isExisting, type RunIndex } from './run-index.ts';
 import { assertOnlyFindings } from './structure/assert-only.ts';
@@ -48,6 +50,10 @@ export interface Evaluation {
   readonly statistics: FailoverStatistics | null;
   readonly trials: FailoverTrials;
   readonly beside: StopModeComparison | null;
+  /** Left out without `--project-to`. */
+  readonly projection?: Projection;
+  /** What the provider cannot show and this set-up depends on; left out when there is nothing. */
+  readonly untested?: readonly string[];
 }
 
 /**
@@ -122,6 +128,8 @@ export function judge({ run, ...analysis }: JoinedEvidence): Evaluation {
   const records = perFault.flatMap(({ victims }) => victims.map(({ record }) => record));
   // A failure that the plan asks for still counts as a failed failover.
   const trials = failoverTrials(run, workload, after['earlier-damage'], records);
+  const projection = project(run);
+  const untested = embeddedGaps(run);
   return {
     findings,
     warnings: warningsOf(run, weighed),
@@ -134,6 +142,8 @@ export function judge({ run, ...analysis }: JoinedEvidence): Evaluation {
     statistics: failoverStatistics([trials]),
     trials,
     beside: compareStopModes(run, records),
+    ...(projection && { projection }),
+    ...(untested.length > 0 && { untested }),
   };
 }
 

@@ -65,6 +65,7 @@ export function indexEvidence(evidence: Evidence): RunIndex {
 const ownKinds: ReadonlySet<RunEvent['kind']> = new Set([
   'phase',
   'timing',
+  'data-churned',
   'note',
   'infrastructure',
 ]);

@@ -1,4 +1,4 @@
-import { choice, duration, listOf } from './codec/codec.ts';
+import { choice, duration, listOf, size } from './codec/codec.ts';
 import { checksThatFail } from './codec/steps.ts';
 import type { PlanFieldId, PlanFieldsOf } from './plan-values.ts';
 
@@ -40,5 +40,15 @@ export const assertFields = {
     defaultText: null,
     description: 'checks that are expected to fail (a list); the run passes only if they do',
     of: (plan) => plan.assert.mustFail ?? null,
+  },
+  projectToBytes: {
+    path: 'assert.projectTo',
+    flag: 'project-to',
+    placeholder: 'SIZE',
+    codec: size(),
+    defaultText: null,
+    description:
+      'size of the production data; warns of limits that the measured rates would pass at that size',
+    of: (plan) => plan.assert.projectToBytes ?? null,
   },
 } satisfies Partial<PlanFieldsOf<PlanFieldId>>;

@@ -91,6 +91,7 @@ export interface PlanValues {
   readonly dataChurn?: number;
   readonly outageBudgetMs?: number;
   readonly greenWithinMs?: number;
+  readonly projectToBytes?: number;
   readonly loss?: Plan['assert']['loss'];
   readonly mustFail?: readonly CheckId[];
   readonly seed?: number;

@@ -36,6 +36,8 @@ export function buildReport(input: ReportInput): Report {
     statistics: evaluation.statistics,
     trials: evaluation.trials,
     beside: evaluation.beside,
+    ...(evaluation.projection && { projection: evaluation.projection }),
+    ...(evaluation.untested && { untested: evaluation.untested }),
     evidence: input.evidence,
     phases,
     time: timeShares(phases, input.run.wallMs),

@@ -10,6 +10,7 @@ import { outcomes } from './fault-text.ts';
 import { escapedCell as cell, folded, withinLimit } from './markdown.ts';
 import { faultGantt, rateChart } from './mermaid.ts';
 import { mostRelevant } from './most-relevant.ts';
+import { beyondTheRun } from './projection-text.ts';
 import type { RateSlices } from './rate-slices.ts';
 import { detailLines, detailsTitle, failoverLines } from './statistics-lines.ts';
 import { stopModeLines } from './stop-mode-lines.ts';
@@ -42,6 +43,9 @@ export function summaryMarkdown(
     answersMarkdown(answers(report, lastTime)),
     causes(report),
     warningsMarkdown(report.warnings),
+    ...beyondTheRun(report).map(({ title, lines }) =>
+      [`### ${title}`, '', ...lines.map((line) => `- ${cell(line)}`)].join('\n'),
+    ),
     ...faultCharts(report),
     rates === null ? '' : rateChart(rates),
     failovers(report),

@@ -7,6 +7,7 @@ import { answers, headline } from './answers.ts';
 import { causesOf } from './causes.ts';
 import type { Comparison } from './compare/compare.ts';
 import { environmentText } from './environment-text.ts';
+import { beyondTheRun } from './projection-text.ts';
 import { replayOf } from './replay.ts';
 import { statisticsLines } from './statistics-lines.ts';
 import { stopModeLines } from './stop-mode-lines.ts';
@@ -95,6 +96,11 @@ function verdictLines(report: Report, lastTime: Comparison | null): Line[] {
     ...warningLines(report.warnings).map(markWarning),
     '',
     ...answerLines(report, lastTime),
+    ...beyondTheRun(report).flatMap(({ title, lines }) => [
+      '',
+      heading(title),
+      ...lines.map((line) => `  ${line}`),
+    ]),
   ];
 }
 

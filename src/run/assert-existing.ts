@@ -14,6 +14,8 @@ import { refuseCrowdedPods } from './find/crowded-pods.ts';
 import { discoveredServersText } from './find/found-text.ts';
 import { refuseUnjoinedSetups } from './find/multiple-setups.ts';
 import { phase } from './phase.ts';
+import { measureRates } from './profile/measure-rates.ts';
+import { recordProfiles } from './profile/record-profiles.ts';
 import { missingPods } from './setup/servers/wanted-pods.ts';
 import type { Watching } from './setup/start/deploy.ts';
 import { detectTopology } from './setup/start/detect-topology.ts';
@@ -52,6 +54,8 @@ export async function assertExisting(context: RunContext, watching: Watching): P
       context.recorder.record({ kind: 'broken', message });
     }
   });
+  await recordProfiles(observed, 'before', null);
+  await measureRates(observed);
 }
 
 /** Observes until the set-up has been healthy for the whole window, or the deadline has passed. */

@@ -24,6 +24,8 @@ import { openWorkload } from './load/open-workload.ts';
 import { plainClients } from './load/plain-clients.ts';
 import type { Load } from './load/recorded-load.ts';
 import { phase } from './phase.ts';
+import { measureRates } from './profile/measure-rates.ts';
+import { recordProfiles } from './profile/record-profiles.ts';
 import { connect } from './setup/start/connect.ts';
 import { deploy, watchAndObserve } from './setup/start/deploy.ts';
 import { form } from './setup/start/form.ts';
@@ -63,6 +65,8 @@ export async function runScenario(context: RunContext): Promise<void> {
   await recordPlacement(observed, formedBy === 'tool' ? 'tool' : 'set-up');
   if (context.plan.faults.assertOnly) {
     await phase(context, 'window', () => watchOnly(observed, expectation));
+    await recordProfiles(observed, 'before', null);
+    await measureRates(observed);
     return;
   }
   const proxy = await ownProxy(observed);
@@ -90,6 +94,7 @@ export async function runScenario(context: RunContext): Promise<void> {
     });
     await phase(context, 'drain', () => load.drain());
     await phase(context, 'audit', () => audit(observed, keys, session, load.acknowledged));
+    await measureRates(observed);
   } finally {
     await removeOwnKeys(observed, keys);
     await removeDataSet(observed, data);

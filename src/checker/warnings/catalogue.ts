@@ -2,6 +2,17 @@ import type { Finding } from '../../model/finding.ts';
 import type { Risk } from '../../model/warning.ts';
 import { evictionBeforeFault } from '../data/data-set.ts';
 import { exceededMemoryLimit } from '../profile/embedded-gaps.ts';
+import {
+  dataAgainstMaxmemory,
+  loadAgainstProbes,
+  memoryAgainstLimit,
+  nothingProjected,
+  projected,
+  restartAgainstBacklog,
+  saveAgainstGrace,
+  syncAgainstOutputBuffer,
+  syncAgainstTimeout,
+} from '../profile/projected-limits.ts';
 import { unfitReplicas } from '../profile/replica-differences.ts';
 import type { RunIndex } from '../run-index.ts';
 import { appRestarts, staleSentinelReplicas, unpersistedMasters } from './detectors.ts';
@@ -89,5 +100,37 @@ export const warningCatalogue: Readonly<
     summary:
       "on the embedded provider, a server's resident size and copy-on-write exceeded its memory limit",
     detect: exceededMemoryLimit,
+  },
+  'nothing-projected': {
+    summary: 'the run had too little data for --project-to',
+    detect: nothingProjected,
+  },
+  'projected-load-time': {
+    summary: 'projection: loading takes longer than the startup or liveness probe allows',
+    detect: projected(loadAgainstProbes),
+  },
+  'projected-save-time': {
+    summary: 'projection: the save at shutdown takes longer than the grace period',
+    detect: projected(saveAgainstGrace),
+  },
+  'projected-sync-time': {
+    summary: 'projection: a full sync takes longer than repl-timeout',
+    detect: projected(syncAgainstTimeout),
+  },
+  'projected-backlog': {
+    summary: 'projection: a restarting replica misses more than repl-backlog-size holds',
+    detect: projected(restartAgainstBacklog),
+  },
+  'projected-output-buffer': {
+    summary: "projection: the writes during a full sync exceed the replica's output buffer limit",
+    detect: projected(syncAgainstOutputBuffer),
+  },
+  'projected-memory': {
+    summary: "projection: resident size and copy-on-write exceed the container's memory limit",
+    detect: projected(memoryAgainstLimit),
+  },
+  'projected-maxmemory': {
+    summary: "projection: a shard's data exceeds maxmemory",
+    detect: projected(dataAgainstMaxmemory),
   },
 };

@@ -206,6 +206,7 @@ export const plan = object('The plan as carried out', {
         ),
       ),
     ),
+    projectToBytes: optional(count('Size of the data to project the measured rates to, bytes')),
     loss: oneOf(['strict', 'window'], 'Whether any acknowledged write may be lost'),
     mustFail: optional(list(oneOf(checkIds, 'Check'), 'Checks that must fail for the run to pass')),
   }),

@@ -18,6 +18,7 @@ import {
   text,
 } from './nodes.ts';
 import { plan } from './plan.ts';
+import { projection } from './projection.ts';
 
 const operations = object('The results of the requests', {
   attempted: count('Requests started, number'),
@@ -105,6 +106,13 @@ export const report = object(
     statistics: orNull(statistics),
     trials: migrated(trials),
     beside: optional(orNull(stopModeComparison)),
+    projection: optional(projection),
+    untested: optional(
+      list(
+        text('One sentence'),
+        'What the embedded provider cannot show and this set-up depends on',
+      ),
+    ),
     notApplicable: optional(
       list(
         oneOf(checkIds, 'Check'),

@@ -8,6 +8,7 @@ import type { Comparison } from '../compare/compare.ts';
 import { environmentText } from '../environment-text.ts';
 import { outcomes } from '../fault-text.ts';
 import { mostRelevant } from '../most-relevant.ts';
+import { beyondTheRun, type NoteSection } from '../projection-text.ts';
 import { detailLines, detailsTitle, failoverLines } from '../statistics-lines.ts';
 import { stopModeLines } from '../stop-mode-lines.ts';
 import { pastedText } from '../summary-text.ts';
@@ -18,6 +19,9 @@ import { html, type Markup, nothing } from './markup.ts';
 import { recoveryBar, recoveryMs } from './recovery-bar.ts';
 import { table } from './table.ts';
 import { warningList } from './warning-list.ts';
+
+const noteSection = ({ title, lines }: NoteSection): Markup =>
+  html`<h2>${title}</h2><ul class="plain">${lines.map((line) => html`<li>${line}</li>`)}</ul>`;
 
 /** How many causes are shown at once; the others unfold below them. */
 const fewCauses = 3;
@@ -40,7 +44,7 @@ export function firstScreen(report: Report, lastTime: Comparison | null, drawn: 
 ${causes(report)}
 ${answerCards(answers(report, lastTime))}
 ${warningList(report.warnings)}
-${recoveries(report, drawn)}
+${recoveries(report, drawn)}${beyondTheRun(report).map(noteSection)}
 <p class="dim">${environmentText(report)}; run ${run.id}, seed ${run.seed}, ${wallClockText(run.startedAt)}, took ${formatMs(run.wallMs)}</p>
 <details><summary>The verdict as text, to paste into an issue</summary><pre class="whole">${pastedText(report, lastTime)}</pre></details>
 </header>`;

@@ -1,0 +1,118 @@
+import { formatMs } from '../../model/duration.ts';
+import type { ProbeLimit, ServerProfileEvent } from '../../model/event/profile.ts';
+import { formatBytes } from '../../model/size.ts';
+import { latestProfiles, type ProjectedRun, type Projection, project } from './projection.ts';
+
+/** How a projection passes one of a server's limits, as the end of a sentence; null if it does not. */
+type Rule = (projection: Projection, server: ServerProfileEvent) => string | null;
+
+/** Makes a warning's detector of a rule. Servers with the same limits share one occurrence. */
+export function projected(rule: Rule) {
+  return (run: ProjectedRun) => {
+    const projection = project(run);
+    if (projection === null) return [];
+    const { targetBytes, measuredBytes } = projection;
+    const byText = Map.groupBy(latestProfiles(run), (server) => rule(projection, server));
+    return [...byText].flatMap(([text, servers]) =>
+      text === null
+        ? []
+        : {
+            message: `Projection: at ${formatBytes(targetBytes)} ${text}`,
+            evidence: [
+              `scaled from ${formatBytes(measuredBytes)}; limits of ${servers.map(({ pod }) => pod).join(', ')}`,
+            ],
+          },
+    );
+  };
+}
+
+/** A run that could project nothing must not look as if every limit held. */
+export function nothingProjected(run: ProjectedRun) {
+  const projection = project(run);
+  if (projection === null || projection.residentBytes !== null) return [];
+  const message = `Nothing was projected to ${formatBytes(projection.targetBytes)}. ${projection.unmeasured.join('. ')}`;
+  return [{ message, evidence: [] }];
+}
+
+function killedBy(name: string, probe: ProbeLimit, afterMs: number, loadMs: number) {
+  if (probe.whileLoading === 'passes' || loadMs <= afterMs) return null;
+  const condition = probe.whileLoading === 'unknown' ? ' if it fails while Redis loads' : '';
+  return `loads for about ${formatMs(loadMs)}; the ${name} probe kills the container after ${formatMs(afterMs)}${condition}`;
+}
+
+export const loadAgainstProbes: Rule = ({ load, syncLoad }, { container }) => {
+  const { startupProbe: startup = null, livenessProbe: liveness = null } = container ?? {};
+  // The liveness probe begins only when the startup probe has passed.
+  const [name, first] =
+    startup && startup.whileLoading !== 'passes'
+      ? (['startup', startup] as const)
+      : (['liveness', liveness] as const);
+  const restart =
+    load && first && killedBy(name, first, first.delayMs + first.failingMs, load.projectedMs);
+  if (restart) return `a restart ${restart}`;
+  const sync =
+    syncLoad &&
+    liveness &&
+    killedBy('liveness', liveness, liveness.failingMs, syncLoad.projectedMs);
+  return sync ? `a replica in a full sync ${sync}` : null;
+};
+
+/** Redis saves on SIGTERM only when it has save points. */
+export const saveAgainstGrace: Rule = ({ save }, { settings, container }) =>
+  save && settings.save && container && save.projectedMs > container.graceMs
+    ? `the save at shutdown takes about ${formatMs(save.projectedMs)}; the grace period ends after ${formatMs(container.graceMs)}`
+    : null;
+
+export const syncAgainstTimeout: Rule = ({ fullSync }, { settings }) => {
+  const timeoutMs = 1000 * Number(settings['repl-timeout']);
+  return fullSync && fullSync.projectedMs > timeoutMs
+    ? `a full sync takes about ${formatMs(fullSync.projectedMs)}; repl-timeout is ${formatMs(timeoutMs)}, and the sync starts over if either side is silent for that long`
+    : null;
+};
+
+export const restartAgainstBacklog: Rule = (projection, { settings }) => {
+  const { load, replicationBytesPerSecond: rate } = projection;
+  // Only an RDB file lets a restarted replica continue from the backlog.
+  if (!load || rate === null || settings.appendonly !== 'no') return null;
+  const missedBytes = (rate * load.projectedMs) / 1000;
+  const backlogBytes = Number(settings['repl-backlog-size']);
+  return missedBytes > backlogBytes
+    ? `a restarting replica misses about ${formatBytes(missedBytes)} at this run's write rate; repl-backlog-size is ${formatBytes(backlogBytes)}, so it needs a full sync`
+    : null;
+};
+
+export const syncAgainstOutputBuffer: Rule = (projection, { settings }) => {
+  const { fullSync, replicationBytesPerSecond: rate } = projection;
+  const limits = /(?:slave|replica) (\d+) (\d+) (\d+)/.exec(
+    settings['client-output-buffer-limit'] ?? '',
+  );
+  if (!fullSync || rate === null || !limits) return null;
+  const [hardBytes = 0, softBytes = 0, softSeconds = 0] = limits.slice(1).map(Number);
+  // The master buffers from its fork on, which is after the fixed delay.
+  const bufferedBytes = (rate * (fullSync.projectedMs - fullSync.fixedMs)) / 1000;
+  // Redis 7 raises a hard limit that is below the backlog's size.
+  const hardLimitBytes = Math.max(hardBytes, Number(settings['repl-backlog-size'] ?? 0));
+  const passed =
+    (hardBytes > 0 && bufferedBytes > hardLimitBytes && formatBytes(hardLimitBytes)) ||
+    (softBytes > 0 &&
+      bufferedBytes > softBytes + rate * softSeconds &&
+      `${formatBytes(softBytes)} for ${softSeconds}s`);
+  return passed
+    ? `a full sync buffers about ${formatBytes(bufferedBytes)} at this run's write rate; client-output-buffer-limit drops the replica above ${passed}, and the sync starts over`
+    : null;
+};
+
+export const memoryAgainstLimit: Rule = ({ residentBytes, copyOnWriteBytes }, { container }) => {
+  const limitBytes = container?.memoryLimitBytes;
+  if (residentBytes === null || !limitBytes) return null;
+  if (residentBytes + (copyOnWriteBytes ?? 0) <= limitBytes) return null;
+  const fork = copyOnWriteBytes ? ` and ${formatBytes(copyOnWriteBytes)} more during a fork` : '';
+  return `a server needs about ${formatBytes(residentBytes)}${fork}; its memory limit is ${formatBytes(limitBytes)}`;
+};
+
+export const dataAgainstMaxmemory: Rule = ({ shardBytes }, { settings }) => {
+  const maxBytes = Number(settings.maxmemory);
+  if (!(maxBytes > 0 && shardBytes > maxBytes)) return null;
+  const effect = settings['maxmemory-policy'] === 'noeviction' ? 'rejects writes' : 'evicts keys';
+  return `a shard holds about ${formatBytes(shardBytes)}; maxmemory is ${formatBytes(maxBytes)}, above which Redis ${effect}`;
+};

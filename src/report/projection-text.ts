@@ -1,0 +1,44 @@
+import { formatMs } from '../model/duration.ts';
+import type { Report } from '../model/report.ts';
+import { formatBytes } from '../model/size.ts';
+
+/** A titled list that the terminal, the summary and the page each show in their own way. */
+export interface NoteSection {
+  readonly title: string;
+  readonly lines: readonly string[];
+}
+
+/** What lies beyond the run: the projection, and what its provider could not show. */
+export function beyondTheRun({
+  projection,
+  untested = [],
+}: Pick<Report, 'projection' | 'untested'>): readonly NoteSection[] {
+  return [
+    ...(projection ? [projectionSection(projection)] : []),
+    { title: 'Not tested on the embedded provider', lines: untested },
+  ].filter(({ lines }) => lines.length > 0);
+}
+
+function projectionSection(projection: NonNullable<Report['projection']>): NoteSection {
+  const { targetBytes, measuredBytes, shardBytes, residentBytes, copyOnWriteBytes } = projection;
+  const title = `Projection from ${formatBytes(measuredBytes)} to ${formatBytes(targetBytes)} (${formatBytes(shardBytes)} in the largest shard)`;
+  // A warning says why nothing was projected.
+  if (residentBytes === null) return { title, lines: [] };
+  const time = (name: string, figure: typeof projection.save) => {
+    if (figure === null) return [];
+    const delay = figure.fixedMs > 0 ? `, with a fixed delay of ${formatMs(figure.fixedMs)}` : '';
+    return `${name}: about ${formatMs(figure.projectedMs)}${delay} (measured: ${formatMs(figure.measuredMs)} for ${formatBytes(figure.measuredBytes)})`;
+  };
+  const fork =
+    copyOnWriteBytes === null
+      ? ''
+      : `, and ${formatBytes(copyOnWriteBytes)} of copy-on-write at this run's write rate`;
+  const lines = [
+    time('Save', projection.save),
+    time('Load at a restart', projection.load),
+    time('Full sync', projection.fullSync),
+    `Memory of a server: about ${formatBytes(residentBytes)}${fork}`,
+    projection.unmeasured,
+  ];
+  return { title, lines: lines.flat() };
+}
