@@ -46,6 +46,8 @@ interface MergedRun {
   readonly provider: string;
   readonly redis: string;
   readonly fault: string;
+  /** The size of the data set; absent when the report does not say. */
+  readonly dataBytes?: number;
   readonly longestOutageMs: number | null;
   readonly lost: number;
   /** False when `lost` is only a lower bound. */
@@ -159,6 +161,7 @@ function runOf(report: Report): MergedRun {
     provider: environment.provider,
     redis: environment.redis,
     fault: faultsText(plan.faults),
+    ...(report.data && { dataBytes: report.data.bytes }),
     longestOutageMs: operations.longestOutageMs,
     lost: operations.lost,
     lostExact: lostTally(report).exact,

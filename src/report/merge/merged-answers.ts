@@ -1,4 +1,5 @@
 import { formatMs } from '../../model/duration.ts';
+import { formatBytes } from '../../model/size.ts';
 import { type Answer, answerLabels } from '../answers.ts';
 import { plural } from '../plural.ts';
 import type { MergedReport } from './merge.ts';
@@ -27,12 +28,21 @@ export function mergedAnswers(merged: MergedReport): Answer[] {
   ];
 }
 
-function faultTargets({ faults }: MergedReport): Pick<Answer, 'answer' | 'more'> {
+function faultTargets({ faults, runs }: MergedReport): Pick<Answer, 'answer' | 'more'> {
   const named = Object.entries(faults).map(([name, count]) => `${count} × ${name}`);
   const all = Object.values(faults).reduce((sum, count) => sum + count, 0);
   return all === 0
     ? { answer: 'None', more: 'no fault was injected' }
-    : { answer: plural(all, 'fault'), more: named.join(', ') };
+    : { answer: plural(all, 'fault'), more: `${named.join(', ')}${dataText(runs)}` };
+}
+
+/** Nothing where no report says how much data it tested. */
+function dataText(runs: MergedReport['runs']): string {
+  if (runs.every(({ dataBytes }) => dataBytes === undefined)) return '';
+  const sizes = runs.map(({ dataBytes = 0 }) => dataBytes);
+  const [least, most] = [Math.min(...sizes), Math.max(...sizes)];
+  if (most === 0) return ', with no test data';
+  return `, with ${least === most ? '' : `${formatBytes(least)} to `}${formatBytes(most)} of test data`;
 }
 
 function writesLost({ runs, operations: o }: MergedReport): Omit<Answer, 'topic' | 'label'> {

@@ -61,6 +61,7 @@ describe('the observer', () => {
   const dialling = (address: string) =>
     Object.entries({
       'POST /ask': { address, argv: ['PING'] },
+      'POST /data': { address, action: 'verify', seed: 1, blocks: [] },
       'POST /greet': { address },
       'POST /scrape': { address },
       'POST /read': { seed: address, key: 'k' },

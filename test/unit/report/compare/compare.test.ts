@@ -190,6 +190,17 @@ test('versions may differ: that is what is compared, and it is said', () => {
   ]);
 });
 
+test('a report without data compares with one that has some, except for the time to sync', () => {
+  const filled = { ...base, data: { keys: 10_240, bytes: 10 * 2 ** 20 } };
+  expect(incomparable(base, filled)).toBeNull();
+  expect(compareReports([base], filled, 20).differences).toEqual([
+    'test data: none there, the default set here',
+  ]);
+  expect(figure(filled, 'outage')?.limit).toBeGreaterThan(0);
+  expect(figure(filled, 'redundancy')?.limit).toBeNull();
+  expect(figure(filled, 'redundancy', [filled])?.limit).toBeGreaterThan(0);
+});
+
 test('the worst of verdicts', () => {
   expect(worst(['pass', 'inconclusive'])).toBe('inconclusive');
   expect(worst(['fail', 'inconclusive'])).toBe('fail');

@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { recoveryMs } from '../../../../src/checker/structure/convergence.ts';
+import type { RunEvent } from '../../../../src/model/event.ts';
+import { at, faultStory, storyOf } from '../small-story.ts';
+
+const recover = at(20_000, { kind: 'phase', name: 'recover', edge: 'begin', faultId: 'f1' });
+const loading = at(50_000, { kind: 'transfer', pod: 'a', stage: 'load', fromUs: 15e6, done: 9 });
+
+function deadlineMs(events: readonly RunEvent[], greenWithinMs: number | null = null): number {
+  const run = storyOf(events, [], (plan) => ({
+    ...plan,
+    assert: { ...plan.assert, greenWithinMs },
+  }));
+  return recoveryMs(run, faultStory());
+}
+
+test('the default recovery deadline moves by the time in which a load advanced', () => {
+  expect(deadlineMs([recover, loading]) - deadlineMs([recover])).toBe(30_000);
+});
+
+test('--green-within does not move', () => {
+  expect(deadlineMs([recover, loading], 25_000)).toBe(25_000);
+});
