@@ -60,15 +60,15 @@ export async function planCommand(
       : ['# secret values are hidden: put them back before you run this plan']),
     ...(before === null
       ? [
-          '# would look for (what answers there decides):',
+          '# would search for Redis servers (identified by their replies):',
           ...expectedServerLines(setup).map((line) => `#   ${line}`),
           '# would apply:',
           ...objects.map((name) => `#   ${name}`),
-          ...(now.length > 0 ? ['# as things are now:', ...now.map((line) => `#   ${line}`)] : []),
+          ...(now.length > 0 ? ['# current state:', ...now.map((line) => `#   ${line}`)] : []),
         ]
       : [
           ...before.steps.flatMap(stepLines),
-          '# would then look for the Redis pods that come of it, and apply its own app and observer',
+          '# would then find the resulting Redis pods, and apply its own app and observer',
         ]),
     ...(setup.upgrade?.changes ?? []).map((change) => `# upgrade: ${change}`),
     ...warnings.map((warning) => `# warning: ${warning}`),

@@ -52,9 +52,9 @@ type KeySymptom =
   | { readonly kind: 'decreased-without-restart' }
   /**
    * A counter lost its last increments and continued from there. `uncounted`: the app returned them
-   * while the key had no master.
+   * while the key had no master. `seenUs`: when the lower value was returned, µs since run start.
    */
-  | { readonly kind: 'rolled-back'; readonly uncounted?: true }
+  | { readonly kind: 'rolled-back'; readonly seenUs: number; readonly uncounted?: true }
   /** The numbers do not fit a single counter for another reason. */
   | { readonly kind: 'inconsistent-values' }
   /**
@@ -105,7 +105,7 @@ export interface ClientSymptom {
   readonly stays: boolean;
 }
 
-/** Servers that the fault did not aim at were stopped from outside, for example by the kubelet. */
+/** Servers that the fault did not target were stopped from outside, for example by the kubelet. */
 export interface KilledSymptom {
   readonly kind: 'others-killed';
 }

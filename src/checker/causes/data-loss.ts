@@ -27,13 +27,20 @@ function acknowledgedWithin(symptoms: readonly Symptom[], spans: readonly Span[]
     );
 }
 
+/** Whether a master ended between a counter's higher value and the lower one that followed it. */
+function rolledBackAtMasterEnd(symptoms: readonly Symptom[], context: CauseContext): boolean {
+  return symptomsOfKind(symptoms, 'rolled-back').some(({ atUs = Infinity, seenUs }) =>
+    context.masterEndsUs.some((endUs) => endUs >= atUs - slackUs && endUs <= seenUs + slackUs),
+  );
+}
+
 /** Whether the finding shows lost writes, and one was acknowledged before a master ended. */
 function lostBeforeMasterEnded(symptoms: readonly Symptom[], context: CauseContext): boolean {
   // Only the first contradiction in a history points to its cause.
   const decisive = context.check === 'linearizable' ? symptoms.slice(0, 1) : symptoms;
-  const lost = decisive.filter(({ kind }) => kind === 'lost' || kind === 'rolled-back');
+  const lost = symptomsOfKind(decisive, 'lost');
   const spans = context.masterEndsUs.map((toUs) => ({ fromUs: 0, toUs }));
-  return acknowledgedWithin(lost, spans);
+  return acknowledgedWithin(lost, spans) || rolledBackAtMasterEnd(decisive, context);
 }
 
 function isOnlyCopy({ fault }: CauseContext): boolean {
@@ -230,7 +237,7 @@ export const dataLossCauses: readonly Cause[] = [
     evidence: 'The counter continued from an older value after its master was lost',
     explanation:
       'The counter lost its last increments: the server that became master had older data',
-    matches: (_, context) => has(relatedSymptoms(context), 'rolled-back'),
+    matches: (_, context) => rolledBackAtMasterEnd(relatedSymptoms(context), context),
   },
   {
     id: 'app-returns-duplicate-values',

@@ -66,7 +66,7 @@ export function requireCoverage(run: RunIndex, finding: Finding): Finding {
   return {
     ...rest,
     verdict: 'inconclusive',
-    observed: `nobody looked at ${gaps[0]}${gaps.length > 1 ? ` (and ${gaps.length - 1} more)` : ''}`,
+    observed: `no observation of ${gaps[0]}${gaps.length > 1 ? ` (and ${gaps.length - 1} more)` : ''}`,
     evidence: shortened([...gaps.map((gap) => `not observed: ${gap}`), ...finding.evidence]),
   };
 }

@@ -103,7 +103,7 @@ test.each<
   ['metrics', 'exporter-cannot-connect', exporter(false), exporter(null)],
   ['metrics', 'exporter-reports-other-server', exporter(true), exporter(null)],
   ['no-duplicates', 'unexplained-increments', beyond(0), beyond(1)],
-  ['counter-continuity', 'counter-rolled-back', { kind: 'rolled-back' }, lost],
+  ['counter-continuity', 'counter-rolled-back', { kind: 'rolled-back', atUs: 9e6, seenUs: 16e6 }, lost],
   ['counter-continuity', 'asynchronous-replication', lost, { ...lost, followed: true }],
   [
     'counter-continuity',
@@ -221,4 +221,13 @@ test('Sentinels that flag a master as down have not replaced it, unless one was 
   expect(causeFor('sentinels-agree', symptoms, { promoted: true })).not.toBe(
     'sentinel-failover-missing',
   );
+});
+
+test.each([
+  ['across the end of a master', 9, 16, 'counter-rolled-back'],
+  ['long before a master ended', 3, 4, null],
+  ['long after a master ended', 40, 41, null],
+])('a counter that went back %s (%i s to %i s) has the cause %s', (_, fromS, toS, cause) => {
+  const symptom = { kind: 'rolled-back', atUs: fromS * 1e6, seenUs: toS * 1e6 } as const;
+  expect(causeFor('counter-continuity', [symptom])).toBe(cause);
 });

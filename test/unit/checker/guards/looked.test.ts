@@ -30,25 +30,25 @@ const looked = (
 test('of a counter: its first value, its last and, of our own app, its ledger', () => {
   const counted = (...bodies: EventBody[]) => looked('counter-continuity', bodies);
   expect(counted(app(true), begun, ledger, read)).toBe('green');
-  expect(counted(app(true), ledger, read)).toBe('nobody looked at hits before the load');
-  const unread = 'nobody looked at hits after the load';
+  expect(counted(app(true), ledger, read)).toBe('no observation of hits before the load');
+  const unread = 'no observation of hits after the load';
   expect(counted(app(true), begun, ledger, { ...read, value: null })).toBe(unread);
   expect(counted(app(true), begun, ledger, { ...read, stage: 'before' })).toBe(unread);
-  const whole = 'nobody looked at the whole ledger of hits';
+  const whole = 'no observation of the whole ledger of hits';
   expect(counted(app(true), begun, { ...ledger, last: false } as EventBody, read)).toBe(whole);
   expect(counted(app(false), begun, read)).toBe('green');
-  expect(counted(app(true))).toBe('nobody looked at hits before the load (and 2 more)');
+  expect(counted(app(true))).toBe('no observation of hits before the load (and 2 more)');
 });
 
 test('of the load of a user’s app: one key', () => {
   expect(looked('load-sufficient', [app(false)])).toBe('green');
   expect(looked('load-sufficient', [app(false)], { keys: [] })).toBe(
-    'nobody looked at a key under load',
+    'no observation of a key under load',
   );
 });
 
 test('of the owners: a canary, and the pods that there are at the end', () => {
-  expect(looked('one-owner', [])).toBe('nobody looked at a canary');
+  expect(looked('one-owner', [])).toBe('no observation of a canary');
   const canary: EventBody = {
     ...{ kind: 'canary', purpose: 'canary', stage: 'after', seed: 'redis-0', key: 'c0' },
     ...{ expected: 'v', value: 'v', owner: 'n@x', error: null },
@@ -57,7 +57,7 @@ test('of the owners: a canary, and the pods that there are at the end', () => {
   const pods = [{ fromUs: 0, toUs: 9 }];
   const proof = { servers: new Map(), pods, observer: [] };
   expect(looked('one-owner', [canary], { coverage: proof, endUs: 5 })).toBe(
-    'nobody looked at the pods at the end',
+    'no observation of the pods at the end',
   );
   expect(looked('one-owner', [canary], { coverage: proof, endUs: 9 })).toBe('green');
 });
@@ -68,7 +68,7 @@ test('of a fault: its targets, unless it does nothing', () => {
     return looked('fault-landed', [], { faults }, { faultId: 'f1' });
   };
   expect(landed('noop')).toBe('green');
-  expect(landed('master-delete')).toBe('nobody looked at a target of the fault');
+  expect(landed('master-delete')).toBe('no observation of a target of the fault');
 });
 
 test('nothing passes on an incomplete record, and other verdicts are unchanged', () => {

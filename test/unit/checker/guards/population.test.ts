@@ -21,7 +21,7 @@ const cases: readonly (readonly [string, Change, readonly CheckId[], string])[] 
     'a canary that was never planted, and is empty afterwards',
     (e) => (isCanary(e, 'c0') ? [{ ...e, value: null } as RunEvent] : [e]),
     ['data-kept'],
-    'nobody looked at c0 before the fault',
+    'no observation of c0 before the fault',
   ],
   [
     'a shard without a canary',
@@ -113,7 +113,7 @@ describe('inconclusive', () => {
     });
     expect(check(evaluation, 'load-sufficient')).toMatchObject({
       verdict: 'inconclusive',
-      observed: 'nobody looked at a key of 5461-10922 under load',
+      observed: 'no observation of a key of 5461-10922 under load',
     });
   });
 

@@ -58,7 +58,7 @@ describe('metrics', () => {
   });
   test('are inconclusive where one was not asked afterwards, or was too slow to answer', () => {
     expect(metrics(afterwards('redis-4', null)).observed).toBe(
-      'nobody looked at what the exporter of redis-4 says after the fault',
+      'no observation of what the exporter of redis-4 says after the fault',
     );
     const slow = afterwards('redis-4', { up: null, role: null, error: 'timeout' });
     expect(metrics(slow).verdict).toBe('inconclusive');
