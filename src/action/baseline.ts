@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import * as core from '@actions/core';
-import { usualThresholdPercent } from '../report/compare/beside-earlier.ts';
 import { comparisonMarkdown } from '../report/compare/comparison-text.ts';
+import { usualThresholdPercent } from '../report/compare/previous-run.ts';
 import { compareFolders } from '../run/evidence/compare-folders.ts';
 import { addToSummary } from './summary.ts';
 

@@ -1,6 +1,6 @@
 import * as core from '@actions/core';
 import { systemClock } from '../platform/clock.ts';
-import { type Look, waitFor } from '../platform/wait.ts';
+import { type PollResult, waitFor } from '../platform/wait.ts';
 import type { Undo } from '../provider/provider.ts';
 import { type FoundJournal, findJournals } from '../run/undo/journal.ts';
 import { undoJournal } from '../run/undo/undo-journal.ts';
@@ -60,7 +60,7 @@ function ownerGone(state: ActionState, signal: AbortSignal): Promise<FoundJourna
       signal,
       clock: systemClock,
     },
-    (): Look<FoundJournal | null> => {
+    (): PollResult<FoundJournal | null> => {
       const journal = findRun(state);
       return journal?.ownerAlive
         ? { done: false, seen: 'it is still running' }

@@ -18,7 +18,7 @@ export function withEarlierDamage(
   findings: readonly Finding[],
   faults: readonly {
     readonly fault: Pick<IndexedFault, 'id'>;
-    readonly recovery: Pick<Recovery, 'greenUs'>;
+    readonly recovery: Pick<Recovery, 'recoveredUs'>;
   }[],
 ): readonly Finding[] {
   const placeOf = (faultId: string | undefined) =>
@@ -27,7 +27,9 @@ export function withEarlierDamage(
     const { id, verdict, faultId, expectedRed, contradiction } = finding;
     if (verdict !== 'fail' || expectedRed || contradiction === 'sure') return finding;
     const place = faultId === undefined ? faults.length : placeOf(faultId);
-    const whole = faults.slice(0, place).findLastIndex(({ recovery }) => recovery.greenUs !== null);
+    const whole = faults
+      .slice(0, place)
+      .findLastIndex(({ recovery }) => recovery.recoveredUs !== null);
     const damage = findings.find((earlier) => {
       const at = placeOf(earlier.faultId);
       const isExcused = earlier.verdict === 'fail' && earlier.expectedRed === true;

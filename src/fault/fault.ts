@@ -39,13 +39,13 @@ export interface Choice {
    */
   readonly turn: number;
   /** The uids of the servers that another active fault has hit; random draws exclude them. */
-  readonly struck?: ReadonlySet<string>;
+  readonly alreadyHit?: ReadonlySet<string>;
   /** Only when the plan has an upgrade. */
   readonly rollout?: Rollout | undefined;
   /** For choices that the seed decides. */
   readonly random: Random;
   /** Records a random draw. */
-  tell(draw: Draw): void;
+  recordDraw(draw: Draw): void;
 }
 
 /** What a fault may use when it is injected. */
@@ -201,7 +201,7 @@ export interface Fault extends FaultTraits {
    * Why the workloads or the plan do not suit this fault, as the rest of a sentence that starts
    * with its name; null when they do.
    */
-  unfit?(given: Pick<Injection, 'workloads' | 'toImages' | 'operators'>): string | null;
+  unmetRequirement?(given: Pick<Injection, 'workloads' | 'toImages' | 'operators'>): string | null;
   /**
    * Chooses the victims. The report names the first one first, and they are released in this order.
    * @throws InfrastructureError when the set-up has no such target

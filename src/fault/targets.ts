@@ -167,10 +167,10 @@ function drawOne(
   of: string,
   targets: readonly FaultTarget[],
 ): FaultTarget | undefined {
-  const [first, ...others] = targets.filter(({ uid }) => !choice.struck?.has(uid));
+  const [first, ...others] = targets.filter(({ uid }) => !choice.alreadyHit?.has(uid));
   if (!first || others.length === 0) return first;
   const { target, draw } = drawTarget(choice.random, of, [first, ...others]);
-  choice.tell(draw);
+  choice.recordDraw(draw);
   return target;
 }
 

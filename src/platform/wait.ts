@@ -2,7 +2,7 @@ import { DeadlineError } from '../model/errors.ts';
 import { type Clock, systemClock } from './clock.ts';
 
 /** The result of checking a condition once: done with a value, or not yet, with what was seen. */
-export type Look<T> =
+export type PollResult<T> =
   | { readonly done: true; readonly value: T }
   | { readonly done: false; readonly seen: string };
 
@@ -23,7 +23,7 @@ export interface WaitOptions {
  */
 export async function waitFor<T>(
   options: WaitOptions,
-  look: () => Look<T> | Promise<Look<T>>,
+  look: () => PollResult<T> | Promise<PollResult<T>>,
 ): Promise<T> {
   const clock = options.clock ?? systemClock;
   const startUs = clock.nowUs();

@@ -35,7 +35,7 @@ function readable(name: string, read: () => unknown): void {
 }
 
 /** Explains an error between a TLS client and a server; null when TLS is not to blame. */
-export function tlsTrouble(errorClass: string): string | null {
+export function tlsProblemOf(errorClass: string): string | null {
   return troubles.find(([pattern]) => pattern.test(errorClass))?.[1] ?? null;
 }
 

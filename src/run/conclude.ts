@@ -1,5 +1,5 @@
 import { UsageError } from '../model/errors.ts';
-import { besideEarlier } from '../report/compare/beside-earlier.ts';
+import { compareWithPrevious } from '../report/compare/previous-run.ts';
 import type { Attempt } from './attempt.ts';
 import { endProvider } from './end-provider.ts';
 import { hideChartSecrets } from './evidence/chart-secrets.ts';
@@ -45,7 +45,7 @@ export async function conclude(
   return {
     report,
     reportDir: folder.path,
-    lastTime: besideEarlier(earlier, report),
+    lastTime: compareWithPrevious(earlier, report),
     failure: failure ?? records.disk.reason ?? null,
   };
 }

@@ -64,5 +64,5 @@ function presenceViolation(
   pod: string,
   violation: PresenceViolation,
 ): CheckViolation {
-  return { check: 'topology-converged', code, pod, wrong: violation };
+  return { check: 'topology-converged', code, pod, violation };
 }

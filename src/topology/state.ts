@@ -68,7 +68,7 @@ export interface CheckViolation {
     | 'master-service';
   /** The pod that showed it; null when it is about the whole set-up. */
   readonly pod: string | null;
-  readonly wrong: Violation;
+  readonly violation: Violation;
   /** Split brain: two masters own the same data. If it lasts, it is worse than an outage. */
   readonly contradiction?: true;
 }

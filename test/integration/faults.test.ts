@@ -383,8 +383,8 @@ describe.concurrent('a worker for each pod, and nodes that are lost one after th
     const lateMs = worstLagMs(run.events);
     // the power went at some moment of the injection, and its end is what counts as the stop
     const begun = run.events.find((event) => event.kind === 'fault' && event.faultId === 'f2');
-    const deedMs = (stoppedMs ?? 0) - (begun?.atUs ?? Number.NaN) / 1000;
-    const leastMs = (fault?.predictedMs?.lowMs ?? Infinity) - lateMs - deedMs;
+    const injectionMs = (stoppedMs ?? 0) - (begun?.atUs ?? Number.NaN) / 1000;
+    const leastMs = (fault?.predictedMs?.lowMs ?? Infinity) - lateMs - injectionMs;
     expect(afterMs).toBeGreaterThanOrEqual(leastMs);
     expect(afterMs).toBeLessThanOrEqual(latestMs(run.events, fault?.predictedMs?.highMs ?? 0));
   });

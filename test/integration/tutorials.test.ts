@@ -58,7 +58,7 @@ async function judge(
 const soon = ['--green-within', '20s'];
 const oldImage = ['--image', 'redis:5.0.1-alpine=redis:7.0'];
 
-function expectGreen({ report, exitCode, output }: Judged): void {
+function expectPass({ report, exitCode, output }: Judged): void {
   expect(redChecks(report), output).toEqual([]);
   expect(exitCode, output).toBe(0);
   expect(report.faults[0]?.mode).toBe('promoted');
@@ -74,7 +74,7 @@ function expectRed({ report, exitCode, output }: Judged, check: 'ip-rewrite'): v
 describe.concurrent('the plain one: a start script, no probes, an app of its own', () => {
   test('passes by bounds, with the load sent to the user’s app', async () => {
     const judged = await judge('plain', [], [...oldImage, '--service', 'hit-counter-lb']);
-    expectGreen(judged);
+    expectPass(judged);
     expect(judged.formedBy).toBe('tool');
     expect(finding(judged.report, 'counter-continuity').observed).toContain('keeps no ledger');
     expect(judged.report.operations.finalCounter).toBeGreaterThan(200);
@@ -82,7 +82,7 @@ describe.concurrent('the plain one: a start script, no probes, an app of its own
 
   test('passes without an app: ours is deployed and accounts for each request', async () => {
     const judged = await judge('plain', [], ['--no-app', ...oldImage]);
-    expectGreen(judged);
+    expectPass(judged);
     expect(finding(judged.report, 'counter-continuity').observed).not.toContain('keeps no ledger');
   });
 
@@ -95,7 +95,7 @@ describe.concurrent('the plain one: a start script, no probes, an app of its own
 describe.concurrent('the announced one: no script, formed by its last pod', () => {
   test('passes when it forms itself, although nodes.conf on disk is stale', async () => {
     const judged = await judge('announced');
-    expectGreen(judged);
+    expectPass(judged);
     // on a slow machine its last pod is still at it when the tool looks
     expect(['self', 'already']).toContain(judged.formedBy);
   });
@@ -117,7 +117,7 @@ describe.concurrent('the announced one: no script, formed by its last pod', () =
 describe.concurrent('one that a Job forms, with Redis’s own image', () => {
   test('passes when a Job forms it: the Job’s pod is not a server and is not awaited', async () => {
     const judged = await judge('job');
-    expectGreen(judged);
+    expectPass(judged);
     expect(['self', 'already']).toContain(judged.formedBy);
   });
 
@@ -129,7 +129,7 @@ describe.concurrent('one that a Job forms, with Redis’s own image', () => {
 
   test('a Job that does something else: the tool forms, although there is a hook too', async () => {
     const judged = await judge('job', [['redis-cli --cluster create $nodes', 'echo $nodes']]);
-    expectGreen(judged);
+    expectPass(judged);
     expect(judged.formedBy).toBe('tool');
   });
 });

@@ -102,7 +102,7 @@ function findingsOf(
       return refined(finding);
     }
     if (finding.id === 'topology-converged') {
-      return withBystanders(run, fault, finding, recovery.greenUs);
+      return withBystanders(run, fault, finding, recovery.recoveredUs);
     }
     const drifted =
       finding.id === 'replication-restored' &&
@@ -113,7 +113,7 @@ function findingsOf(
     ...injection,
     loadFinding(run, fault, recovery),
     ...promotions,
-    ...(isFirst ? withPlainClients(run, fault, recovery.greenUs, structural) : []),
+    ...(isFirst ? withPlainClients(run, fault, recovery.recoveredUs, structural) : []),
     ...(outage ? [outage] : []),
   ];
 }

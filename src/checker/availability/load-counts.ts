@@ -28,7 +28,7 @@ export function loadCounts(run: RunIndex, fault: IndexedFault, recovery: Recover
       run.keys.map((key) => [key, firstFrom(run.acknowledgedUs(key), fault.beginUs, true)]),
     ),
     during: during(run, fault, recovery),
-    after: recovery.greenUs === null ? null : after(run, recovery.greenUs, fault.endUs),
+    after: recovery.recoveredUs === null ? null : after(run, recovery.recoveredUs, fault.endUs),
   };
 }
 
@@ -36,7 +36,7 @@ function during(run: RunIndex, fault: IndexedFault, recovery: Recovery): LoadCou
   const { load, history } = run;
   if (load === null || fault.injectedUs === null) return null;
   const fromUs = fault.injectedUs;
-  const toUs = Math.min(recovery.greenUs ?? fault.endUs, load.toUs);
+  const toUs = Math.min(recovery.recoveredUs ?? fault.endUs, load.toUs);
   const first = firstFrom(history.startUs, fromUs);
   const end = Math.max(first, firstFrom(history.startUs, toUs, true));
   const shards = masteredShards(fault.targets);

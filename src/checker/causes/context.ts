@@ -16,12 +16,12 @@ import {
 } from '../run-index.ts';
 import { hasPassword } from '../structure/auth.ts';
 import {
-  type AppTrouble,
-  appTrouble,
+  type AppDisruption,
+  appDisruption,
   hasOverlapped,
   type KilledAfterGrace,
   killedAfterGrace,
-} from './ends.ts';
+} from './terminations.ts';
 
 /** The evidence that tells causes apart, besides the symptoms of the finding itself. */
 export interface CauseContext {
@@ -51,7 +51,7 @@ export interface CauseContext {
   /** The victim's replacement answered long before the victim had exited. */
   readonly overlapped: boolean;
   readonly killed: KilledAfterGrace | null;
-  readonly app: AppTrouble | null;
+  readonly app: AppDisruption | null;
   /** A server rejected a connection because of `maxclients` during the fault's span. */
   readonly atMaxClients: boolean;
   /** A server that the fault did not hit reported `cluster_state:fail`. */
@@ -95,13 +95,13 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
   return {
     check: finding.id,
     fault,
-    violations: (parts.at(-1)?.violations ?? []).map(({ wrong }) => wrong),
+    violations: (parts.at(-1)?.violations ?? []).map(({ violation }) => violation),
     findings: sources.findings.filter(
       ({ faultId }) => faultId === undefined || related.includes(faultId),
     ),
     world: fault?.after ?? run.faults[0]?.before ?? worldAt(run.events, run.endUs),
     twoMasters: parts.filter(({ violations }) =>
-      violations.some(({ wrong }) => wrong.kind === 'too-many-masters'),
+      violations.some(({ violation }) => violation.kind === 'too-many-masters'),
     ),
     handovers: all
       .filter(({ moments }) => isHandedOver(moments))
@@ -116,7 +116,7 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     promoted: replaced.some(({ moments }) => hasTakenOver(moments)),
     overlapped: account ? hasOverlapped(run, account.fault, account.victims) : false,
     killed: fault && killedAfterGrace(run, fault),
-    app: fault && appTrouble(run, fault),
+    app: fault && appDisruption(run, fault),
     atMaxClients: fault !== null && reachedMaxClients(run, fault),
     clusterDown: fault !== null && wasClusterDown(run, fault),
     writableReplica:

@@ -1,8 +1,8 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import { anySymptom, type Cause, hasFailed, symptomsOfKind } from './cause.ts';
-import { wasSignalled } from './ends.ts';
 import { promotedReplicaCauses } from './promoted-replica.ts';
+import { wasSignalled } from './terminations.ts';
 import { tooFewMasters } from './votes.ts';
 
 const checks = ['outage-within-budget'] as const;

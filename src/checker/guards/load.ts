@@ -139,9 +139,9 @@ function loadEvidence(run: RunIndex, recovery: Recovery, counts: LoadCounts): re
   return [
     `before: ${[...before].map(([key, count]) => `${key} ${count}`).join(', ')} acknowledged`,
     `during: ${during?.started ?? 0} of ${Math.round(during?.scheduled ?? 0)} scheduled requests started, ${during?.victims ?? 0} for the victim's keys`,
-    recovery.greenUs === null
+    recovery.recoveredUs === null
       ? 'after: the set-up never recovered'
-      : `after recovery at ${momentText(recovery.greenUs)}: ${after} acknowledged`,
+      : `after recovery at ${momentText(recovery.recoveredUs)}: ${after} acknowledged`,
     `the generator was at most ${formatMs(lagUs / 1000)} late in ${samples.length} samples, with at most ${inFlight} requests at a time`,
     `the observer was silent for at most ${formatMs(blindUs / 1000)}`,
   ];
@@ -198,7 +198,7 @@ function afterGuards(
   }
   if (after >= needs.after) return [];
   const few = `after recovery only ${after} requests were acknowledged, ${needs.after} are needed`;
-  const span = { fromUs: recovery.greenUs ?? fault.endUs, toUs: run.load?.toUs ?? fault.endUs };
+  const span = { fromUs: recovery.recoveredUs ?? fault.endUs, toUs: run.load?.toUs ?? fault.endUs };
   const answers = errorsInGap(run, { key: null, ...span });
   const isStarved = stalledDuring(run, span.fromUs, span.toUs);
   return [

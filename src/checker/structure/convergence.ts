@@ -24,7 +24,7 @@ export interface Recovery {
   /**
    * The start of the first healthy period that outlasted the stability window; null without one.
    */
-  readonly greenUs: number | null;
+  readonly recoveredUs: number | null;
 }
 
 /** Replays the span of one fault. */
@@ -32,14 +32,14 @@ export function recoveryOf(run: RunIndex, fault: IndexedFault): Recovery {
   const span = { fromUs: fault.beginUs, toUs: fault.endUs };
   const parts = violationSpans(run, span, fault.before, fault.expectation);
   const baseUs = lastEndUs(concurrentFaults(run, fault));
-  if (baseUs === null) return { parts, baseUs, greenUs: null };
+  if (baseUs === null) return { parts, baseUs, recoveredUs: null };
   const neededUs = run.timing.stableMs * 1000;
   const periods = runsOf(
     afterLastTarget(run, fault, parts, baseUs),
     (part) => part.violations.length === 0,
   );
   const lasting = periods.find((one) => one.value && one.toUs - one.fromUs >= neededUs);
-  return { parts, baseUs, greenUs: lasting?.fromUs ?? null };
+  return { parts, baseUs, recoveredUs: lasting?.fromUs ?? null };
 }
 
 /** When the last of these faults was over; null when the run ended before. */

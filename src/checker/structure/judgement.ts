@@ -91,8 +91,8 @@ const networkErrors: ReadonlySet<string | null> = new Set([
  * Whether the network path to a server may be at fault and not the server. A connection that is
  * refused, or taken and never answered, has reached the pod.
  */
-function isCutOff({ wrong }: CheckViolation): boolean {
-  return wrong.kind === 'unreachable' && networkErrors.has(wrong.error);
+function isCutOff({ violation }: CheckViolation): boolean {
+  return violation.kind === 'unreachable' && networkErrors.has(violation.error);
 }
 
 /** The violations that are certain, without those that only mean a lack of observation. */
@@ -132,10 +132,10 @@ export function inconclusive(
 
 export function failed(text: string, violations: readonly CheckViolation[]): Judgement {
   const evidence = violationTexts(violations);
-  const symptoms = violations.map(({ wrong }) => wrong);
+  const symptoms = violations.map(({ violation }) => violation);
   return { verdict: 'fail', observed: `${text}: ${evidence[0] ?? ''}`, evidence, symptoms };
 }
 
 function violationTexts(violations: readonly CheckViolation[]): readonly string[] {
-  return [...new Set(violations.map(({ wrong }) => violationText(wrong)))].slice(0, 12);
+  return [...new Set(violations.map(({ violation }) => violationText(violation)))].slice(0, 12);
 }

@@ -71,7 +71,7 @@ function rediscoveries(spans: readonly ViolationSpan[]): readonly Rediscovery[] 
 
 /** The Sentinel whose incomplete lists explain the violation; null when they do not. */
 function rediscoveringSentinel(
-  { wrong: detail }: CheckViolation,
+  { violation: detail }: CheckViolation,
   span: ViolationSpan,
 ): string | null {
   if (detail.kind === 'sentinel-count' || detail.kind === 'replica-count') {
@@ -80,7 +80,7 @@ function rediscoveringSentinel(
   if (detail.kind !== 'below-quorum') return null;
   const lacksPeers = span.violations.some(
     (other) =>
-      other.wrong.kind === 'sentinel-count' &&
+      other.violation.kind === 'sentinel-count' &&
       rediscoveringSentinel(other, span) === detail.sentinel,
   );
   return lacksPeers ? detail.sentinel : null;

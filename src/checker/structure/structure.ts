@@ -18,7 +18,7 @@ import { judgeAfterStable } from './relapse.ts';
 import { ofCheck, runsOf, type ViolationSpan } from './violation-spans.ts';
 
 /** A second master, a stale Sentinel entry or a stale Service must not outlast the recovery. */
-const leftoverKinds: ReadonlySet<CheckViolation['wrong']['kind']> = new Set([
+const leftoverKinds: ReadonlySet<CheckViolation['violation']['kind']> = new Set([
   'too-many-masters',
   'sentinel-count',
   'service-astray',
@@ -75,7 +75,7 @@ function judge(id: CheckId, spans: readonly ViolationSpan[], deadlines: Deadline
     // A Sentinel never drops a duplicate entry by itself either.
     const isPermanent = (span: ViolationSpan) =>
       definiteViolations(span, id).some(
-        ({ code, wrong: { kind } }) => permanentCodes.has(code) || kind === 'listed-twice',
+        ({ code, violation: { kind } }) => permanentCodes.has(code) || kind === 'listed-twice',
       );
     if (endUs >= deadlines.contentUs && finalSpans.every(isPermanent)) {
       return judgeViolations(id, finalSpans, `not healthy after ${after(endUs)}`);
@@ -83,7 +83,7 @@ function judge(id: CheckId, spans: readonly ViolationSpan[], deadlines: Deadline
     const lastUs = endUs - deadlines.relapseUs;
     const tail = spans.filter(({ toUs }) => toUs > lastUs);
     const hasLeftover = (span: ViolationSpan) =>
-      definiteViolations(span, id).some((one) => leftoverKinds.has(one.wrong.kind));
+      definiteViolations(span, id).some((one) => leftoverKinds.has(one.violation.kind));
     if (
       deadlines.isWatchedOut &&
       tail.every(hasLeftover) &&

@@ -71,9 +71,14 @@ function violationsAt(
 ): Pick<ViolationSpan, 'violations' | 'blind'> {
   const span = run.coverage ? spanAt(run.coverage.pods, atUs) : null;
   if (span) {
-    const wrong = { kind: 'pods-unlisted', fromUs: span.fromUs, toUs: span.toUs } as const;
+    const violation = { kind: 'pods-unlisted', fromUs: span.fromUs, toUs: span.toUs } as const;
     // Without the pod list, views and addresses cannot be attributed.
-    const unlisted = { check: 'topology-converged', code: 'unobserved', pod: null, wrong } as const;
+    const unlisted = {
+      check: 'topology-converged',
+      code: 'unobserved',
+      pod: null,
+      violation,
+    } as const;
     return { violations: [unlisted], blind: false };
   }
   const seen = provenWorld(run, world, atUs);
@@ -126,6 +131,6 @@ function isBlind(world: WorldState): boolean {
 /** Whether users would read the same text; other details of the data do not matter. */
 function sameViolations(a: readonly CheckViolation[], b: readonly CheckViolation[]): boolean {
   const text = (violation: CheckViolation | undefined) =>
-    violation && violationText(violation.wrong);
+    violation && violationText(violation.violation);
   return a.length === b.length && a.every((violation, at) => text(violation) === text(b[at]));
 }

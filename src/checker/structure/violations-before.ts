@@ -59,7 +59,7 @@ export function violationsBefore(
     loadUs === null ? undefined : partsFrom(loadUs).findLast((one) => one.violations.length === 0);
   return {
     lasting,
-    found: shown.map(({ wrong }) => wrong),
+    found: shown.map(({ violation }) => violation),
     healthyUntilUs: lastHealthy?.toUs ?? null,
   };
 }

@@ -1,7 +1,7 @@
 import { masteredShard } from '../../model/fault.ts';
 import type { CheckId, Finding } from '../../model/finding.ts';
 import { losesDataOnRestart } from '../../topology/plain-delete.ts';
-import { appTrouble } from '../causes/ends.ts';
+import { appDisruption } from '../causes/terminations.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
 
 /**
@@ -28,7 +28,7 @@ export function unpersistedMasters(run: RunIndex, findings: readonly Finding[]) 
 /** Restarts of the app during an outage that stayed within its budget. */
 export function appRestarts(run: RunIndex, findings: readonly Finding[]) {
   return faultsThatPassed('outage-within-budget', run, findings).flatMap((fault) => {
-    const trouble = appTrouble(run, fault);
+    const trouble = appDisruption(run, fault);
     if (trouble?.kind !== 'restarted') return [];
     return {
       message:

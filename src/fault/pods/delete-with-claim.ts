@@ -26,7 +26,7 @@ export const deleteWithClaim: Fault = {
   ],
   shownBy: 'uid-gone',
   needs: (hold) => [...deleteNeeds(hold), 'claim-delete'],
-  unfit: ({ workloads }) =>
+  unmetRequirement: ({ workloads }) =>
     workloads.length > 0 && !workloads.some(hasClaim)
       ? 'deletes the volume of a server, and none has a PersistentVolumeClaim; master-delete does the same to them'
       : null,

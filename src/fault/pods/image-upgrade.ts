@@ -15,13 +15,13 @@ export const imageUpgrade: Fault = {
   victimWas: 'upgraded one by one',
   summary:
     'Rolls every Redis pod to another image (--to-image), one after the other, as an upgrade does',
-  unfit(given) {
+  unmetRequirement(given) {
     const { workloads, toImages } = given;
     if (toImages.length === 0) {
       return 'needs the image to upgrade the servers to: --to-image redis:8.0=redis:8.2';
     }
     mapImages(workloads, toImages); // throws when no image matches
-    return rollingRestart.unfit?.(given) ?? null;
+    return rollingRestart.unmetRequirement?.(given) ?? null;
   },
   async inject({ provider, workloads, toImages, faultId, signal }) {
     const upgraded = mapImages(workloads, toImages).objects;

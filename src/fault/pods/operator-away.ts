@@ -23,7 +23,7 @@ export const operatorAway: Fault = {
   losses: 'none',
   shownBy: 'uid-gone',
   needs: () => ['workload-scale'],
-  unfit: ({ operators, workloads }) => unmetRequirement(operators, workloads),
+  unmetRequirement: ({ operators, workloads }) => unmetRequirement(operators, workloads),
   choose: (choice) => [aimedMaster(choice, 'operator-away')],
   async inject(injection) {
     const operatorHold = await scaleToZero(injection);

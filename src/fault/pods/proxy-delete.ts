@@ -30,7 +30,7 @@ export const proxyDelete: Fault = {
 };
 
 /** One of the pods behind the proxy's Service, drawn by the seed. */
-function aimedProxy({ world, proxy, random, tell }: Choice): FaultTarget {
+function aimedProxy({ world, proxy, random, recordDraw: tell }: Choice): FaultTarget {
   const addresses = proxy === null ? [] : (world.endpoints.get(proxy) ?? []);
   const [first, ...others] = [...world.pods.values()]
     .filter(({ pod }) => !pod.terminating && pod.ips.some((ip) => addresses.includes(ip)))

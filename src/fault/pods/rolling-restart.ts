@@ -41,7 +41,8 @@ export const rollingRestart: Fault = {
   changesWorkloads: true,
   rollsTo: 'same-images',
   needs: () => [],
-  unfit: ({ workloads }) => workloads.map(rolloutObstacle).find((why) => why !== null) ?? null,
+  unmetRequirement: ({ workloads }) =>
+    workloads.map(rolloutObstacle).find((why) => why !== null) ?? null,
   choose: (choice) => everyServer(choice, 'rolling-restart'),
   async inject({ provider, workloads, faultId, signal }) {
     await provider.apply(

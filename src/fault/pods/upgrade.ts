@@ -26,7 +26,7 @@ export const upgrade: Fault = {
   victimWas: 'upgraded one by one',
   summary:
     'Rolls out another set-up (--to-manifests, --to-chart, --to-values, --to-set) over the running one',
-  unfit: () => null, // what rolls is checked when both set-ups are compared
+  unmetRequirement: () => null, // what rolls is checked when both set-ups are compared
   choose: replacedServers,
   async inject({ provider, rollout, workloads, faultId, signal }) {
     const objects = rolledOut(required(rollout), workloads, faultId);

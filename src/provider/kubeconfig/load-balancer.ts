@@ -3,7 +3,7 @@ import { getObject, knownResource, listObjects } from '../../kube/client/read.ts
 import { InfrastructureError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { probeTcp } from '../../platform/tcp-probe.ts';
-import { type Look, waitFor } from '../../platform/wait.ts';
+import { type PollResult, waitFor } from '../../platform/wait.ts';
 
 export interface Endpoint {
   readonly host: string;
@@ -66,7 +66,7 @@ export async function awaitEndpoint(options: EndpointWait, signal: AbortSignal):
       everyMs: 100,
       signal,
     },
-    async (): Promise<Look<Endpoint>> => {
+    async (): Promise<PollResult<Endpoint>> => {
       const resource = knownResource('Service');
       const found = await getObject(connection, namespace, resource, service, signal);
       if (!found) return { done: false, seen: 'there is no such Service' };

@@ -8,7 +8,7 @@ import type { NdjsonWriter } from '../../platform/ndjson/writer.ts';
 import { toolVersion } from '../../platform/tool-version.ts';
 import type { ProviderEnvironment } from '../../provider/provider.ts';
 import { buildReport } from '../../report/build.ts';
-import { besideEarlier } from '../../report/compare/beside-earlier.ts';
+import { compareWithPrevious } from '../../report/compare/previous-run.ts';
 import { junitXml } from '../../report/junit-xml.ts';
 import { commentBytes, withinLimit } from '../../report/markdown.ts';
 import { loadRates } from '../../report/rate-slices.ts';
@@ -87,7 +87,7 @@ const summarySlices = 60;
 async function writeAll(input: PublishInput, report: Report): Promise<readonly string[]> {
   const { plan, folder } = input;
   const evidence = input.judgement.evidence();
-  const lastTime = besideEarlier(input.earlier, report);
+  const lastTime = compareWithPrevious(input.earlier, report);
   const rates = loadRates(evidence.run.history, summarySlices);
   const summary = () => summaryMarkdown(report, { rates, lastTime });
   const files: readonly (readonly [string, () => string | Promise<string>])[] = [

@@ -44,7 +44,7 @@ export function chooseTargets(
   context: TopologyContext,
   shards: readonly string[],
   fault: Fault,
-  choice: Omit<Choice, 'topology' | 'world' | 'proxy' | 'struck'>,
+  choice: Omit<Choice, 'topology' | 'world' | 'proxy' | 'alreadyHit'>,
   inForce: readonly AimedFault[],
 ): readonly FaultTarget[] {
   const { topology, recorder, setup } = context;
@@ -52,8 +52,8 @@ export function chooseTargets(
   let targets: readonly FaultTarget[];
   try {
     const proxy = proxyOf(setup.objects)?.name ?? null;
-    const struck = new Set(inForce.flatMap((one) => one.targets.map(({ uid }) => uid)));
-    targets = fault.choose({ topology, world, proxy, struck, ...choice });
+    const alreadyHit = new Set(inForce.flatMap((one) => one.targets.map(({ uid }) => uid)));
+    targets = fault.choose({ topology, world, proxy, alreadyHit, ...choice });
   } catch (error) {
     if (choice.number === 1 || !(error instanceof InfrastructureError)) throw error;
     throw new NoFaultTarget(error.message, { cause: error });

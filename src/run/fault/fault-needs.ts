@@ -83,7 +83,8 @@ export function refuseUnsuitableFault(
       );
     }
     const { toImages = [] } = plan.faults;
-    const why = findFault(fault).unfit?.({ workloads: servers, toImages, operators }) ?? null;
+    const why =
+      findFault(fault).unmetRequirement?.({ workloads: servers, toImages, operators }) ?? null;
     if (why !== null) throw new UsageError(`fault ${fault} ${why}`);
   }
 }

@@ -40,7 +40,7 @@ export async function injectFault(
     number,
     turn: turnOf(context, planned, number),
     random: randomOfFault(plan.seed, number),
-    tell: (draw: Draw) => draws.push(draw),
+    recordDraw: (draw: Draw) => draws.push(draw),
   };
   const targets = chooseTargets(context, shards, fault, choice, inForce);
   const isPlain = number === plainDelete(plan, context.topology, recorder.events);

@@ -1,7 +1,7 @@
 import type { Hold } from '../../fault/fault.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import type { PodState } from '../../model/pod.ts';
-import { type Look, waitFor } from '../../platform/wait.ts';
+import { type PollResult, waitFor } from '../../platform/wait.ts';
 import type { TopologyContext } from '../context.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
 import { serverIn } from '../watch/world.ts';
@@ -86,7 +86,7 @@ function landingChecks(
   { fault, runIds, injectedUs }: InjectedFault,
   target: FaultTarget,
   hold: Hold | undefined,
-): Readonly<Record<'held' | 'plain', () => Look<Landing> | Promise<Look<Landing>>>> {
+): Readonly<Record<'held' | 'plain', () => PollResult<Landing> | Promise<PollResult<Landing>>>> {
   const byKubelet = killedByStatus(context, target, injectedUs);
   const hasRestarted = () => {
     const poll = restarted(context, target, runIds.get(target.uid) ?? null);
@@ -119,7 +119,7 @@ async function disturbed(
   target: FaultTarget,
   hold: Hold | undefined,
   reachable: boolean,
-): Promise<Look<Landing>> {
+): Promise<PollResult<Landing>> {
   if (!hold?.proof) return { done: false, seen: 'the fault is not active' };
   const until = AbortSignal.any([context.signal, AbortSignal.timeout(20_000)]);
   const { hit, detail } = await hold.proof(until);
@@ -134,7 +134,7 @@ async function disturbed(
 }
 
 /** For a node without power: the server is unreachable, although no exit was reported. */
-function unreachable({ recorder }: TopologyContext, target: FaultTarget): Look<Landing> {
+function unreachable({ recorder }: TopologyContext, target: FaultTarget): PollResult<Landing> {
   const status = recorder.world.views.get(target.uid)?.status;
   const terminating = recorder.world.pods.get(target.uid)?.pod.terminating ?? true;
   return status === 'unreachable'
@@ -149,7 +149,7 @@ function unreachable({ recorder }: TopologyContext, target: FaultTarget): Look<L
 }
 
 /** For a plain delete: Kubernetes has no pod with that UID any more. */
-function gone({ recorder }: TopologyContext, target: FaultTarget): Look<Landing> {
+function gone({ recorder }: TopologyContext, target: FaultTarget): PollResult<Landing> {
   const pod = recorder.world.pods.get(target.uid)?.pod;
   return pod === undefined
     ? { done: true, value: { landed: true, detail: 'UID gone' } }
@@ -160,7 +160,7 @@ function gone({ recorder }: TopologyContext, target: FaultTarget): Look<Landing>
  * For a held pod: its server has ended and the pod is still there. A sidecar without an open port
  * may go on running.
  */
-function stoppedAndHeld({ recorder }: TopologyContext, target: FaultTarget): Look<Landing> {
+function stoppedAndHeld({ recorder }: TopologyContext, target: FaultTarget): PollResult<Landing> {
   const pod = recorder.world.pods.get(target.uid)?.pod;
   if (pod === undefined) {
     return { done: true, value: { landed: false, detail: 'gone although it was held' } };
@@ -185,7 +185,7 @@ function restarted(
   { recorder }: TopologyContext,
   target: FaultTarget,
   before: string | null,
-): Look<Landing> {
+): PollResult<Landing> {
   const now = incarnationOf(recorder.world, target) ?? null;
   const what = target.role === 'sentinel' ? 'number of restarts' : 'run_id';
   if (before === null) {
@@ -204,7 +204,7 @@ function killedByStatus(
   { recorder }: TopologyContext,
   { uid, container }: FaultTarget,
   injectedUs: number,
-): () => Look<Landing> | null {
+): () => PollResult<Landing> | null {
   const containerIn = (pod: PodState | undefined) =>
     pod?.containers.find(({ name }) => name === container);
   const last = recorder.events.findLast(

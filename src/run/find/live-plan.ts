@@ -131,7 +131,7 @@ function firstFaultText(
       key: load.key ?? 'hits',
       proxy: proxyOf(objects)?.name ?? null,
       random: randomOfFault(seed, 1),
-      tell: () => {},
+      recordDraw: () => {},
     });
     const targets = victims.map((victim) => `${victim.pod} (${targetRoleText(victim)})`).join(', ');
     return `would begin with ${fault} of ${targets || 'nothing'}, if nothing changes until then`;

@@ -1,5 +1,5 @@
 import type { RunEvent } from '../../model/event.ts';
-import { type Look, type WaitOptions, waitFor } from '../../platform/wait.ts';
+import { type PollResult, type WaitOptions, waitFor } from '../../platform/wait.ts';
 import { hostStalls, stalledUs } from '../../rules/host-stall.ts';
 import { transferMs } from '../../rules/transfer.ts';
 import type { RunContext } from '../context.ts';
@@ -22,7 +22,7 @@ type WaitContext = Pick<RunContext, 'recorder' | 'clock' | 'signal'> &
 export async function waitExcludingStalls<T>(
   context: WaitContext,
   wait: StallAwareWait,
-  poll: () => Look<T> | Promise<Look<T>>,
+  poll: () => PollResult<T> | Promise<PollResult<T>>,
 ): Promise<T> {
   const { signal, clock } = context;
   const extension = stallExtension(context, wait.timeoutMs);

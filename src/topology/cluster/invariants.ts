@@ -48,7 +48,7 @@ function ownAddressViolations(snapshot: ClusterSnapshot): CheckViolation[] {
       own === null
         ? { kind: 'no-own-line', pod: pod.name }
         : { kind: 'own-address', pod: pod.name, own, right: [...(validAddresses ?? [])] };
-    return [{ check: 'ip-rewrite', code: 'own-address', pod: pod.name, wrong: violation }];
+    return [{ check: 'ip-rewrite', code: 'own-address', pod: pod.name, violation }];
   });
 }
 
@@ -73,7 +73,12 @@ function clientAddressViolations(snapshot: ClusterSnapshot): CheckViolation[] {
       }
     }
     for (const violation of byNodeId.values()) {
-      found.push({ check: 'ip-rewrite', code: 'client-address', pod: pod.name, wrong: violation });
+      found.push({
+        check: 'ip-rewrite',
+        code: 'client-address',
+        pod: pod.name,
+        violation,
+      });
     }
   }
   return found;
@@ -86,7 +91,7 @@ function clientAddressViolations(snapshot: ClusterSnapshot): CheckViolation[] {
 function coverageViolations(snapshot: ClusterSnapshot): CheckViolation[] {
   const found: CheckViolation[] = [];
   const add = (pod: string | null, violation: ClusterViolation) =>
-    found.push({ check: 'slots-covered', code: 'slot-coverage', pod, wrong: violation });
+    found.push({ check: 'slots-covered', code: 'slot-coverage', pod, violation });
   const claims = snapshot.seen
     .filter(({ myself }) => myself?.flags.includes('master'))
     .map(({ pod, myself }) => ({ pod, ranges: parseRanges(myself?.slots ?? []) }));
@@ -104,7 +109,7 @@ function coverageViolations(snapshot: ClusterSnapshot): CheckViolation[] {
           check: 'slots-covered',
           code: 'slot-coverage',
           pod: null,
-          wrong: violation,
+          violation,
           contradiction: true,
         });
       }

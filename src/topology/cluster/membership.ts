@@ -162,7 +162,7 @@ function identityViolation(
   pod: string,
   violation: ClusterViolation,
 ): CheckViolation {
-  return { check: 'identity-kept', code, pod, wrong: violation };
+  return { check: 'identity-kept', code, pod, violation };
 }
 
 function convergenceViolation(
@@ -170,5 +170,5 @@ function convergenceViolation(
   pod: string | null,
   violation: ClusterViolation,
 ): CheckViolation {
-  return { check: 'topology-converged', code, pod, wrong: violation };
+  return { check: 'topology-converged', code, pod, violation };
 }

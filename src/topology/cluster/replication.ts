@@ -102,5 +102,5 @@ function replicaProblem(
 }
 
 function replicationViolation(pod: string | null, violation: ReplicaProblem): CheckViolation {
-  return { check: 'replication-restored', code: 'replication', pod, wrong: violation };
+  return { check: 'replication-restored', code: 'replication', pod, violation };
 }

@@ -21,7 +21,7 @@ export function masterServiceViolations(
         check: 'endpoint-follows-master',
         code: 'master-service',
         pod: name,
-        wrong: violation,
+        violation,
       } as const,
     ];
   });

@@ -55,7 +55,7 @@ function absentSentinels(
       check: 'topology-converged',
       code: 'unobserved',
       pod: sentinel,
-      wrong: violation,
+      violation,
     });
   }
   return found;
@@ -79,7 +79,7 @@ function masterViolations(
         check: 'single-master',
         code: 'master-count',
         pod: null,
-        wrong: violation,
+        violation,
         contradiction: true,
       },
     ];
@@ -87,7 +87,7 @@ function masterViolations(
   if (masters.length < wanted && unseen.length === 0) {
     const violation: ReplicationViolation =
       masters.length === 0 ? { kind: 'no-master' } : { kind: 'too-few-masters', pods, wanted };
-    return [{ check: 'single-master', code: 'master-count', pod: null, wrong: violation }];
+    return [{ check: 'single-master', code: 'master-count', pod: null, violation }];
   }
   return [];
 }
@@ -99,14 +99,14 @@ function replicationViolations(
 ): CheckViolation[] {
   const found: CheckViolation[] = [];
   const add = (pod: string | null, violation: ReplicaViolation | ReplicationViolation) =>
-    found.push({ check: 'replication-restored', code: 'replication', pod, wrong: violation });
+    found.push({ check: 'replication-restored', code: 'replication', pod, violation });
   const problems = snapshot.replicas.map((replica) => ({
     replica,
-    wrong: replicaProblem(snapshot, replica),
+    violation: replicaProblem(snapshot, replica),
   }));
-  for (const { replica, wrong: violation } of problems)
+  for (const { replica, violation } of problems)
     if (violation !== null) add(replica.pod.name, violation);
-  const inSyncCount = problems.filter(({ wrong: violation }) => violation === null).length;
+  const inSyncCount = problems.filter(({ violation }) => violation === null).length;
   const wanted = shards.reduce((sum, { replicas }) => sum + replicas, 0);
   if (inSyncCount + snapshot.unseen.length < wanted) {
     add(null, { kind: 'too-few-replicas', now: inSyncCount, before: wanted });

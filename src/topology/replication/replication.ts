@@ -140,7 +140,7 @@ function sentinelFormed(world: WorldState): Formed {
   const seen = `${sentinels} Sentinels, masters: ${expectation.shards.map(({ masterId }) => masterId).join(', ') || 'none'}`;
   return {
     done,
-    seen: wrong[0] === undefined ? seen : `${seen}; ${violationText(wrong[0].wrong)}`,
+    seen: wrong[0] === undefined ? seen : `${seen}; ${violationText(wrong[0].violation)}`,
   };
 }
 

@@ -35,7 +35,7 @@ function agreementViolations(
 ): CheckViolation[] {
   const found: CheckViolation[] = [];
   const add = (pod: string | null, violation: ReplicationViolation) =>
-    found.push({ check: 'sentinels-agree', code: 'sentinel-agreement', pod, wrong: violation });
+    found.push({ check: 'sentinels-agree', code: 'sentinel-agreement', pod, violation });
   // The cause first, then its consequences.
   for (const [id, duplicates] of Map.groupBy(snapshot.sentinels, ({ reply }) => reply.myId)) {
     const sentinels = duplicates.map(({ label }) => label);
@@ -106,7 +106,7 @@ function staleEntryViolations(
   const others = Math.max(sentinels.length, present) - 1;
   for (const { label, reply } of snapshot.sentinels) {
     const add = (violation: ReplicationViolation) =>
-      found.push({ check: 'no-ghosts', code: 'stale-entries', pod: label, wrong: violation });
+      found.push({ check: 'no-ghosts', code: 'stale-entries', pod: label, violation });
     for (const master of reply.masters) {
       const of = { sentinel: label, name: master.name };
       const knows = master.sentinels.length;

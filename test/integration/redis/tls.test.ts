@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { issueServingCertificate } from '../../../src/platform/certificates.ts';
 import { loginsOf } from '../../../src/pod/logins.ts';
 import { ask } from '../../../src/pod/observer/ask.ts';
-import { tlsTrouble } from '../../../src/redis/tls.ts';
+import { tlsProblemOf } from '../../../src/redis/tls.ts';
 import { freePorts, RedisProcess } from '../support/redis-process.ts';
 
 /** A real server that wants a certificate of everybody, as Redis does unless it is told else. */
@@ -53,7 +53,7 @@ test.each([
   const reply = await asked(client);
   if (reply?.ok !== false) throw new Error('it answered');
   expect(reply.error.outcome).toBe('rejected');
-  expect(tlsTrouble(reply.error.class)).toMatch(words);
+  expect(tlsProblemOf(reply.error.class)).toMatch(words);
 });
 
 test('it hangs up on a plain client', async () => {

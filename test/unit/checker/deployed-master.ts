@@ -2,7 +2,7 @@ import type { NodeView } from '../../../src/model/view.ts';
 import { sentinelTopology } from '../../../src/topology/replication/replication.ts';
 import { podOf, serverView, worldOf } from '../topology/replication-world.ts';
 import { victim } from './script-plan.ts';
-import { faultStory } from './small-story.ts';
+import { indexedFault } from './small-index.ts';
 
 const owner = { kind: 'ReplicaSet', name: 'master' };
 const named = (name: string, uid: string) => podOf(0, { name, uid, owner });
@@ -16,7 +16,7 @@ pods.set('uid-9', { pod: named('master-b', 'uid-9'), part: 'redis' });
 
 /** The master of a Deployment, `master-a`, was deleted; `master-b` came in its place. */
 export const deployedMaster = {
-  fault: faultStory({
+  fault: indexedFault({
     before,
     after: { ...before, pods },
     expectation: sentinelTopology.expect(before),

@@ -13,8 +13,9 @@ export function check({ findings }: Evaluation, id: CheckId): Finding {
 
 export const withVerdict = ({ findings }: Evaluation, verdict: Finding['verdict']) =>
   findings.filter((finding) => finding.verdict === verdict).map(({ id }) => id);
-export const red = (evaluation: Evaluation) => withVerdict(evaluation, 'fail');
-export const undecided = (evaluation: Evaluation) => withVerdict(evaluation, 'inconclusive');
+export const failedChecks = (evaluation: Evaluation) => withVerdict(evaluation, 'fail');
+export const inconclusiveChecks = (evaluation: Evaluation) =>
+  withVerdict(evaluation, 'inconclusive');
 
 /** Changes lines of CLUSTER NODES. */
 export const nodes = (

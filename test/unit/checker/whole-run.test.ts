@@ -6,7 +6,7 @@ import type { Plan } from '../../../src/model/plan.ts';
 import { check, judge } from './judging.ts';
 import { scriptRun } from './script.ts';
 import { ipOf, newIp } from './script-plan.ts';
-import { at } from './small-story.ts';
+import { at } from './small-index.ts';
 
 const adding =
   (...bodies: EventBody[]) =>

@@ -33,7 +33,7 @@ function aimed(target: string, change: Partial<Choice> & { seed?: number } = {})
     number,
     turn: number,
     random: randomOfFault(seed, number),
-    tell: (draw) => draws.push(draw),
+    recordDraw: (draw) => draws.push(draw),
     ...rest,
   };
   return { choice, draws };
@@ -163,9 +163,9 @@ describe('a fault that overlaps another one', () => {
     overlapRefusal(cluster, whole, ranges, [first], second);
 
   test('never draws a current victim', () => {
-    const struck = new Set(['uid-0', 'uid-1']);
+    const alreadyHit = new Set(['uid-0', 'uid-1']);
     for (const seed of [1, 2, 3, 4, 5]) {
-      const { choice } = aimed('any-master', { struck, seed });
+      const { choice } = aimed('any-master', { alreadyHit, seed });
       expect(pods(masterDelete.choose(choice))).toEqual(['redis-2']);
     }
   });

@@ -9,7 +9,7 @@ import { comparedParts, reportJsonSchema } from '../../../src/model/schema/repor
 import { headline } from '../../../src/report/answers.ts';
 import { buildReport, timeShares } from '../../../src/report/build.ts';
 import { causesOf } from '../../../src/report/causes.ts';
-import { besideEarlier } from '../../../src/report/compare/beside-earlier.ts';
+import { compareWithPrevious } from '../../../src/report/compare/previous-run.ts';
 import { checkList } from '../../../src/report/html/check-list.ts';
 import { junitXml } from '../../../src/report/junit-xml.ts';
 import { summaryMarkdown } from '../../../src/report/summary-markdown.ts';
@@ -76,7 +76,7 @@ describe('report.json', () => {
     expect(validate(JSON.parse(JSON.stringify(report))), JSON.stringify(validate.errors)).toBe(
       true,
     );
-    expect(besideEarlier([report], report)?.regressed).toBe(false);
+    expect(compareWithPrevious([report], report)?.regressed).toBe(false);
   });
 
   test('the schema refuses invalid reports', () => {
@@ -238,7 +238,7 @@ describe('the terminal', () => {
   test('compares with the previous run only when there is one', () => {
     expect(summaryText(report, 'report')).not.toContain('previous run');
     const slow = { ...report.operations, longestOutageMs: 60_000 };
-    const lastTime = besideEarlier([report], { ...report, operations: slow });
+    const lastTime = compareWithPrevious([report], { ...report, operations: slow });
     expect(summaryText(report, 'report', lastTime)).toMatch(
       /Slower than the previous run +Yes: write outage 1m0s, previously 7\.5s/,
     );

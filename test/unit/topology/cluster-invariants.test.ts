@@ -369,14 +369,14 @@ describe('slots', () => {
   test('claimed by two masters are a split brain, even a single slot', () => {
     const [first, ...more] = found(saying(1, { slots: ['5460-10922'] }));
     expect(first).toMatchObject({
-      wrong: { kind: 'slots-claimed-twice', pods: ['redis-0', 'redis-1'], slots: '5460' },
+      violation: { kind: 'slots-claimed-twice', pods: ['redis-0', 'redis-1'], slots: '5460' },
       contradiction: true,
     });
-    expect(more.map(({ wrong: { kind } }) => kind)).not.toContain('slots-claimed-twice');
+    expect(more.map(({ violation: { kind } }) => kind)).not.toContain('slots-claimed-twice');
   });
   test('without a master are reported unless a pod is unobserved', () => {
     const hole = saying(1, { slots: ['5462-10922'] });
-    expect(found(hole).map(({ wrong: one }) => one)).toEqual([
+    expect(found(hole).map(({ violation: one }) => one)).toEqual([
       { kind: 'slots-unclaimed', slots: '5461' },
     ]);
     expect(found(silenced(2, hole))).toEqual([]);
@@ -384,7 +384,7 @@ describe('slots', () => {
     expect(found(silent)).toEqual([]);
     expect(found({ ...well, pods: new Map() })).toEqual([]);
     const alone = { ...well, pods: new Map([...well.pods].slice(0, 1)) };
-    expect(found(alone).map(({ wrong: one }) => one)).toEqual([
+    expect(found(alone).map(({ violation: one }) => one)).toEqual([
       { kind: 'slots-unclaimed', slots: '5461-16383' },
     ]);
   });
@@ -397,7 +397,7 @@ describe('slots', () => {
             : { ...range, nodes: order.map((of) => ({ id: idOf(of), ip: ipOf(of), port: 6379 })) },
         ),
       }));
-    const first = (world: WorldState) => found(world)[0]?.wrong ?? null;
+    const first = (world: WorldState) => found(world)[0]?.violation ?? null;
     const elsewhere = { kind: 'slots-elsewhere', pod: 'redis-5' };
     const node = (of: number) => ({ id: idOf(of), pod: `redis-${of}` });
     expect(first(told([2, 5], 10_923))).toBeNull();
@@ -411,7 +411,7 @@ describe('slots', () => {
       clusterState: 'fail',
       slots: slots.map((range) => ({ ...range, from: range.from === 0 ? 1 : range.from })),
     }));
-    expect(found(fails).map(({ wrong: one }) => one)).toEqual([
+    expect(found(fails).map(({ violation: one }) => one)).toEqual([
       { kind: 'cluster-state', pod: 'redis-5', state: 'fail' },
       { kind: 'slots-unknown', pod: 'redis-5', slots: '0' },
     ]);
@@ -437,10 +437,10 @@ describe('a replica', () => {
     const down = changed(3, ({ replication }) => ({
       replication: { ...replication, masterLink: 'down' },
     }));
-    const told = cluster.violations(down, before).map(({ wrong: one }) => one.kind);
+    const told = cluster.violations(down, before).map(({ violation: one }) => one.kind);
     expect(told).toEqual(['link-down']);
     const unknown = cluster.violations(down, { ...expected, shards: others });
-    expect(unknown.map(({ wrong: one }) => one.kind)).toEqual(['link-down']);
+    expect(unknown.map(({ violation: one }) => one.kind)).toEqual(['link-down']);
   });
 });
 

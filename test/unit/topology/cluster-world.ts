@@ -42,4 +42,5 @@ export function silenced(index: number, world: WorldState = well): WorldState {
   return { ...world, views: new Map(world.views).set(view.uid, view) };
 }
 
-export const wrong = (world: WorldState) => cluster.violations(world, expected).map((v) => v.wrong);
+export const wrong = (world: WorldState) =>
+  cluster.violations(world, expected).map((v) => v.violation);

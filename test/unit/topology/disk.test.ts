@@ -14,7 +14,7 @@ import {
 import type { FaultObservation } from '../../../src/topology/topology.ts';
 import { podState } from '../checker/script-cluster.ts';
 import { ipOf, newIp } from '../checker/script-plan.ts';
-import { at, faultStory } from '../checker/small-story.ts';
+import { at, indexedFault } from '../checker/small-index.ts';
 import { changed, expected, saying, silenced, well } from './cluster-world.ts';
 
 /** Goal: what a node keeps on its disk decides where, and only where, Redis would use it. */
@@ -45,7 +45,7 @@ describe('the myself address in nodes.conf', () => {
     observed: 'fine',
     evidence: ['a'],
   };
-  const fault = faultStory({ after: world() });
+  const fault = indexedFault({ after: world() });
   const text = 'nodes.conf of redis-0 has 9.9.9.9 as its own address, but the pod has 10.0.0.1';
   const told = (change: Parameters<typeof snapshot>[0], base: Finding = finding) =>
     withDisk(fault, [snapshot(change) as SnapshotEvent], base);
@@ -80,7 +80,7 @@ describe('the myself address in nodes.conf', () => {
   test('notes that a reused IP tests no rewrite', () => {
     const noted = (change: Partial<PodState>, base: Finding = finding) =>
       withAddressNote(
-        faultStory({ after: world([pod(0, 0, { uid: 'uid-0b', ...change }), pod(0, 1)]) }),
+        indexedFault({ after: world([pod(0, 0, { uid: 'uid-0b', ...change }), pod(0, 1)]) }),
         base,
       ).note;
     expect(noted({})).toBe('redis-0 came back with its old address, so no rewrite was tested');
@@ -92,7 +92,7 @@ describe('the myself address in nodes.conf', () => {
     if (!target || !other) throw new Error('there are targets');
     const back = (...indexes: readonly number[]) =>
       withAddressNote(
-        faultStory({
+        indexedFault({
           after: world(
             indexes.map((index) => pod(0, index, { uid: `uid-${index}b`, ips: [ipOf(index)] })),
           ),

@@ -29,7 +29,7 @@ const found = (pod: PodState, seen: boolean) =>
       replaces: new Map([[pod.name, pod.name]]),
     },
     { ids: new Map([[pod.name, 'x']]) },
-  ).map(({ code, wrong }) => [code, wrong]);
+  ).map(({ code, violation }) => [code, violation]);
 const notReady = (phase: PodState['phase'], reason: string | null) => ({
   kind: 'pod-not-ready',
   pod: ready.name,
@@ -79,7 +79,7 @@ test('reports a missing pod unless another one replaces it', () => {
       check: 'topology-converged',
       code: 'pod-down',
       pod: 'r-0',
-      wrong: { kind: 'pod-missing', pod: 'r-0' },
+      violation: { kind: 'pod-missing', pod: 'r-0' },
     },
   ]);
 });
@@ -118,12 +118,12 @@ describe('a server that gave no answer', () => {
       'no-answer',
       { kind: 'no-answer', server, status: 'loading', error: 'e' },
     ],
-  ])('%s', (_, seen, code, wrong) => {
+  ])('%s', (_, seen, code, violation) => {
     expect(unseenViolation(server, seen, true)).toEqual({
       check: 'topology-converged',
       code,
       pod: server,
-      wrong,
+      violation,
     });
   });
 });

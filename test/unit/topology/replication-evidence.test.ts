@@ -22,7 +22,7 @@ import {
  */
 const expected = sentinel.expect(worldOf());
 const wrongIn = (world: WorldState, of = expected) =>
-  sentinel.violations(world, of).map(({ wrong }) => wrong);
+  sentinel.violations(world, of).map(({ violation }) => violation);
 const kindsIn = (world: WorldState) => wrongIn(world).map(({ kind }) => kind);
 const evidence = (id: CheckId, after: WorldState, expectation = expected) =>
   sentinel.checks.find((check) => check.id === id)?.evidence({ after, expectation });
@@ -161,7 +161,7 @@ describe('the master that a replica follows', () => {
   test('may be either of two without Sentinels', () => {
     const two = { ...worldOf(0, { views: [serverView(1, null), serverView(2, 1)] }) };
     const found = standalone.violations({ ...two, sentinels: new Map() }, expected);
-    expect(found.map(({ wrong: { kind } }) => kind)).not.toContain('follows-unnamed');
+    expect(found.map(({ violation: { kind } }) => kind)).not.toContain('follows-unnamed');
   });
   test('is accepted when it is the only one and the Sentinels lag', () => {
     const late = worldOf(1, { sentinels: [0, 1, 2].map((i) => sentinelView(i, 0)) });

@@ -11,7 +11,7 @@ import { hostOf, sentinelView, serverView, worldOf } from './replication-world.t
 /** Goal: where each limit lies. Method: the healthy world, changed up to it and one over it. */
 const expected = sentinel.expect(worldOf());
 const kinds = (...sentinels: readonly NodeView[]) =>
-  sentinel.violations(worldOf(0, { sentinels }), expected).map(({ wrong }) => wrong.kind);
+  sentinel.violations(worldOf(0, { sentinels }), expected).map(({ violation }) => violation.kind);
 const others = (...flags: readonly (readonly string[])[]) =>
   flags.map((more, i) => ({
     ip: hostOf(i + 1),
@@ -44,13 +44,13 @@ test('reports duplicate Sentinel ids first', () => {
 test('an unobserved replica may be in sync; an observed one must be', () => {
   const away: NodeView = { ...serverView(2, 0), status: 'unreachable', error: 'e', server: null };
   const hidden = sentinel.violations(worldOf(0, { views: [away] }), expected);
-  expect(hidden.map(({ wrong }) => wrong.kind)).toEqual(['unreachable']);
+  expect(hidden.map(({ violation }) => violation.kind)).toEqual(['unreachable']);
   const { server } = serverView(2, 0);
   if (!server) throw new Error('a server view has a server');
   const replication = { ...server.replication, masterLink: 'down' as const };
   const down = { ...serverView(2, 0), server: { ...server, replication } };
   const broken = sentinel.violations(worldOf(0, { views: [down] }), expected);
-  expect(broken.map(({ wrong }) => wrong)).toEqual([
+  expect(broken.map(({ violation }) => violation)).toEqual([
     { kind: 'link-down', pod: 'redis-2', master: 'redis-0', link: 'down' },
     { kind: 'too-few-replicas', now: 1, before: 2 },
   ]);

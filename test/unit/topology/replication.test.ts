@@ -70,7 +70,7 @@ describe('a healthy set-up', () => {
     const expected = standalone.expect(chain('up', plain));
     expect(expected.shards).toMatchObject([{ replicas: 2, members: { length: 3 } }]);
     const found = (world: WorldState) =>
-      standalone.violations(world, expected).map(({ wrong: { kind } }) => kind);
+      standalone.violations(world, expected).map(({ violation: { kind } }) => kind);
     expect(found(chain('up', plain))).toEqual([]);
     expect(found(chain('down', plain))).toContain('link-down');
     expect(wrong(chain('up'))).toContain('replication-restored replication');
@@ -131,7 +131,7 @@ test('does not count an unpolled Sentinel as stale', () => {
   const unasked = { ...world, sentinels };
   expect(sentinel.violations(world, sentinel.expect(world))).toEqual([]);
   expect(sentinel.violations(unasked, sentinel.expect(unasked))).toMatchObject([
-    { code: 'unobserved', wrong: { kind: 'never-seen', server: 'redis-2/sentinel' } },
+    { code: 'unobserved', violation: { kind: 'never-seen', server: 'redis-2/sentinel' } },
   ]);
 });
 
@@ -389,7 +389,7 @@ describe('two masters under one set of Sentinels', () => {
     const codes = (now: WorldState) =>
       sentinel
         .violations(now, expected)
-        .map(({ code, wrong: one }) => (code === 'master-service' ? violationText(one) : ''));
+        .map(({ code, violation: one }) => (code === 'master-service' ? violationText(one) : ''));
     expect(codes(before).join('')).toBe('');
     expect(codes(world({ endpoints: { master: [ipOf(0)] } })).join('')).toContain('redis-2');
   });
@@ -415,7 +415,7 @@ describe('a replica of itself', () => {
     const view = serverView(2, 2);
     const found = sentinel.violations(worldOf(0, { views: [view] }), expectation);
     const told = found.filter(({ check }) => check === 'replication-restored');
-    expect(told.map(({ wrong: one }) => violationText(one))).toContain(
+    expect(told.map(({ violation: one }) => violationText(one))).toContain(
       `redis-2 follows itself, at ${hostOf(2)}:6379`,
     );
   });

@@ -24,7 +24,7 @@ const violations = (before: number, resize: Partial<Resize>, after: number) => {
     ...none,
     ...resize,
   });
-  return replication.violations(servers(after), expectation).map(({ wrong }) => wrong.kind);
+  return replication.violations(servers(after), expectation).map(({ violation }) => violation.kind);
 };
 
 test('an added server must exist and replicate', () => {
@@ -45,7 +45,7 @@ test('every cluster node must know an added one, which need not be a replica', (
   const resize = { ...none, addedServers: ['redis-6'] };
   const grown = resized(cluster, expected, resize);
   expect(grown.shards).toEqual(expected.shards);
-  expect(cluster.violations(well, grown).map(({ wrong }) => wrong)).toContainEqual(
+  expect(cluster.violations(well, grown).map(({ violation }) => violation)).toContainEqual(
     expect.objectContaining({ kind: 'node-count', knows: 6, expected: 7 }),
   );
   expect(resized(cluster, grown, resize)).toEqual(grown);

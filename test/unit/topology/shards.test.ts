@@ -40,7 +40,9 @@ describe('of two masters of one name', () => {
       sentinels: [sentinelView(0, 1)],
     });
     expect(mastersOf(split)).toEqual(['redis-0']);
-    const kinds = sentinel.violations(split, sentinel.expect(worldOf())).map(({ wrong }) => wrong);
+    const kinds = sentinel
+      .violations(split, sentinel.expect(worldOf()))
+      .map(({ violation }) => violation);
     expect(kinds).toContainEqual({ kind: 'follows-unnamed', pod: 'redis-2', master: 'redis-1' });
   });
   test('one reported by a single Sentinel comes before an unreported one', () => {
@@ -111,7 +113,7 @@ describe('the baseline before a fault', () => {
     const nowhere = { ...worldOf(0, { endpoints: { db: [] } }), roleServices: new Set(['db']) };
     expect(sentinel.expect(nowhere).masterServices).toEqual(new Map());
     const empty = sentinel.violations(worldOf(0, { endpoints: {} }), sentinel.expect(worldOf()));
-    expect(empty.map(({ wrong }) => wrong.kind)).toEqual(['service-astray']);
+    expect(empty.map(({ violation }) => violation.kind)).toEqual(['service-astray']);
   });
   test('records the first address of each server', () => {
     const two = worldOf(0, { pods: [podOf(0, { ips: [ipOf(0), 'fd00::1'] })] });
@@ -131,7 +133,7 @@ describe('a chain of replicas', () => {
     sentinels: new Map(sentinels.map((view) => [view.uid, view])),
   });
   const kinds = (world: WorldState) =>
-    sentinel.violations(world, sentinel.expect(worldOf())).map(({ wrong }) => wrong.kind);
+    sentinel.violations(world, sentinel.expect(worldOf())).map(({ violation }) => violation.kind);
   test('is a violation with any Sentinel, even an unresponsive one', () => {
     const silent = unreachable(sentinelView(0, 0));
     expect(kinds(chain([sentinelView(0, 0)]))).toContain('follows-no-master');

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { announceRepeat, watchRepeatedValues } from '../../../src/workload/repeated-values.ts';
-import { request } from '../checker/small-story.ts';
+import { request } from '../checker/small-index.ts';
 
 test('a number that two requests were given is told once, with who got it', () => {
   const watch = watchRepeatedValues();

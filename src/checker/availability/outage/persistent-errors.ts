@@ -29,19 +29,19 @@ const maxStalledShare = 0.1;
 export function withPersistentErrors(
   run: RunIndex,
   fault: IndexedFault,
-  { greenUs }: Pick<Recovery, 'greenUs'>,
+  { recoveredUs }: Pick<Recovery, 'recoveredUs'>,
   finding: Finding | null,
 ): Finding | null {
   const hasFailed = finding !== null && weighed(run, finding).verdict === 'fail';
-  if (hasFailed || greenUs === null || run.load === null) return finding;
+  if (hasFailed || recoveredUs === null || run.load === null) return finding;
   const { history, load } = run;
   const toUs = Math.min(fault.endUs, load.toUs);
-  const middleUs = (greenUs + toUs) / 2;
+  const middleUs = (recoveredUs + toUs) / 2;
   const before = requestsIn(history, load.fromUs, run.faults[0]?.beginUs ?? fault.beginUs);
   const usual = oftenFailed(before);
   const requests = (fromUs: number, untilUs: number) =>
     withoutLimits(requestsIn(history, fromUs, untilUs), usual);
-  const halves = [requests(greenUs, middleUs), requests(middleUs, toUs)];
+  const halves = [requests(recoveredUs, middleUs), requests(middleUs, toUs)];
   const end = requests((middleUs + toUs) / 2, toUs);
   const lasts = (counts: (error: string) => boolean, share: number) =>
     halves.every((half) => failures(half, counts) >= Math.max(leastFailures, share * half.asked)) &&
@@ -59,7 +59,7 @@ export function withPersistentErrors(
   const sum = (of: (half: RequestCounts) => number) =>
     halves.reduce((all, half) => all + of(half), 0);
   const errors = [...new Set(halves.flatMap((half) => [...half.errors.keys()]))].filter(counts);
-  const forMs = (toUs - greenUs) / 1000;
+  const forMs = (toUs - recoveredUs) / 1000;
   const what = isRefused ? 'refused' : 'not served';
   const observed = `${sum((half) => failures(half, counts))} of ${sum(({ asked }) => asked)} requests were ${what} (${errors.join(', ')}) in the ${formatMs(forMs)} after recovery`;
   const common = {
@@ -84,7 +84,7 @@ export function withPersistentErrors(
     verdict: 'fail',
     observed,
     symptoms: [symptomOf(errors)],
-    dependsOnHost: hostDependencies({ fromUs: greenUs, toUs }, isPlain),
+    dependsOnHost: hostDependencies({ fromUs: recoveredUs, toUs }, isPlain),
     ...(isLimited ? { missingEvidence: limit } : {}),
   };
 }

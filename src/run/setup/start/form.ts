@@ -65,7 +65,7 @@ export async function form(context: TopologyContext): Promise<FormedBy> {
         ...ownerField,
       });
       const violations = context.topology.violations(world, context.topology.expect(world));
-      const ofServers = violations.filter(isOfServers).map((violation) => violation.wrong);
+      const ofServers = violations.filter(isOfServers).map((violation) => violation.violation);
       throw new SetupBroken(error.message, { cause: error, violations: ofServers });
     });
   }

@@ -1,7 +1,7 @@
 import { DeadlineError, describeError, InfrastructureError } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { ContainerState, PodState } from '../../../model/pod.ts';
-import { type Look, waitFor } from '../../../platform/wait.ts';
+import { type PollResult, waitFor } from '../../../platform/wait.ts';
 import { loadAllowanceMs, startAllowance } from '../../../rules/start-allowance.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { stallExtension } from '../../watch/stall-aware-wait.ts';
@@ -68,7 +68,7 @@ async function awaitPods(
   const deployed = { objects: part === 'redis' ? objects : applied, selector };
   const wanted = part === 'observer' ? 1 : wantedPods(deployed, part);
   const starting = watchStarts(context, part);
-  const poll = async (): Promise<Look<undefined>> => {
+  const poll = async (): Promise<PollResult<undefined>> => {
     const pods = startingPods(context, part);
     const up = pods.filter(isUp).length;
     const delayed = pods

@@ -54,7 +54,7 @@ export async function awaitSettled(context: TopologyContext): Promise<Expectatio
         }
         await refuseCrowded();
         lastViolations =
-          violations.length > 0 ? violations.map((violation) => violation.wrong) : unmet;
+          violations.length > 0 ? violations.map((violation) => violation.violation) : unmet;
         const seen =
           violations.length > 0 ? summarise(violations) : unmet.map(violationText).join('; ');
         context.progress.status(seen);
@@ -227,5 +227,5 @@ function trackHealth(
 function summarise(violations: readonly CheckViolation[]): string {
   const [first] = violations;
   if (!first) return 'healthy';
-  return `${violationText(first.wrong)}${violations.length > 1 ? ` (and ${violations.length - 1} more)` : ''}`;
+  return `${violationText(first.violation)}${violations.length > 1 ? ` (and ${violations.length - 1} more)` : ''}`;
 }

@@ -1,7 +1,7 @@
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { PodState } from '../../../model/pod.ts';
 import { gotSentinel } from '../../../pod/observer/server-view.ts';
-import { tlsTrouble } from '../../../redis/tls.ts';
+import { tlsProblemOf } from '../../../redis/tls.ts';
 import { unseenViolation } from '../../../topology/presence.ts';
 import { livePods } from '../../../topology/state.ts';
 import { type ObservedContext, type RunContext, SetupBroken } from '../../context.ts';
@@ -42,8 +42,8 @@ function tlsRefused({ recorder, setup }: RunContext): InfrastructureError | null
   const views = livePods(recorder.world).map((pod) => recorder.world.views.get(pod.uid));
   const lastError = views.map((view) => (view?.status === 'unreachable' ? (view.error ?? '') : ''));
   const [first = ''] = lastError;
-  const tlsProblem = tlsTrouble(first);
-  if (tlsProblem === null || lastError.some((one) => tlsTrouble(one) === null)) return null;
+  const tlsProblem = tlsProblemOf(first);
+  if (tlsProblem === null || lastError.some((one) => tlsProblemOf(one) === null)) return null;
   return new InfrastructureError(`${tlsProblem} (${views[0]?.pod}: ${first})`);
 }
 
@@ -111,7 +111,7 @@ export async function whyUnobservable(context: ObservedContext, timeout: Error):
   const violations = livePods(world).flatMap(({ name, uid, ready }) => {
     const view = world.views.get(uid);
     const isSilent = view?.status === 'unreachable' || view?.status === 'refused';
-    return isSilent ? [unseenViolation(name, view, ready).wrong] : [];
+    return isSilent ? [unseenViolation(name, view, ready).violation] : [];
   });
   return new SetupBroken(timeout.message, { cause: timeout, violations });
 }
@@ -123,7 +123,7 @@ async function diagnose(
 ): Promise<Error | null> {
   const lastError = context.recorder.world.views.get(pod.uid)?.error ?? 'no answer';
   const { address, port } = server;
-  const tlsProblem = context.setup.tls ? tlsTrouble(lastError) : null;
+  const tlsProblem = context.setup.tls ? tlsProblemOf(lastError) : null;
   if (tlsProblem !== null)
     return new InfrastructureError(`${tlsProblem} (${pod.name}: ${lastError})`);
   const { tls } = await context.observer.greet(address);

@@ -33,7 +33,11 @@ function anomaliesOf(run: RunIndex, accounts: readonly KeyAccount[], losses: Los
   const { certain, suspicious } = dropsOf(run, accounts, losses, (account, drop) => {
     if (!isRolledBack(run, account, drop)) return inconsistent;
     const seenUs = run.history.endUs[drop.operation] ?? 0;
-    return { kind: 'rolled-back', seenUs, ...(isUncounted(run, account, drop) ? { uncounted: true } : {}) };
+    return {
+      kind: 'rolled-back',
+      seenUs,
+      ...(isUncounted(run, account, drop) ? { uncounted: true } : {}),
+    };
   });
   if (losses.windows.length > 0) {
     return { anomalies: certain, suspicious: [...suspicious, ...totals] };

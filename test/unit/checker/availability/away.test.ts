@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { EventBody } from '../../../../src/model/event.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
-import { check, judge, red } from '../judging.ts';
+import { check, failedChecks, judge } from '../judging.ts';
 import type { ScriptOptions } from '../script.ts';
 
 /**
@@ -64,7 +64,7 @@ describe('a victim that stays away after the promotion', () => {
   });
   test('costs a healthy set-up nothing', () => {
     const healthy = { releasedMs: 33_000, backMs: 36_000, plan: away(null) };
-    expect(red(judge(healthy))).toEqual([]);
+    expect(failedChecks(judge(healthy))).toEqual([]);
     expect(outage(healthy).verdict).toBe('pass');
   });
   test('is an outage without end to a shard that takes no write meanwhile, within the budget or not', () => {

@@ -5,8 +5,8 @@ import { sentinelTopology } from '../../../../src/topology/replication/replicati
 import { sentinelTiming } from '../../../../src/topology/replication/timing.ts';
 import { emptyWorld } from '../../../../src/topology/state.ts';
 import { sentinelView, worldOf } from '../../topology/replication-world.ts';
-import { at, faultStory, storyOf } from '../small-story.ts';
-import { seenAt, sentinelStory, unseenMoments } from './victim/sentinel-story.ts';
+import { at, indexedFault, runIndexOf } from '../small-index.ts';
+import { seenAt, sentinelIndex, unseenMoments } from './victim/sentinel-index.ts';
 
 /**
  * Goal: two Sentinels that each voted for themselves explain a promotion that came twice their failover timeout
@@ -15,13 +15,13 @@ import { seenAt, sentinelStory, unseenMoments } from './victim/sentinel-story.ts
 describe('elections of Sentinels that failed', () => {
   const promotedMs = 74_000;
   const before = worldOf(0);
-  const fault = faultStory({ before, endUs: 200e6 });
+  const fault = indexedFault({ before, endUs: 200e6 });
 
   /** Told 1.5 s after the promotion, by one of them; before the fault it was 1. */
   const told = (epoch: number, afterMs = 1500, change: Partial<RunIndex> = {}) => {
     const view = sentinelView(1, 1, { configEpoch: epoch });
     const run: RunIndex = {
-      ...storyOf([at(promotedMs + afterMs, { kind: 'view', view })]),
+      ...runIndexOf([at(promotedMs + afterMs, { kind: 'view', view })]),
       topology: sentinelTopology,
       timing: sentinelTiming({ silenceMs: 2000, failoverTimeoutMs: 30_000, known: true }),
       ...change,
@@ -52,7 +52,7 @@ describe('elections of Sentinels that failed', () => {
   });
 
   test('nor what the plan gives a budget of its own', () => {
-    const { plan } = storyOf([]);
+    const { plan } = runIndexOf([]);
     const strict = { ...plan, assert: { ...plan.assert, outageBudgetMs: 5000 } };
     expect(told(3, 1500, { plan: strict })).toBeNull();
   });
@@ -67,10 +67,10 @@ test.each<[string, number[], number, string | undefined]>([
 ])('epoch 5 %s', (_, epochs, ms, failed) => {
   const views = epochs.map((configEpoch, index) => sentinelView(index, 0, { configEpoch }));
   const before = { ...emptyWorld, sentinels: new Map(views.map((view) => [view.uid, view])) };
-  const run = sentinelStory([seenAt(ms, sentinelView(0, 1, { configEpoch: 5 }))]);
+  const run = sentinelIndex([seenAt(ms, sentinelView(0, 1, { configEpoch: 5 }))]);
   const text = electionsText(
     run,
-    faultStory({ before }),
+    indexedFault({ before }),
     { ...unseenMoments, promotedUs: 20e6 },
     () => true,
   );

@@ -7,12 +7,12 @@ import { lossesOf } from '../../../../src/checker/counter/losses.ts';
 import type { LossWindow } from '../../../../src/checker/data/loss-window.ts';
 import type { IndexedFault } from '../../../../src/checker/run-index.ts';
 import type { CheckId, Finding } from '../../../../src/model/finding.ts';
-import { at, faultStory, lossWindowAt, request, storyOf } from '../small-story.ts';
+import { at, indexedFault, lossWindowAt, request, runIndexOf } from '../small-index.ts';
 
 describe('the statistics of failovers', () => {
   const [one, two] = [
-    faultStory({ id: 'f1', beginUs: 20e6, endUs: 50e6 }),
-    faultStory({ id: 'f2', beginUs: 50e6, endUs: 80e6 }),
+    indexedFault({ id: 'f1', beginUs: 20e6, endUs: 50e6 }),
+    indexedFault({ id: 'f2', beginUs: 50e6, endUs: 80e6 }),
   ];
   const finding = (faultId: string, change: Partial<Finding> = {}): Finding => ({
     id: 'fault-landed',
@@ -58,7 +58,7 @@ describe('the statistics of failovers', () => {
       last: true,
     });
     const drain = at(90_000, { kind: 'phase', name: 'drain', edge: 'begin' });
-    const run = { ...storyOf([ledger, drain], operations), faults };
+    const run = { ...runIndexOf([ledger, drain], operations), faults };
     const accounts = accountsOf(run);
     const counted = attributionOf(run, accounts, lossesOf(run, accounts, windows));
     return failoverStatistics([failoverTrials(run, counted, findings)]);
@@ -187,7 +187,7 @@ describe('the statistics of failovers', () => {
     expect(statistics(landed, [85], [one, two])?.lossy.upper).toBeCloseTo(0.9747, 4);
   });
   test('call no failover lossless when a counter without a ledger lost writes', () => {
-    const run = { ...storyOf([], [request()]), faults: [one, two] };
+    const run = { ...runIndexOf([], [request()]), faults: [one, two] };
     const accounts = accountsOf(run);
     const lossy = (verdict: Finding['verdict']) => {
       const continuity: Finding = {

@@ -3,7 +3,7 @@ import { binomialCdf, quantileEstimate } from '../../../../src/checker/availabil
 import { latenciesOf } from '../../../../src/checker/availability/latencies.ts';
 import { staleReads } from '../../../../src/checker/counter/stale.ts';
 import { historyOf } from '../../../../src/checker/history.ts';
-import { request } from '../small-story.ts';
+import { request } from '../small-index.ts';
 
 describe('latencies', () => {
   const of = (...latencies: readonly number[]) =>

@@ -9,7 +9,7 @@ import type { ServerView } from '../../../../src/model/view.ts';
 import { emptyWorld } from '../../../../src/topology/state.ts';
 import { type ClusterNow, podState, viewEvent } from '../script-cluster.ts';
 import { idOf, ipOf, newIp, victim } from '../script-plan.ts';
-import { at, faultStory, initial, request, storyOf } from '../small-story.ts';
+import { at, indexedFault, initial, request, runIndexOf } from '../small-index.ts';
 
 /** Each moment of a fault from 10 to 100 s, told by events at the edges of that span and of its rule. */
 const quiet: ClusterNow = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
@@ -39,8 +39,8 @@ const moments = (
   operations: readonly Operation[] = [],
 ) => {
   const told = momentsOf(
-    storyOf(events, operations),
-    faultStory({ before: contact, ...change }),
+    runIndexOf(events, operations),
+    indexedFault({ before: contact, ...change }),
     [],
   );
   return timelineOf(told);
@@ -82,12 +82,12 @@ describe('stopped', () => {
     expect(stopped([gone(12_000)], { name })).toBeNull();
   });
   describe('a node without power, which nobody has told yet', () => {
-    const deed = { name: 'node-stop', beginUs: 10e6, injectedUs: 11e6 } as const;
+    const injection = { name: 'node-stop', beginUs: 10e6, injectedUs: 11e6 } as const;
     test('held: when the injection ends', () => {
-      expect(stopped([lost(0, 12_000)], { ...deed, hold: 'auto', held: true })).toBe(11_000);
+      expect(stopped([lost(0, 12_000)], { ...injection, hold: 'auto', held: true })).toBe(11_000);
     });
     test('not held: when the injection began, because the power is back at its end', () => {
-      expect(stopped([lost(0, 12_000)], deed)).toBe(10_000);
+      expect(stopped([lost(0, 12_000)], injection)).toBe(10_000);
     });
   });
   test('without a target nothing happened to anybody', () => {
@@ -287,11 +287,11 @@ test('redundant: replication is as before after it was not', () => {
       check,
       code: 'replication',
       pod: null,
-      wrong: { kind: 'no-master' },
+      violation: { kind: 'no-master' },
     })),
   });
   const redundant = (...parts: ViolationSpan[]) =>
-    timelineOf(momentsOf(storyOf([]), faultStory(), parts)).redundantMs;
+    timelineOf(momentsOf(runIndexOf([]), indexedFault(), parts)).redundantMs;
   const broken = part(2000, 'replication-restored');
   expect(redundant(part(1000), broken, part(3000, 'ip-rewrite'), part(4000))).toBe(3);
   expect(redundant(part(1000), broken)).toBeNull();

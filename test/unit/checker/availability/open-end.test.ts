@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Finding } from '../../../../src/model/finding.ts';
-import { at, faultStory, request, storyOf } from '../small-story.ts';
+import { at, indexedFault, request, runIndexOf } from '../small-index.ts';
 import { withOpenEnd } from '../verdict/weighed-checks.ts';
 
 /**
@@ -21,8 +21,8 @@ const judged = (fromMs: number, error: string, intervalMs = 100) => {
     const answer = startMs >= fromMs ? no : {};
     return request({ id: `${index}`, value: index, startUs: startMs * 1000, ...answer });
   });
-  const run = storyOf([at(40_000, { kind: 'phase', name: 'drain', edge: 'begin' })], requests);
-  const fault = faultStory({ endUs: 40e6 });
+  const run = runIndexOf([at(40_000, { kind: 'phase', name: 'drain', edge: 'begin' })], requests);
+  const fault = indexedFault({ endUs: 40e6 });
   return withOpenEnd({ ...run, faults: [fault] }, fault, green);
 };
 

@@ -10,7 +10,7 @@ import type { Plan } from '../../../../src/model/plan.ts';
 import { emptyWorld } from '../../../../src/topology/state.ts';
 import { serverView } from '../../topology/replication-world.ts';
 import { victim } from '../script-plan.ts';
-import { at, faultStory, initial, noMoments, request, storyOf } from '../small-story.ts';
+import { at, indexedFault, initial, noMoments, request, runIndexOf } from '../small-index.ts';
 import { outageFinding } from '../verdict/weighed-checks.ts';
 
 /** Seconds at which increments of `hits` and `k0` are acknowledged; the drain begins at 90 s. */
@@ -26,7 +26,7 @@ const load = (
       return request({ id: `${key}${index}`, key, startUs: us, endUs: us });
     });
   const drain = at(90_000, { kind: 'phase', name: 'drain', edge: 'begin' });
-  return storyOf([drain, ...more], [...requests('hits', hits), ...requests('k0', k0)], change);
+  return runIndexOf([drain, ...more], [...requests('hits', hits), ...requests('k0', k0)], change);
 };
 const seconds = (run: RunIndex, fromS: number, toS: number) =>
   longestGaps(run, fromS * 1e6, toS * 1e6).map(({ key, fromUs, toUs }) => [
@@ -44,8 +44,8 @@ describe('the longest gaps', () => {
     ]);
   });
   test('there are none without load', () => {
-    expect(longestGaps(storyOf([]), 0, 9)).toEqual([]);
-    expect(longestOutageMs(storyOf([]))).toBeNull();
+    expect(longestGaps(runIndexOf([]), 0, 9)).toEqual([]);
+    expect(longestOutageMs(runIndexOf([]))).toBeNull();
   });
   test('a span’s gap ends in it, wherever it began', () => {
     expect(seconds(load([10, 14, 15, 30]), 12, 20)[0]).toEqual(['hits', 10, 14]);
@@ -73,7 +73,7 @@ describe('the longest gaps', () => {
 });
 
 describe('outage-within-budget', () => {
-  const fault = faultStory({ predicted: { lowMs: 6000, highMs: 10_000 } });
+  const fault = indexedFault({ predicted: { lowMs: 6000, highMs: 10_000 } });
   const every = (stepS: number) =>
     Array.from({ length: Math.floor(80 / stepS) + 1 }, (_, index) => 10 + index * stepS);
   const judged = (run: RunIndex, change: Partial<typeof fault> = {}) => {
@@ -92,7 +92,7 @@ describe('outage-within-budget', () => {
           ...{ outcome: 'rejected', value: null, error: error(index) },
         }),
       );
-      return judged(storyOf(load([]).events, [...served, ...turned]))?.verdict;
+      return judged(runIndexOf(load([]).events, [...served, ...turned]))?.verdict;
     };
     expect(refused(() => 'http-429')).toBe('inconclusive');
     expect(refused((index) => (index % 5 === 0 ? 'http-500' : 'http-429'))).toBe('fail');
@@ -159,7 +159,7 @@ describe('outage-within-budget', () => {
     });
     const targets = [{ ...victim, role: 'slave' }] as const;
     expect(
-      judged(storyOf([drain], operations), { name: 'replica-delete', predicted: null, targets }),
+      judged(runIndexOf([drain], operations), { name: 'replica-delete', predicted: null, targets }),
     ).toMatchObject({
       verdict: 'fail',
       observed: 'longest: 10.0s of hits from 20.0 s on (answers: NOREPLICAS 9)',
@@ -183,7 +183,7 @@ describe('outage-within-budget', () => {
   });
 
   test('is inconclusive without load, and when the last fault’s load did not end', () => {
-    expect(judged(storyOf([]))).toMatchObject({
+    expect(judged(runIndexOf([]))).toMatchObject({
       verdict: 'inconclusive',
       observed: 'there was no load',
       evidence: [],
@@ -204,7 +204,7 @@ describe('outage-within-budget', () => {
   });
 
   test('a fault’s span ends where the next begins, and the first one’s begins with the load', () => {
-    const [one, two] = [faultStory(), faultStory({ id: 'f2', beginUs: 40e6, endUs: 60e6 })];
+    const [one, two] = [indexedFault(), indexedFault({ id: 'f2', beginUs: 40e6, endUs: 60e6 })];
     const run = { ...load(every(1)), faults: [one, two] };
     expect(outageSpan(run, one)).toEqual({ fromUs: 10e6 - 1, toUs: 100e6 });
     expect(outageSpan(run, two)).toEqual({ fromUs: 40e6, toUs: 90e6 });

@@ -3,7 +3,7 @@ import type { Evaluation } from '../../../../src/checker/evaluate.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import type { FaultTarget } from '../../../../src/model/fault.ts';
 import type { FaultStep } from '../../../../src/model/fault-step.ts';
-import { check, judge, red, undecided } from '../judging.ts';
+import { check, failedChecks, inconclusiveChecks, judge } from '../judging.ts';
 import { podState } from '../script-cluster.ts';
 import { idOf, ipOf } from '../script-plan.ts';
 
@@ -96,18 +96,18 @@ describe('a replica that is deleted while a master of another shard is down', ()
   });
 
   test('fails as two sequential faults, because the second would have begun in a broken cluster', () => {
-    expect(red(judged({ overlap: false }))).toContain('identity-kept');
+    expect(failedChecks(judged({ overlap: false }))).toContain('identity-kept');
   });
 
   test('without the proof of the second nothing is proven', () => {
     const evaluation = judged({ landed: false });
-    expect(undecided(evaluation)).toEqual(['fault-landed']);
+    expect(inconclusiveChecks(evaluation)).toEqual(['fault-landed']);
     expect(check(evaluation, 'fault-landed').verdict).toBe('pass'); // of the first
   });
 
   test('a replica that stays down fails both faults', () => {
     const evaluation = judged({ backMs: 99_000 });
-    expect(red(evaluation)).toContain('replication-restored');
+    expect(failedChecks(evaluation)).toContain('replication-restored');
     expect(evaluation.faults.map(({ verdict }) => verdict)).toEqual(['fail', 'fail']);
   });
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import { after, check, judge, red } from '../judging.ts';
+import { after, check, failedChecks, judge } from '../judging.ts';
 import type { ScriptOptions } from '../script.ts';
 import type { plan } from '../script-plan.ts';
 
@@ -12,7 +12,7 @@ describe('promotion', () => {
       backMs: 56_000,
       endMs: 90_000,
     });
-    expect(red(evaluation)).toEqual(['promotion', 'outage-within-budget']);
+    expect(failedChecks(evaluation)).toEqual(['promotion', 'outage-within-budget']);
     expect(check(evaluation, 'promotion').cause?.id).toBeUndefined();
     expect(check(evaluation, 'outage-within-budget').cause?.id).toBe('no-promotion');
   });
@@ -42,7 +42,7 @@ describe('promotion', () => {
 describe('outage-within-budget', () => {
   const late: ScriptOptions = { promotedMs: 35_000, releasedMs: 36_000, backMs: 40_000 };
   test('fails when a key waits longer than predicted, and the plan’s budget overrides the prediction', () => {
-    expect(red(judge(late))).toEqual(['outage-within-budget']);
+    expect(failedChecks(judge(late))).toEqual(['outage-within-budget']);
     const generous = (p: typeof plan) => ({
       ...p,
       assert: { ...p.assert, outageBudgetMs: 20_000 },
@@ -61,15 +61,15 @@ describe('outage-within-budget', () => {
       observed: expect.stringContaining('one election failed before a replica was promoted'),
     });
     // one epoch is that of the election that was won
-    expect(red(epochs(1))).toEqual(['outage-within-budget']);
+    expect(failedChecks(epochs(1))).toEqual(['outage-within-budget']);
     const later = { promotedMs: 56_000, releasedMs: 57_000, backMs: 60_000 };
-    expect(red(epochs(2, later))).toEqual(['outage-within-budget']);
-    expect(red(epochs(3, later))).toEqual([]);
+    expect(failedChecks(epochs(2, later))).toEqual(['outage-within-budget']);
+    expect(failedChecks(epochs(3, later))).toEqual([]);
     const strict = (p: typeof plan) => ({
       ...p,
       assert: { ...p.assert, outageBudgetMs: 13_000 },
     });
-    expect(red(epochs(2, { ...late, plan: strict }))).toEqual(['outage-within-budget']);
+    expect(failedChecks(epochs(2, { ...late, plan: strict }))).toEqual(['outage-within-budget']);
     expect(epochs(2, {}).verdict).toBe('pass');
     // what does not end with the promotion is no election's doing
     const silentLater: ScriptOptions = {
@@ -125,7 +125,7 @@ describe('claims', () => {
       name: 'shard-delete',
       events: (events) => events.filter(({ atUs }) => atUs < 40e6),
     });
-    expect(red(evaluation)).toEqual([]);
+    expect(failedChecks(evaluation)).toEqual([]);
     expect(evaluation.verdict).toBe('inconclusive');
   });
   test('guards are never excused', () => {

@@ -10,10 +10,10 @@ import { sentinelView, serverView } from '../../topology/replication-world.ts';
 import { deployedMaster } from '../deployed-master.ts';
 import { type ClusterNow, viewEvent } from '../script-cluster.ts';
 import { ipOf, victim } from '../script-plan.ts';
-import { at, faultStory, storyOf } from '../small-story.ts';
+import { at, indexedFault, runIndexOf } from '../small-index.ts';
 import { promotionFinding } from '../verdict/weighed-checks.ts';
 
-const noMoments: Moments = momentsOf(storyOf([]), faultStory({ targets: [] }), []);
+const noMoments: Moments = momentsOf(runIndexOf([]), indexedFault({ targets: [] }), []);
 const predicted = { lowMs: 6000, highMs: 10_000 };
 const held: Partial<IndexedFault> = { held: true, hold: 'auto', releaseUs: 50e6, predicted };
 const judged = (
@@ -21,9 +21,9 @@ const judged = (
   moments: Partial<Moments>,
   events: readonly RunEvent[] = [],
 ) => {
-  const fault = faultStory({ predicted, ...change });
+  const fault = indexedFault({ predicted, ...change });
   const [target = victim] = fault.targets;
-  return promotionFinding(storyOf(events), fault, {
+  return promotionFinding(runIndexOf(events), fault, {
     target,
     moments: { ...noMoments, ...moments },
   });
@@ -32,7 +32,7 @@ const judged = (
 describe('what is predicted', () => {
   const replica = { ...victim, role: 'slave' as const };
   const predictedFor = (change: Partial<IndexedFault>) =>
-    predictionOf(storyOf([]), faultStory(change));
+    predictionOf(runIndexOf([]), indexedFault(change));
   test('is what the fault said, else follows the node timeout of 5 s', () => {
     expect(predictedFor({ predicted: { lowMs: 1, highMs: 2 } })).toEqual({ lowMs: 1, highMs: 2 });
     expect(predictedFor({})).toEqual({ lowMs: 6000, highMs: 10_000 });
@@ -206,7 +206,7 @@ describe('the master of a Deployment', () => {
   const { fault, again } = deployedMaster;
   const says = (ms: number, view: NodeView) => at(ms, { kind: 'view', view });
   const promotedUs = (events: readonly RunEvent[]) =>
-    momentsOf({ ...storyOf(events), topology: sentinelTopology }, fault, []).promotedUs;
+    momentsOf({ ...runIndexOf(events), topology: sentinelTopology }, fault, []).promotedUs;
   test('is itself when it is back under another name: nobody was promoted', () => {
     expect(promotedUs([says(12_000, again)])).toBeNull();
   });

@@ -12,7 +12,7 @@ import { standaloneTopology } from '../../../../src/topology/replication/replica
 import { worldOf } from '../../topology/replication-world.ts';
 import { type ClusterNow, podState, type ViewChange, viewEvent } from '../script-cluster.ts';
 import { idOf, ipOf, victim } from '../script-plan.ts';
-import { at, faultStory, initial, request, storyOf } from '../small-story.ts';
+import { at, indexedFault, initial, request, runIndexOf } from '../small-index.ts';
 
 const now: ClusterNow = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
 const six = [0, 1, 2, 3, 4, 5];
@@ -21,11 +21,11 @@ const pod = (ms: number, index: number, change: Partial<PodState> = {}): RunEven
 const views = (ms: number, change?: ViewChange, promoted = false): RunEvent[] =>
   six.map((index) => at(ms, viewEvent(index, ms, { ...now, promoted }, change)));
 const set = [...six.map((index) => pod(0, index)), ...views(0)];
-const noMoments: Moments = momentsOf(storyOf([]), faultStory({ targets: [] }), []);
+const noMoments: Moments = momentsOf(runIndexOf([]), indexedFault({ targets: [] }), []);
 const whole = {
   parts: [{ fromUs: 0, toUs: 1, violations: [], blind: false }],
   baseUs: 0,
-  greenUs: 0,
+  recoveredUs: 0,
 };
 const world = (events: readonly RunEvent[] = set) => worldAt(events, 1e9);
 
@@ -37,7 +37,7 @@ describe('the mode of a recovery', () => {
     events: readonly RunEvent[] = [],
     extra: { tookCanaries?: boolean; recovery?: Recovery; acked?: readonly number[] } = {},
   ) => {
-    const fault = faultStory({
+    const fault = indexedFault({
       before,
       after: before,
       expectation: expectationOf(before),
@@ -47,7 +47,7 @@ describe('the mode of a recovery', () => {
       request({ id: `o${second}`, startUs: second * 1e6, endUs: second * 1e6 }),
     );
     const run = {
-      ...storyOf([at(0, initial('hits', 100)), ...events], requests),
+      ...runIndexOf([at(0, initial('hits', 100)), ...events], requests),
       faults: [fault],
     };
     const [target = victim] = fault.targets;
@@ -110,8 +110,8 @@ describe('the mode of a recovery', () => {
     expect(mode(other, {}, [ledger(['o20'])], { acked })).toBe('restarted');
   });
   test('wiped when its ledger was started anew', () => {
-    const anew = storyOf([at(0, initial('hits', 100, 4, 4)), ledger(['x'])]);
-    const fault = faultStory({ before, after: before, expectation: expectationOf(before) });
+    const anew = runIndexOf([at(0, initial('hits', 100, 4, 4)), ledger(['x'])]);
+    const fault = indexedFault({ before, after: before, expectation: expectationOf(before) });
     const how = { target: victim, moments: noMoments, recovery: whole };
     expect(modeOf(anew, fault, how, effectsOf(anew, accountsOf(anew)), false)).toBe('wiped');
   });
@@ -133,7 +133,7 @@ describe('the mode of a recovery', () => {
       check: 'ip-rewrite',
       code: 'own-address',
       pod: null,
-      wrong: { kind: 'no-master' },
+      violation: { kind: 'no-master' },
     } as const;
     const broken = {
       ...whole,
@@ -141,9 +141,9 @@ describe('the mode of a recovery', () => {
     };
     expect(mode({ after }, {}, [], { recovery: broken })).toBe('restarted');
     expect(mode({ after }, {}, [], { recovery: { ...whole, parts: [] } })).toBe('restarted');
-    const stranger: ViewChange = (name, ms, server) =>
+    const unknownNode: ViewChange = (name, ms, server) =>
       name === 'redis-5' ? null : moved(name, ms, server);
-    expect(mode({ after: world([...set, ...views(1, stranger)]) })).toBe('restarted');
+    expect(mode({ after: world([...set, ...views(1, unknownNode)]) })).toBe('restarted');
     expect(mode({ after: world([...set, ...views(1, undefined, true)]) })).toBe('restarted');
   });
 });
@@ -154,9 +154,9 @@ test('without Sentinels: promoted where a replica is the master now, restarted w
   const mode = (after = before) => {
     if (!before || !after) throw new Error('no world');
     const expectation = standaloneTopology.expect(before);
-    const fault = faultStory({ before, after, expectation, targets: [target] });
+    const fault = indexedFault({ before, after, expectation, targets: [target] });
     const timing = standaloneTopology.timing(standaloneTopology.defaults);
-    const run = { ...storyOf([]), topology: standaloneTopology, timing, faults: [fault] };
+    const run = { ...runIndexOf([]), topology: standaloneTopology, timing, faults: [fault] };
     return modeOf(
       run,
       fault,

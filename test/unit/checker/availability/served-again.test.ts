@@ -1,19 +1,19 @@
 import { describe, expect, test } from 'vitest';
 import { causeOf } from '../causes/build-context.ts';
-import { at, faultStory, initial, noMoments, request, storyOf } from '../small-story.ts';
+import { at, indexedFault, initial, noMoments, request, runIndexOf } from '../small-index.ts';
 import { outageFinding } from '../verdict/weighed-checks.ts';
 
 /**
  * Goal: where nobody can take over, an app that does not find its master again fails, although the servers are
  * whole. Method: a master that takes writes again at 20 s, and the seconds at which requests are served.
  */
-const fault = faultStory();
+const fault = indexedFault();
 const judged = (seconds: readonly number[], endS = 60, firstAckUs: number | null = 20e6) => {
   const requests = seconds.map((second, index) =>
     request({ id: `${index}`, startUs: second * 1e6, endUs: second * 1e6 }),
   );
   const drain = at(endS * 1000, { kind: 'phase', name: 'drain', edge: 'begin' });
-  const run = storyOf([at(0, initial('hits', 1)), drain], requests);
+  const run = runIndexOf([at(0, initial('hits', 1)), drain], requests);
   const alone = { ...run, faults: [fault], timing: { ...run.timing, promotion: null } };
   return outageFinding(alone, fault, { ...noMoments, lastAckUs: 10e6, firstAckUs });
 };
@@ -44,15 +44,15 @@ describe('after a master came back that nobody replaces', () => {
   });
   test('reports an outage that never ends after a promotion in the same way', () => {
     const drain = at(60_000, { kind: 'phase', name: 'drain', edge: 'begin' });
-    const run = storyOf([at(0, initial('hits', 1)), drain], [request({ startUs: 9e6 })]);
+    const run = runIndexOf([at(0, initial('hits', 1)), drain], [request({ startUs: 9e6 })]);
     const moments = { ...noMoments, lastAckUs: 10e6, firstAckUs: 20e6 };
-    const judgedStory = { ...run, faults: [fault] };
-    expect(outageFinding(judgedStory, fault, moments)).toMatchObject({
+    const judgedIndex = { ...run, faults: [fault] };
+    expect(outageFinding(judgedIndex, fault, moments)).toMatchObject({
       verdict: 'fail',
       symptoms: [{ kind: 'outage-after-return' }],
     });
     const late = { ...moments, firstAckUs: 50e6 };
-    expect(outageFinding(judgedStory, fault, late)).not.toHaveProperty('symptoms');
+    expect(outageFinding(judgedIndex, fault, late)).not.toHaveProperty('symptoms');
   });
   test('nothing is said of a look that was too short, or of a master that nobody saw back', () => {
     expect(judged([5, 9], 34)).toBeNull();

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
-import { at, faultStory, initial, noMoments, request, storyOf } from '../small-story.ts';
+import { at, indexedFault, initial, noMoments, request, runIndexOf } from '../small-index.ts';
 import { outageFinding } from '../verdict/weighed-checks.ts';
 
 /** Slots 100 and 9000: the fault's victim owns the first. */
@@ -48,10 +48,10 @@ function judged({
     ),
     at(90_000, { kind: 'phase', name: 'drain', edge: 'begin' }),
   ];
-  const fault = faultStory({ predicted: { lowMs: 6000, highMs: 10_000 } });
+  const fault = indexedFault({ predicted: { lowMs: 6000, highMs: 10_000 } });
   const rate = keys.length / every;
   const atRate = (plan: Plan): Plan => ({ ...plan, load: { ...plan.load, rate } });
-  const run = { ...storyOf(events, operations, atRate), faults: [fault] };
+  const run = { ...runIndexOf(events, operations, atRate), faults: [fault] };
   return outageFinding(run, fault, noMoments)?.verdict;
 }
 

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import { at, faultStory, request, storyOf } from '../small-story.ts';
+import { at, indexedFault, request, runIndexOf } from '../small-index.ts';
 import { withPersistentErrors } from '../verdict/weighed-checks.ts';
 
 /**
  * Goal: requests that are refused permanently beside others that are served fail, although no key is ever silent.
  * Method: a request each 100 ms from 10 s on, the set-up whole from 20 s to 40 s; some are answered with an error.
  */
-const fault = faultStory({ endUs: 40e6 });
+const fault = indexedFault({ endUs: 40e6 });
 const judged = (
   isRefused: (index: number) => boolean,
   error = 'http-500',
@@ -22,7 +22,12 @@ const judged = (
     return request({ id: `${index}`, value: index, startUs, ...answer });
   });
   const drain = at(40_000, { kind: 'phase', name: 'drain', edge: 'begin' });
-  return withPersistentErrors(storyOf([...host, drain], requests), of, { greenUs: 20e6 }, null);
+  return withPersistentErrors(
+    runIndexOf([...host, drain], requests),
+    of,
+    { recoveredUs: 20e6 },
+    null,
+  );
 };
 
 test('fails when every second request is refused until the end', () => {
@@ -103,5 +108,5 @@ test('timeouts before the fault count as a rate limit only when the host was not
 test('leaves an existing failure unchanged', () => {
   const red = { id: 'outage-within-budget', verdict: 'fail', expected: '' } as const;
   const finding = { ...red, observed: 'longest', evidence: [] };
-  expect(withPersistentErrors(storyOf([]), fault, { greenUs: 20e6 }, finding)).toBe(finding);
+  expect(withPersistentErrors(runIndexOf([]), fault, { recoveredUs: 20e6 }, finding)).toBe(finding);
 });

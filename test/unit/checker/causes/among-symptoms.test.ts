@@ -6,7 +6,7 @@ import type { Symptom } from '../../../../src/model/symptom.ts';
 import type { Violation } from '../../../../src/model/violation.ts';
 import { type ViewChange, viewEvent } from '../script-cluster.ts';
 import { idOf, ipOf, victim } from '../script-plan.ts';
-import { at, faultStory } from '../small-story.ts';
+import { at, indexedFault } from '../small-index.ts';
 import { causeOf, failed } from './build-context.ts';
 
 /** A cause is recognised among unrelated symptoms, and not by those alone. */
@@ -103,7 +103,12 @@ test.each<
   ['metrics', 'exporter-cannot-connect', exporter(false), exporter(null)],
   ['metrics', 'exporter-reports-other-server', exporter(true), exporter(null)],
   ['no-duplicates', 'unexplained-increments', beyond(0), beyond(1)],
-  ['counter-continuity', 'counter-rolled-back', { kind: 'rolled-back', atUs: 9e6, seenUs: 16e6 }, lost],
+  [
+    'counter-continuity',
+    'counter-rolled-back',
+    { kind: 'rolled-back', atUs: 9e6, seenUs: 16e6 },
+    lost,
+  ],
   ['counter-continuity', 'asynchronous-replication', lost, { ...lost, followed: true }],
   [
     'counter-continuity',
@@ -151,7 +156,7 @@ test.each<[shards: string[][], cause: string]>([
     members,
   }));
   const targets = [{ ...victim, shard: shards[0]?.name ?? '' }];
-  const fault = faultStory({ targets, expectation: { ...faultStory().expectation, shards } });
+  const fault = indexedFault({ targets, expectation: { ...indexedFault().expectation, shards } });
   expect(causeFor('data-kept', [], { wiped: true, fault })).toBe(cause);
 });
 
@@ -177,7 +182,7 @@ describe('cluster-replica-no-failover', () => {
   ])('%s', (_, victims, replicas, blamed) => {
     const views = replicas.map((one, index) => at(0, viewEvent(3 + index, 0, now, saying(one))));
     const targets = victims.map((index) => ({ ...victim, nodeId: idOf(index) }));
-    const fault = faultStory({ before: worldAt(views, 0), targets });
+    const fault = indexedFault({ before: worldAt(views, 0), targets });
     expect(causeFor('promotion', [], { fault }) === 'replica-no-failover').toBe(blamed);
   });
 });

@@ -3,7 +3,7 @@ import type { CauseContext } from '../../../../src/checker/causes/context.ts';
 import type { CheckId, Finding } from '../../../../src/model/finding.ts';
 import type { Symptom } from '../../../../src/model/symptom.ts';
 import { emptyWorld } from '../../../../src/topology/state.ts';
-import { faultStory } from '../small-story.ts';
+import { indexedFault } from '../small-index.ts';
 
 export function failed(id: CheckId, ...symptoms: readonly Symptom[]): Finding {
   return { id, verdict: 'fail', expected: '', observed: '', evidence: [], symptoms };
@@ -13,7 +13,7 @@ export function failed(id: CheckId, ...symptoms: readonly Symptom[]): Finding {
 export function explained(finding: Finding, change: Partial<CauseContext> = {}): Finding {
   return withCause(finding, {
     check: finding.id,
-    fault: finding.id === 'topology-formed' ? null : faultStory(),
+    fault: finding.id === 'topology-formed' ? null : indexedFault(),
     violations: [],
     findings: [],
     world: emptyWorld,

@@ -9,7 +9,7 @@ import { emptyWorld } from '../../../../src/topology/state.ts';
 import { sentinelView } from '../../topology/replication-world.ts';
 import { viewEvent } from '../script-cluster.ts';
 import { idOf, ipOf } from '../script-plan.ts';
-import { faultStory } from '../small-story.ts';
+import { indexedFault } from '../small-index.ts';
 import { causeOf, explained, failed } from './build-context.ts';
 
 const node = (index: number, pod: string | null = null) => ({ id: idOf(index), pod });
@@ -67,7 +67,7 @@ const shards = (...replicas: readonly number[]) => ({
     members: [],
   })),
 });
-const allDeleted = faultStory({ name: 'all-delete' });
+const allDeleted = indexedFault({ name: 'all-delete' });
 /** A failure with the canaries missing that these owners had, after a fault that also emptied its own master. */
 function missingKeys(
   name: string,
@@ -75,7 +75,7 @@ function missingKeys(
   change: { fault?: IndexedFault; also?: readonly Finding[]; owners?: readonly number[] },
   cause: string,
 ): [name: string, finding: Finding, change: Partial<CauseContext>, cause: string] {
-  const { owners = [1, 2], also = [], fault = faultStory() } = change;
+  const { owners = [1, 2], also = [], fault = indexedFault() } = change;
   const gone = owners.map((owner): Symptom => ({ kind: 'key-missing', owner: idOf(owner) }));
   const kept = failed('data-kept', ...gone);
   const finding = id === 'data-kept' ? kept : failed(id, lost);
@@ -514,7 +514,7 @@ describe('the evidence decides the cause', () => {
     [
       'a volume that was taken',
       failed('identity-kept'),
-      { violations: [newNode], fault: faultStory({ name: 'delete-with-claim' }) },
+      { violations: [newNode], fault: indexedFault({ name: 'delete-with-claim' }) },
       'volume-deleted',
     ],
     [
@@ -527,13 +527,13 @@ describe('the evidence decides the cause', () => {
     [
       'every pod has a stale peer',
       failed('topology-converged'),
-      { violations: stale, fault: faultStory({ expectation: shards(1) }) },
+      { violations: stale, fault: indexedFault({ expectation: shards(1) }) },
       'all-addresses-changed',
     ],
     [
       'one pod has a stale peer',
       failed('topology-converged'),
-      { violations: stale.slice(1), fault: faultStory({ expectation: shards(1) }) },
+      { violations: stale.slice(1), fault: indexedFault({ expectation: shards(1) }) },
       null,
     ],
     [
@@ -541,7 +541,7 @@ describe('the evidence decides the cause', () => {
       failed('topology-converged'),
       {
         violations: stale.slice(1),
-        fault: faultStory({ expectation: { ...shards(1), ids: new Map([['redis-1', 'b']]) } }),
+        fault: indexedFault({ expectation: { ...shards(1), ids: new Map([['redis-1', 'b']]) } }),
       },
       null,
     ],
@@ -585,13 +585,13 @@ describe('the evidence decides the cause', () => {
     [
       'no replica',
       failed('promotion'),
-      { fault: faultStory({ expectation: shards(1, 0) }) },
+      { fault: indexedFault({ expectation: shards(1, 0) }) },
       'no-replica-in-sync',
     ],
     [
       'replicas that did not stand',
       failed('promotion'),
-      { fault: faultStory({ expectation: shards(1, 1, 1) }) },
+      { fault: indexedFault({ expectation: shards(1, 1, 1) }) },
       null,
     ],
     [
@@ -678,7 +678,7 @@ describe('the evidence decides the cause', () => {
       'the others stopped',
       failed('outage-within-budget'),
       {
-        fault: faultStory({ name: 'shard-delete', expectation: shards(1, 1, 1) }),
+        fault: indexedFault({ name: 'shard-delete', expectation: shards(1, 1, 1) }),
         clusterDown: true,
       },
       'full-coverage-required',
@@ -742,7 +742,7 @@ test('cluster-replica-no-failover is named only when the replicas have that flag
     }));
     const views = new Map(event.kind === 'view' ? [[event.view.uid, event.view]] : []);
     return causeOf(failed('promotion'), {
-      fault: faultStory({ before: { ...emptyWorld, views } }),
+      fault: indexedFault({ before: { ...emptyWorld, views } }),
     });
   };
   expect(withFlags('nofailover')).toBe('replica-no-failover');

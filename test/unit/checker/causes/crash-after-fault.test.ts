@@ -3,7 +3,7 @@ import { worldAt } from '../../../../src/checker/run-index.ts';
 import type { ContainerState } from '../../../../src/model/pod.ts';
 import { podState } from '../script-cluster.ts';
 import { ipOf } from '../script-plan.ts';
-import { at } from '../small-story.ts';
+import { at } from '../small-index.ts';
 import { causeOf, failed } from './build-context.ts';
 
 /** Redis-0 came back from a fault, and its container is in this state for the fourth time. */

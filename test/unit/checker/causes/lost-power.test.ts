@@ -3,7 +3,7 @@ import { lostPower } from '../../../../src/checker/lost-power.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';
 import type { WorldState } from '../../../../src/topology/state.ts';
 import { podOf, worldOf } from '../../topology/replication-world.ts';
-import { faultStory } from '../small-story.ts';
+import { indexedFault } from '../small-index.ts';
 
 const before: WorldState = {
   ...worldOf(0, { pods: [podOf(0, { nodeName: 'a' })] }),
@@ -19,7 +19,7 @@ test.each<[FaultName, string]>([
   ['zone-outage', 'a b'],
   ['node-drain', ''],
 ])('%s of a master on node a powers off the pods on nodes "%s"', (name, nodes) => {
-  const fault = faultStory({ name, before });
+  const fault = indexedFault({ name, before });
   const off = ['a', 'b', 'c', 'control', null].filter((nodeName) => lostPower(fault, { nodeName }));
   expect(off.join(' ')).toBe(nodes);
 });

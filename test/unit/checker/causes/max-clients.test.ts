@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { reachedMaxClients } from '../../../../src/checker/causes/context.ts';
-import { at, faultStory } from '../small-story.ts';
+import { at, indexedFault } from '../small-index.ts';
 
-const first = faultStory({ beginUs: 1e6, endUs: 5e6 });
-const last = faultStory({ beginUs: 5e6, endUs: 9e6 });
+const first = indexedFault({ beginUs: 1e6, endUs: 5e6 });
+const last = indexedFault({ beginUs: 5e6, endUs: 9e6 });
 const finalRead = (error: string) => ({
   faults: [first, last],
   events: [

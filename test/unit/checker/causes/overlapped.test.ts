@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { hasOverlapped } from '../../../../src/checker/causes/ends.ts';
+import { hasOverlapped } from '../../../../src/checker/causes/terminations.ts';
 import type { NodeView } from '../../../../src/model/view.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
 import { deployedMaster } from '../deployed-master.ts';
-import { at, storyOf } from '../small-story.ts';
+import { at, runIndexOf } from '../small-index.ts';
 
 /** Goal: a successor that served long before its predecessor had ended is told from one that waited. */
 test.each<[stoppedMs: number | null, overlapped: boolean]>([
@@ -16,7 +16,7 @@ test.each<[stoppedMs: number | null, overlapped: boolean]>([
 ])('the next server answers at 12 s, the old one ends at %s ms: %s', (stoppedMs, overlapped) => {
   const { fault, again } = deployedMaster;
   const events = [at(12_000, { kind: 'view', view: again })];
-  const run = { ...storyOf(events), topology: sentinelTopology };
+  const run = { ...runIndexOf(events), topology: sentinelTopology };
   const stoppedUs = stoppedMs === null ? null : stoppedMs * 1000;
   const victims = fault.targets.map((target) => ({ target, moments: { stoppedUs } }));
   expect(hasOverlapped(run, fault, victims)).toBe(overlapped);
@@ -36,7 +36,7 @@ function overlaps(
     { target: { ...target, pod: 'redis-1', uid: 'uid-1' }, moments: { stoppedUs: null } },
   ]);
   return hasOverlapped(
-    { ...storyOf(events), topology: sentinelTopology },
+    { ...runIndexOf(events), topology: sentinelTopology },
     { ...fault, after },
     victims,
   );

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { causes } from '../../../../src/checker/causes/catalogue.ts';
 import type { Symptom } from '../../../../src/model/symptom.ts';
-import { faultStory } from '../small-story.ts';
+import { indexedFault } from '../small-index.ts';
 import { causeOf, explained, failed } from './build-context.ts';
 
 const lostAt = (seconds: number): Symptom => ({ kind: 'lost', copied: false, atUs: seconds * 1e6 });
@@ -21,7 +21,7 @@ test('a failure without evidence has an unknown cause', () => {
     replicas: 1,
     members: [],
   }));
-  const fault = faultStory({ expectation: { ...faultStory().expectation, shards } });
+  const fault = indexedFault({ expectation: { ...indexedFault().expectation, shards } });
   for (const check of checks) {
     const { cause, why } = explained(failed(check), { fault });
     expect({ check, cause, why }).toEqual({ check, why: 'The cause is unknown' });

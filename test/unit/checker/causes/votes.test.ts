@@ -8,14 +8,14 @@ import type { FaultName } from '../../../../src/model/fault.ts';
 import type { SentinelMaster } from '../../../../src/model/view.ts';
 import { sentinelView, worldOf } from '../../topology/replication-world.ts';
 import { victim } from '../script-plan.ts';
-import { faultStory } from '../small-story.ts';
+import { indexedFault } from '../small-index.ts';
 
 const master = { ...victim, uid: 'uid-0', shard: 'mymaster' };
 /** The master in redis-0 is gone; each pod has a Sentinel, which says this of it. */
 const after = (change: Partial<SentinelMaster>, name: FaultName = 'master-delete', pods = 3) => {
   const sentinels = Array.from({ length: pods }, (_, index) => sentinelView(index, 0, change));
   const before = { ...worldOf(0), sentinels: new Map(sentinels.map((view) => [view.uid, view])) };
-  return tooFewVotes(faultStory({ name, before, targets: [master] }));
+  return tooFewVotes(indexedFault({ name, before, targets: [master] }));
 };
 const others = (count: number) =>
   Array.from({ length: count }, (_, index) => ({
@@ -46,7 +46,7 @@ test.each([
   const view = sentinelView(withStaleEntries, 0, { sentinels: others(4) });
   const world = worldOf(0);
   const before = { ...world, sentinels: new Map([...world.sentinels, [view.uid, view]]) };
-  expect(tooFewVotes(faultStory({ before, targets: [master] }))).toBeNull();
+  expect(tooFewVotes(indexedFault({ before, targets: [master] }))).toBeNull();
 });
 
 test('the quorum for another master does not count', () => {
@@ -59,7 +59,7 @@ test('a killed server leaves the Sentinel in its pod', () => {
 
 test('a cluster of two masters replaces none, one of three does', () => {
   const of = (masters: number) => {
-    const { expectation } = faultStory({});
+    const { expectation } = indexedFault({});
     const shards = Array.from({ length: masters }, (_, index) => ({
       name: `${index}`,
       masterId: `${index}`,
@@ -67,7 +67,7 @@ test('a cluster of two masters replaces none, one of three does', () => {
       members: [],
     }));
     return tooFewMasters(
-      faultStory({
+      indexedFault({
         expectation: { ...expectation, shards },
         targets: [{ ...victim, nodeId: '0' }],
       }),
@@ -86,7 +86,7 @@ test('a failover is impossible only if every Sentinel reports that no replica ca
     const all = unheard ? [...views, { ...rest, uid: 'uid-3' }] : views;
     const sentinels = new Map(all.map((view) => [view.uid, view]));
     const before = { ...worldOf(0), sentinels };
-    return isFailoverImpossible(faultStory({ before, targets: [master] }));
+    return isFailoverImpossible(indexedFault({ before, targets: [master] }));
   };
   const barred = { ...known, barred: true } as const;
   expect(impossible({ replicas: [barred, barred] })).toBe(true);
@@ -108,15 +108,15 @@ test('the only replica that the only Sentinel knows may be barred too', () => {
   const view = sentinelView(1, 0, { quorum: 1, sentinels: [], replicas });
   const before = { ...worldOf(0), sentinels: new Map([[view.uid, view]]) };
   const targets = [{ ...victim, shard: 'mymaster' }];
-  expect(isFailoverImpossible(faultStory({ before, targets }))).toBe(true);
+  expect(isFailoverImpossible(indexedFault({ before, targets }))).toBe(true);
 });
 
 test('a lost replica costs no vote, nor does a master outside of cluster mode', () => {
   const shards = ['a', 'b'].map((name) => ({ name, masterId: name, replicas: 1, members: [] }));
-  const expectation = { ...faultStory().expectation, shards };
+  const expectation = { ...indexedFault().expectation, shards };
   const targets = [
     { ...victim, role: 'slave' },
     { ...victim, nodeId: null },
   ] as const;
-  expect(tooFewMasters(faultStory({ expectation, targets }))).toBeNull();
+  expect(tooFewMasters(indexedFault({ expectation, targets }))).toBeNull();
 });

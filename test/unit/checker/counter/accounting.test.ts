@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
-import { at, initial, request, storyOf } from '../small-story.ts';
+import { at, initial, request, runIndexOf } from '../small-index.ts';
 import { totalsOf } from './checks.ts';
 
 const ledger = (key: string, entries: readonly string[]): EventBody => ({
@@ -20,7 +20,7 @@ const rejected = { outcome: 'rejected', value: null } as const;
 
 const accounts = (operations: readonly Operation[], ...bodies: EventBody[]) => {
   const events: RunEvent[] = bodies.map((body, second) => at(second * 1000, body));
-  return accountsOf(storyOf(events, operations));
+  return accountsOf(runIndexOf(events, operations));
 };
 
 describe('a key’s account', () => {
@@ -105,7 +105,7 @@ describe('a key’s account', () => {
 describe('a ledger that was there before', () => {
   const operation = request({ id: 'mine', value: 4 });
   const cut = (length: number, entries: readonly string[]) => {
-    const run = storyOf(
+    const run = runIndexOf(
       [at(0, initial('hits', 100, 3, length)), at(1, ledger('hits', entries))],
       [operation],
     );
@@ -144,7 +144,7 @@ describe('the totals', () => {
       counterRead('hits', 3),
       counterRead('b', 2),
     ].map((body) => at(0, body));
-    const run = storyOf(events, operations);
+    const run = runIndexOf(events, operations);
     expect(totalsOf(run, accountsOf(run))).toMatchObject({
       attempted: 6,
       ok: 4,

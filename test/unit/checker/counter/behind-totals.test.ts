@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
 import type { Finding } from '../../../../src/model/finding.ts';
 import { behindTotals } from '../../../../src/workload/http-counter/checks/continuity.ts';
-import { at, request, storyOf } from '../small-story.ts';
-import { pageStory } from './page/page-story.ts';
+import { at, request, runIndexOf } from '../small-index.ts';
+import { pageIndex } from './page/page-index.ts';
 
 const green: Finding = {
   ...{ id: 'counter-continuity', verdict: 'pass', expected: '', observed: 'all', evidence: [] },
@@ -15,7 +15,7 @@ const gone: Finding = {
 /** The verdict on a page of the user's with one request that has an answer, and one that has none. */
 const judged = (dataKept: Finding | null, outcome: 'ok' | 'indeterminate', continuity = green) => {
   const rest = { grown: 0, overMs: 5000 };
-  const run = storyOf(
+  const run = runIndexOf(
     [at(0, { kind: 'app', own: false, service: 'shop', visitors: [], rest })],
     [request(), request({ id: 'b', outcome, value: outcome === 'ok' ? 2 : null })],
   );
@@ -39,6 +39,6 @@ test('a total that is wrong still fails', () => {
 });
 
 test('it tells how many requests had no answer', () => {
-  const run = pageStory([request({ outcome: 'indeterminate', value: null })], 1);
+  const run = pageIndex([request({ outcome: 'indeterminate', value: null })], 1);
   expect(behindTotals(green, accountsOf(run), gone).observed).toContain('and 1 request');
 });

@@ -5,7 +5,7 @@ import type { EventOf } from '../../../../src/checker/run-index.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
 import { podState } from '../script-cluster.ts';
 import { ipOf } from '../script-plan.ts';
-import { at, faultStory, storyOf } from '../small-story.ts';
+import { at, indexedFault, runIndexOf } from '../small-index.ts';
 
 type Read = Partial<EventOf<'canary'>>;
 const read = (change: Read = {}) =>
@@ -29,7 +29,7 @@ const dead = { value: null, owner: null, error: 'connect ECONNREFUSED' } as cons
 
 describe('one-owner', () => {
   const judged = (...reads: readonly Read[]) => {
-    const { id, expected, ...said } = oneOwnerFinding(storyOf([...pods, ...reads.map(read)]));
+    const { id, expected, ...said } = oneOwnerFinding(runIndexOf([...pods, ...reads.map(read)]));
     return said;
   };
   const both = (...changes: readonly Read[]) =>
@@ -140,7 +140,7 @@ describe('one-owner', () => {
   test('a counter or a ledger of another node than clients are led to', () => {
     const told = (bodies: readonly EventBody[], ...reads: readonly Read[]) => {
       const { verdict, observed, evidence } = oneOwnerFinding(
-        storyOf([...pods, ...reads.map(read), ...bodies.map((body) => at(3000, body))]),
+        runIndexOf([...pods, ...reads.map(read), ...bodies.map((body) => at(3000, body))]),
       );
       return verdict === 'fail' ? [observed, evidence.length] : verdict;
     };
@@ -187,7 +187,7 @@ describe('one-owner', () => {
 
 describe('data-kept', () => {
   const judged = (...reads: readonly Read[]) => {
-    const { id, expected, ...said } = dataKeptFinding(storyOf(reads.map(read)));
+    const { id, expected, ...said } = dataKeptFinding(runIndexOf(reads.map(read)));
     return said;
   };
   const before = { stage: 'before' } as const;
@@ -228,13 +228,13 @@ describe('data-kept', () => {
     const shards = [shard('8192-16383', 'a'), shard('0-8191', 'b')];
     const expectation = { ids: new Map(), owners: new Map(), nodeCount: 2, shards };
     const symptoms = (owner: string) => {
-      const run = storyOf(
+      const run = runIndexOf(
         [
           { ...before, owner: 'a@1.1.1.1:6379' },
           { value: null, owner },
         ].map(read),
       );
-      return dataKeptFinding({ ...run, faults: [faultStory({ expectation })] }).symptoms;
+      return dataKeptFinding({ ...run, faults: [indexedFault({ expectation })] }).symptoms;
     };
     expect(symptoms('a@1.1.1.1:6379')).toEqual([{ kind: 'key-missing', owner: 'a' }]);
     expect(symptoms('b@1.1.1.2:6379')).toEqual([{ kind: 'key-missing', owner: 'b', moved: true }]);

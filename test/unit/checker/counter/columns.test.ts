@@ -9,7 +9,7 @@ import {
 } from '../../../../src/checker/history.ts';
 import { collectOpIds } from '../../../../src/checker/op-ids.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
-import { request } from '../small-story.ts';
+import { request } from '../small-index.ts';
 
 /** The columns' edges that random histories of a few entries do not come by. */
 describe('ascendingOrder', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
-import { check, judge, red, undecided } from '../judging.ts';
+import { check, failedChecks, inconclusiveChecks, judge } from '../judging.ts';
 import type { ScriptOptions } from '../script.ts';
 import { withOffsets } from '../script-offsets.ts';
 import type { plan } from '../script-plan.ts';
@@ -25,7 +25,7 @@ describe('the counters', () => {
 
   test('fails on one acknowledged write lost in a graceful delete', () => {
     const evaluation = judge({ history: losing(1) });
-    expect(red(evaluation)).toEqual(['counter-continuity', 'linearizable']);
+    expect(failedChecks(evaluation)).toEqual(['counter-continuity', 'linearizable']);
     expect(evaluation.operations).toMatchObject({ lost: 1, stale: 1 });
     expect(check(evaluation, 'counter-continuity').observed).toContain(
       '1 acknowledged increments lost',
@@ -45,12 +45,12 @@ describe('the counters', () => {
   });
 
   test('more than a second before it, or with --loss strict, or by another node, it is not', () => {
-    expect(red(judge({ name: 'process-kill', hold: 'none', history: losing(13) }))).toContain(
-      'counter-continuity',
-    );
+    expect(
+      failedChecks(judge({ name: 'process-kill', hold: 'none', history: losing(13) })),
+    ).toContain('counter-continuity');
     const strict = (p: typeof plan) => ({ ...p, assert: { ...p.assert, loss: 'strict' as const } });
     expect(
-      red(judge({ name: 'process-kill', hold: 'none', history: losing(8), plan: strict })),
+      failedChecks(judge({ name: 'process-kill', hold: 'none', history: losing(8), plan: strict })),
     ).toContain('counter-continuity');
     const elsewhere = judge({
       name: 'process-kill',
@@ -62,7 +62,7 @@ describe('the counters', () => {
         );
       },
     });
-    expect(red(elsewhere)).toContain('counter-continuity');
+    expect(failedChecks(elsewhere)).toContain('counter-continuity');
   });
 
   test('losses in a window are inconclusive when the clocks may differ by more than 5 ms', () => {
@@ -75,7 +75,7 @@ describe('the counters', () => {
           e.kind === 'clock' ? { ...e, errorUs: 5001 } : e,
         ),
     });
-    expect(undecided(evaluation)).toEqual(['counter-continuity', 'linearizable']);
+    expect(inconclusiveChecks(evaluation)).toEqual(['counter-continuity', 'linearizable']);
     expect(check(evaluation, 'linearizable').observed).toContain('the clocks may differ');
   });
 
@@ -97,7 +97,7 @@ describe('the counters', () => {
         h.canaries.set('c0', null);
       },
     });
-    expect(red(evaluation)).toEqual(['counter-continuity', 'linearizable', 'data-kept']);
+    expect(failedChecks(evaluation)).toEqual(['counter-continuity', 'linearizable', 'data-kept']);
     expect(check(evaluation, 'counter-continuity').cause?.id).toBe('master-restarted-empty');
     expect(evaluation.faults[0]?.mode).toBe('wiped');
   });
@@ -121,7 +121,7 @@ describe('the counters', () => {
     const evaluation = judge({
       history: (h) => h.ledgers.get('k1')?.push(h.ledgers.get('k1')?.at(-1) ?? ''),
     });
-    expect(red(evaluation)).toEqual(['no-duplicates', 'linearizable']);
+    expect(failedChecks(evaluation)).toEqual(['no-duplicates', 'linearizable']);
     expect(evaluation.operations.duplicate).toBe(1);
   });
 
@@ -132,7 +132,7 @@ describe('the counters', () => {
         h.ledgers.get(rejected?.key ?? '')?.push(rejected?.id ?? '');
       },
     });
-    expect(red(evaluation)).toEqual(['linearizable']);
+    expect(failedChecks(evaluation)).toEqual(['linearizable']);
     expect(evaluation.operations.phantom).toBe(1);
   });
 
@@ -148,18 +148,24 @@ describe('the counters', () => {
       },
     });
     expect(judge(late('indeterminate')).verdict).toBe('pass');
-    expect(red(judge(late('ok')))).toEqual(['counter-continuity']);
+    expect(failedChecks(judge(late('ok')))).toEqual(['counter-continuity']);
   });
 
   test('fails on a counter that differs from its ledger', () => {
-    expect(red(judge({ history: (h) => h.finals.set('k2', 7) }))).toEqual(['counter-continuity']);
+    expect(failedChecks(judge({ history: (h) => h.finals.set('k2', 7) }))).toEqual([
+      'counter-continuity',
+    ]);
   });
 
   test('an incomplete ledger decides nothing', () => {
     const evaluation = judge({
       events: (events) => events.filter((e) => e.kind !== 'ledger' || e.key !== 'hits' || !e.last),
     });
-    expect(undecided(evaluation)).toEqual(['counter-continuity', 'no-duplicates', 'linearizable']);
+    expect(inconclusiveChecks(evaluation)).toEqual([
+      'counter-continuity',
+      'no-duplicates',
+      'linearizable',
+    ]);
   });
 
   test('without a ledger the accounting is by bounds, and says so', () => {
@@ -179,7 +185,7 @@ describe('the counters', () => {
     expect(check(healthy, 'counter-continuity').observed).toContain(
       'only the totals could be compared',
     );
-    expect(red(judge({ events: theirs, history: losing(3) }))).toEqual([
+    expect(failedChecks(judge({ events: theirs, history: losing(3) }))).toEqual([
       'counter-continuity',
       'linearizable',
     ]);
@@ -192,8 +198,8 @@ describe('the counters', () => {
         if (twin) h.operations.push({ ...twin, outcome: 'indeterminate', value: null });
       },
     });
-    expect(red(evaluation)).toEqual([]);
-    expect(undecided(evaluation)).toEqual(['counter-continuity', 'linearizable']);
+    expect(failedChecks(evaluation)).toEqual([]);
+    expect(inconclusiveChecks(evaluation)).toEqual(['counter-continuity', 'linearizable']);
     expect(check(evaluation, 'linearizable').observed).toContain(
       '1 operation ids appear in the history',
     );

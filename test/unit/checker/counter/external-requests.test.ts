@@ -5,17 +5,17 @@ import { oneOwnerFinding } from '../../../../src/checker/data/one-owner.ts';
 import type { AppEvent } from '../../../../src/model/event/counter.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import { externalRequestBound } from '../../../../src/workload/http-counter/checks/external-requests.ts';
-import { at, faultStory, initial, request, storyOf } from '../small-story.ts';
+import { at, indexedFault, initial, request, runIndexOf } from '../small-index.ts';
 import { duplicatesFinding, linearizableFinding } from './checks.ts';
 
 /** A page that has been hit at 1, 2, 3… s with these numbers, read before at 0 and after at 60 s. */
-const storyWith = (
+const indexWith = (
   final: number,
   numbers: readonly number[],
   app: Partial<AppEvent>,
   change: (operation: Operation, index: number) => Operation = (same) => same,
 ) =>
-  storyOf(
+  runIndexOf(
     [
       at(0, { kind: 'app', own: false, service: 'web', ...app }),
       at(0, initial('hits', 300, 0)),
@@ -45,8 +45,8 @@ const quiet = { grown: 0, overMs: 5000 };
 const noExternalTraffic = { visitors: [], rest: quiet };
 const probed = { visitors: [probe], rest: quiet };
 
-const judged = (...run: Parameters<typeof storyWith>) => {
-  const told = storyWith(...run);
+const judged = (...run: Parameters<typeof indexWith>) => {
+  const told = indexWith(...run);
   const accounts = accountsOf(told);
   return {
     duplicates: duplicatesFinding(told, accounts),
@@ -57,7 +57,7 @@ const judged = (...run: Parameters<typeof storyWith>) => {
 describe('external increments', () => {
   test('the probes of the page explain as many as their period allows', () => {
     // two pods, 60 s: three each, and two for the edges
-    const run = storyWith(9, [], probed);
+    const run = indexWith(9, [], probed);
     expect(externalRequestBound(run, 'hits')?.seen).toBe(10);
     // from the first time that it was read to the last
     const between = [
@@ -89,7 +89,7 @@ describe('external increments', () => {
 
   test('but not where requests are missing from the record: then the surplus may be theirs', () => {
     const told = {
-      ...storyWith(6, [1, 4, 6], noExternalTraffic),
+      ...indexWith(6, [1, 4, 6], noExternalTraffic),
       historyIncomplete: 'lines are missing',
     };
     expect(duplicatesFinding(told, accountsOf(told))).toMatchObject({
@@ -108,8 +108,8 @@ describe('external increments', () => {
     });
     expect(linearizable.verdict).toBe('pass');
     const during = (beginUs: number, final = 6) => {
-      const fault = faultStory({ beginUs, injectedUs: beginUs, endUs: 60e6 });
-      const run = { ...storyWith(final, [1, 4, 6], noExternalTraffic), faults: [fault] };
+      const fault = indexedFault({ beginUs, injectedUs: beginUs, endUs: 60e6 });
+      const run = { ...indexWith(final, [1, 4, 6], noExternalTraffic), faults: [fault] };
       return duplicatesFinding(run, accountsOf(run));
     };
     expect(during(1.5e6).verdict).toBe('inconclusive');
@@ -126,14 +126,14 @@ describe('external increments', () => {
   });
 
   test('many while something failed, and hardly any at another time, were sent again', () => {
-    const fault = faultStory({ beginUs: 20.5e6, injectedUs: 20.5e6, endUs: 60e6 });
+    const fault = indexedFault({ beginUs: 20.5e6, injectedUs: 20.5e6, endUs: 60e6 });
     /** One request a second; so many numbers go to no request after the 20th, and after each tenth. */
     const judgedWith = (during: number, always = 0) => {
       const skipped = (index: number) =>
         (index >= 20 ? during : 0) + always * Math.floor(index / 10);
       const numbers = Array.from({ length: 55 }, (_, index) => index + 1 + skipped(index));
       const run = {
-        ...storyWith(numbers.at(-1) ?? 0, numbers, noExternalTraffic),
+        ...indexWith(numbers.at(-1) ?? 0, numbers, noExternalTraffic),
         faults: [fault],
       };
       return duplicatesFinding(run, accountsOf(run)).verdict;
@@ -156,11 +156,11 @@ describe('external increments', () => {
     const judgedWith = (during: number) => {
       const skipped = (index: number) => (index >= 10 ? 20 : 0) + (index >= 40 ? during : 0);
       const numbers = Array.from({ length: 55 }, (_, index) => index + 1 + skipped(index));
-      const run = storyWith(numbers.at(-1) ?? 0, numbers, app, (one, index) => ({
+      const run = indexWith(numbers.at(-1) ?? 0, numbers, app, (one, index) => ({
         ...one,
         ...changes[index],
       }));
-      const fault = faultStory({ beginUs: 27.5e6, injectedUs: 27.5e6, endUs: 60e6 });
+      const fault = indexedFault({ beginUs: 27.5e6, injectedUs: 27.5e6, endUs: 60e6 });
       const told = { ...run, faults: [fault] };
       return duplicatesFinding(told, accountsOf(told)).verdict;
     };
@@ -208,7 +208,7 @@ describe('external increments', () => {
 
   test('what went on at rest goes on under load', () => {
     const crawled = { visitors: [], rest: { grown: 9, overMs: 10_000 } };
-    expect(externalRequestBound(storyWith(9, [], crawled), 'hits')?.max).toBe(78);
+    expect(externalRequestBound(indexWith(9, [], crawled), 'hits')?.max).toBe(78);
     expect(judged(60, [1, 20, 40], crawled).duplicates.note).toContain('added 9 in 10 s');
     expect(judged(90, [1, 20, 40], crawled).duplicates.verdict).toBe('inconclusive');
   });
@@ -235,7 +235,7 @@ describe('external increments', () => {
           owner,
           error: null,
         });
-      const { events, ...run } = storyWith(3, [1, 2, 3], app);
+      const { events, ...run } = indexWith(3, [1, 2, 3], app);
       return oneOwnerFinding({
         ...run,
         events: [...events, read('redis-0', '3', 'n@y'), read('redis-1', '4', other)],

@@ -7,7 +7,7 @@ import type { EventBody } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import { workloadOf } from '../../../../src/workload/catalogue.ts';
 import { boundsProblems } from '../../../../src/workload/http-counter/checks/bounds.ts';
-import { at, faultStory, initial, lossWindowAt, request, storyOf } from '../small-story.ts';
+import { at, indexedFault, initial, lossWindowAt, request, runIndexOf } from '../small-index.ts';
 import { continuityFinding, duplicatesFinding, linearizableFinding } from './checks.ts';
 
 /** What the counters' three checks say of a handful of requests, in their words. */
@@ -49,7 +49,7 @@ const judged = (
   change: Partial<RunIndex> = {},
 ) => {
   const events = [...bodies, clock].map((body) => at(0, body));
-  const run = { ...storyOf(events, operations), ...change };
+  const run = { ...runIndexOf(events, operations), ...change };
   const accounts = accountsOf(run);
   const losses = lossesOf(run, accounts, windows);
   return {
@@ -150,11 +150,11 @@ describe('with a ledger', () => {
     /** Whether that is said of `b`, with a fault at that second. */
     const isFollowed = (later: Partial<Operation>, faultS = 99) => {
       const node = 'n@x';
-      const run = storyOf(
+      const run = runIndexOf(
         [begun, ledger(['a', 'c']), value(2), clock].map((body) => at(0, body)),
         [op('a', 1, 1, { node }), op('b', 2, 2, { node }), op('c', 3, 2, { node, ...later })],
       );
-      const faults = [faultS, 200].map((second) => faultStory({ beginUs: second * 1e6 }));
+      const faults = [faultS, 200].map((second) => indexedFault({ beginUs: second * 1e6 }));
       const faulted = { ...run, faults };
       const accounts = accountsOf(faulted);
       const { symptoms = [] } = continuityFinding(
@@ -176,7 +176,7 @@ describe('with a ledger', () => {
       text: `${node} was replaced by ${toS} s`,
     });
     const run = {
-      ...storyOf(
+      ...runIndexOf(
         [begun, ledger(['a']), value(1), clock].map((body) => at(0, body)),
         [op('a', 1, 1), op('b', 2, 2, { node: 'n@x' })],
       ),
@@ -351,7 +351,7 @@ describe('without a ledger', () => {
     expect([continuity.verdict, linearizable.verdict]).toEqual(['pass', 'pass']);
   });
   test('bounds need both ends', () => {
-    const run = storyOf([at(0, theirs), at(0, value(1))], three);
+    const run = runIndexOf([at(0, theirs), at(0, value(1))], three);
     const account = accountsOf(run)[0];
     if (!account) throw new Error('there is a key');
     expect(boundsProblems(run, [account])).toEqual({
@@ -369,7 +369,7 @@ describe('without a ledger', () => {
 test('whose app it is decides whether there is a ledger', () => {
   const uses = (pattern: string | null, ...bodies: EventBody[]) =>
     workloadOf(
-      storyOf(
+      runIndexOf(
         bodies.map((body) => at(0, body)),
         [],
         (p) => ({ ...p, load: { ...p.load, pattern } }),

@@ -4,8 +4,8 @@ import { dataKeptFinding } from '../../../../src/checker/data/data-kept.ts';
 import { oneOwnerFinding } from '../../../../src/checker/data/one-owner.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
 import { worldOf } from '../../topology/replication-world.ts';
-import { at, faultStory, storyOf } from '../small-story.ts';
-import { finalRead } from './page/page-story.ts';
+import { at, indexedFault, runIndexOf } from '../small-index.ts';
+import { finalRead } from './page/page-index.ts';
 
 /** Goal: what follows from the owners and addresses to which new clients were led. */
 const read = (change: Partial<CanaryRead> = {}) =>
@@ -48,20 +48,20 @@ test.each([
   ['a pod leads to nobody, and another to the owner', 'fail', [read(), silent('pod', 'there')]],
   ['the owner does not tell a new client its id', 'pass', [finalRead(1), read({ owner: '@here' })]],
 ])('%s: %s', (_, verdict, events) => {
-  expect(oneOwnerFinding(storyOf(events)).verdict).toBe(verdict);
+  expect(oneOwnerFinding(runIndexOf(events)).verdict).toBe(verdict);
 });
 
 test('a canary has moved if it is missing in another shard than that which had it first', () => {
-  const { expectation } = faultStory();
+  const { expectation } = indexedFault();
   const shards = sentinelTopology
     .shards(worldOf())
     .flatMap((shard) => ['n', 'm'].map((id) => ({ ...shard, members: [id] })));
-  const run = storyOf([
+  const run = runIndexOf([
     read({ purpose: 'canary', stage: 'before' }),
     read({ purpose: 'canary', stage: 'before', owner: 'm@there' }),
     read({ purpose: 'canary', owner: 'm@there', value: null }),
   ]);
-  const faults = [faultStory({ expectation: { ...expectation, shards } })];
+  const faults = [indexedFault({ expectation: { ...expectation, shards } })];
   expect(dataKeptFinding({ ...run, faults }).symptoms).toEqual([
     { kind: 'key-missing', owner: 'm', moved: true },
   ]);
@@ -72,7 +72,7 @@ test.each([
   ['CLUSTERDOWN The cluster is down', -20, 'fail'],
   ['WRONGPASS invalid username-password pair', 15, 'fail'],
 ])('%s at 20 s, after a host stall of 5 s from %i s on: %s', (error, fromS, verdict) => {
-  const run = storyOf([read(), read({ value: null, owner: null, error })]);
+  const run = runIndexOf([read(), read({ value: null, owner: null, error })]);
   const stalls = [{ fromUs: fromS * 1e6, toUs: (fromS + 5) * 1e6, share: 1 }];
   const found = oneOwnerFinding({
     ...run,

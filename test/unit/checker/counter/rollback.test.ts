@@ -2,15 +2,15 @@ import { expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import { isRolledBack } from '../../../../src/workload/http-counter/checks/rollback.ts';
-import { at, initial, request, storyOf } from '../small-story.ts';
-import { visits } from './page/page-story.ts';
+import { at, initial, request, runIndexOf } from '../small-index.ts';
+import { visits } from './page/page-index.ts';
 
 /** Goal: a lost end of a counter is told from pages with old numbers. Method: numbers, one a second. */
 const judged = (...numbers: number[]) => {
   const operations = numbers.map((value, second) =>
     request({ id: `${second}`, value, startUs: second * 1e6 }),
   );
-  const run = storyOf([at(0, initial('hits', 100))], operations);
+  const run = runIndexOf([at(0, initial('hits', 100))], operations);
   const [account] = accountsOf(run);
   const [drop] = account?.stale.deepest(1, () => false) ?? [];
   return account !== undefined && drop !== undefined && isRolledBack(run, account, drop);
@@ -28,7 +28,7 @@ test.each<[string, boolean, readonly number[]]>([
 /** Whether the drop from the first of these visits to the second is a set-back. */
 const isFirstDrop = (began: number | null, operations: readonly Operation[]) =>
   isRolledBack(
-    storyOf([], operations),
+    runIndexOf([], operations),
     { ledger: null, initial: began, members: Uint32Array.from(operations.keys()) },
     { earlier: 0, operation: 1 },
   );

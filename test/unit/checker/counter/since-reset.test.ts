@@ -4,7 +4,7 @@ import { lossesOf } from '../../../../src/checker/counter/losses.ts';
 import { faultsCausingRollback } from '../../../../src/checker/counter/rollback-faults.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import { sinceReset } from '../../../../src/workload/http-counter/checks/since-reset.ts';
-import { at, faultStory, initial, lossWindowAt, request, storyOf } from '../small-story.ts';
+import { at, indexedFault, initial, lossWindowAt, request, runIndexOf } from '../small-index.ts';
 import { continuityFinding } from './checks.ts';
 
 /** Goal: with an app that keeps no ledger, what a counter lost is put down to the fault that emptied it. */
@@ -12,16 +12,16 @@ const op = (second: number, value: number | null, change: Partial<Operation> = {
   request({ id: `${second}`, startUs: second * 1e6, endUs: second * 1e6 + 1000, value, ...change });
 const unknown = { outcome: 'indeterminate' } as const;
 
-const storyWith = (operations: readonly Operation[], ...faultsAtS: readonly number[]) => ({
-  ...storyOf([at(0, initial('hits', 100))], operations),
+const indexWith = (operations: readonly Operation[], ...faultsAtS: readonly number[]) => ({
+  ...runIndexOf([at(0, initial('hits', 100))], operations),
   faults: faultsAtS.map((second, index) =>
-    faultStory({ id: `f${index + 1}`, beginUs: second * 1e6 }),
+    indexedFault({ id: `f${index + 1}`, beginUs: second * 1e6 }),
   ),
 });
 
 describe('a number that was given before is attributed to the fault between the two', () => {
   const accused = (operations: readonly Operation[], ...faultsAtS: readonly number[]) => {
-    const run = storyWith(operations, ...faultsAtS);
+    const run = indexWith(operations, ...faultsAtS);
     return [...faultsCausingRollback(run, accountsOf(run))].map(({ id }) => id);
   };
   const two = [op(1, 1), op(2, 2)];
@@ -41,7 +41,7 @@ describe('a number that was given before is attributed to the fault between the 
 
 describe('the account of a counter since its reset', () => {
   const since = (storageOutlived: boolean, operations: readonly Operation[]) => {
-    const run = storyWith(operations, 4);
+    const run = indexWith(operations, 4);
     const [account] = accountsOf(run);
     if (!account) throw new Error('there is a key');
     const contradiction = storageOutlived ? 'sure' : null;
@@ -81,7 +81,7 @@ test('what is missing since a wipe is no wipe’s doing, but may be that of a fa
       at(0, { kind: 'app', own: false, service: 'shop' }),
       at(9000, { ...read, value: final, error: null }),
     ];
-    const run = { ...storyOf(events, operations), faults: [faultStory({ beginUs: 4e6 })] };
+    const run = { ...runIndexOf(events, operations), faults: [indexedFault({ beginUs: 4e6 })] };
     const accounts = accountsOf(run);
     const storage = { ofKey: () => null, ofWrite: () => null };
     const losses = lossesOf(run, accounts, windows.map(lossWindowAt));
@@ -94,7 +94,7 @@ test('what is missing since a wipe is no wipe’s doing, but may be that of a fa
 });
 
 test('a number given as the fault began does not make a smaller one the new beginning', () => {
-  const run = storyWith([op(1, 1), op(3, 3, { endUs: 4e6 }), op(4, 2), op(5, 1)], 4);
+  const run = indexWith([op(1, 1), op(3, 3, { endUs: 4e6 }), op(4, 2), op(5, 1)], 4);
   const storage = { ofKey: () => null, ofWrite: () => null };
   expect(accountsOf(run).map((account) => sinceReset(run, account, storage)?.counts.ok)).toEqual([
     1,

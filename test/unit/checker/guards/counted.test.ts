@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { missingEvents } from '../../../../src/checker/guards/whole-events.ts';
 import { impossibleTimes, missingRequests } from '../../../../src/checker/guards/whole-history.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
-import { at, request, storyOf } from '../small-story.ts';
+import { at, request, runIndexOf } from '../small-index.ts';
 
 /** Goal: a line more or less, or one of another clock, is noticed, and what is on record in full is not doubted. */
 describe('of ten requests a second, the generator has counted as many as are on record', () => {
@@ -23,11 +23,11 @@ describe('of ten requests a second, the generator has counted as many as are on 
       const us = ms * 1000;
       return request({ id: `${index}`, intendedUs: us, startUs: us, endUs: us + index * 9000 });
     });
-    const rate = (plan: Parameters<Parameters<typeof storyOf>[2] & object>[0]) => ({
+    const rate = (plan: Parameters<Parameters<typeof runIndexOf>[2] & object>[0]) => ({
       ...plan,
       load: { ...plan.load, rate: 10 },
     });
-    return missingRequests(storyOf(events, requests, rate));
+    return missingRequests(runIndexOf(events, requests, rate));
   };
   const told = (has: number, of: number) =>
     expect.stringContaining(`has ${has} of the ${of} requests that were started`);
@@ -58,7 +58,8 @@ describe('of ten requests a second, the generator has counted as many as are on 
     );
   });
   test('none ended before it started', () => {
-    const ended = (endUs: number) => impossibleTimes(storyOf([], [request({ startUs: 5, endUs })]));
+    const ended = (endUs: number) =>
+      impossibleTimes(runIndexOf([], [request({ startUs: 5, endUs })]));
     expect(ended(5)).toEqual([]);
     expect(ended(4)[0]).toContain('1 requests ended before they started');
   });

@@ -5,7 +5,7 @@ import type { RunEvent } from '../../../../src/model/event.ts';
 import type { ServerView } from '../../../../src/model/view.ts';
 import { podState, type ViewChange, viewEvent } from '../script-cluster.ts';
 import { idOf, ipOf, victim } from '../script-plan.ts';
-import { at, faultStory, storyOf } from '../small-story.ts';
+import { at, indexedFault, runIndexOf } from '../small-index.ts';
 
 const now = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
 /** The world in which redis-0 says this of itself. */
@@ -14,8 +14,8 @@ const held = { held: true, releaseUs: 14e6, releasedUs: 14.1e6 };
 
 const judged = (change: Partial<IndexedFault> = {}, events: readonly RunEvent[] = []) => {
   const { id, evidence, ...said } = landedFinding(
-    storyOf(events),
-    faultStory({ before: saying(), ...change }),
+    runIndexOf(events),
+    indexedFault({ before: saying(), ...change }),
   );
   return { ...said, evidence };
 };
@@ -90,7 +90,7 @@ describe('fault-landed', () => {
   test('who said nothing of itself contradicts nothing', () => {
     expect(judged({ before: saying(server({ myId: null })) }).verdict).toBe('pass');
     expect(judged({ before: saying(() => null) }).verdict).toBe('pass');
-    expect(judged({ before: faultStory().before }).verdict).toBe('pass');
+    expect(judged({ before: indexedFault().before }).verdict).toBe('pass');
   });
 
   describe('a held pod must stay away', () => {

@@ -53,7 +53,7 @@ const refusals = (open: string | null) => (events: readonly RunEvent[]) => [
   ),
 ];
 
-const greens: Readonly<Record<string, ScriptOptions>> = {
+const passingScripts: Readonly<Record<string, ScriptOptions>> = {
   held: { events: refusals(null) },
   natural: { hold: 'none', events: refusals(null) },
 };
@@ -102,7 +102,7 @@ function damaged(evidence: ScriptedEvidence, { of, share, seed }: Damage) {
 /** Mutation testing runs this file hundreds of times. */
 const numRuns = process.env.MUTATION ? 10 : 60;
 
-describe.each(Object.entries(greens))('a passing run (%s)', (_, options) => {
+describe.each(Object.entries(passingScripts))('a passing run (%s)', (_, options) => {
   const evidence: ScriptedEvidence = { ...scriptRun(options), topology: 'cluster-auth' };
   test('never fails, and passes only with all required evidence', () => {
     expect(evaluate(evidence).verdict).toBe('pass');

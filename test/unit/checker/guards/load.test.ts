@@ -5,7 +5,7 @@ import type { IndexedFault } from '../../../../src/checker/run-index.ts';
 import type { Recovery } from '../../../../src/checker/structure/convergence.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import { plan, victim } from '../script-plan.ts';
-import { at, faultStory, initial, request, storyOf } from '../small-story.ts';
+import { at, indexedFault, initial, request, runIndexOf } from '../small-index.ts';
 
 /** The victim's `hits` and another's `k1`, each every 100 ms from 0 to 60 s; the fault is at 10 s. */
 const keys = ['hits', 'k1'] as const;
@@ -16,13 +16,13 @@ const slots = [at(0, initial('hits', 100)), at(0, initial('k1', 6000))];
 const sample = (change: Partial<Extract<EventBody, { kind: 'generator' }>> = {}, ms = 5000) =>
   at(ms, { kind: 'generator', scheduled: 20, started: 20, maxLagUs: 900, inFlight: 3, ...change });
 const drain = at(60_000, { kind: 'phase', name: 'drain', edge: 'begin' });
-const greenAt20: Recovery = { parts: [], baseUs: 10e6, greenUs: 20e6 };
-const never: Recovery = { ...greenAt20, greenUs: null };
-const fault = faultStory({ endUs: 60e6 });
+const recoveredAt20: Recovery = { parts: [], baseUs: 10e6, recoveredUs: 20e6 };
+const never: Recovery = { ...recoveredAt20, recoveredUs: null };
+const fault = indexedFault({ endUs: 60e6 });
 
 const run = (some = operations, ...more: RunEvent[]) =>
-  storyOf([...slots, drain, ...more], some, (p) => ({ ...p, load: { ...p.load, rate: 20 } }));
-const counts = (some = operations, change: Partial<IndexedFault> = {}, recovery = greenAt20) =>
+  runIndexOf([...slots, drain, ...more], some, (p) => ({ ...p, load: { ...p.load, rate: 20 } }));
+const counts = (some = operations, change: Partial<IndexedFault> = {}, recovery = recoveredAt20) =>
   loadCounts(run(some), { ...fault, ...change }, recovery);
 
 describe('the load around a fault is counted', () => {
@@ -41,7 +41,9 @@ describe('the load around a fault is counted', () => {
       victims: 101,
       victimsScheduled: 100,
     });
-    expect(counts(operations, {}, { ...greenAt20, greenUs: 19.99e6 }).during?.started).toBe(200);
+    expect(counts(operations, {}, { ...recoveredAt20, recoveredUs: 19.99e6 }).during?.started).toBe(
+      200,
+    );
     expect(counts(operations, { injectedUs: 10.01e6 }).during?.started).toBe(200);
     expect(counts(operations, {}, never).during).toMatchObject({ scheduled: 1000, started: 1000 });
     expect(counts(operations, { endUs: 30e6 }, never).during?.scheduled).toBe(400);
@@ -55,11 +57,11 @@ describe('the load around a fault is counted', () => {
     expect(counts(operations, other).during?.victims).toBe(101);
     const nobody = { targets: [{ ...victim, slots: ['12000'] }] };
     expect(counts(operations, nobody).during?.victims).toBe(0);
-    expect(counts(operations, {}, { ...greenAt20, greenUs: 5e6 }).during?.started).toBe(0);
+    expect(counts(operations, {}, { ...recoveredAt20, recoveredUs: 5e6 }).during?.started).toBe(0);
   });
   test('after: counts started and acknowledged requests from recovery to the end of the span', () => {
     expect(counts().after).toBe(800);
-    expect(counts(operations, {}, { ...greenAt20, greenUs: 20e6 + 1 }).after).toBe(798);
+    expect(counts(operations, {}, { ...recoveredAt20, recoveredUs: 20e6 + 1 }).after).toBe(798);
     expect(counts(operations, { endUs: 30_000_999 }).after).toBe(200);
     expect(counts(operations, { endUs: 30_001_000 }).after).toBe(202);
     const rejected = operations.map((op) =>
@@ -84,7 +86,7 @@ describe('load-sufficient', () => {
   const judged = (
     some = operations,
     events: readonly RunEvent[] = [sample()],
-    recovery = greenAt20,
+    recovery = recoveredAt20,
     change: Partial<IndexedFault> = {},
   ) => loadFinding(run(some, ...events), { ...fault, ...change }, recovery);
   const first = (key: string, count: number) => {
@@ -148,7 +150,7 @@ describe('load-sufficient', () => {
     expect(unmet(refused).at(-1)).toBe(
       `answers before the fault: ${['f', 'e', 'd', 'c', 'b'].map((name) => `${name} ${count(name)}`).join(', ')}`,
     );
-    expect(loadFinding(storyOf([]), fault, greenAt20).evidence[0]).toBe('there was no load');
+    expect(loadFinding(runIndexOf([]), fault, recoveredAt20).evidence[0]).toBe('there was no load');
   });
   test('during: half of the schedule, and ten for the victim', () => {
     const away = (key: string, kept: number) => {
@@ -170,7 +172,7 @@ describe('load-sufficient', () => {
   });
   test('during: of what was over in a moment, half of what its schedule had for the victim', () => {
     // recovered 0.8 s after the injection: 16 were due, 8 of them for the victim, and it had 9
-    const moment = { ...greenAt20, greenUs: 10.8e6 };
+    const moment = { ...recoveredAt20, recoveredUs: 10.8e6 };
     expect(judged(operations, [sample()], moment).verdict).toBe('pass');
     const kept = (count: number) => {
       const inside = operations.filter(
@@ -184,7 +186,7 @@ describe('load-sufficient', () => {
     );
   });
   test('after: forty over all keys', () => {
-    const until = (endUs: number) => judged(operations, [sample()], greenAt20, { endUs });
+    const until = (endUs: number) => judged(operations, [sample()], recoveredAt20, { endUs });
     expect(until(21_901_000).verdict).toBe('pass');
     expect(until(21_900_999)).toMatchObject({
       verdict: 'inconclusive',
@@ -254,7 +256,7 @@ describe('load-sufficient', () => {
 test('a passing run names the apps in the manifests that got no load', () => {
   const judged = (untried: readonly string[]) => {
     const app = at(0, { kind: 'app', own: true, service: 'hit-counter-lb', untried });
-    return loadFinding(run(operations, app, sample()), fault, greenAt20);
+    return loadFinding(run(operations, app, sample()), fault, recoveredAt20);
   };
   expect(judged(['web']).note ?? '').toContain('--service web tries it');
   expect(judged([]).note).toBeUndefined();

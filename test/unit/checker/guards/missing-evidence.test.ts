@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
-import { check, judge, red } from '../judging.ts';
+import { check, failedChecks, judge } from '../judging.ts';
 import { scriptRun } from '../script.ts';
 
 /**
@@ -43,7 +43,7 @@ describe('what is missing is never a fail, and never a pass where it was needed'
           events: healthy.events.filter(({ atUs }) => atUs <= untilUs),
           operations: history.filter((operation) => operation.endUs <= untilUs),
         });
-        expect(red(evaluation)).toEqual([]);
+        expect(failedChecks(evaluation)).toEqual([]);
         if (untilUs < endUs) expect(evaluation.verdict).toBe('inconclusive');
       }),
       { numRuns: runs(30), seed: 5 },
@@ -82,7 +82,7 @@ describe('one thing wrong in the counters is seen, wherever it is', () => {
             if (old) h.operations[index] = { ...old, value: (old.value ?? 0) + by };
           },
         });
-        expect(red(evaluation)).toContain('linearizable');
+        expect(failedChecks(evaluation)).toContain('linearizable');
       }),
       { numRuns: runs(25), seed: 7 },
     );
@@ -101,7 +101,7 @@ describe('one thing wrong in the counters is seen, wherever it is', () => {
             );
           },
         });
-        expect(red(evaluation)).toEqual(
+        expect(failedChecks(evaluation)).toEqual(
           expect.arrayContaining(['counter-continuity', 'linearizable']),
         );
         expect(evaluation.operations.lost).toBe(1);
@@ -125,8 +125,8 @@ describe('one thing wrong in the counters is seen, wherever it is', () => {
             h.ledgers.set(key, ledger);
           },
         });
-        expect(red(evaluation)).toContain('linearizable');
-        expect(red(evaluation).includes('no-duplicates')).toBe(twice);
+        expect(failedChecks(evaluation)).toContain('linearizable');
+        expect(failedChecks(evaluation).includes('no-duplicates')).toBe(twice);
       }),
       { numRuns: runs(25), seed: 9 },
     );

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { CheckId } from '../../../../src/model/finding.ts';
-import { check, judge, red, undecided } from '../judging.ts';
+import { check, failedChecks, inconclusiveChecks, judge } from '../judging.ts';
 import { idOf } from '../script-plan.ts';
 
 /**
@@ -94,9 +94,9 @@ describe('inconclusive', () => {
   test.each(cases)('%s', (_, change, ids, text) => {
     const evaluation = judged(change);
     expect(evaluation.verdict).toBe('inconclusive');
-    expect(red(evaluation)).toEqual([]);
+    expect(failedChecks(evaluation)).toEqual([]);
     for (const id of ids) {
-      expect(undecided(evaluation)).toContain(id);
+      expect(inconclusiveChecks(evaluation)).toContain(id);
       expect(check(evaluation, id).observed).toContain(text);
     }
   });
@@ -123,7 +123,7 @@ describe('inconclusive', () => {
       if (e.stage === 'release' || e.stage === 'released') return [];
       return e.stage === 'injected' ? [{ ...e, held: true }] : [e];
     });
-    expect(red(evaluation)).toEqual([]);
+    expect(failedChecks(evaluation)).toEqual([]);
     expect(check(evaluation, 'topology-converged').observed).toBe(
       'the run ended before the fault was injected and released',
     );

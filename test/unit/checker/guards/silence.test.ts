@@ -5,7 +5,7 @@ import { observerGuards, silences } from '../../../../src/checker/guards/silence
 import type { Span } from '../../../../src/model/duration.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { serverView } from '../../topology/replication-world.ts';
-import { at, faultStory, storyOf } from '../small-story.ts';
+import { at, indexedFault, runIndexOf } from '../small-index.ts';
 
 const span = (fromS: number, toS: number): Span => ({ fromUs: fromS * 1e6, toUs: toS * 1e6 });
 const blind = (fromS: number, toS: number) =>
@@ -14,14 +14,14 @@ const echo = (s: number, offsetUs: number, errorUs = 0) =>
   at(s * 1000, { kind: 'clock', offsetUs, errorUs });
 
 describe('load from 5 s, faults at 10 s and 30 s, the drain at 50 s', () => {
-  const faults = [faultStory({ endUs: 30e6 }), faultStory({ id: 'f2', beginUs: 30e6 })];
+  const faults = [indexedFault({ endUs: 30e6 }), indexedFault({ id: 'f2', beginUs: 30e6 })];
   const phases = [
     at(5000, { kind: 'phase', name: 'load-before', edge: 'begin' }),
     at(50_000, { kind: 'phase', name: 'drain', edge: 'begin' }),
   ];
   const unmet = (events: readonly RunEvent[], observer: readonly Span[] = []) => {
     const coverage = { servers: new Map(), pods: [], observer };
-    const run = { ...storyOf([]), events: [...phases, ...events], faults, coverage };
+    const run = { ...runIndexOf([]), events: [...phases, ...events], faults, coverage };
     return faults.map((fault) => observerGuards(run, fault));
   };
   const doubted = (...events: RunEvent[]) =>

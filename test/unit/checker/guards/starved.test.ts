@@ -4,9 +4,17 @@ import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
-import { after, check, isSelf, judge, nodes, red, undecided } from '../judging.ts';
+import {
+  after,
+  check,
+  failedChecks,
+  inconclusiveChecks,
+  isSelf,
+  judge,
+  nodes,
+} from '../judging.ts';
 import { type ScriptOptions, scriptRun } from '../script.ts';
-import { request } from '../small-story.ts';
+import { request } from '../small-index.ts';
 
 /**
  * Goal: whatever a stalled host explains is inconclusive and says so; the same without the
@@ -48,11 +56,11 @@ describe('a stalled host', () => {
   });
   test('explains a peer’s flag that comes and goes', () => {
     const relapse = flagged(60_000, 66_000);
-    expect(red(judge(relapse))).toEqual(['topology-converged']);
+    expect(failedChecks(judge(relapse))).toEqual(['topology-converged']);
     const found = check(starved(relapse, 59, 67), 'topology-converged');
     expect(found.verdict).toBe('inconclusive');
     expect(found.observed).toMatch(remedy);
-    expect(red(starved(relapse, 20, 40))).toEqual(['topology-converged']);
+    expect(failedChecks(starved(relapse, 20, 40))).toEqual(['topology-converged']);
   });
   test('explains that nothing was promoted in time', () => {
     const options: ScriptOptions = { promotedMs: null, releasedMs: 62_000, backMs: 66_000 };
@@ -61,10 +69,10 @@ describe('a stalled host', () => {
   });
   test('explains a recovery that is late', () => {
     const never: ScriptOptions = { backMs: null };
-    expect(red(judge(never))).toContain('topology-converged');
+    expect(failedChecks(judge(never))).toContain('topology-converged');
     const found = starved(never, 28, 100);
-    expect(red(found)).toEqual([]);
-    expect(undecided(found)).toContain('topology-converged');
+    expect(failedChecks(found)).toEqual([]);
+    expect(inconclusiveChecks(found)).toContain('topology-converged');
     expect(check(found, 'topology-converged').observed).toMatch(remedy);
   });
   test('does not explain an address of its own that is wrong to the end', () => {
@@ -74,7 +82,7 @@ describe('a stalled host', () => {
           ? nodes(server, (node) => (isSelf(node) ? { ...node, ip: '10.0.0.1' } : node))
           : server,
     };
-    expect(red(starved(stale, 28, 100))).toContain('ip-rewrite');
+    expect(failedChecks(starved(stale, 28, 100))).toContain('ip-rewrite');
   });
   test('never turns a failure into a pass', () => {
     for (const broken of [

@@ -6,7 +6,7 @@ import {
 import type { ContainerLimits } from '../../../../src/model/event/profile.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';
 import { victim } from '../script-plan.ts';
-import { at, faultStory } from '../small-story.ts';
+import { at, indexedFault } from '../small-index.ts';
 import { container, MiB, profile } from './build-profile.ts';
 
 /** A server with 60 MiB resident and 40 MiB of copy-on-write, which is the fault's target. */
@@ -15,7 +15,7 @@ function run(limits: Partial<ContainerLimits>, name: FaultName = 'master-delete'
   const settings = { appendonly: 'yes' };
   return {
     events: [at(1, profile(victim.pod, { memory, settings, container: container(limits) }))],
-    faults: [faultStory({ id: 'f1', name, targets: [victim] })],
+    faults: [indexedFault({ id: 'f1', name, targets: [victim] })],
   };
 }
 

@@ -9,7 +9,7 @@ import type {
 } from '../../../../src/model/event/profile.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import { beyondTheRun } from '../../../../src/report/projection-text.ts';
-import { at, storyOf } from '../small-story.ts';
+import { at, runIndexOf } from '../small-index.ts';
 import { evidenceOf, storedRun } from '../stored/stored-run.ts';
 import { container, MiB, profile } from './build-profile.ts';
 
@@ -29,7 +29,7 @@ function run(change: Change = {}, more: readonly EventBody[] = timings) {
   const offset = (seconds: number) =>
     at(seconds * 1000, { kind: 'offset', uid: 'a', role: 'master', offset: seconds * MiB });
   const bodies = [profile('kv-0', change), profile('kv-1', change), ...more];
-  return storyOf([...bodies.map((body) => at(1, body)), offset(1), offset(5)], [], (plan) => ({
+  return runIndexOf([...bodies.map((body) => at(1, body)), offset(1), offset(5)], [], (plan) => ({
     ...plan,
     assert: { ...plan.assert, projectToBytes: 10_000 * MiB },
   }));

@@ -6,7 +6,7 @@ import {
 import { warningsOf } from '../../../../src/checker/warnings/warnings.ts';
 import type { ServerProfileEvent } from '../../../../src/model/event/profile.ts';
 import { explained, failed } from '../causes/build-context.ts';
-import { at, storyOf } from '../small-story.ts';
+import { at, runIndexOf } from '../small-index.ts';
 import { MiB, profile } from './build-profile.ts';
 
 type Change = Partial<ServerProfileEvent>;
@@ -45,7 +45,7 @@ test('ignores a policy without a limit, and the rules of another version', () =>
 
 test('warns of a replica that differs from the master of its own shard', () => {
   const warnings = (...servers: ServerProfileEvent[]) =>
-    warningsOf(storyOf(servers.map((server) => at(1, server))), []);
+    warningsOf(runIndexOf(servers.map((server) => at(1, server))), []);
   expect(warnings(profile('kv-0', shop), profile('kv-1'))).toMatchObject([
     { id: 'replica-differs', evidence: ['kv-1 lacks the ACL user shop, which kv-0 has'] },
   ]);

@@ -141,7 +141,7 @@ const falsified =
   (change: (event: RunEvent) => RunEvent) =>
   (run: StoredRun): StoredRun => ({ ...run, events: run.events.map(change) });
 
-const redRuns: readonly (readonly [RunName, string, (run: StoredRun) => StoredRun])[] = [
+const failingRuns: readonly (readonly [RunName, string, (run: StoredRun) => StoredRun])[] = [
   [
     'partition',
     'no loss is allowed',
@@ -172,8 +172,8 @@ const redRuns: readonly (readonly [RunName, string, (run: StoredRun) => StoredRu
   ],
 ];
 
-test.each(redRuns)('%s, which fails because %s, never passes', (name, _, redden) => {
-  const run = redden(storedRun(name));
+test.each(failingRuns)('%s, which fails because %s, never passes', (name, _, breakRun) => {
+  const run = breakRun(storedRun(name));
   const verdictOf = ({ events, operations }: Pick<StoredRun, 'events' | 'operations'>) => {
     // numbered anew: a gap in the numbers alone would keep any run from passing
     const numbered = events.map((event, index): RunEvent => ({ ...event, seq: index + 1 }));

@@ -5,7 +5,7 @@ import { responsibleFault } from '../../../../src/checker/responsible-fault.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';
 import type { CheckId, Finding } from '../../../../src/model/finding.ts';
-import { faultStory, storyOf } from '../small-story.ts';
+import { indexedFault, runIndexOf } from '../small-index.ts';
 import { evidenceOf, storedRun } from './stored-run.ts';
 
 /**
@@ -51,27 +51,27 @@ test('a loss is expected of the fault that took the data, whatever came after it
 
 test('what nobody could count after the last is not known of the first either', () => {
   const account = (id: string, name: FaultName) => ({
-    fault: faultStory({ id, name }),
-    recovery: { parts: [], baseUs: null, greenUs: null },
+    fault: indexedFault({ id, name }),
+    recovery: { parts: [], baseUs: null, recoveredUs: null },
     victims: [],
     findings: [],
   });
   const both = [account('f1', 'master-delete'), account('f2', 'all-delete')];
-  const answers = responsibleFault(storyOf([]), both, new Set());
+  const answers = responsibleFault(runIndexOf([]), both, new Set());
   const of = (id: CheckId, more: Partial<Finding> = {}) =>
     answers({ ...red(id, undefined, more), verdict: 'inconclusive' })?.fault.id;
   expect(of('counter-continuity')).toBe('f1');
   expect(of('one-owner')).toBe('f2');
   expect(of('promotion', { faultId: 'f1' })).toBe('f1');
-  expect(responsibleFault(storyOf([]), [], new Set())(red('data-kept'))).toBeUndefined();
+  expect(responsibleFault(runIndexOf([]), [], new Set())(red('data-kept'))).toBeUndefined();
 });
 
 test('what one has broken for good says nothing about the next', () => {
   const broken = red('replication-restored', 'f1', { expectedRed: true });
-  const verdicts = (greenUs: number | null, ...others: readonly Finding[]) => {
-    const faults = [greenUs, null].map((us, index) => ({
+  const verdicts = (recoveredUs: number | null, ...others: readonly Finding[]) => {
+    const faults = [recoveredUs, null].map((us, index) => ({
       fault: { id: `f${index + 1}` },
-      recovery: { greenUs: us },
+      recovery: { recoveredUs: us },
     }));
     return withEarlierDamage([broken, ...others], faults).map(({ verdict }) => verdict);
   };

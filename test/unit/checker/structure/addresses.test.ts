@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { ClusterNode, ServerView } from '../../../../src/model/view.ts';
-import { after, check, isSelf, judge, nodes, red } from '../judging.ts';
+import { after, check, failedChecks, isSelf, judge, nodes } from '../judging.ts';
 import { idOf, ipOf, newIp } from '../script-plan.ts';
 
 describe('ip-rewrite', () => {
@@ -16,7 +16,7 @@ describe('ip-rewrite', () => {
     ['a placeholder', '{POD_IP}', 'placeholder-address'],
   ])('fails when a pod says of itself %s', (_, ip, cause) => {
     const evaluation = judge({ view: selfAt(ip) });
-    expect(red(evaluation)).toEqual(expect.arrayContaining(['ip-rewrite']));
+    expect(failedChecks(evaluation)).toEqual(expect.arrayContaining(['ip-rewrite']));
     expect(check(evaluation, 'ip-rewrite')).toMatchObject({ verdict: 'fail' });
     expect(check(evaluation, 'ip-rewrite').cause?.id).toBe(cause);
     expect(check(evaluation, 'topology-converged').verdict).toBe('pass');
@@ -50,7 +50,7 @@ describe('ip-rewrite', () => {
             })),
           };
     expect(judge({ view, events: announced(idOf(0)) }).verdict).toBe('pass');
-    expect(red(judge({ view, events: announced(idOf(1)) }))).toContain('ip-rewrite');
+    expect(failedChecks(judge({ view, events: announced(idOf(1)) }))).toContain('ip-rewrite');
   });
 
   test('host names in CLUSTER SLOTS: passes when each leads to its pod, fails when one does not', () => {
@@ -84,7 +84,7 @@ describe('ip-rewrite', () => {
     };
     expect(judge({ view, events: dials(null) }).verdict).toBe('pass');
     const evaluation = judge({ view, events: dials('uid-0b') });
-    expect(red(evaluation)).toEqual(['ip-rewrite']);
+    expect(failedChecks(evaluation)).toEqual(['ip-rewrite']);
     expect(check(evaluation, 'ip-rewrite').observed).toContain('to redis-0.redis:6379');
 
     // the pod's own address is the one of before: clients of names do not see it
@@ -102,8 +102,8 @@ describe('ip-rewrite', () => {
         n.id === idOf(0) ? { ...n, ip: ipOf(0) } : n;
       return { ...all, slots: all.slots.map((r) => ({ ...r, nodes: r.nodes.map(plain) })) };
     };
-    expect(red(judge({ view: half, events: dials(null) }))).toContain('ip-rewrite');
-    expect(red(judge({ view: named, events: dials('uid-0b') }))).toContain('ip-rewrite');
+    expect(failedChecks(judge({ view: half, events: dials(null) }))).toContain('ip-rewrite');
+    expect(failedChecks(judge({ view: named, events: dials('uid-0b') }))).toContain('ip-rewrite');
   });
 
   test('fails when CLUSTER SLOTS of any pod names an address where nobody is', () => {
@@ -119,7 +119,7 @@ describe('ip-rewrite', () => {
             }
           : server,
     });
-    expect(red(evaluation)).toEqual(['ip-rewrite']);
+    expect(failedChecks(evaluation)).toEqual(['ip-rewrite']);
     expect(check(evaluation, 'ip-rewrite').observed).toContain('redis-4 sends clients of redis-0');
   });
 
@@ -142,7 +142,7 @@ describe('ip-rewrite', () => {
       },
     ];
   test('the file on disk decides where no address is announced, and only there', () => {
-    expect(red(judge({ events: snapshot('', ipOf(0)) }))).toEqual(['ip-rewrite']);
+    expect(failedChecks(judge({ events: snapshot('', ipOf(0)) }))).toEqual(['ip-rewrite']);
     expect(judge({ events: snapshot('', newIp) }).verdict).toBe('pass');
     expect(judge({ events: snapshot(newIp, ipOf(0)) }).verdict).toBe('pass');
   });
@@ -150,7 +150,7 @@ describe('ip-rewrite', () => {
 
 describe('identity-kept', () => {
   test('fails when the pod comes back as another node that knows only itself', () => {
-    const stranger = 'f0'.repeat(20);
+    const unknownNode = 'f0'.repeat(20);
     const evaluation = judge({
       view: (pod, ms, server) => {
         if (ms <= after) return server;
@@ -161,12 +161,12 @@ describe('identity-kept', () => {
         const [own] = server.nodes.filter(isSelf);
         return {
           ...server,
-          myId: stranger,
+          myId: unknownNode,
           nodes: own
             ? [
                 {
                   ...own,
-                  id: stranger,
+                  id: unknownNode,
                   ip: '',
                   flags: ['myself', 'master'],
                   masterId: null,
@@ -185,7 +185,7 @@ describe('identity-kept', () => {
         };
       },
     });
-    expect(red(evaluation)).toEqual(
+    expect(failedChecks(evaluation)).toEqual(
       expect.arrayContaining(['identity-kept', 'topology-converged', 'replication-restored']),
     );
     expect(check(evaluation, 'identity-kept').cause?.id).toBe('nodes-conf-lost');
@@ -214,6 +214,6 @@ describe('identity-kept', () => {
     expect(check(evaluation, 'identity-kept').observed).toContain(
       'redis-1 knows 7 nodes, expected 6',
     );
-    expect(red(evaluation)).toEqual(['identity-kept', 'topology-converged']);
+    expect(failedChecks(evaluation)).toEqual(['identity-kept', 'topology-converged']);
   });
 });

@@ -4,14 +4,14 @@ import { missingRefusals } from '../../../../src/checker/structure/auth.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { sentinelView } from '../../topology/replication-world.ts';
 import { plan } from '../script-plan.ts';
-import { faultStory } from '../small-story.ts';
-import { bareStory, existingPlan, podAt, viewAt } from './bare-story.ts';
+import { indexedFault } from '../small-index.ts';
+import { bareIndex, existingPlan, podAt, viewAt } from './bare-index.ts';
 
 test.each([
   ['cluster', []],
   ['cluster-tls', ['whether redis-0 refuses an unauthenticated client']],
 ] as const)('of an existing %s that nobody tried, these answers are missing: %j', (topologyName, missing) => {
-  expect(missingRefusals(bareStory([podAt(0, 0)], { plan: existingPlan, topologyName }))).toEqual(
+  expect(missingRefusals(bareIndex([podAt(0, 0)], { plan: existingPlan, topologyName }))).toEqual(
     missing,
   );
 });
@@ -30,7 +30,7 @@ describe('after a fault, a pod with a server and a Sentinel', () => {
       answer: 'NOAUTH',
     };
     return missingRefusals(
-      bareStory([refusal], { plan: shipped, topologyName, faults: [faultStory({ after })] }),
+      bareIndex([refusal], { plan: shipped, topologyName, faults: [indexedFault({ after })] }),
     );
   };
   test('needs only the refusal of the server where Sentinels have no password', () => {

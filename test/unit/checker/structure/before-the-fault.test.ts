@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
-import { check, judge, undecided } from '../judging.ts';
+import { check, inconclusiveChecks, judge } from '../judging.ts';
 import type { ScriptOptions } from '../script.ts';
 import { times, victim } from '../script-plan.ts';
 
@@ -91,7 +91,7 @@ describe('topology-formed', () => {
           return [event, { ...event, atUs: 15e6, pod: { ...event.pod, containers } }];
         }),
     });
-    expect(undecided(evaluation)).toEqual(['topology-formed']);
+    expect(inconclusiveChecks(evaluation)).toEqual(['topology-formed']);
   });
 });
 
@@ -127,7 +127,7 @@ describe('fault-landed', () => {
         e.kind === 'fault' && e.stage === 'landed' ? [{ ...e, stage: 'missed' }] : [e],
       ),
     });
-    expect(undecided(evaluation)).toEqual(['fault-landed']);
+    expect(inconclusiveChecks(evaluation)).toEqual(['fault-landed']);
     expect(evaluation.verdict).toBe('inconclusive');
   });
 
@@ -135,7 +135,7 @@ describe('fault-landed', () => {
     const evaluation = judge({
       events: staged((e) => (e.kind === 'fault' && e.stage === 'landed' ? [] : [e])),
     });
-    expect(undecided(evaluation)).toEqual(['fault-landed']);
+    expect(inconclusiveChecks(evaluation)).toEqual(['fault-landed']);
   });
 
   test('inconclusive when the victim was not the master that it was taken for', () => {

@@ -6,8 +6,8 @@ import type { Finding } from '../../../../src/model/finding.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
 import type { Topology } from '../../../../src/topology/topology.ts';
 import { sentinelView, serverView, worldOf } from '../../topology/replication-world.ts';
-import { faultStory } from '../small-story.ts';
-import { bareStory, greenFinding, stillFrom, us, viewAt } from './bare-story.ts';
+import { indexedFault } from '../small-index.ts';
+import { bareIndex, passedFinding, stallFrom, us, viewAt } from './bare-index.ts';
 
 /** The fault begins at 10 s, redis-1 takes over from redis-0 at 15 s, and all is healthy from 30 s to 100 s. */
 const key = 'rkc:r1:client:@mymaster';
@@ -18,7 +18,7 @@ const topology: Topology = {
 const takeover = [serverView(1, null), ...[0, 1, 2].map((index) => sentinelView(index, 1))].map(
   (view) => viewAt(15, view),
 );
-const fault = faultStory({ before: worldOf(0), after: worldOf(1) });
+const fault = indexedFault({ before: worldOf(0), after: worldOf(1) });
 const answers = (
   seconds: number,
   server: number | null,
@@ -41,7 +41,7 @@ const judged = (
   change: Partial<RunIndex> = {},
 ) =>
   withPlainClients(
-    bareStory([...takeover, ...events], { topology, ...change }),
+    bareIndex([...takeover, ...events], { topology, ...change }),
     fault,
     us(30),
     findings,
@@ -74,7 +74,7 @@ test('an address that took no writes before the fault only has to lead to the ma
 });
 
 describe('an address without an answer up to the fault', () => {
-  const single: Finding = { ...greenFinding, id: 'single-master' };
+  const single: Finding = { ...passedFinding, id: 'single-master' };
   test('is noted, behind what was noted already', () => {
     expect(judged([answers(10, null)], [single])?.note).toMatch(/^no server answered at proxy/);
     expect(judged([answers(10, null)], [{ ...single, note: 'slow' }])?.note).toMatch(
@@ -107,7 +107,7 @@ describe('a replaced master whose settings nobody knows may take writes for 12 s
     expect(judged([...well, ...writes])?.verdict).toBe(verdict);
   });
   test('it is inconclusive where a host stall explains just the excess', () => {
-    expect(judged([...well, answers(16, 0), answers(29, 0)], [], stillFrom(20, 21))?.verdict).toBe(
+    expect(judged([...well, answers(16, 0), answers(29, 0)], [], stallFrom(20, 21))?.verdict).toBe(
       'inconclusive',
     );
   });
@@ -127,7 +127,7 @@ describe('an address that leads to the new master late', () => {
   test('is noted after more than 5 s without stalls', () => {
     expect(note(20)).toBeUndefined();
     expect(note(21)).toContain('proxy led to redis-1 only 6.0s after');
-    expect(note(21, stillFrom(16, 18))).toBeUndefined();
+    expect(note(21, stallFrom(16, 18))).toBeUndefined();
   });
   test('is not one at which no write was ever taken', () => {
     expect(
@@ -135,7 +135,7 @@ describe('an address that leads to the new master late', () => {
     ).not.toContain('led to');
   });
   test('is not one whose master stayed', () => {
-    const run = bareStory([led, answers(50, 0)], { topology });
+    const run = bareIndex([led, answers(50, 0)], { topology });
     const [finding] = withPlainClients(run, { ...fault, after: fault.before }, us(30), []);
     expect([finding?.verdict, finding?.risks?.[0]?.message]).toEqual(['pass', undefined]);
   });
@@ -147,7 +147,7 @@ test('only a failure has symptoms', () => {
   ]);
   expect(judged(well)?.symptoms).toBeUndefined();
   expect(
-    judged([led], [{ ...greenFinding, id: 'endpoint-follows-master' }])?.symptoms,
+    judged([led], [{ ...passedFinding, id: 'endpoint-follows-master' }])?.symptoms,
   ).toBeUndefined();
 });
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { ClusterNode, ServerView } from '../../../../src/model/view.ts';
-import { after, check, isSelf, judge, nodes, red } from '../judging.ts';
+import { after, check, failedChecks, isSelf, judge, nodes } from '../judging.ts';
 import { type ScriptOptions, scriptRun } from '../script.ts';
 import { podState } from '../script-cluster.ts';
 import { idOf, ipOf, newIp } from '../script-plan.ts';
@@ -15,7 +15,7 @@ describe('topology-converged', () => {
           ? nodes(server, (node) => ({ ...node, ip: newIp }))
           : server,
     });
-    expect(red(evaluation)).toEqual(['topology-converged']);
+    expect(failedChecks(evaluation)).toEqual(['topology-converged']);
     expect(check(evaluation, 'topology-converged').cause?.id).toBe('all-addresses-rewritten');
   });
 
@@ -27,7 +27,7 @@ describe('topology-converged', () => {
             ? nodes(server, (node) => (node.id === idOf(0) ? { ...node, ip } : node))
             : server,
       });
-      expect(red(evaluation)).toEqual(['topology-converged']);
+      expect(failedChecks(evaluation)).toEqual(['topology-converged']);
     }
   });
 
@@ -45,7 +45,7 @@ describe('topology-converged', () => {
             )
           : server,
     });
-    expect(red(evaluation)).toContain('topology-converged');
+    expect(failedChecks(evaluation)).toContain('topology-converged');
   });
 
   test('fails when two pods disagree on who is master', () => {
@@ -245,7 +245,7 @@ describe('topology-converged', () => {
             : server,
       });
     expect(within(20_000).verdict).toBe('pass');
-    expect(red(within(10_000))).toEqual(['topology-converged']);
+    expect(failedChecks(within(10_000))).toEqual(['topology-converged']);
     expect(check(within(10_000), 'topology-converged').observed).toContain('healthy only');
   });
 
@@ -272,7 +272,7 @@ describe('topology-converged', () => {
         plan: (plan) => ({ ...plan, setup: { ...plan.setup, nodeTimeoutMs: 30_000 } }),
       });
       expect(check(patient, 'topology-converged').verdict).toBe('pass');
-      expect(red(patient)).toEqual([]);
+      expect(failedChecks(patient)).toEqual([]);
     });
   });
 });
@@ -307,7 +307,7 @@ describe('slots-covered', () => {
             }
           : server,
     });
-    expect(red(evaluation)).toEqual(['slots-covered']);
+    expect(failedChecks(evaluation)).toEqual(['slots-covered']);
     expect(check(evaluation, 'slots-covered').observed).toContain(
       'redis-4 has no owner for the slots 0',
     );
@@ -324,14 +324,14 @@ describe('replication-restored', () => {
   });
   test('fails when a replica connects to the old address, though CLUSTER NODES is right', () => {
     const evaluation = judge(replica({ masterHost: '10.0.0.99' }));
-    expect(red(evaluation)).toEqual(['replication-restored']);
+    expect(failedChecks(evaluation)).toEqual(['replication-restored']);
     expect(check(evaluation, 'replication-restored').cause?.id).toBe(
       'replica-has-old-master-address',
     );
   });
   test('fails when the link never comes up', () => {
     const evaluation = judge(replica({ masterLink: 'down' }));
-    expect(red(evaluation)).toEqual(['replication-restored']);
+    expect(failedChecks(evaluation)).toEqual(['replication-restored']);
     expect(check(evaluation, 'replication-restored').cause?.id).toBe('replica-cannot-sync');
   });
   test('a replica that moved to another master is drift: it passes with a note, and the mode says so', () => {
@@ -359,7 +359,7 @@ describe('replication-restored', () => {
         return { ...told, slots, replication: { ...server.replication, masterHost: host } };
       },
     });
-    expect(red(evaluation)).toEqual([]);
+    expect(failedChecks(evaluation)).toEqual([]);
     expect(evaluation.faults[0]?.mode).toBe('drifted');
     expect(check(evaluation, 'replication-restored').note).toContain('moved to another master');
   });

@@ -8,7 +8,7 @@ import type { TopologyName } from '../../../../src/model/plan.ts';
 import { expectationOf } from '../../../../src/topology/cluster/expectation.ts';
 import { type ClusterNow, podState, type ViewChange, viewEvent } from '../script-cluster.ts';
 import { idOf, ipOf, plan } from '../script-plan.ts';
-import { at, storyOf } from '../small-story.ts';
+import { at, runIndexOf } from '../small-index.ts';
 import { structureEvidence } from './structure-evidence.ts';
 
 const now: ClusterNow = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
@@ -83,12 +83,12 @@ describe('assert-only mode', () => {
   const end = (ms: number) => at(ms, { kind: 'note', text: 'end' });
   const wrong: ViewChange = (_pod, _ms, server) => ({ ...server, clusterState: 'fail' });
   const covered = (...events: RunEvent[]) => {
-    const run = storyOf([...set(1000), ...events].sort((a, b) => a.atUs - b.atUs));
+    const run = runIndexOf([...set(1000), ...events].sort((a, b) => a.atUs - b.atUs));
     return assertOnlyFindings(run).find(({ id }) => id === 'slots-covered');
   };
   test('has four checks, each with its evidence', () => {
     const findings = assertOnlyFindings(
-      storyOf([...set(1000), phase(2000, 'window', 'begin'), end(60_000)]),
+      runIndexOf([...set(1000), phase(2000, 'window', 'begin'), end(60_000)]),
     );
     expect(findings.map(({ id, verdict }) => [id, verdict])).toEqual([
       ['ip-rewrite', 'pass'],

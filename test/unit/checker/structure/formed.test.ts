@@ -5,7 +5,7 @@ import type { PodState } from '../../../../src/model/pod.ts';
 import type { Violation } from '../../../../src/model/violation.ts';
 import { podState, type ViewChange, viewEvent } from '../script-cluster.ts';
 import { ipOf } from '../script-plan.ts';
-import { at, storyOf } from '../small-story.ts';
+import { at, runIndexOf } from '../small-index.ts';
 import { formedFinding } from '../verdict/weighed-checks.ts';
 
 /** Six pods, ready at 1 s, formed at 3 s; the fault begins at 20 s unless there is none. */
@@ -17,7 +17,7 @@ const view = (ms: number, index: number, change?: ViewChange): RunEvent =>
   at(ms, viewEvent(index, ms, now, change));
 const formed = (ms: number, ok = true): RunEvent =>
   at(ms, { kind: 'formed', ok, by: 'tool', detail: ok ? 'in 2 s' : 'create hangs' });
-const deed = (ms: number): RunEvent =>
+const injection = (ms: number): RunEvent =>
   at(ms, {
     kind: 'fault',
     faultId: 'f1',
@@ -36,9 +36,9 @@ const down: ViewChange = (_pod, _ms, server) => ({
 const wrongState: ViewChange = (_pod, _ms, server) => ({ ...server, clusterState: 'fail' });
 
 const judged = (events: readonly RunEvent[], name: FaultName = 'master-delete') =>
-  formedFinding(storyOf(events, [], (p) => ({ ...p, faults: { ...p.faults, name } })));
+  formedFinding(runIndexOf(events, [], (p) => ({ ...p, faults: { ...p.faults, name } })));
 const beforeFault = (...more: RunEvent[]) =>
-  judged([...set, ...more, deed(20_000)].sort((a, b) => a.atUs - b.atUs));
+  judged([...set, ...more, injection(20_000)].sort((a, b) => a.atUs - b.atUs));
 
 describe('topology-formed', () => {
   test('steady for ten seconds', () => {
@@ -69,7 +69,9 @@ describe('topology-formed', () => {
       'redis-4: slave, ready since 5.000 s, 4 restarts',
       'redis-5: slave, ready since 5.000 s, 0 restarts',
     ]);
-    expect(judged([...set.slice(0, -1), deed(20_000)])?.evidence[0]).toContain('redis-0: master');
+    expect(judged([...set.slice(0, -1), injection(20_000)])?.evidence[0]).toContain(
+      'redis-0: master',
+    );
     expect(beforeFault(formed(20_001))?.evidence[0]).toContain('at 3.000 s');
     expect(beforeFault(formed(20_000))?.evidence[0]).toContain('at 20.000 s');
   });
@@ -252,7 +254,7 @@ describe('topology-formed', () => {
     });
     test('soon after the begin of the run, too', () => {
       const early = set.map((event) => ({ ...event, atUs: 0 }));
-      expect(judged([...early, deed(1000)])).toMatchObject({
+      expect(judged([...early, injection(1000)])).toMatchObject({
         verdict: 'inconclusive',
         observed: 'all pods had been ready for only 1.0s',
       });
@@ -273,7 +275,7 @@ describe('topology-formed', () => {
     });
     test('no master owns a slot: fails where pods are, inconclusive where none is', () => {
       const none = 'no master owns any slot';
-      expect(judged([deed(20_000)])).toMatchObject({
+      expect(judged([injection(20_000)])).toMatchObject({
         verdict: 'inconclusive',
         observed: none,
         evidence: [none],
@@ -294,7 +296,7 @@ describe('topology-formed', () => {
         slots: server.slots.map((range) => ({ ...range, nodes: range.nodes.slice(0, 1) })),
       });
       const masters = [0, 1, 2].flatMap((index) => [pod(1000, index), view(3000, index, alone)]);
-      expect(judged([...masters, deed(20_000)])).toMatchObject({
+      expect(judged([...masters, injection(20_000)])).toMatchObject({
         verdict: 'fail',
         observed: 'redis-0 serves 0-5460 and has no replica in sync',
         evidence: [

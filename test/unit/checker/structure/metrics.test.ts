@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { worldAt } from '../../../../src/checker/run-index.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
-import { check, judge, red } from '../judging.ts';
+import { check, failedChecks, judge } from '../judging.ts';
 
 /**
  * Goal: what Prometheus is told is judged by what the servers say, and where nobody exports nothing is judged.
@@ -47,7 +47,7 @@ describe('metrics', () => {
     [{ up: null, role: null, error: 'ECONNREFUSED' }, 'gives no answer', 'exporter-down'],
   ])('fail after a fault where one says %o', (change, observed, cause) => {
     const evaluation = afterwards('redis-3', change);
-    expect(red(evaluation)).toEqual(['metrics']);
+    expect(failedChecks(evaluation)).toEqual(['metrics']);
     expect(metrics(evaluation).observed).toContain(observed);
     expect(metrics(evaluation).faultId).toBe('f1');
     expect(metrics(evaluation).cause?.id).toBe(cause);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import { check, judge, red, undecided } from '../judging.ts';
+import { check, failedChecks, inconclusiveChecks, judge } from '../judging.ts';
 import type { ScriptOptions } from '../script.ts';
 import { idOf } from '../script-plan.ts';
 
@@ -22,7 +22,7 @@ describe('one-owner and data-kept', () => {
             : {}) as Partial<RunEvent>,
       ),
     );
-    expect(red(evaluation)).toEqual(['one-owner']);
+    expect(failedChecks(evaluation)).toEqual(['one-owner']);
     expect(check(evaluation, 'one-owner').observed).toContain('hits has 2 values');
   });
   test('fails when all pods lead to less than its owner had said right before', () => {
@@ -33,13 +33,13 @@ describe('one-owner and data-kept', () => {
             (e.purpose === 'counter' && e.key === 'hits' ? { value } : {}) as Partial<RunEvent>,
         ),
       );
-    expect(red(less('30'))).toEqual(['one-owner']);
+    expect(failedChecks(less('30'))).toEqual(['one-owner']);
     expect(check(less('30'), 'one-owner')).toMatchObject({
       observed: expect.stringMatching(/^hits through redis-0: 30, expected \d+/),
       contradiction: 'sure',
     });
-    expect(red(less(null))).toEqual(['one-owner']);
-    expect(red(less('100000'))).toEqual([]);
+    expect(failedChecks(less(null))).toEqual(['one-owner']);
+    expect(failedChecks(less('100000'))).toEqual([]);
   });
   test.each([
     'counter-read',
@@ -50,11 +50,11 @@ describe('one-owner and data-kept', () => {
         events: (events) =>
           events.map((e) => (e.kind === kind && e.key === 'hits' ? { ...e, owner } : e)),
       });
-    expect(red(elsewhere(`${idOf(0)}@x`))).toEqual(['one-owner']);
+    expect(failedChecks(elsewhere(`${idOf(0)}@x`))).toEqual(['one-owner']);
     expect(check(elsewhere(`${idOf(0)}@x`), 'one-owner').contradiction).toBe('sure');
     // the same node at another address, or one that would not say who it is
-    expect(red(elsewhere(`${idOf(3)}@y`))).toEqual([]);
-    expect(red(elsewhere('@x'))).toEqual([]);
+    expect(failedChecks(elsewhere(`${idOf(3)}@y`))).toEqual([]);
+    expect(failedChecks(elsewhere('@x'))).toEqual([]);
   });
   test('fails when one pod’s clients get no answer, inconclusive when none do', () => {
     const dead = {
@@ -63,13 +63,15 @@ describe('one-owner and data-kept', () => {
       error: 'connect ETIMEDOUT 10.0.0.1:6379',
       hops: ['10.0.1.1:6379', '10.0.0.1:6379'],
     } as Partial<RunEvent>;
-    expect(red(judge(reads((e) => (e.seed === 'redis-0' ? dead : {}))))).toEqual(['one-owner']);
+    expect(failedChecks(judge(reads((e) => (e.seed === 'redis-0' ? dead : {}))))).toEqual([
+      'one-owner',
+    ]);
     // a seed that cannot be reached itself has sent nobody anywhere
     const silent = { ...dead, hops: ['10.0.1.1:6379'] } as Partial<RunEvent>;
     const unreached = judge(reads((e) => (e.seed === 'redis-0' ? silent : {})));
-    expect([red(unreached), undecided(unreached)]).toEqual([[], ['one-owner']]);
+    expect([failedChecks(unreached), inconclusiveChecks(unreached)]).toEqual([[], ['one-owner']]);
     const nobody = judge(reads(() => dead));
-    expect(undecided(nobody)).toEqual(['one-owner', 'data-kept']);
+    expect(inconclusiveChecks(nobody)).toEqual(['one-owner', 'data-kept']);
   });
   test('one owner that gives a growing number is still being written, not split', () => {
     const evaluation = judge(
@@ -79,24 +81,24 @@ describe('one-owner and data-kept', () => {
           : {},
       ),
     );
-    expect(undecided(evaluation)).toEqual(['one-owner']);
+    expect(inconclusiveChecks(evaluation)).toEqual(['one-owner']);
     const frozen = judge(
       reads((e) =>
         e.key === 'c0' && e.seed === 'redis-5' ? ({ value: 'other' } as Partial<RunEvent>) : {},
       ),
     );
-    expect(red(frozen)).toEqual(['one-owner', 'data-kept']);
+    expect(failedChecks(frozen)).toEqual(['one-owner', 'data-kept']);
   });
   test('inconclusive when a pod was not asked', () => {
     const evaluation = judge({
       events: (events) =>
         events.filter((e) => e.kind !== 'canary' || e.seed !== 'redis-3' || e.stage === 'before'),
     });
-    expect(undecided(evaluation)).toEqual(['one-owner']);
+    expect(inconclusiveChecks(evaluation)).toEqual(['one-owner']);
   });
   test('a canary that is gone fails, though all pods agree', () => {
     const evaluation = judge({ history: (h) => h.canaries.set('c0', null) });
-    expect(red(evaluation)).toEqual(['data-kept']);
+    expect(failedChecks(evaluation)).toEqual(['data-kept']);
   });
 });
 
@@ -119,7 +121,7 @@ describe('auth-enforced', () => {
       ),
     ];
   test('fails when a pod accepts a client, passes when all refuse, absent without attempts', () => {
-    expect(red(judge({ events: tries(false) }))).toEqual(['auth-enforced']);
+    expect(failedChecks(judge({ events: tries(false) }))).toEqual(['auth-enforced']);
     expect(check(judge({ events: tries(true) }), 'auth-enforced').verdict).toBe('pass');
     const some = (leave: (e: Extract<RunEvent, { kind: 'refusal' }>) => boolean) =>
       check(
@@ -170,7 +172,7 @@ describe('auth-enforced', () => {
       );
     const judged = (events: ScriptOptions['events']) =>
       judge({ plan: tls, ...(events && { events }) });
-    expect(red(judged(inPlain(false)))).toEqual(['auth-enforced']);
+    expect(failedChecks(judged(inPlain(false)))).toEqual(['auth-enforced']);
     expect(check(judged(inPlain(false)), 'auth-enforced').observed).toBe(
       'redis-3 answered a connection without TLS (after): x',
     );

@@ -56,7 +56,7 @@ function judged(
   stretches: readonly Stretch[],
   {
     fencedAfterMs = null,
-    greenUs = 30 * s,
+    recoveredUs = 30 * s,
     findings = green,
     stalls = [],
     takenOverS = 15,
@@ -65,7 +65,7 @@ function judged(
     readonly more?: readonly RunEvent[];
     readonly takenOverS?: number;
     readonly fencedAfterMs?: number | null;
-    readonly greenUs?: number | null;
+    readonly recoveredUs?: number | null;
     readonly findings?: readonly Finding[];
     readonly stalls?: RunIndex['stalls'];
   } = {},
@@ -93,7 +93,7 @@ function judged(
     targets: [{ uid: 'uid-0' }],
   } as unknown as IndexedFault;
   const run = { events, topology, stalls } as unknown as RunIndex;
-  const result = withPlainClients(run, fault, greenUs, findings);
+  const result = withPlainClients(run, fault, recoveredUs, findings);
   const of = (id: Finding['id']) => result.find((finding) => finding.id === id);
   return { endpoint: of('endpoint-follows-master'), single: of('single-master'), result };
 }
@@ -236,7 +236,7 @@ describe('no finding', () => {
   });
   test('on routing when the set-up never recovered', () => {
     const { endpoint } = judged([...well, { from: 34, to: 50, server: 2, error: 'READONLY' }], {
-      greenUs: null,
+      recoveredUs: null,
     });
     expect(endpoint?.verdict).toBe('pass');
   });

@@ -4,14 +4,18 @@ import type { RunEvent } from '../../../../src/model/event.ts';
 import type { SentinelMaster } from '../../../../src/model/view.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
 import { sentinelView, worldOf } from '../../topology/replication-world.ts';
-import { faultStory } from '../small-story.ts';
-import { bareStory, viewAt } from './bare-story.ts';
+import { indexedFault } from '../small-index.ts';
+import { bareIndex, viewAt } from './bare-index.ts';
 
 /** All is well from 10 s to the end at 100 s, except for what the events say. Times are seconds. */
 function judged(events: readonly RunEvent[]) {
   const before = worldOf();
-  const fault = faultStory({ before, after: before, expectation: sentinelTopology.expect(before) });
-  const run = bareStory(events, { topology: sentinelTopology });
+  const fault = indexedFault({
+    before,
+    after: before,
+    expectation: sentinelTopology.expect(before),
+  });
+  const run = bareIndex(events, { topology: sentinelTopology });
   const findings = convergenceFindings(run, fault, recoveryOf(run, fault));
   const of = (check: string) => findings.find(({ id }) => id === check);
   return { ghosts: of('no-ghosts'), agree: of('sentinels-agree') };

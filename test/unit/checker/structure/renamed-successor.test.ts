@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import { check, judge, red } from '../judging.ts';
+import { check, failedChecks, judge } from '../judging.ts';
 import type { ScriptOptions } from '../script.ts';
 import { idOf } from '../script-plan.ts';
 
@@ -32,7 +32,7 @@ const natural = (options: ScriptOptions = {}) =>
 describe('a successor of another name', () => {
   test('passes as the node it says it is', () => {
     const evaluation = natural();
-    expect(red(evaluation)).toEqual([]);
+    expect(failedChecks(evaluation)).toEqual([]);
     expect(check(evaluation, 'identity-kept')).toMatchObject({ verdict: 'pass' });
     expect(check(evaluation, 'identity-kept').evidence.join()).toMatch(
       /kv-0-new is node .*as before/,
@@ -55,7 +55,7 @@ describe('a successor of another name', () => {
             }
           : server,
     });
-    expect(red(evaluation)).toContain('identity-kept');
+    expect(failedChecks(evaluation)).toContain('identity-kept');
     expect(check(evaluation, 'identity-kept').evidence.join()).toContain(
       'as redis-0 before the fault',
     );
@@ -63,7 +63,7 @@ describe('a successor of another name', () => {
 
   test('is missed when it does not come', () => {
     const evaluation = natural({ backMs: null });
-    expect(red(evaluation)).toContain('topology-converged');
+    expect(failedChecks(evaluation)).toContain('topology-converged');
     expect(check(evaluation, 'topology-converged').evidence.join()).toContain(
       'no live pod redis-0',
     );

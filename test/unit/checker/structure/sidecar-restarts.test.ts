@@ -4,28 +4,28 @@ import { withBystanders } from '../../../../src/checker/structure/bystanders.ts'
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { advance } from '../../../../src/topology/state.ts';
 import { serverView, worldOf } from '../../topology/replication-world.ts';
-import { faultStory } from '../small-story.ts';
+import { indexedFault } from '../small-index.ts';
 import {
-  bareStory,
+  bareIndex,
   containerOf,
   endedWith,
   gapAt,
-  greenFinding,
   overlapPlan,
+  passedFinding,
   podAt,
   span,
-  stillFrom,
+  stallFrom,
   us,
   viewAt,
-} from './bare-story.ts';
+} from './bare-index.ts';
 
 /** The fault aims at redis-0 from 10 s to 100 s; redis-3 replaces it. Recovery begins at 30 s and has lasted at 40 s. */
-const fault = faultStory({ before: worldOf(), after: worldOf() });
+const fault = indexedFault({ before: worldOf(), after: worldOf() });
 const judged = (
   events: readonly RunEvent[],
   change: Partial<RunIndex> = {},
-  finding = greenFinding,
-) => withBystanders(bareStory(events, change), fault, finding, us(30));
+  finding = passedFinding,
+) => withBystanders(bareIndex(events, change), fault, finding, us(30));
 const runs = (seconds: number, runId: string, index = 3, turn = 1): RunEvent => {
   const view = serverView(index, 0);
   const server = view.server && { ...view.server, runId };
@@ -46,7 +46,7 @@ describe('a takeover that no fault explains', () => {
     expect(judged([], until(to)).risks?.[0]?.message).toBe(note);
   });
   test('leaves a failure as it is', () => {
-    const finding = { ...greenFinding, verdict: 'fail' } as const;
+    const finding = { ...passedFinding, verdict: 'fail' } as const;
     expect(judged([], until(50), finding)).toEqual(finding);
   });
 });
@@ -57,22 +57,22 @@ describe('a bystander', () => {
     'fail',
   ] as const)('that was killed while another crashed adds its symptom to a %s', (verdict) => {
     const events = [podAt(20, 1, endedWith(1)), podAt(21, 2, endedWith(137))];
-    expect(judged(events, {}, { ...greenFinding, verdict })).toMatchObject({
+    expect(judged(events, {}, { ...passedFinding, verdict })).toMatchObject({
       verdict: 'fail',
       symptoms: killed,
     });
   });
   test('that was killed during a host stall is blamed on the machine', () => {
-    expect(judged([podAt(20, 1, endedWith(137))], stillFrom(10, 20))).toMatchObject({
+    expect(judged([podAt(20, 1, endedWith(137))], stallFrom(10, 20))).toMatchObject({
       verdict: 'inconclusive',
       starved: true,
     });
   });
   test('that was killed after a stall before the fault is reported with the stall’s length', () => {
-    expect(judged([podAt(12, 1, endedWith(137))], stillFrom(0, 10)).observed).toContain('10.0s');
+    expect(judged([podAt(12, 1, endedWith(137))], stallFrom(0, 10)).observed).toContain('10.0s');
   });
   test('is called left running where one of two faults takes no server away', () => {
-    const faults = [fault, faultStory({ id: 'f2', name: 'dns' })];
+    const faults = [fault, indexedFault({ id: 'f2', name: 'dns' })];
     expect(judged([podAt(20, 1, endedWith(1))], { plan: overlapPlan, faults }).observed).toContain(
       'which the fault leaves running',
     );
@@ -113,9 +113,9 @@ describe.each([
     ['the view that the look confirms is missing', [first, look(51, { turn: 2 })]],
     ['the server was not seen before', [runs(51, 'any', index), look(52)]],
   ])('is inconclusive where %s', (_, seen) => {
-    const blind = faultStory({ before: { ...worldOf(), views: new Map() } });
-    const run = bareStory([...restart, ...seen]);
-    expect(withBystanders(run, blind, greenFinding, us(30)).verdict).toBe('inconclusive');
+    const blind = indexedFault({ before: { ...worldOf(), views: new Map() } });
+    const run = bareIndex([...restart, ...seen]);
+    expect(withBystanders(run, blind, passedFinding, us(30)).verdict).toBe('inconclusive');
   });
   test('is inconclusive where the only later look got no answer', () => {
     const view = { ...serverView(index, 0), status: 'unreachable', server: null } as const;
@@ -125,7 +125,7 @@ describe.each([
     const kill = [podAt(45, index, endedWith(137)), runs(46, 'second', index, 2)];
     const later = [podAt(50, index, endedWith(137), exporter), look(51, { turn: 2 })];
     const events = [podAt(5, index, containerOf()), first, ...kill, ...later];
-    expect(judged(events, stillFrom(15, 45)).verdict).toBe('inconclusive');
+    expect(judged(events, stallFrom(15, 45)).verdict).toBe('inconclusive');
   });
   test('does not hide that the server restarts later', () => {
     expect(judged([...harmless, runs(70, 'second', index, 2)])).toMatchObject({
@@ -189,9 +189,9 @@ test.each([
 ])('a Sentinel that restarts in pod %d of its own is noted, unless it is the victim', (index, note) => {
   const own = (event: ReturnType<typeof podAt>) => ({ ...event, part: 'sentinel' }) as const;
   const before = advance(worldOf(), own(podAt(1, index, containerOf())));
-  const run = bareStory([own(podAt(20, index, endedWith(1)))]);
-  expect(withBystanders(run, { ...fault, before }, greenFinding, null)).toEqual({
-    ...greenFinding,
+  const run = bareIndex([own(podAt(20, index, endedWith(1)))]);
+  expect(withBystanders(run, { ...fault, before }, passedFinding, null)).toEqual({
+    ...passedFinding,
     risks: note && [{ id: 'unrelated-disruption', message: note }],
   });
 });

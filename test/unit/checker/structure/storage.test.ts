@@ -8,7 +8,7 @@ import { expectationOf } from '../../../../src/topology/cluster/expectation.ts';
 import type { WorldState } from '../../../../src/topology/state.ts';
 import { podState, viewEvent } from '../script-cluster.ts';
 import { idOf, ipOf, victim } from '../script-plan.ts';
-import { at, faultStory, initial, request, storyOf } from '../small-story.ts';
+import { at, indexedFault, initial, request, runIndexOf } from '../small-index.ts';
 
 /** Whether data that is gone had a place to outlive the fault: redis-0 and its replica redis-3 hold `hits`. */
 const now = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
@@ -41,7 +41,7 @@ const replica: FaultTarget = {
 };
 const both = [victim, replica];
 const fault = (change: Partial<IndexedFault> = {}) =>
-  faultStory({
+  indexedFault({
     targets: both,
     before,
     after: before,
@@ -70,7 +70,7 @@ const told = (
 const off = [told(false, 'uid-0'), told(false, 'uid-3')];
 
 const storage = (events: readonly RunEvent[], ...faults: readonly IndexedFault[]) =>
-  storageOf({ ...storyOf([at(0, initial('hits', 100)), ...events]), faults });
+  storageOf({ ...runIndexOf([at(0, initial('hits', 100)), ...events]), faults });
 const ofKey = (events: readonly RunEvent[], ...faults: readonly IndexedFault[]) =>
   storage(events, ...faults).ofKey('hits');
 
@@ -137,7 +137,7 @@ describe('a lost write', () => {
       request({ id: 'c', startUs: 30e6, endUs: 31e6, value: 3 }),
     ];
     const events = [at(0, initial('hits', 100)), ledger(...kept), ...off];
-    const run = { ...storyOf(events, operations), faults: [fault({ endUs })] };
+    const run = { ...runIndexOf(events, operations), faults: [fault({ endUs })] };
     const [account] = accountsOf(run);
     if (!account) throw new Error('a story without a key');
     return storageOf(run).ofWrite(account, 1);

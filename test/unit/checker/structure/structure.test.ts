@@ -17,7 +17,7 @@ const violation = (
   check,
   code,
   pod: text.split(' ').at(-1) ?? null,
-  wrong: { kind: 'pod-missing', pod: text },
+  violation: { kind: 'pod-missing', pod: text },
 });
 /** What people read of one. */
 const words = (text: string) => `there is no live pod ${text}`;
@@ -28,7 +28,7 @@ const notReady = violation('not-ready', 'not ready: redis-1', 'topology-converge
 const gone = violation('pod-down', 'no live redis-1', 'topology-converged');
 
 /** `[until in seconds, what is wrong]`, without a gap. */
-type Part = readonly [untilS: number, ...wrong: readonly CheckViolation[]];
+type Part = readonly [untilS: number, ...violation: readonly CheckViolation[]];
 const stretchesOf = (parts: readonly Part[], blind = false): ViolationSpan[] =>
   parts.map(([untilS, ...violations], index) => ({
     fromUs: (parts[index - 1]?.[0] ?? 0) * 1e6,
@@ -49,8 +49,8 @@ const judged = (parts: readonly Part[], id: CheckId = 'slots-covered', blind = f
 
 describe('a relapse during a severe host stall', () => {
   const still = { ...patience, stalls: [{ fromUs: 25e6, toUs: 45e6, share: 0.8 }] };
-  const starved = (id: CheckId, ...wrong: readonly CheckViolation[]) =>
-    judgeStructure(id, stretchesOf([[25], [60, ...wrong]]), still).verdict;
+  const starved = (id: CheckId, ...violation: readonly CheckViolation[]) =>
+    judgeStructure(id, stretchesOf([[25], [60, ...violation]]), still).verdict;
   test('is inconclusive, however much time was left of it', () => {
     expect(judged([[25], [60, sl]]).verdict).toBe('fail');
     expect(starved('slots-covered', sl)).toBe('inconclusive');
@@ -64,15 +64,15 @@ describe('a relapse during a severe host stall', () => {
   });
   test('nor one that came after the machine ran again', () => {
     const earlier = { ...patience, stalls: [{ fromUs: 0, toUs: 20e6, share: 1 }] };
-    const later = (id: CheckId, wrong: CheckViolation) =>
-      judgeStructure(id, stretchesOf([[25], [60, wrong]]), earlier).verdict;
+    const later = (id: CheckId, violation: CheckViolation) =>
+      judgeStructure(id, stretchesOf([[25], [60, violation]]), earlier).verdict;
     expect(later('slots-covered', sl)).toBe('fail');
     expect(later('topology-converged', notReady)).toBe('fail');
   });
   test('a short host stall only takes its own time off', () => {
     const brief = { ...patience, stalls: [{ fromUs: 21e6, toUs: 22e6, share: 1 }] };
-    const until = (untilS: number, id: CheckId, ...wrong: readonly CheckViolation[]) =>
-      judgeStructure(id, stretchesOf([[20], [untilS, ...wrong]]), brief).verdict;
+    const until = (untilS: number, id: CheckId, ...violation: readonly CheckViolation[]) =>
+      judgeStructure(id, stretchesOf([[20], [untilS, ...violation]]), brief).verdict;
     expect(until(26, 'slots-covered', sl)).toBe('fail');
     expect(until(25.9, 'slots-covered', sl)).toBe('inconclusive');
     expect(until(26, 'topology-converged', notReady)).toBe('fail');
@@ -88,7 +88,7 @@ describe('a relapse during a severe host stall', () => {
 });
 
 test('a duplicate Sentinel entry fails at the deadline, whatever the stalls', () => {
-  const wrong: CheckViolation['wrong'] = {
+  const listedTwice: CheckViolation['violation'] = {
     ...{ kind: 'listed-twice', sentinel: 's', name: 'm', pod: 'redis-0' },
     addresses: ['x:1', 'y:1'],
   };
@@ -96,7 +96,7 @@ test('a duplicate Sentinel entry fails at the deadline, whatever the stalls', ()
   const after = (...parts: readonly Part[]) =>
     judgeStructure('no-ghosts', stretchesOf(parts), busy).verdict;
   const ghost = violation('stale-entries', 'redis-0', 'no-ghosts');
-  const twice = { ...ghost, wrong };
+  const twice = { ...ghost, violation: listedTwice };
   expect(after([60, ghost, twice])).toBe('fail');
   expect(after([59, twice])).toBe('inconclusive');
   expect(after([70, ghost])).toBe('inconclusive');
@@ -194,7 +194,7 @@ describe('until the check is stable', () => {
       violation('slot-coverage', `slot-coverage of redis-${index}`),
     );
     expect(judged([[60, ...many]]).evidence).toEqual(
-      many.slice(0, 12).map(({ wrong }) => violationText(wrong)),
+      many.slice(0, 12).map(({ violation }) => violationText(violation)),
     );
   });
 
@@ -335,7 +335,7 @@ describe('pods that are unobserved for too long', () => {
     ).toEqual({
       verdict: 'fail',
       observed: 'not healthy after 1m10s: there is no live pod no view of redis-1',
-      symptoms: [unseen().wrong],
+      symptoms: [unseen().violation],
       evidence: [words('no view of redis-1')],
     });
   });

@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest';
 import { recoveryMs } from '../../../../src/checker/structure/convergence.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import { at, faultStory, storyOf } from '../small-story.ts';
+import { at, indexedFault, runIndexOf } from '../small-index.ts';
 
 const recover = at(20_000, { kind: 'phase', name: 'recover', edge: 'begin', faultId: 'f1' });
 const loading = at(50_000, { kind: 'transfer', pod: 'a', stage: 'load', fromUs: 15e6, done: 9 });
 
 function deadlineMs(events: readonly RunEvent[], greenWithinMs: number | null = null): number {
-  const run = storyOf(events, [], (plan) => ({
+  const run = runIndexOf(events, [], (plan) => ({
     ...plan,
     assert: { ...plan.assert, greenWithinMs },
   }));
-  return recoveryMs(run, faultStory());
+  return recoveryMs(run, indexedFault());
 }
 
 test('the default recovery deadline moves by the time in which a load advanced', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { PodState } from '../../../../src/model/pod.ts';
-import { check, judge, red } from '../judging.ts';
+import { check, failedChecks, judge } from '../judging.ts';
 import type { ScriptOptions } from '../script.ts';
 import { podState } from '../script-cluster.ts';
 import { ipOf, newIp } from '../script-plan.ts';
@@ -21,7 +21,7 @@ const restarted = (reason: string, exitCode: number): Partial<PodState> => ({
 });
 const converged = (options: ScriptOptions) => {
   const evaluation = judge(options);
-  return { ...check(evaluation, 'topology-converged'), reds: red(evaluation) };
+  return { ...check(evaluation, 'topology-converged'), reds: failedChecks(evaluation) };
 };
 
 describe('a server which the fault did not target', () => {

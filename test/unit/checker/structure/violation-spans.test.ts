@@ -10,7 +10,7 @@ import type { PodState } from '../../../../src/model/pod.ts';
 import { expectationOf } from '../../../../src/topology/cluster/expectation.ts';
 import { podState, viewEvent } from '../script-cluster.ts';
 import { ipOf } from '../script-plan.ts';
-import { at, storyOf } from '../small-story.ts';
+import { at, runIndexOf } from '../small-index.ts';
 
 /** Six pods that are seen from 1 s on, and what comes then. */
 const now = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
@@ -29,7 +29,7 @@ const formed = pods.flatMap((index) => [podAt(1000, index), seenAt(1000, index)]
 const over = (fromMs: number, toMs: number, ...more: RunEvent[]) =>
   overWith({}, fromMs, toMs, ...more);
 const overWith = (change: Partial<RunIndex>, fromMs: number, toMs: number, ...more: RunEvent[]) => {
-  const run = { ...storyOf([...formed, ...more]), ...change };
+  const run = { ...runIndexOf([...formed, ...more]), ...change };
   const start = worldAt(run.events, fromMs * 1000 - 1);
   const span = { fromUs: fromMs * 1000, toUs: toMs * 1000 };
   return violationSpans(run, span, start, expectationOf(worldAt(run.events, 1e6))).map(
@@ -130,7 +130,7 @@ test('neighbours of one judgement are joined', () => {
         check: 'ip-rewrite' as const,
         code: 'own-address' as const,
         pod,
-        wrong: { kind: 'no-own-line', pod } as const,
+        violation: { kind: 'no-own-line', pod } as const,
       },
     ],
   });

@@ -3,7 +3,7 @@ import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { proven } from '../proven.ts';
 import { plan } from '../script-plan.ts';
-import { at, initial, request } from '../small-story.ts';
+import { at, initial, request } from '../small-index.ts';
 
 /** A run that ends before its fault, because every request got this error. */
 const judged = (events: readonly RunEvent[] = [], error = 'OOM') =>

@@ -3,7 +3,10 @@ import { withEarlierDamage } from '../../../../src/checker/earlier-damage.ts';
 import { finding } from './small-finding.ts';
 
 describe('where the set-up never recovers', () => {
-  const faults = ['f1', 'f2', 'f3'].map((id) => ({ fault: { id }, recovery: { greenUs: null } }));
+  const faults = ['f1', 'f2', 'f3'].map((id) => ({
+    fault: { id },
+    recovery: { recoveredUs: null },
+  }));
   const damage = (faultId: string) => finding('slots-covered', { faultId, expectedRed: true });
 
   test('a later failure is put down to the first fault that broke it', () => {

@@ -7,7 +7,7 @@ import { check } from '../judging.ts';
 import { proven } from '../proven.ts';
 import { podState, viewEvent } from '../script-cluster.ts';
 import { idOf, ipOf, plan, ranges, victim } from '../script-plan.ts';
-import { at, initial, request } from '../small-story.ts';
+import { at, initial, request } from '../small-index.ts';
 import { inSteps, mustFail, type Stage, stage } from './small-plan.ts';
 
 const judged = (events: readonly RunEvent[], asked = plan, operations: Operation[] = []) =>

@@ -6,7 +6,7 @@ import type { Finding } from '../../../../src/model/finding.ts';
 import { judge } from '../judging.ts';
 import { podState } from '../script-cluster.ts';
 import { ipOf } from '../script-plan.ts';
-import { at, storyOf } from '../small-story.ts';
+import { at, runIndexOf } from '../small-index.ts';
 import { evidenceOf, storedRun } from '../stored/stored-run.ts';
 
 describe('master-without-persistence', () => {
@@ -131,7 +131,7 @@ test('a risk that checks report after several faults is one warning with the las
     ...{ id: 'no-ghosts', verdict: 'pass', expected: '', observed: '', evidence: [], faultId },
     risks: [{ id: 'sentinel-reset', message }],
   });
-  expect(warningsOf(storyOf([]), [after('f1', 'first'), after('f2', 'second')])).toEqual([
+  expect(warningsOf(runIndexOf([]), [after('f1', 'first'), after('f2', 'second')])).toEqual([
     {
       id: 'sentinel-reset',
       message: 'second',

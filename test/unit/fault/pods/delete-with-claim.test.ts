@@ -6,7 +6,7 @@ const set = (spec: object, kind = 'StatefulSet'): KubeObject => ({
   ...{ apiVersion: 'apps/v1', kind, metadata: { name: 'redis' }, spec },
 });
 const why = (...workloads: KubeObject[]) =>
-  deleteWithClaim.unfit?.({ workloads, toImages: [], operators: [] });
+  deleteWithClaim.unmetRequirement?.({ workloads, toImages: [], operators: [] });
 const mounted = { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] };
 
 test('is refused up front when no server has a claim', () => {

@@ -20,7 +20,11 @@ test('applies the same workload with the new image', async () => {
 
 test('is refused without an image, with an unused one, or when the workload cannot roll', () => {
   const why = (image: string, to = toImages, kind = 'StatefulSet') =>
-    imageUpgrade.unfit?.({ workloads: [running(image, kind)], toImages: to, operators: [] });
+    imageUpgrade.unmetRequirement?.({
+      workloads: [running(image, kind)],
+      toImages: to,
+      operators: [],
+    });
   expect(why('redis:8.0')).toBeNull();
   expect(why('redis:8.0', [])).toContain('--to-image');
   expect(() => why('redis:7')).toThrow('matches nothing');

@@ -36,13 +36,17 @@ describe('a rolling restart', () => {
     ['Deployment', {}, 'Deployment redis is not a StatefulSet'],
   ])('is not for a %s with %o', (kind, spec, why) => {
     const workloads = [set('StatefulSet', {}), set(kind, spec)];
-    expect(rollingRestart.unfit?.({ workloads, toImages: [], operators: [] })).toContain(why);
+    expect(rollingRestart.unmetRequirement?.({ workloads, toImages: [], operators: [] })).toContain(
+      why,
+    );
   });
 
   test('is for a StatefulSet that rolls all its pods, and has a minute for each', () => {
     const updateStrategy = { type: 'RollingUpdate', rollingUpdate: { partition: 0 } };
     const workloads = [set('StatefulSet', { updateStrategy })];
-    expect(rollingRestart.unfit?.({ workloads, toImages: [], operators: [] })).toBeNull();
+    expect(
+      rollingRestart.unmetRequirement?.({ workloads, toImages: [], operators: [] }),
+    ).toBeNull();
     const target = {
       pod: 'a',
       uid: 'a',

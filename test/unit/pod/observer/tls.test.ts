@@ -6,7 +6,7 @@ import { issueServingCertificate } from '../../../../src/platform/certificates.t
 import { loginsOf } from '../../../../src/pod/logins.ts';
 import { ask } from '../../../../src/pod/observer/ask.ts';
 import type { AskReply, AskRequest } from '../../../../src/pod/observer/observer-protocol.ts';
-import { tlsTrouble } from '../../../../src/redis/tls.ts';
+import { tlsProblemOf } from '../../../../src/redis/tls.ts';
 
 /**
  * Goal: TLS is spoken with the set-up's own CA and with a certificate of ours where one is wanted; each
@@ -106,7 +106,7 @@ describe('told apart, and never taken for sent', () => {
     const reply = await asked(await server(), env);
     if (reply?.ok !== false) throw new Error('it answered');
     expect(reply.error.outcome).toBe('rejected');
-    expect(tlsTrouble(reply.error.class)).toMatch(words);
+    expect(tlsProblemOf(reply.error.class)).toMatch(words);
   });
 });
 
@@ -115,12 +115,12 @@ test.each([
   ['ERR_SSL_SSL/TLS_ALERT_CERTIFICATE_EXPIRED', /client certificate of --tls-client has expired/],
   ['ERR_SSL_SSLV3_ALERT_CERTIFICATE_EXPIRED', /client certificate of --tls-client has expired/],
 ])('what Redis says of a certificate of ours: %s', (said, words) => {
-  expect(tlsTrouble(said)).toMatch(words);
+  expect(tlsProblemOf(said)).toMatch(words);
 });
 
 test('what has nothing to do with TLS is no trouble of TLS', () => {
   for (const one of ['ECONNREFUSED', 'timeout', 'closed', 'NOAUTH', 'CLUSTERDOWN']) {
-    expect(tlsTrouble(one)).toBeNull();
+    expect(tlsProblemOf(one)).toBeNull();
   }
 });
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { joinEvidence, judge } from '../../../../src/checker/evaluate.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import { buildReport } from '../../../../src/report/build.ts';
-import { besideEarlier } from '../../../../src/report/compare/beside-earlier.ts';
+import { compareWithPrevious } from '../../../../src/report/compare/previous-run.ts';
 import { htmlPage, type PageInput } from '../../../../src/report/html/page.ts';
 import { type ScriptOptions, scriptRun } from '../../checker/script.ts';
 
@@ -42,7 +42,7 @@ function inputOf(
   const lastTime =
     slowerMs === null
       ? null
-      : besideEarlier(
+      : compareWithPrevious(
           [{ ...report, operations: { ...report.operations, longestOutageMs: slowerMs } }],
           report,
         );

@@ -14,7 +14,11 @@ const failover = await loadManifests(join(folder, 'failover-operator.yaml'));
 const namesIn = (...given: Parameters<typeof operatorsIn>) =>
   operatorsIn(...given).map(({ metadata }) => metadata.name);
 const why = (...given: Parameters<typeof operatorsIn>) =>
-  operatorAway.unfit?.({ workloads: [], toImages: [], operators: operatorsIn(...given) });
+  operatorAway.unmetRequirement?.({
+    workloads: [],
+    toImages: [],
+    operators: operatorsIn(...given),
+  });
 
 test('a Deployment that may create pods or StatefulSets is an operator', () => {
   expect(namesIn(cluster)).toEqual(['cluster-operator']);

@@ -4,15 +4,15 @@ import type { IndexedFault, RunIndex } from '../../../../../src/checker/run-inde
 import { sentinelTopology } from '../../../../../src/topology/replication/replication.ts';
 import { sentinelView, worldOf } from '../../../topology/replication-world.ts';
 import { victim } from '../../script-plan.ts';
-import { at, faultStory, noMoments } from '../../small-story.ts';
+import { at, indexedFault, noMoments } from '../../small-index.ts';
 import { outageFinding } from '../../verdict/weighed-checks.ts';
-import { loadOf, probe, refused, secondVictim, silent, still, us } from './visitors.ts';
+import { loadOf, probe, refused, secondVictim, silent, still, us } from './requests.ts';
 
 /**
  * Goal: the edges of the budget, of what excuses a longer outage, and of the symptoms of its cause.
  * Method: a fault at 10 s with a budget of 10 s, and keys that are silent from one moment to another.
  */
-const fault = faultStory({ predicted: { lowMs: 5000, highMs: 7000 } });
+const fault = indexedFault({ predicted: { lowMs: 5000, highMs: 7000 } });
 const replica = { ...secondVictim, role: 'slave' } as const;
 const judged = (
   run: RunIndex,

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { RunIndex } from '../../../../../src/checker/run-index.ts';
-import { faultStory } from '../../small-story.ts';
+import { indexedFault } from '../../small-index.ts';
 import { withPersistentErrors } from '../../verdict/weighed-checks.ts';
-import { loadOf, passed, refused, served, still } from './visitors.ts';
+import { loadOf, passed, refused, served, still } from './requests.ts';
 
 /**
  * Goal: how many requests must be refused, and when, for a failure. Method: all is healthy from 20 s to 40 s; the
@@ -11,8 +11,8 @@ import { loadOf, passed, refused, served, still } from './visitors.ts';
 type Answers = Readonly<Record<string, number>>;
 type Parts = Partial<Record<'before' | 'first' | 'third' | 'last', Answers>>;
 
-const fault = faultStory({ endUs: 40e6 });
-const green = { greenUs: 20e6 };
+const fault = indexedFault({ endUs: 40e6 });
+const green = { recoveredUs: 20e6 };
 const all = (answers: Answers): Parts => ({ first: answers, third: answers, last: answers });
 const half = all({ ok: 10, 'http-500': 10 });
 
@@ -32,7 +32,7 @@ const judged = (parts: Parts, change: Partial<RunIndex> = {}) =>
 test('leaves a finding unchanged when it already failed, nothing recovered, or there was no load', () => {
   const red = { ...passed, verdict: 'fail' } as const;
   expect(withPersistentErrors(visited(half), fault, green, red)).toBe(red);
-  expect(withPersistentErrors(visited(half), fault, { greenUs: null }, passed)).toBe(passed);
+  expect(withPersistentErrors(visited(half), fault, { recoveredUs: null }, passed)).toBe(passed);
   expect(judged({})).toBe(passed);
 });
 
@@ -80,7 +80,7 @@ describe('503 may be a rate limit', () => {
   });
 
   test('but not when it began after an earlier fault', () => {
-    const faults = [faultStory({ id: 'f0', beginUs: 2e6 }), fault];
+    const faults = [indexedFault({ id: 'f0', beginUs: 2e6 }), fault];
     expect(judged(always, { faults })?.verdict).toBe('fail');
   });
 

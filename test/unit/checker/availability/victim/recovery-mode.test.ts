@@ -13,15 +13,15 @@ import {
 } from '../../../topology/replication-world.ts';
 import {
   masterAt,
-  nobodyPromotes,
+  noPromotion,
   sentinelFault,
-  sentinelStory,
+  sentinelIndex,
   unseenMoments,
-} from './sentinel-story.ts';
+} from './sentinel-index.ts';
 
 /** Goal: how a victim came out of its fault where no promotion tells. */
-const mode = (target: FaultTarget, fault: Partial<IndexedFault>, run = sentinelStory()) => {
-  const recovery = { parts: [], baseUs: null, greenUs: null };
+const mode = (target: FaultTarget, fault: Partial<IndexedFault>, run = sentinelIndex()) => {
+  const recovery = { parts: [], baseUs: null, recoveredUs: null };
   return modeOf(
     run,
     sentinelFault(fault),
@@ -57,7 +57,7 @@ test('of a replica and a Sentinel in one pod, each is back when it answers itsel
 });
 
 test('without Sentinels a master was replaced only by a pod that was no victim', () => {
-  const run = { ...sentinelStory(), ...nobodyPromotes };
+  const run = { ...sentinelIndex(), ...noPromotion };
   const targets = [masterAt(0), masterAt(1, { role: 'slave' })];
   expect(mode(masterAt(0), { targets }, run)).toBe('restarted');
   expect(mode(masterAt(0), { targets, after: worldOf(2) }, run)).toBe('promoted');

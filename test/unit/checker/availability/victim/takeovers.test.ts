@@ -3,7 +3,7 @@ import { takeovers } from '../../../../../src/checker/availability/takeovers.ts'
 import type { FaultTarget } from '../../../../../src/model/fault.ts';
 import { sentinelTopology } from '../../../../../src/topology/replication/replication.ts';
 import { serverView } from '../../../topology/replication-world.ts';
-import { masterAt, seenAt, sentinelFault } from './sentinel-story.ts';
+import { masterAt, seenAt, sentinelFault } from './sentinel-index.ts';
 
 /** Goal: which demotions of redis-0 no fault explains. The load begins at 5 s. */
 const count = (ms: number, targets: readonly FaultTarget[], topology = sentinelTopology) =>

@@ -2,15 +2,15 @@ import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import { hostStalls } from '../../../../../src/rules/host-stall.ts';
 import { sentinelView, unreachable } from '../../../topology/replication-world.ts';
-import { at } from '../../small-story.ts';
+import { at } from '../../small-index.ts';
 import { promotionFinding } from '../../verdict/weighed-checks.ts';
-import { masterAt, seenAt, sentinelFault, sentinelStory, unseenMoments } from './sentinel-story.ts';
+import { masterAt, seenAt, sentinelFault, sentinelIndex, unseenMoments } from './sentinel-index.ts';
 
 /** The master is held down from 10 s to 50 s, and nothing is promoted. Times are seconds. */
 function judged(events: readonly RunEvent[]) {
   const sorted = events.toSorted((a, b) => a.atUs - b.atUs);
   const coverage = { servers: new Map(), pods: [], observer: [] };
-  const run = { ...sentinelStory(), events: sorted, stalls: hostStalls(sorted), coverage };
+  const run = { ...sentinelIndex(), events: sorted, stalls: hostStalls(sorted), coverage };
   return promotionFinding(run, sentinelFault({ held: true, releaseUs: 50e6 }), {
     target: masterAt(0),
     moments: { ...unseenMoments, stoppedUs: 10e6 },

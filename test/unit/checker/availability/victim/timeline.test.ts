@@ -13,16 +13,16 @@ import {
   unreachable,
   worldOf,
 } from '../../../topology/replication-world.ts';
-import { request } from '../../small-story.ts';
+import { request } from '../../small-index.ts';
 import {
   masterAt,
-  nobodyPromotes,
+  noPromotion,
   probeAt,
   seenAt,
   sentinelFault,
-  sentinelStory,
+  sentinelIndex,
   unseenMoments,
-} from './sentinel-story.ts';
+} from './sentinel-index.ts';
 
 /** Goal: the moments of a master that hands over, or that Sentinels replace. Times are ms. */
 const timeline = (
@@ -33,7 +33,7 @@ const timeline = (
   const operations = servedMs.map((ms) =>
     request({ id: `${ms}`, startUs: ms * 1000 - 1000, endUs: ms * 1000 }),
   );
-  return timelineOf(momentsOf(sentinelStory(events, operations), sentinelFault(fault), []));
+  return timelineOf(momentsOf(sentinelIndex(events, operations), sentinelFault(fault), []));
 };
 const exit = seenAt(20_000, unreachable(serverView(0, null)));
 const promoted = (ms: number) => seenAt(ms, serverView(1, null));
@@ -88,7 +88,7 @@ test('a new master is no promotion where slots are moved, or where nobody promot
   const events = [promoted(13_000)];
   expect(timeline(events).promotedMs).toBe(13_000);
   expect(timeline(events, { name: 'reshard' }).promotedMs).toBeNull();
-  const run = { ...sentinelStory(events), ...nobodyPromotes };
+  const run = { ...sentinelIndex(events), ...noPromotion };
   expect(momentsOf(run, sentinelFault(), []).promotedUs).toBeNull();
 });
 
@@ -120,7 +120,7 @@ test.each([
   'no-answer',
   'unobserved',
 ] as const)('replicas are not back while a pod is %s', (code) => {
-  const some = { pod: null, wrong: { kind: 'no-master' } } as const;
+  const some = { pod: null, violation: { kind: 'no-master' } } as const;
   const short = { ...some, check: 'replication-restored', code: 'replication' } as const;
   const hidden = { ...some, check: 'topology-converged', code } as const;
   const parts = [[short], [hidden], []].map((violations, us) => ({
@@ -129,7 +129,7 @@ test.each([
     violations,
     blind: false,
   }));
-  expect(momentsOf(sentinelStory(), sentinelFault(), parts).redundantUs).toBe(2);
+  expect(momentsOf(sentinelIndex(), sentinelFault(), parts).redundantUs).toBe(2);
 });
 
 describe('a connection that is closed at 12 s', () => {

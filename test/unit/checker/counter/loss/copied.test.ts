@@ -10,7 +10,7 @@ import { podState, viewEvent } from '../../script-cluster.ts';
 import type { History } from '../../script-history.ts';
 import { withOffsets } from '../../script-offsets.ts';
 import { idOf, ipOf, times, victim } from '../../script-plan.ts';
-import { at, faultStory, storyOf } from '../../small-story.ts';
+import { at, indexedFault, runIndexOf } from '../../small-index.ts';
 
 const now = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
 const six = [0, 1, 2, 3, 4, 5];
@@ -21,7 +21,7 @@ const before = worldAt(
   ]),
   0,
 );
-const fault = faultStory({ before, expectation: expectationOf(before) });
+const fault = indexedFault({ before, expectation: expectationOf(before) });
 
 describe('a replica had what its master acknowledged', () => {
   const offset = (ms: number, index: number, bytes: number, role: 'master' | 'slave' = 'slave') =>
@@ -34,7 +34,7 @@ describe('a replica had what its master acknowledged', () => {
   };
   /** Acknowledged at 19.5 s, the master died at 20 s. */
   const copied = (events: readonly RunEvent[], promotedUid: string | null = null, what = fault) =>
-    replicatedAt(storyOf(events), what, victim, { deathUs: 20e6, promotedUid })(19.5e6).copied;
+    replicatedAt(runIndexOf(events), what, victim, { deathUs: 20e6, promotedUid })(19.5e6).copied;
 
   test('when it was as far as the master after the acknowledgement', () => {
     expect(copied([master(19_600, 7), offset(20_100, 3, 7)])).toBe('yes');
@@ -42,7 +42,7 @@ describe('a replica had what its master acknowledged', () => {
     expect(copied([master(19_600, 7), offset(20_100, 3, 6)])).toBe('no');
     // the first look after the acknowledgement asks for the least
     expect(copied([master(19_600, 7), master(19_900, 9), offset(20_100, 3, 8)])).toBe('yes');
-    const run = storyOf([master(19_600, 7), offset(20_100, 3, 8)]);
+    const run = runIndexOf([master(19_600, 7), offset(20_100, 3, 8)]);
     expect(replicatedAt(run, fault, victim, { deathUs: 20e6, promotedUid: null })(0)).toEqual({
       copied: 'yes',
       by: 'redis-3 had copied up to 8 of the 7 bytes that its master had written by then',
@@ -80,11 +80,11 @@ describe('a replica had what its master acknowledged', () => {
     const both = [master(19_600, 7), offset(20_100, 3, 9), offset(20_100, 4, 6)];
     expect(copied(both, 'uid-4')).toBe('no');
     expect(copied(both, 'uid-3')).toBe('yes');
-    const stranger = storyOf([
+    const unknownNode = runIndexOf([
       master(19_600, 7),
       at(20_100, { kind: 'offset', uid: 'new', role: 'slave', offset: 9 }),
     ]);
-    const of = replicatedAt(stranger, fault, victim, { deathUs: 20e6, promotedUid: 'new' });
+    const of = replicatedAt(unknownNode, fault, victim, { deathUs: 20e6, promotedUid: 'new' });
     expect(of(19.5e6)).toMatchObject({ by: expect.stringContaining('new had copied up to 9') });
   });
   test('is unknown when neither was polled in the last 1.5 s', () => {
@@ -97,13 +97,13 @@ describe('a replica had what its master acknowledged', () => {
     expect(copied([master(19_400, 7), offset(19_400, 3, 7)])).toBe('no');
   });
   test('without a replica there is nobody to ask', () => {
-    const lone = faultStory({ before });
+    const lone = indexedFault({ before });
     expect(copied([], null, lone)).toBe('no');
   });
   test('each of several replicas must have been looked at', () => {
     const members = [idOf(0), idOf(3), idOf(4)];
     const shards = expectationOf(before).shards.map((shard) => ({ ...shard, members }));
-    const two = faultStory({ before, expectation: { ...expectationOf(before), shards } });
+    const two = indexedFault({ before, expectation: { ...expectationOf(before), shards } });
     const one = [master(19_600, 7), offset(20_100, 3, 6)];
     expect(copied(one, null, two)).toBe('unknown');
     expect(copied([...one, offset(20_100, 4, 6)], null, two)).toBe('no');

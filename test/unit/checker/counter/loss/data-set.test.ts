@@ -3,7 +3,7 @@ import { dataKeptFinding } from '../../../../../src/checker/data/data-kept.ts';
 import { evictionBeforeFault, withDataSet } from '../../../../../src/checker/data/data-set.ts';
 import type { DataVerifiedEvent } from '../../../../../src/model/event/data.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
-import { at, initial, storyOf } from '../../small-story.ts';
+import { at, initial, runIndexOf } from '../../small-index.ts';
 
 const shard = '0-16383';
 const canary = (stage: 'before' | 'after', value: string | null) =>
@@ -26,7 +26,7 @@ const evicting = (stage: 'before' | 'after') =>
   });
 
 function judged(events: readonly RunEvent[], { requested = true, canaryKept = true } = {}) {
-  const run = storyOf([
+  const run = runIndexOf([
     at(0, initial('c', 5)),
     at(500, { kind: 'data-filled', requested, keys: 10_240, bytes: 10 * 2 ** 20, tookMs: 100 }),
     canary('before', 'v'),
@@ -45,7 +45,7 @@ test('passes and states the amount when masters and replicas have every key', ()
 });
 
 test('leaves evidence without a data set as it is', () => {
-  const run = storyOf([canary('before', 'v'), canary('after', 'v')]);
+  const run = runIndexOf([canary('before', 'v'), canary('after', 'v')]);
   const canaries = dataKeptFinding(run);
   expect(withDataSet(canaries, run, [])).toBe(canaries);
 });

@@ -16,9 +16,9 @@ import type { FaultTarget } from '../../../../../src/model/fault.ts';
 import type { Operation } from '../../../../../src/model/operation.ts';
 import { viewEvent } from '../../script-cluster.ts';
 import { idOf, ipOf, victim } from '../../script-plan.ts';
-import { at, faultStory, lossWindowAt, request, storyOf } from '../../small-story.ts';
+import { at, indexedFault, lossWindowAt, request, runIndexOf } from '../../small-index.ts';
 
-const noMoments: Moments = momentsOf(storyOf([]), faultStory({ targets: [] }), []);
+const noMoments: Moments = momentsOf(runIndexOf([]), indexedFault({ targets: [] }), []);
 const replica = { ...victim, role: 'slave' as const, nodeId: idOf(3) };
 
 describe('the window of loss', () => {
@@ -30,8 +30,8 @@ describe('the window of loss', () => {
     target: FaultTarget = victim,
   ) =>
     lossWindow(
-      storyOf(events, [], (p) => ({ ...p, assert: { ...p.assert, loss } })),
-      faultStory({ targets: [victim, replica], injectedUs: 11e6, ...change }),
+      runIndexOf(events, [], (p) => ({ ...p, assert: { ...p.assert, loss } })),
+      indexedFault({ targets: [victim, replica], injectedUs: 11e6, ...change }),
       { target, moments: { ...noMoments, ...moments } },
     );
   const base = { faultId: 'f1', node: idOf(0), copiedAt: expect.any(Function) };
@@ -130,7 +130,7 @@ test('a master that was replaced after a host stall may have lost what it took s
   /** The node timeout of 5 s and 2 s of lag before the takeover, a fifth of which stalled. */
   const windows = (untilUs: number) =>
     stallWindows({
-      ...storyOf([]),
+      ...runIndexOf([]),
       takeovers: [takeover],
       stalls: [{ fromUs: 25e6, toUs: untilUs, share: 1 }],
     });
@@ -174,7 +174,7 @@ describe('what was lost is told apart', () => {
   const told = (errors: readonly number[], windows: readonly LossWindow[], ledger = ['a']) => {
     const slice = { kind: 'ledger', key: 'hits', owner: 'x', offset: 0, last: true } as const;
     const events = [at(0, { ...slice, entries: ledger }), ...errors.map((us) => at(0, echo(us)))];
-    const run = storyOf(events, operations);
+    const run = runIndexOf(events, operations);
     const accounts = accountsOf(run);
     const losses = lossesOf(run, accounts, windows);
     const groups = accounts.map((account) => losses.branchesOf(account).map(({ lost }) => lost));
@@ -218,15 +218,15 @@ describe('what was lost is told apart', () => {
     const long = lossWindowAt({ fromUs: 195, toUs: 1_000_195 });
     expect(told([5001], [long]).clockError).toContain('more than the 5 ms');
     const echoes = [90_000, 20].map((us, second) => at(second * 1000, echo(us)));
-    const run = { ...storyOf(echoes), faults: [faultStory()] };
+    const run = { ...runIndexOf(echoes), faults: [indexedFault()] };
     expect(clockErrorUs(run)).toBe(20);
-    expect(clockErrorUs({ ...run, faults: [faultStory({ beginUs: 0.5e6 })] })).toBe(90_000);
+    expect(clockErrorUs({ ...run, faults: [indexedFault({ beginUs: 0.5e6 })] })).toBe(90_000);
     // a clock that was set between two echoes is wrong by as much, if a fault came before
     const set = [0, 3e6].map((offsetUs, second) =>
       at(second * 1000, { kind: 'clock', offsetUs, errorUs: 20 }),
     );
     const errorAfter = (beginUs: number) =>
-      clockErrorUs({ ...storyOf(set), faults: [faultStory({ beginUs })] });
+      clockErrorUs({ ...runIndexOf(set), faults: [indexedFault({ beginUs })] });
     expect([errorAfter(0.5e6), errorAfter(10e6)]).toEqual([3e6, 20]);
   });
   test('what is lost after a window is sure decides nothing', () => {
@@ -250,7 +250,7 @@ describe('a dead branch has in common with the ledger', () => {
   const kept = (entries: readonly string[], ...others: readonly Operation[]) => {
     const lost = op('l', 150);
     const slice = { kind: 'ledger', key: 'hits', owner: 'x', offset: 0, last: true } as const;
-    const run = storyOf(
+    const run = runIndexOf(
       [at(0, { ...slice, entries }), at(0, { kind: 'clock', offsetUs: 0, errorUs: 0 })],
       [lost, ...others],
     );

@@ -3,9 +3,9 @@ import { accountsOf } from '../../../../../src/checker/counter/accounting.ts';
 import { lossesOf } from '../../../../../src/checker/counter/losses.ts';
 import { clockErrorUs } from '../../../../../src/checker/data/loss-window.ts';
 import type { Operation } from '../../../../../src/model/operation.ts';
-import { at, faultStory, initial, lossWindowAt, request, storyOf } from '../../small-story.ts';
+import { at, indexedFault, initial, lossWindowAt, request, runIndexOf } from '../../small-index.ts';
 import { continuityFinding, linearizableFinding } from '../checks.ts';
-import { finalRead } from '../page/page-story.ts';
+import { finalRead } from '../page/page-index.ts';
 
 /** Goal: what is said of one write, acknowledged from 140 to 150 µs, that the ledger lacks. */
 const node = 'n@here';
@@ -20,7 +20,7 @@ const losing = (value: number, ...kept: Operation[]) => {
     last: true,
   });
   const lost = request({ id: 'lost', node, value, startUs: 140, endUs: 150 });
-  return storyOf([at(0, initial('hits', 100)), finalRead(kept.length), ledger], [lost, ...kept]);
+  return runIndexOf([at(0, initial('hits', 100)), finalRead(kept.length), ledger], [lost, ...kept]);
 };
 
 test.each([
@@ -31,7 +31,7 @@ test.each([
 ])('a kept write %s follows it: %s', (_, expected, startUs, beginUs) => {
   const run = {
     ...losing(1, request({ node, startUs, endUs: 160 })),
-    faults: [faultStory({ beginUs })],
+    faults: [indexedFault({ beginUs })],
   };
   const accounts = accountsOf(run);
   const { symptoms } = continuityFinding(run, accounts, lossesOf(run, accounts, []));
@@ -63,6 +63,6 @@ test.each([
 test('an echo at the very beginning of the fault replaces the clock error before it', () => {
   const echo = (ms: number, errorUs: number) => at(ms, { kind: 'clock', offsetUs: 0, errorUs });
   expect(
-    clockErrorUs({ events: [echo(5000, 900), echo(10_000, 100)], faults: [faultStory()] }),
+    clockErrorUs({ events: [echo(5000, 900), echo(10_000, 100)], faults: [indexedFault()] }),
   ).toBe(100);
 });

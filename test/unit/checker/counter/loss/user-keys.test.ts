@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { dataKeptFinding } from '../../../../../src/checker/data/data-kept.ts';
 import { withUserKeys } from '../../../../../src/checker/data/user-keys.ts';
 import type { KeyspaceEvent } from '../../../../../src/model/event/keyspace.ts';
-import { at, initial, storyOf } from '../../small-story.ts';
+import { at, initial, runIndexOf } from '../../small-index.ts';
 
 const mib = 2 ** 20;
 type Change = Partial<KeyspaceEvent>;
@@ -22,7 +22,7 @@ const canary = (stage: 'before' | 'after', value: string | null) =>
 
 /** kv-0 is the master before the fault; its replica kv-1 is the master after it. */
 function judged(change: { old?: Change; replica?: Change; promoted?: Change; canary?: null }) {
-  const run = storyOf([
+  const run = runIndexOf([
     at(0, initial('c', 5)),
     canary('before', 'v'),
     server({ pod: 'kv-0', runId: 'a', master: true, ...change.old }),
@@ -44,7 +44,7 @@ test('passes without a note when all keys are kept', () => {
 });
 
 test('leaves evidence without keyspace events as it is', () => {
-  const run = storyOf([canary('before', 'v'), canary('after', 'v')]);
+  const run = runIndexOf([canary('before', 'v'), canary('after', 'v')]);
   const canaries = dataKeptFinding(run);
   expect(withUserKeys(canaries, run)).toBe(canaries);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../../../../src/model/operation.ts';
 import { decide } from '../../small-history.ts';
-import { request } from '../../small-story.ts';
+import { request } from '../../small-index.ts';
 
 /** The words of the smallest contradiction; times in seconds. */
 const op = (id: string, startS: number, endS: number, value: number | null): Operation =>

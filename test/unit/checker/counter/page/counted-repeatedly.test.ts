@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { accountsOf } from '../../../../../src/checker/counter/accounting.ts';
-import { at, request } from '../../small-story.ts';
+import { at, request } from '../../small-index.ts';
 import { duplicatesFinding } from '../checks.ts';
-import { pageStory } from './page-story.ts';
+import { pageIndex } from './page-index.ts';
 
 /**
  * 1000 requests in 10 s, before each of which the counter grows by `extra` more than 1. Nobody else
@@ -15,7 +15,7 @@ function judged(extra: (index: number) => number, idleGrown: number | null) {
     return request({ id: `${index}`, startUs: (index + 1) * 10_000, value });
   });
   const rest = { grown: 0, overMs: 5000 };
-  const run = pageStory(
+  const run = pageIndex(
     operations,
     value,
     at(1, { kind: 'app', own: false, service: 'shop', visitors: [], rest }),

@@ -7,9 +7,9 @@ import type { RunIndex } from '../../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import { standaloneTopology } from '../../../../../src/topology/replication/replication.ts';
 import { podOf, serverView, unreachable } from '../../../topology/replication-world.ts';
-import { at, faultStory, lossWindowAt } from '../../small-story.ts';
+import { at, indexedFault, lossWindowAt } from '../../small-index.ts';
 import { continuityFinding, linearizableFinding } from '../checks.ts';
-import { pageStory, visits } from './page-story.ts';
+import { pageIndex, visits } from './page-index.ts';
 
 /** Goal: what is said of a page whose number went back. */
 const judged = (run: RunIndex, grave: 'sure' | null = null, windows: LossWindow[] = []) => {
@@ -19,15 +19,15 @@ const judged = (run: RunIndex, grave: 'sure' | null = null, windows: LossWindow[
 };
 
 test('a drop is a contradiction only if the storage is known to have lasted', () => {
-  const run = pageStory(visits(1, 2, 1, 4), 4);
+  const run = pageIndex(visits(1, 2, 1, 4), 4);
   expect(judged(run, 'sure').contradiction).toBe('sure');
   expect(judged(run).contradiction).toBeUndefined();
 });
 
 test('a second drop after a wipe is a contradiction only in a run that may lose no writes', () => {
   const run = {
-    ...pageStory(visits(1, 2, 3, 1, 2, 1), 3),
-    faults: [faultStory({ beginUs: 3.5e6 })],
+    ...pageIndex(visits(1, 2, 3, 1, 2, 1), 3),
+    faults: [indexedFault({ beginUs: 3.5e6 })],
   };
   expect(judged(run).contradiction).toBe('sure');
   const { verdict, contradiction } = judged(run, null, [lossWindowAt()]);
@@ -37,7 +37,7 @@ test('a second drop after a wipe is a contradiction only in a run that may lose 
 describe('a server that kept running while the number went from 3 to 1, at 4 s', () => {
   const view = serverView(0, null);
   const running = (final: number, ...events: RunEvent[]): RunIndex => ({
-    ...pageStory(
+    ...pageIndex(
       visits(1, 2, 3, 1, 2),
       final,
       at(0, { kind: 'pod', part: 'redis', pod: podOf(0) }),
@@ -72,7 +72,7 @@ describe('a server that kept running while the number went from 3 to 1, at 4 s',
 });
 
 test('numbers that fit no counter decide nothing if requests are missing from the history', () => {
-  const run = pageStory(visits(2, 1), 2);
+  const run = pageIndex(visits(2, 1), 2);
   const accounts = accountsOf(run);
   const verdict = (missing: string | null) =>
     linearizableFinding(

@@ -5,14 +5,14 @@ import type { Operation } from '../../../../../src/model/operation.ts';
 import { externalRequestBound } from '../../../../../src/workload/http-counter/checks/external-requests.ts';
 import { readsAfter } from '../../../../../src/workload/http-counter/checks/linearizable.ts';
 import { mayBeResent } from '../../../../../src/workload/http-counter/checks/resent.ts';
-import { at, faultStory, initial, request, storyOf } from '../../small-story.ts';
+import { at, indexedFault, initial, request, runIndexOf } from '../../small-index.ts';
 import { duplicatesFinding } from '../checks.ts';
-import { finalRead, pageStory, visits } from './page-story.ts';
+import { finalRead, pageIndex, visits } from './page-index.ts';
 
 /** Goal: whose the increments are that no visit of ours explains. */
 const app = (grown: number, own = false) =>
   at(1, { kind: 'app', own, service: 'shop', visitors: [], rest: { grown, overMs: 10_000 } });
-const faults = [faultStory({ beginUs: 2e6, injectedUs: 2e6 })];
+const faults = [indexedFault({ beginUs: 2e6, injectedUs: 2e6 })];
 
 describe('others who request the page', () => {
   const first = at(10_000, initial('hits', 100));
@@ -21,24 +21,24 @@ describe('others who request the page', () => {
     ['without a first read', [app(1), finalRead(1)]],
     ['without a last read', [app(1), first]],
   ])('explain nothing %s', (_, events) => {
-    expect(externalRequestBound(storyOf(events), 'hits')).toEqual({ max: 0, seen: 0, text: '' });
+    expect(externalRequestBound(runIndexOf(events), 'hits')).toEqual({ max: 0, seen: 0, text: '' });
   });
   test('are reckoned for the time between the two reads, even from a single hit', () => {
-    expect(externalRequestBound(storyOf([app(1), first, finalRead(1)]), 'hits')).toEqual({
+    expect(externalRequestBound(runIndexOf([app(1), first, finalRead(1)]), 'hits')).toEqual({
       max: 4,
       seen: 3,
       text: 'external traffic that added 1 in 10 s before the load',
     });
   });
   test('are a note and no contradiction', () => {
-    const run = pageStory(visits(1, 3), 3, app(1));
+    const run = pageIndex(visits(1, 3), 3, app(1));
     const { verdict, note, contradiction } = duplicatesFinding(run, accountsOf(run));
     expect([verdict, contradiction]).toEqual(['pass', undefined]);
     expect(note).toContain('1 more than the load explains');
   });
   test('are not mentioned beside a duplicate of another key', () => {
     const run = {
-      ...pageStory(visits(1, 50), 50, app(1), at(0, initial('k', 200)), finalRead(1, 'k')),
+      ...pageIndex(visits(1, 50), 50, app(1), at(0, initial('k', 200)), finalRead(1, 'k')),
       faults,
     };
     const { verdict, note } = duplicatesFinding(run, accountsOf(run));
@@ -48,7 +48,7 @@ describe('others who request the page', () => {
 
 describe('requests may have been sent again', () => {
   const resent = (operations: readonly Operation[], beginUs: number, injectedUs = beginUs) => {
-    const run = { ...pageStory(operations, null), faults: [faultStory({ beginUs, injectedUs })] };
+    const run = { ...pageIndex(operations, null), faults: [indexedFault({ beginUs, injectedUs })] };
     return accountsOf(run).map((account) => mayBeResent(run, account))[0];
   };
   test.each([
@@ -78,7 +78,7 @@ describe('an app that reads its counter in a second command', () => {
     ['shows the visits of others', true, visits(2, 3), 3, [app(1)]],
     ['explains a surplus', false, together, 50, [app(0)]],
   ])('%s: %s', (_, expected, operations, final, events) => {
-    const run = { ...pageStory(operations, final, ...events), faults };
+    const run = { ...pageIndex(operations, final, ...events), faults };
     expect(accountsOf(run).map((account) => readsAfter(run, account))).toEqual([expected]);
   });
 });

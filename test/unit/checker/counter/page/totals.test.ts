@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { accountsOf } from '../../../../../src/checker/counter/accounting.ts';
 import type { Operation } from '../../../../../src/model/operation.ts';
-import { at, initial, request, storyOf } from '../../small-story.ts';
+import { at, initial, request, runIndexOf } from '../../small-index.ts';
 import { totalsOf } from '../checks.ts';
-import { finalRead, visits } from './page-story.ts';
+import { finalRead, visits } from './page-index.ts';
 
 /** The totals of a counter without a ledger that went from 100 to `final`; nobody else came. */
 function totals(operations: readonly Operation[], final: number | null) {
@@ -14,7 +14,7 @@ function totals(operations: readonly Operation[], final: number | null) {
     finalRead(final),
     at(70_000, { kind: 'idle-growth', key: 'hits', grown: 0, overMs: 50_000 }),
   ];
-  const run = { ...storyOf(events, operations), missing: null };
+  const run = { ...runIndexOf(events, operations), missing: null };
   return totalsOf(run, accountsOf(run));
 }
 const unknown = (id: string) => request({ id, outcome: 'indeterminate', value: null });

@@ -10,7 +10,7 @@ import { proven } from './proven.ts';
 import { plan, victim } from './script-plan.ts';
 
 /** The few events and requests that one check looks at, indexed. */
-export const storyOf = (
+export const runIndexOf = (
   events: readonly RunEvent[],
   operations: readonly Operation[] = [],
   change: (plan: Plan) => Plan = (same) => same,
@@ -35,7 +35,7 @@ export const request = (change: Partial<Operation> = {}): Operation => ({
 });
 
 /** A master delete without a hold, from 10 s to 100 s, in an empty world. */
-export const faultStory = (change: Partial<IndexedFault> = {}): IndexedFault => ({
+export const indexedFault = (change: Partial<IndexedFault> = {}): IndexedFault => ({
   id: 'f1',
   name: 'master-delete',
   hold: 'none',

@@ -8,7 +8,7 @@ import type { EventBody, RunEvent } from '../../../src/model/event.ts';
 import type { PodState } from '../../../src/model/pod.ts';
 import { podState, viewEvent } from './script-cluster.ts';
 import { ipOf, plan, victim } from './script-plan.ts';
-import { at, initial, request, storyOf } from './small-story.ts';
+import { at, initial, request, runIndexOf } from './small-index.ts';
 
 type FaultBody = Extract<EventBody, { kind: 'fault' }>;
 const stage = (ms: number, name: FaultBody['stage'], change: Partial<FaultBody> = {}): RunEvent =>
@@ -30,7 +30,7 @@ const pod = (ms: number, change: Partial<PodState> = {}, part: 'redis' | 'app' =
   at(ms, { kind: 'pod', part, pod: { ...podState(0, ipOf(0)), ...change } });
 
 describe('the index of a fault', () => {
-  const told = (...events: RunEvent[]) => storyOf(events).faults;
+  const told = (...events: RunEvent[]) => runIndexOf(events).faults;
   const first = (...events: RunEvent[]) => {
     const [fault] = told(...events);
     if (!fault) throw new Error('a fault was told');
@@ -132,13 +132,13 @@ describe('the index of a fault', () => {
 
 describe('the index of a run', () => {
   test('ends with the last event before the report or the tear-down', () => {
-    expect(storyOf([]).endUs).toBe(0);
-    expect(storyOf([note(5), note(9)]).endUs).toBe(9000);
-    expect(storyOf([note(5), phase(7, 'report'), note(9)]).endUs).toBe(5000);
-    expect(storyOf([note(5), phase(7, 'dispose'), note(9)]).endUs).toBe(5000);
-    expect(storyOf([note(5), phase(7, 'report', 'end'), note(9)]).endUs).toBe(9000);
-    expect(storyOf([note(5), phase(7, 'audit'), note(9)]).endUs).toBe(9000);
-    expect(storyOf([phase(7, 'report'), note(9)]).endUs).toBe(0);
+    expect(runIndexOf([]).endUs).toBe(0);
+    expect(runIndexOf([note(5), note(9)]).endUs).toBe(9000);
+    expect(runIndexOf([note(5), phase(7, 'report'), note(9)]).endUs).toBe(5000);
+    expect(runIndexOf([note(5), phase(7, 'dispose'), note(9)]).endUs).toBe(5000);
+    expect(runIndexOf([note(5), phase(7, 'report', 'end'), note(9)]).endUs).toBe(9000);
+    expect(runIndexOf([note(5), phase(7, 'audit'), note(9)]).endUs).toBe(9000);
+    expect(runIndexOf([phase(7, 'report'), note(9)]).endUs).toBe(0);
   });
   test('knows the node timeout from a pod, the plan, or Redis’s default', () => {
     const told = (nodeTimeoutMs: number | null): RunEvent =>
@@ -155,21 +155,21 @@ describe('the index of a run', () => {
         error: null,
       });
     const timeout = (planned: number | null, ...events: RunEvent[]) =>
-      storyOf(events, [], (p) => ({ ...p, setup: { ...p.setup, nodeTimeoutMs: planned } })).timing
-        .silenceMs;
+      runIndexOf(events, [], (p) => ({ ...p, setup: { ...p.setup, nodeTimeoutMs: planned } }))
+        .timing.silenceMs;
     expect(timeout(5000, told(null), told(2000), told(3000))).toBe(2000);
     expect(timeout(5000, told(null))).toBe(5000);
     expect(timeout(null)).toBe(15_000);
   });
   test('has its load from the first start to the drain, or to the last start', () => {
     const some = [request({ startUs: 3000 }), request({ id: 'b', startUs: 5000 })];
-    expect(storyOf([], []).load).toBeNull();
-    expect(storyOf([], some).load).toEqual({ fromUs: 3000, toUs: 5000 });
-    expect(storyOf([phase(9, 'drain')], some).load).toEqual({ fromUs: 3000, toUs: 9000 });
-    expect(storyOf([phase(1, 'drain')], some).load).toEqual({ fromUs: 3000, toUs: 3000 });
+    expect(runIndexOf([], []).load).toBeNull();
+    expect(runIndexOf([], some).load).toEqual({ fromUs: 3000, toUs: 5000 });
+    expect(runIndexOf([phase(9, 'drain')], some).load).toEqual({ fromUs: 3000, toUs: 9000 });
+    expect(runIndexOf([phase(1, 'drain')], some).load).toEqual({ fromUs: 3000, toUs: 3000 });
   });
   test('knows each key once, sorted, with its acknowledged ends ascending', () => {
-    const run = storyOf(
+    const run = runIndexOf(
       [at(0, initial('z', 7)), at(0, initial('hits', 100))],
       [
         request({ id: 'a', startUs: 1, endUs: 9 }),

@@ -8,7 +8,7 @@ export const usualThresholdPercent = 20;
  * Compares a run with earlier ones that asked the same question and were completed; null when there
  * are none.
  */
-export function besideEarlier(earlier: readonly Report[], report: Report): Comparison | null {
+export function compareWithPrevious(earlier: readonly Report[], report: Report): Comparison | null {
   const [first, ...rest] = earlier.filter(
     (other) => other.verdict !== 'error' && incomparable(other, report) === null,
   );

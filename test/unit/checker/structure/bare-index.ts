@@ -11,7 +11,7 @@ import type { CheckViolation } from '../../../../src/topology/state.ts';
 import type { Topology } from '../../../../src/topology/topology.ts';
 import { podOf } from '../../topology/replication-world.ts';
 import { plan } from '../script-plan.ts';
-import { storyOf } from '../small-story.ts';
+import { runIndexOf } from '../small-index.ts';
 
 /**
  * The tests of this folder ask one source file alone. Their indexes state outright what is wrong, who
@@ -19,7 +19,7 @@ import { storyOf } from '../small-story.ts';
  */
 export const us = (seconds: number) => Math.round(seconds * 1e6);
 export const span = (from: number, to: number) => ({ fromUs: us(from), toUs: us(to) });
-export const stillFrom = (from: number, to: number) => ({
+export const stallFrom = (from: number, to: number) => ({
   stalls: [{ ...span(from, to), share: 1 }],
 });
 
@@ -35,25 +35,25 @@ const violation = (code: CheckViolation['code']): CheckViolation => ({
   check: 'topology-converged',
   code,
   pod: null,
-  wrong: { kind: 'pod-missing', pod: code },
+  violation: { kind: 'pod-missing', pod: code },
 });
 /** But for `tilt`, they read "there is no live pod CODE". */
-export const wrongs = {
+export const sampleViolations = {
   link: violation('replication'),
   address: violation('own-address'),
   gone: violation('pod-down'),
   unready: violation('not-ready'),
   slots: { ...violation('slot-coverage'), check: 'slots-covered' },
-  tilt: { ...violation('sentinel-agreement'), wrong: { kind: 'tilt', sentinel: 'redis-0' } },
+  tilt: { ...violation('sentinel-agreement'), violation: { kind: 'tilt', sentinel: 'redis-0' } },
 } satisfies Record<string, CheckViolation>;
 
-/** From then on `toldTopology` finds these wrong, and nothing else. */
-export const wrongFrom = (
+/** From then on `scriptedTopology` finds these wrong, and nothing else. */
+export const violationsFrom = (
   seconds: number,
-  ...names: readonly (keyof typeof wrongs)[]
+  ...names: readonly (keyof typeof sampleViolations)[]
 ): RunEvent => ({ atUs: us(seconds), kind: 'endpoint', service: 'wrong', addresses: names });
 
-export const toldTopology: Topology = {
+export const scriptedTopology: Topology = {
   ...sentinelTopology,
   checks: [{ id: 'topology-converged', expected: 'whole', evidence: () => [] }],
   assertOnlyChecks: ['topology-converged'],
@@ -64,18 +64,18 @@ export const toldTopology: Topology = {
     shards: [{ name: 'mymaster', masterId: 'a', replicas: 1, members: ['a', 'b'] }],
   }),
   violations: ({ endpoints }) =>
-    Object.entries(wrongs).flatMap(([name, one]) =>
+    Object.entries(sampleViolations).flatMap(([name, one]) =>
       endpoints.get('wrong')?.includes(name) ? [one] : [],
     ),
 };
 
 /** It ends at 100 s. Recovery must begin within 30 s and last for 10 s; the node timeout is 5 s. */
-export function bareStory(events: readonly RunEvent[], change: Partial<RunIndex> = {}): RunIndex {
-  const empty = storyOf([]);
+export function bareIndex(events: readonly RunEvent[], change: Partial<RunIndex> = {}): RunIndex {
+  const empty = runIndexOf([]);
   return {
     ...empty,
     events: inOrder(events),
-    topology: toldTopology,
+    topology: scriptedTopology,
     timing: { ...empty.timing, recoveryMs: 30_000, stableMs: 10_000, silenceMs: 5000 },
     endUs: us(100),
     coverage: looked,
@@ -103,7 +103,7 @@ export const overlapPlan: Plan = {
   faults: { ...plan.faults, steps: [step, { ...step, overlap: true }] },
 };
 
-export const greenFinding: Finding = {
+export const passedFinding: Finding = {
   id: 'topology-converged',
   verdict: 'pass',
   expected: 'whole',

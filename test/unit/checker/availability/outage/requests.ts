@@ -6,7 +6,7 @@ import type { Finding } from '../../../../../src/model/finding.ts';
 import type { Operation } from '../../../../../src/model/operation.ts';
 import type { HostStall } from '../../../../../src/rules/host-stall.ts';
 import { loadKeys, ranges, victim } from '../../script-plan.ts';
-import { at, initial, request, storyOf } from '../../small-story.ts';
+import { at, initial, request, runIndexOf } from '../../small-index.ts';
 
 /** The tests of this folder give their times in seconds. */
 export const us = (seconds: number) => Math.round(seconds * 1e6);
@@ -57,7 +57,7 @@ export function loadOf(
 ): RunIndex {
   const keys = loadKeys.filter(({ key }) => requests.some((one) => one.key === key));
   const drain = at(60_000, { kind: 'phase', name: 'drain', edge: 'begin' });
-  return storyOf(
+  return runIndexOf(
     [...keys.map(({ key, slot }) => at(0, initial(key, slot))), ...events, drain],
     requests.map((one, index) => ({ ...one, id: String(index) })),
     (plan) => ({ ...plan, load: { ...plan.load, rate } }),

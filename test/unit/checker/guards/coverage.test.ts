@@ -3,11 +3,11 @@ import { evaluate } from '../../../../src/checker/evaluate.ts';
 import { coverageOf, spanAt, spansWithin } from '../../../../src/checker/guards/coverage.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { PodState } from '../../../../src/model/pod.ts';
-import { check, judge, red } from '../judging.ts';
+import { check, failedChecks, judge } from '../judging.ts';
 import { scriptRun } from '../script.ts';
 import { podState, viewEvent } from '../script-cluster.ts';
 import { ipOf } from '../script-plan.ts';
-import { at } from '../small-story.ts';
+import { at } from '../small-index.ts';
 
 /**
  * Goal: time without polling counts as unseen, whatever the last view says, up to the end of each
@@ -217,7 +217,7 @@ describe('a healthy run', () => {
     evaluate({ ...healthy, events: healthy.events.filter((event) => !gone(event)) });
   const undecided = (evaluation: ReturnType<typeof without>) => {
     expect(evaluation.verdict).toBe('inconclusive');
-    expect(red(evaluation)).toEqual([]);
+    expect(failedChecks(evaluation)).toEqual([]);
     return evaluation;
   };
 
@@ -278,7 +278,7 @@ describe('a healthy run', () => {
 
 test('a missing promotion is not a failure when the candidates were not observed', () => {
   const options = { promotedMs: null, releasedMs: 60_000, backMs: 64_000 };
-  expect(red(judge(options))).toContain('promotion');
+  expect(failedChecks(judge(options))).toContain('promotion');
   const blind = scriptRun(options);
   const evaluation = evaluate({
     ...blind,

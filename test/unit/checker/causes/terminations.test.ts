@@ -1,16 +1,20 @@
 import { describe, expect, test } from 'vitest';
-import { appTrouble, killedAfterGrace, wasSignalled } from '../../../../src/checker/causes/ends.ts';
+import {
+  appDisruption,
+  killedAfterGrace,
+  wasSignalled,
+} from '../../../../src/checker/causes/terminations.ts';
 import { worldAt } from '../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';
 import type { ContainerState, PodState } from '../../../../src/model/pod.ts';
 import { podState } from '../script-cluster.ts';
 import { ipOf, victim } from '../script-plan.ts';
-import { at, faultStory, request, storyOf } from '../small-story.ts';
+import { at, indexedFault, request, runIndexOf } from '../small-index.ts';
 
 const container = (change: Partial<ContainerState>): readonly ContainerState[] =>
   podState(0, ipOf(0)).containers.map((one) => ({ ...one, ...change }));
-const fault = faultStory({ endUs: 100e6 });
+const fault = indexedFault({ endUs: 100e6 });
 
 describe('killedAfterGrace', () => {
   const ending = (ms: number, change: Partial<PodState> = {}): RunEvent =>
@@ -25,7 +29,7 @@ describe('killedAfterGrace', () => {
     });
   const gone = (ms: number): RunEvent =>
     at(ms, { kind: 'pod-gone', name: 'redis-0', uid: 'uid-0' });
-  const of = (...events: RunEvent[]) => killedAfterGrace(storyOf(events), fault);
+  const of = (...events: RunEvent[]) => killedAfterGrace(runIndexOf(events), fault);
 
   test('finds a victim that was killed at the end of its grace period', () => {
     expect(of(ending(10_000), ended(40_200, {}))).toEqual({ pod: 'redis-0', afterMs: 30_200 });
@@ -77,7 +81,7 @@ describe('the app’s own pods during a fault', () => {
         containers: container({ restarts, lastExit: { reason: 'Error', exitCode } }),
       },
     });
-  const of = (...events: RunEvent[]) => appTrouble(storyOf([app, ...events]), fault);
+  const of = (...events: RunEvent[]) => appDisruption(runIndexOf([app, ...events]), fault);
 
   test('were restarted', () => {
     expect(of(endpoint(1, '10.9.0.1'), pod(1, 0), pod(20_000, 1))).toEqual({
@@ -136,16 +140,16 @@ describe('the app’s own pods during a fault', () => {
   test('ignores restarts before the fault and of other pods', () => {
     expect(of(endpoint(1, '10.9.0.1'), pod(1, 1), pod(20_000, 1))).toBeNull();
     expect(of(endpoint(1, '10.9.0.7'), pod(1, 0), pod(20_000, 1))).toBeNull();
-    expect(appTrouble(storyOf([pod(1, 0), pod(20_000, 1)]), fault)).toBeNull();
+    expect(appDisruption(runIndexOf([pod(1, 0), pod(20_000, 1)]), fault)).toBeNull();
   });
   test('ended with the node whose power is gone, which says nothing of the app', () => {
     const events = [app, endpoint(1, '10.9.0.1'), pod(1, 0), pod(20_000, 1)];
     const before = worldAt(events, 1000);
     const pods = new Map([['uid-0', { pod: podState(1, ipOf(0)), part: 'redis' as const }]]);
     const stopped = (name: FaultName) =>
-      faultStory({ name, endUs: 100e6, targets: [victim], before: { ...before, pods } });
-    expect(appTrouble(storyOf(events), stopped('node-stop'))).toBeNull();
-    expect(appTrouble(storyOf(events), stopped('process-kill'))).not.toBeNull();
+      indexedFault({ name, endUs: 100e6, targets: [victim], before: { ...before, pods } });
+    expect(appDisruption(runIndexOf(events), stopped('node-stop'))).toBeNull();
+    expect(appDisruption(runIndexOf(events), stopped('process-kill'))).not.toBeNull();
   });
   test('were out of their Service, all of them and for longer than a moment', () => {
     const back = (ms: number) => of(endpoint(1, 'a'), endpoint(20_000), endpoint(ms, 'a'));
@@ -160,7 +164,7 @@ describe('the app’s own pods during a fault', () => {
   test('were out of it for a part of a long outage: they went on failing when they were back', () => {
     const served = [15e6, 75e6].map((startUs, index) => request({ id: `${index}`, startUs }));
     const out = (ms: number) => [app, endpoint(1, 'a'), endpoint(20_000), endpoint(ms, 'a')];
-    expect(appTrouble(storyOf(out(29_000), served), fault)).toBeNull();
-    expect(appTrouble(storyOf(out(50_000), served), fault)?.kind).toBe('out-of-service');
+    expect(appDisruption(runIndexOf(out(29_000), served), fault)).toBeNull();
+    expect(appDisruption(runIndexOf(out(50_000), served), fault)?.kind).toBe('out-of-service');
   });
 });

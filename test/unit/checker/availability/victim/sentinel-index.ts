@@ -15,7 +15,7 @@ import {
 } from '../../../../../src/topology/replication/timing.ts';
 import { worldOf } from '../../../topology/replication-world.ts';
 import { victim } from '../../script-plan.ts';
-import { at, faultStory, storyOf } from '../../small-story.ts';
+import { at, indexedFault, runIndexOf } from '../../small-index.ts';
 
 /** The server in redis-N as a target that is the master of `mymaster`. */
 export const masterAt = (index: number, change: Partial<FaultTarget> = {}): FaultTarget => ({
@@ -29,23 +29,23 @@ export const masterAt = (index: number, change: Partial<FaultTarget> = {}): Faul
 });
 
 /** Behind Sentinels: a promotion takes 4 to 7 s, and up to 27 s after a failed election. */
-export const sentinelStory = (
+export const sentinelIndex = (
   events: readonly RunEvent[] = [],
   operations: readonly Operation[] = [],
 ): RunIndex => ({
-  ...storyOf(events, operations),
+  ...runIndexOf(events, operations),
   topology: sentinelTopology,
   covers: () => true,
   timing: sentinelTiming({ silenceMs: 5000, failoverTimeoutMs: 10_000, known: true }),
 });
-export const nobodyPromotes = {
+export const noPromotion = {
   topology: standaloneTopology,
   timing: singleTiming(singleDefaults),
 };
 
 /** A delete of the master redis-0, from 10 s to 100 s, after which all is as before. */
 export const sentinelFault = (change: Partial<IndexedFault> = {}) =>
-  faultStory({ targets: [masterAt(0)], before: worldOf(), after: worldOf(), ...change });
+  indexedFault({ targets: [masterAt(0)], before: worldOf(), after: worldOf(), ...change });
 
 export const seenAt = (ms: number, view: NodeView) => at(ms, { kind: 'view', view });
 
@@ -61,4 +61,4 @@ export const probeAt = (ms: number, ok: boolean, slot = 100) =>
     lastOkUs: (ms - 100) * 1000,
   });
 
-export const unseenMoments = momentsOf(storyOf([]), faultStory({ targets: [] }), []);
+export const unseenMoments = momentsOf(runIndexOf([]), indexedFault({ targets: [] }), []);

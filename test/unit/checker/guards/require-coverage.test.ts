@@ -3,7 +3,7 @@ import { requireCoverage } from '../../../../src/checker/guards/require-coverage
 import type { RunIndex } from '../../../../src/checker/run-index.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
 import type { CheckId, Finding } from '../../../../src/model/finding.ts';
-import { at, faultStory, initial, request, storyOf } from '../small-story.ts';
+import { at, indexedFault, initial, request, runIndexOf } from '../small-index.ts';
 
 /** Goal: a check with a coverage gap names what was not observed. Method: the few events on which a check depends, less one. */
 const app = (own: boolean): EventBody => ({ kind: 'app', own, service: 'shop' });
@@ -23,7 +23,7 @@ const looked = (
 ) => {
   const green: Finding = { id, verdict: 'pass', expected: '', observed: 'green', evidence: [] };
   const events = bodies.map((body) => at(0, body));
-  const run = { ...storyOf(events, [request()]), ...change };
+  const run = { ...runIndexOf(events, [request()]), ...change };
   return requireCoverage(run, { ...green, ...finding }).observed;
 };
 
@@ -64,7 +64,7 @@ test('of the owners: a canary, and the pods that there are at the end', () => {
 
 test('of a fault: its targets, unless it does nothing', () => {
   const landed = (name: 'noop' | 'master-delete') => {
-    const faults = [faultStory({ name, targets: [] })];
+    const faults = [indexedFault({ name, targets: [] })];
     return looked('fault-landed', [], { faults }, { faultId: 'f1' });
   };
   expect(landed('noop')).toBe('green');

@@ -1,7 +1,7 @@
 import type { RunIndex } from '../../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import type { Operation } from '../../../../../src/model/operation.ts';
-import { at, initial, request, storyOf } from '../../small-story.ts';
+import { at, initial, request, runIndexOf } from '../../small-index.ts';
 
 /** Visits that saw these numbers, at 1 s, 2 s and so on, for 1 µs each. */
 export const visits = (...numbers: number[]) =>
@@ -19,12 +19,12 @@ export const finalRead = (value: number | null, key = 'hits') =>
   });
 
 /** A user's page without a ledger, whose counter went from 0 to `final`. The history is complete. */
-export const pageStory = (
+export const pageIndex = (
   operations: readonly Operation[],
   final: number | null,
   ...events: RunEvent[]
 ): RunIndex => ({
-  ...storyOf(
+  ...runIndexOf(
     [
       at(0, initial('hits', 100)),
       at(0, { kind: 'app', own: false, service: 'shop' }),

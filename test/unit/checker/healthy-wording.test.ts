@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { healthyWording } from './healthy-wording.ts';
 import { check, judge } from './judging.ts';
-import { told } from './told-healthy.ts';
 
 /**
  * Goal: every word and number that a person reads of a healthy run is right. Method: the whole text of
@@ -11,7 +11,7 @@ const short = (text: string) => text.replaceAll(/(\w)\1{39}/g, '$1*');
 describe('a healthy held delete is told', () => {
   const evaluation = judge();
   test('completely', () => {
-    expect(evaluation.findings.map(({ id }) => id)).toEqual(told.map(([id]) => id));
+    expect(evaluation.findings.map(({ id }) => id)).toEqual(healthyWording.map(([id]) => id));
     expect(evaluation.operations).toEqual({
       attempted: 3760,
       ok: 3612,
@@ -28,7 +28,7 @@ describe('a healthy held delete is told', () => {
       longestOutageMs: 7500,
     });
   });
-  test.each(told)('%s', (id, expected, observed, evidence) => {
+  test.each(healthyWording)('%s', (id, expected, observed, evidence) => {
     const finding = check(evaluation, id);
     expect(finding.expected).toBe(expected);
     expect(finding.observed).toBe(observed);

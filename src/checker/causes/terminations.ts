@@ -13,7 +13,7 @@ export interface KilledAfterGrace {
 }
 
 /** What happened to the app's own pods during a fault. */
-export type AppTrouble =
+export type AppDisruption =
   | { readonly kind: 'restarted'; readonly pod: string; readonly exitCode: number | null }
   /** For this long, no pod of the app was in its Service. */
   | { readonly kind: 'out-of-service'; readonly forMs: number };
@@ -86,7 +86,7 @@ function wasKilled({ state, exitCode, reason }: ContainerState): boolean {
  * Restarts of the app's pods during a fault, or else a time in which none of them was in the
  * Service, where that is most of the outage.
  */
-export function appTrouble(run: RunIndex, fault: IndexedFault): AppTrouble | null {
+export function appDisruption(run: RunIndex, fault: IndexedFault): AppDisruption | null {
   const app = ofKind(run.events, 'app').at(-1);
   if (!app) return null;
   const endpoints = new Set(

@@ -2,7 +2,7 @@ import type { CheckId } from '../../../src/model/finding.ts';
 
 /** What a report says of the scripted held master delete; node ids are shortened to `a*`. */
 type Told = readonly [id: CheckId, expected: string, observed: string, evidence: readonly string[]];
-export const told: readonly Told[] = [
+export const healthyWording: readonly Told[] = [
   [
     'topology-formed',
     'formed, ready for 10.0s without a restart, every master with a replica in sync',
