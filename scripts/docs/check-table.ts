@@ -3,63 +3,63 @@ import { checksThatFail } from '../../src/plan/codec/steps.ts';
 import { topologyOf } from '../../src/topology/catalogue.ts';
 import { table } from './table.ts';
 
-/** What each says when it is green, in a line. */
-const words: Readonly<Record<CheckId, string>> = {
-  'topology-formed': 'before anything is broken it starts, forms and replicates',
-  'fault-landed': 'the fault hit what it claimed, by the word of the target itself',
-  'load-sufficient': 'enough requests, and somebody watching, before, during and after',
+/** When each check passes, in one line. */
+const passesWhen: Readonly<Record<CheckId, string>> = {
+  'topology-formed': 'the set-up starts, forms and replicates before any fault',
+  'fault-landed': 'the fault hit its intended target',
+  'load-sufficient': 'there was enough load and observation to judge',
   promotion: 'a replica took over while the master was held down',
-  'ip-rewrite': 'every pod and client is led to the address that a pod has now',
-  'identity-kept': 'the same nodes as before, by their ids',
-  'topology-converged': 'every server agrees with every other, and goes on to',
-  'slots-covered': 'all 16384 slots are served, each by one master',
-  'replication-restored': 'as many replicas in sync as before',
-  'one-owner': 'a key has one owner and one value, whomever one asks',
-  'counter-continuity': 'no acknowledged write is missing outside the window of its fault',
-  'no-duplicates': 'nothing was applied twice',
+  'ip-rewrite': 'servers and clients get current pod addresses',
+  'identity-kept': 'the node ids are unchanged',
+  'topology-converged': 'all servers agree and stay stable',
+  'slots-covered': 'each of the 16,384 slots has one master',
+  'replication-restored': 'as many replicas are in sync as before',
+  'one-owner': 'each key has one owner and one value',
+  'counter-continuity': 'no acknowledged write is lost outside a loss window',
+  'no-duplicates': 'no write was applied twice',
   linearizable: 'each key behaves like one counter',
-  'outage-within-budget': 'no longer silence than promised',
-  'data-kept': 'what nobody touched is still there',
-  'auth-enforced': 'nobody gets in without the password',
-  'single-master': 'as many masters as before, one as a rule',
+  'outage-within-budget': 'the write outage fits its budget',
+  'data-kept': 'untouched keys survive',
+  'auth-enforced': 'unauthenticated clients are refused',
+  'single-master': 'there are as many masters as before',
   'sentinels-agree': 'every Sentinel names the same master',
-  'no-ghosts': 'no Sentinel remembers anybody who is gone',
+  'no-ghosts': 'no Sentinel has stale or duplicate entries',
   'endpoint-follows-master': "the master's Service leads only to the current master",
   'upgrade-accepted': 'the API server accepts the new set-up, and every server its password',
-  metrics: 'the exporter tells what the server tells',
-  'expected-failure': 'what must be red is red',
+  metrics: 'the exporter agrees with its server',
+  'expected-failure': 'the named checks failed',
 };
 
 const structural = {
   'Redis Cluster': topologyOf('cluster').checks,
   Sentinels: topologyOf('sentinel').checks,
-  'a single master': topologyOf('standalone').checks,
+  'plain replication, a single server': topologyOf('standalone').checks,
 };
 
-/** Where a check is asked; checks of the counters, the load and the fault are asked everywhere. */
-const elsewhere: Readonly<Partial<Record<CheckId, string>>> = {
-  promotion: 'where somebody can take over',
-  'auth-enforced': 'where there is a password or TLS',
+/** Checks whose scope does not follow from the topology. */
+const scopes: Readonly<Partial<Record<CheckId, string>>> = {
+  promotion: 'set-ups with automatic failover',
+  'auth-enforced': 'set-ups with a password or TLS',
   'upgrade-accepted': 'with the fault `upgrade`',
-  metrics: 'where a server has an exporter beside it',
+  metrics: 'servers with an exporter sidecar',
   'expected-failure': 'with `--must-fail`',
 };
 
 /** Every check of this version. */
 export function checkRows(): string {
-  const canBeRed = new Set<CheckId>([...checksThatFail, 'expected-failure']);
+  const canFail = new Set<CheckId>([...checksThatFail, 'expected-failure']);
   return table(
-    ['check', 'green says', 'asked of', 'can be red'],
+    ['check', 'passes when', 'applies to', 'can fail'],
     checkIds.map((id) => [
       `[\`${id}\`](#${id})`,
-      words[id],
-      elsewhere[id] ?? askedOf(id),
-      canBeRed.has(id) ? 'yes' : 'no: inconclusive',
+      passesWhen[id],
+      scopes[id] ?? topologyScope(id),
+      canFail.has(id) ? 'yes' : 'no, only inconclusive',
     ]),
   );
 }
 
-function askedOf(id: CheckId): string {
+function topologyScope(id: CheckId): string {
   const has = Object.entries(structural).filter(([, checks]) =>
     checks.some((one) => one.id === id),
   );
