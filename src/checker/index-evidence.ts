@@ -68,6 +68,7 @@ const ownKinds: ReadonlySet<RunEvent['kind']> = new Set([
   'data-churned',
   'note',
   'infrastructure',
+  'leftover',
 ]);
 
 /** Leaves out what was observed while the run provoked a measurement, so that it decides nothing. */

@@ -141,6 +141,8 @@ test('availability and structure import nothing about counters', () => {
   expect(wrong.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
 });
 
+const readsMaxmemory = /(keyspace|capacity|read-profile|replica-differences|data-loss)\.ts$/;
+
 test('what is true of one fault stays in its file: nobody else asks for its name', () => {
   const wrong = sources()
     .filter((file) => !/^(fault|model)\//.test(file))
@@ -154,8 +156,8 @@ test('what is true of one fault stays in its file: nobody else asks for its name
           // a plan says which writes may be lost, and the API has a subresource scale
           .filter((name) => !(name === 'loss' && file.startsWith('plan/')))
           .filter((name) => !(name === 'scale' && file.includes('/kube-api/')))
-          // INFO has a field maxmemory
-          .filter((name) => !(name === 'maxmemory' && /(keyspace|capacity)\.ts$/.test(file)))
+          // Redis has a setting maxmemory
+          .filter((name) => !(name === 'maxmemory' && readsMaxmemory.test(file)))
           .filter((name) => new RegExp(`['"]${name}['"]`).test(text))
           .map((name) => `${file} asks for ${name}`)
       );

@@ -83,11 +83,11 @@ export const restartAgainstBacklog: Rule = (projection, { settings }) => {
 
 export const syncAgainstOutputBuffer: Rule = (projection, { settings }) => {
   const { fullSync, replicationBytesPerSecond: rate } = projection;
-  const limits = /(?:slave|replica) (\d+) (\d+) (\d+)/.exec(
-    settings['client-output-buffer-limit'] ?? '',
-  );
-  if (!fullSync || rate === null || !limits) return null;
-  const [hardBytes = 0, softBytes = 0, softSeconds = 0] = limits.slice(1).map(Number);
+  // `CLASS HARD SOFT SECONDS` for each class of clients
+  const words = settings['client-output-buffer-limit']?.split(' ') ?? [];
+  const at = words.findIndex((word) => word === 'slave' || word === 'replica');
+  if (!fullSync || rate === null || at < 0) return null;
+  const [hardBytes = 0, softBytes = 0, softSeconds = 0] = words.slice(at + 1).map(Number);
   // The master buffers from its fork on, which is after the fixed delay.
   const bufferedBytes = (rate * (fullSync.projectedMs - fullSync.fixedMs)) / 1000;
   // Redis 7 raises a hard limit that is below the backlog's size.

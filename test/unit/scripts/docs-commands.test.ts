@@ -75,6 +75,10 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     "'--chart'",
   ],
   'run --image redis:8.0=valkey/valkey:8.1': ['test/integration/valkey.test.ts', "'--image'"],
+  'run --manifests redis.yaml --data 100Mi --project-to 20Gi': [
+    'test/integration/projection.test.ts',
+    "'--project-to'",
+  ],
   'run --hold none': ['test/integration/campaign.test.ts', 'none'],
   'run --topology sentinel': ['test/integration/replication.test.ts', 'sentinel'],
   'run --topology sentinel-handover --fault rolling-restart --loss strict': [
