@@ -39,6 +39,7 @@ function projectionSection(projection: NonNullable<Report['projection']>): NoteS
     time('Full sync', projection.fullSync),
     `Memory of a server: about ${formatBytes(residentBytes)}${fork}`,
     projection.unmeasured,
+    projection.busyHost ? 'The host was short of CPU, so these times are probably too long' : [],
   ];
   return { title, lines: lines.flat() };
 }

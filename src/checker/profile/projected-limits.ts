@@ -11,7 +11,7 @@ export function projected(rule: Rule) {
   return (run: ProjectedRun) => {
     const projection = project(run);
     if (projection === null) return [];
-    const { targetBytes, measuredBytes } = projection;
+    const { targetBytes, measuredBytes, busyHost } = projection;
     const byText = Map.groupBy(latestProfiles(run), (server) => rule(projection, server));
     return [...byText].flatMap(([text, servers]) =>
       text === null
@@ -19,7 +19,7 @@ export function projected(rule: Rule) {
         : {
             message: `Projection: at ${formatBytes(targetBytes)} ${text}`,
             evidence: [
-              `scaled from ${formatBytes(measuredBytes)}; limits of ${servers.map(({ pod }) => pod).join(', ')}`,
+              `scaled from ${formatBytes(measuredBytes)}${busyHost ? ' on a host that was short of CPU' : ''}; limits of ${servers.map(({ pod }) => pod).join(', ')}`,
             ],
           },
     );

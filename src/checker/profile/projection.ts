@@ -27,7 +27,7 @@ export function project(run: ProjectedRun): Projection | null {
   );
   const measuredBytes = masters.reduce((sum, { memory }) => sum + memory.dataBytes, 0);
   const [largest] = masters.toSorted((a, b) => b.memory.dataBytes - a.memory.dataBytes);
-  const sizes = { targetBytes, measuredBytes };
+  const sizes = { targetBytes, measuredBytes, busyHost: wasHostBusy(run) };
   if (!largest || largest.memory.dataBytes < minDataBytes) {
     const shards = Math.max(1, masters.length);
     const why = largest
@@ -57,6 +57,12 @@ export function project(run: ProjectedRun): Projection | null {
     replicationBytesPerSecond: replicationRate(run),
   };
   return { ...sizes, shardBytes, ...figures, unmeasured: unmeasured(run, figures) };
+}
+
+/** Whether processes waited for a CPU for more than half of the time. */
+function wasHostBusy({ events }: ProjectedRun): boolean {
+  const shares = ofKind(events, 'host').flatMap(({ cpuPressure }) => cpuPressure ?? []);
+  return shares.reduce((sum, share) => sum + share, 0) > shares.length / 2;
 }
 
 /** Scales the sample with the median rate. */

@@ -1,4 +1,4 @@
-import { list, number, object, orNull, text } from './nodes.ts';
+import { flag, list, number, object, orNull, text } from './nodes.ts';
 
 const duration = (title: string) =>
   orNull(
@@ -25,5 +25,6 @@ export const projection = object('Linear projection of measured rates to a large
   replicationBytesPerSecond: orNull(
     number('Replication stream of the busiest master in this run, not scaled, bytes/s'),
   ),
+  busyHost: flag('Whether processes waited for a CPU most of the time, which inflates the times'),
   unmeasured: list(text('One sentence'), 'What the run did not measure, and how to measure it'),
 });

@@ -168,3 +168,16 @@ test('a server that dies of the provoked save does not change the findings', () 
   expect(findings({ kind: 'measuring' }, ...deaths)).toEqual(findings());
   expect(findings(...deaths)).not.toEqual(findings());
 });
+
+test('what the run could not clean up after a measurement is still reported', () => {
+  const leftover = at(2, { kind: 'leftover', message: 'namespace kv' });
+  expect(runIndexOf([at(1, { kind: 'measuring' }), leftover]).events).toContainEqual(
+    expect.objectContaining({ kind: 'leftover' }),
+  );
+});
+
+test('says when the times come from a host that was short of CPU', () => {
+  const isBusy = (cpuPressure: number) =>
+    project(run({}, [{ kind: 'host', cpuPressure, steal: 0, loopLagMs: 0 }]))?.busyHost;
+  expect([isBusy(0.9), isBusy(0.1)]).toEqual([true, false]);
+});
