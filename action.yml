@@ -166,7 +166,7 @@ inputs:
     description: 'check a running set-up and change nothing (default: false)'
     required: false
   claims:
-    description: 'what the set-up claims to survive (a list); after other faults an outage is excused, but never a lost write, a duplicate or two owners: one-pod, majority, shard, all (default: one-pod; for cluster-dns and sentinel-claims also all)'
+    description: 'what the set-up claims to survive (a list); after other faults an outage is excused, but never a lost write, a duplicate or two owners: one-pod, majority, shard, all (default: one-pod; for cluster-dns, cluster-handover and sentinel-claims also all)'
     required: false
   rate:
     description: 'requests per second over all keys (default: 200)'

@@ -199,7 +199,7 @@ export const faultFields = {
     flag: 'claims',
     placeholder: 'CLASSES',
     codec: listOf(choice(faultClasses)),
-    defaultText: 'one-pod; for cluster-dns and sentinel-claims also all',
+    defaultText: 'one-pod; for cluster-dns, cluster-handover and sentinel-claims also all',
     description:
       'what the set-up claims to survive (a list); after other faults an outage is excused, but never a lost write, a duplicate or two owners',
     of: (plan) => plan.faults.claims,

@@ -177,6 +177,13 @@ describe('the terminal', () => {
       /^ {2}(promoted|address) /m,
     );
   });
+  test('does not compare a handover with the prediction for a lost master', () => {
+    const [fault] = report.faults;
+    if (!fault) throw new Error('no fault');
+    const timeline = { ...fault.timeline, promotedMs: 8000, stoppedMs: 10_000 };
+    const text = summaryText({ ...report, faults: [{ ...fault, timeline }] }, 'report');
+    expect(text).toMatch(/^ {2}promoted {4}-2\.0s$/m);
+  });
   test('ends with the verdict, the first five causes and every reason that comes from no check', () => {
     const checks = report.checks.map((check) => ({
       ...check,
