@@ -212,7 +212,7 @@ function differencesOf(base: Report, head: Report): readonly string[] {
 
 const order: readonly Verdict[] = ['error', 'fail', 'inconclusive', 'pass'];
 
-/** The verdict that decides (docs/design/contract.md: error > fail > inconclusive > pass). */
+/** The verdict that decides (error > fail > inconclusive > pass). */
 export function worst(verdicts: readonly Verdict[]): Verdict {
   return order.find((verdict) => verdicts.includes(verdict)) ?? 'inconclusive';
 }
