@@ -7,23 +7,30 @@ import { cell, table } from './table.ts';
 
 const losses: Readonly<Record<Fault['losses'], string>> = {
   none: 'none',
-  'sudden-death': 'the second before its death, what no replica had copied',
-  power: 'the second before its death, what no replica had copied or no disk had',
-  'cut-off': 'what the master that was cut off took until it knew',
-  paused: 'what the old master took until it knew that it was demoted',
+  'sudden-death': 'last second, if not replicated',
+  power: 'last second, if not replicated or not on disk',
+  'cut-off': 'while isolated',
+  paused: 'until demoted',
 };
 
-/** Every fault of this version, by what the run and the checker read of it. */
+/** One row per fault, from the traits that the run and the checker use. */
 export function faultRows(): string {
   return table(
-    ['fault', 'what it does', 'class', 'where', 'acknowledged writes it may cost', 'red by design'],
+    [
+      'fault',
+      'what it does',
+      '[class](#claims)',
+      'providers',
+      '[allowed loss](#write-loss)',
+      'fails by design',
+    ],
     builtFaults.map((name) => {
       const fault = findFault(name);
       return [
         `[\`${name}\`](#${name})`,
         cell(fault.summary),
         fault.harmless ? '–' : `\`${fault.class}\``,
-        whereOf(fault),
+        providersOf(fault),
         losses[fault.losses],
         (fault.byDesign ?? []).map((id) => `\`${id}\``).join(' ') || '–',
       ];
@@ -31,12 +38,12 @@ export function faultRows(): string {
   );
 }
 
-function whereOf(fault: Fault): string {
+function providersOf(fault: Fault): string {
   const able = (hold: HoldMode) =>
     providerNames.filter((name) =>
       fault.needs(hold).every((need) => capabilitiesOf[name].has(need)),
     );
   const text = (names: readonly ProviderName[]) => names.join(', ');
   const [held, plain] = [able('auto'), able('none')];
-  return text(held) === text(plain) ? text(held) : `held: ${text(held)}; else ${text(plain)}`;
+  return text(held) === text(plain) ? text(held) : `held: ${text(held)}; not held: ${text(plain)}`;
 }
