@@ -31,9 +31,9 @@ test('a failed check fails the step, with its annotation, outputs, summary and r
   expect(report.verdict).toBe('fail');
   expect(exitCode).toBe(1);
   const { observed } = finding(report, 'no-duplicates');
-  const red = redChecks(report);
+  const failing = redChecks(report);
   const errors = output.match(/^::error .*$/gm) ?? [];
-  expect(errors).toHaveLength(red.length + 1); // one a check, and the step's own
+  expect(errors).toHaveLength(failing.length + 1); // one a check, and the step's own
   const ofCheck = errors.find((line) => line.startsWith('::error title=no-duplicates'));
   expect(ofCheck).toContain(`observed: ${observed}`);
   expect(errors.at(-1)).toContain(`(seed ${report.run.seed})`);

@@ -152,7 +152,7 @@ test.concurrent('a cluster passes while healthy, and fails the matching check fo
   const healthy = await look(provider, 'r4');
   expect(healthy.verdict, healthy.reasons.join('\n')).toBe('pass');
 
-  const reds = async (runId: string, change: Change) => {
+  const failuresOf = async (runId: string, change: Change) => {
     const broken = await look(provider, runId, change);
     expect(broken.verdict, broken.reasons.join('\n')).toBe('fail');
     return redChecks(broken);
@@ -166,17 +166,17 @@ test.concurrent('a cluster passes while healthy, and fails the matching check fo
     for (const pod of pods) await ask(provider, pod, 'client', 'kill', 'type', 'replica');
     await link('down');
   };
-  expect(await reds('r5', refused)).toContain('replication-restored');
+  expect(await failuresOf('r5', refused)).toContain('replication-restored');
   await ask(provider, replica, 'config', 'set', 'masterauth', '');
   await link('up');
 
   // slot 0 is the first pod's, by the order in which redis-cli gives them out
   const uncovered = () => ask(provider, 'kv-0', 'cluster', 'delslots', '0');
-  expect(await reds('r6', uncovered)).toContain('slots-covered');
+  expect(await failuresOf('r6', uncovered)).toContain('slots-covered');
   await ask(provider, 'kv-0', 'cluster', 'addslots', '0');
   for (const pod of pods) await until(provider, pod, ['cluster', 'info'], /cluster_state:ok/);
 
   // the last, because the others replace a master that they no longer reach
   const lying = () => ask(provider, 'kv-0', 'config', 'set', 'cluster-announce-ip', '10.9.9.9');
-  expect(await reds('r7', lying)).toContain('ip-rewrite');
+  expect(await failuresOf('r7', lying)).toContain('ip-rewrite');
 });

@@ -311,9 +311,9 @@ describe.concurrent('more than stock Redis survives', () => {
     // held, so that all are down at one moment: one that is back early tells the others its new address
     const run = await strike('all-delete', ...soon);
     expect(hit(run)).toMatchObject({ landed: 6 });
-    const red = run.report.checks.filter(({ verdict }) => verdict === 'fail');
-    expect(red.map(({ id }) => id)).toContain('topology-converged');
-    expect(red.filter(({ expectedRed }) => !expectedRed)).toEqual([]);
+    const failing = run.report.checks.filter(({ verdict }) => verdict === 'fail');
+    expect(failing.map(({ id }) => id)).toContain('topology-converged');
+    expect(failing.filter(({ expectedRed }) => !expectedRed)).toEqual([]);
     expect(run.report.reasons.join('\n')).toContain('topology-converged (expected: not claimed)');
     expect(run.report.faults[0]?.mode).toBe('unrecovered');
     expect(run.exitCode, run.output).toBe(0);
@@ -324,9 +324,9 @@ describe.concurrent('more than stock Redis survives', () => {
     expect(run.exitCode, run.output).toBe(0);
     expect(hit(run).landed).toBe(1);
     expect(run.report.faults[0]?.timeline.promotedMs).not.toBeNull();
-    const red = run.report.checks.filter(({ verdict }) => verdict === 'fail');
-    expect(red.map(({ id }) => id)).toContain('identity-kept');
-    expect(red.filter(({ expectedRed }) => !expectedRed)).toEqual([]);
+    const failing = run.report.checks.filter(({ verdict }) => verdict === 'fail');
+    expect(failing.map(({ id }) => id)).toContain('identity-kept');
+    expect(failing.filter(({ expectedRed }) => !expectedRed)).toEqual([]);
     for (const id of ['data-kept', 'counter-continuity', 'promotion'] as const) {
       expect(run.report.checks.find((check) => check.id === id)?.verdict, id).toBe('pass');
     }

@@ -206,8 +206,8 @@ describe.concurrent('--assert-only', () => {
     const { exitCode, stderr, stdout } = await runTool(workspace, given('monitored.yaml'));
     const { report } = readReport(workspace.reportDir);
     expect(exitCode, stderr + stdout).toBe(0);
-    const green = report.checks.filter(({ verdict }) => verdict === 'pass').map(({ id }) => id);
-    expect(green).toEqual(
+    const passing = report.checks.filter(({ verdict }) => verdict === 'pass').map(({ id }) => id);
+    expect(passing).toEqual(
       expect.arrayContaining(['topology-formed', 'replication-restored', 'single-master']),
     );
     expect(report.operations.attempted).toBe(0);

@@ -46,9 +46,9 @@ function everyContradictionIsRed(name: FaultName): void {
   test.each(Object.entries(contradictions))('%s fails', (_, options) => {
     const evaluation = judge({ name, ...options });
     expect(evaluation.verdict).toBe('fail');
-    const reds = evaluation.findings.filter(({ contradiction }) => contradiction === 'sure');
-    expect(reds.map(({ expectedRed }) => expectedRed)).toContain(undefined);
-    expect(reds.filter(({ expectedRed }) => expectedRed)).toEqual([]);
+    const failuresOf = evaluation.findings.filter(({ contradiction }) => contradiction === 'sure');
+    expect(failuresOf.map(({ expectedRed }) => expectedRed)).toContain(undefined);
+    expect(failuresOf.filter(({ expectedRed }) => expectedRed)).toEqual([]);
   });
 }
 

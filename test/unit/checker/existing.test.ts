@@ -147,9 +147,9 @@ test.each<readonly [string, Look, readonly string[]]>([
 ])('%s fails the matching check', (_, { more = refusals(null), ...look }, checks) => {
   const given = more[0]?.kind === 'refusal' ? more : [...refusals(null), ...more];
   const { verdict, findings } = lookAt({ ...look, more: given });
-  const red = findings.filter((one) => one.verdict === 'fail');
+  const failing = findings.filter((one) => one.verdict === 'fail');
   expect(
-    red.map(({ id }) => id),
+    failing.map(({ id }) => id),
     JSON.stringify(findings, null, 1),
   ).toEqual(checks);
   expect(verdict).toBe('fail');

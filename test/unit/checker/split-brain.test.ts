@@ -14,7 +14,7 @@ const claims: readonly { readonly claimed: readonly FaultClass[] }[] = [
   ...faultClasses.map((one) => ({ claimed: [one] })),
   { claimed: faultClasses },
 ];
-const reds = (findings: readonly Finding[]) =>
+const failuresOf = (findings: readonly Finding[]) =>
   findings.flatMap(({ id, verdict, expectedRed }) =>
     verdict === 'fail' && !expectedRed ? [id] : [],
   );
@@ -29,7 +29,7 @@ describe.each(claims)('with the claims $claimed', ({ claimed }) => {
         : server;
     const { verdict, findings } = judge({ name, plan, view: second });
     expect(verdict).toBe('fail');
-    expect(reds(findings)).toContain('slots-covered');
+    expect(failuresOf(findings)).toContain('slots-covered');
   });
 
   test('under Sentinels, after all were gone', () => {
@@ -48,6 +48,6 @@ describe.each(claims)('with the claims $claimed', ({ claimed }) => {
     const evidence = evidenceOf(run);
     const { verdict, findings } = evaluate({ ...evidence, plan: plan(evidence.plan) });
     expect(verdict).toBe('fail');
-    expect(reds(findings)).toContain('single-master');
+    expect(failuresOf(findings)).toContain('single-master');
   });
 });

@@ -31,8 +31,8 @@ describe('the verdict of a run', () => {
     expect(evaluation.findings.length).toBeGreaterThan(10);
   });
   test('is an error when only something was left behind, but a finding outranks that', () => {
-    const green = judge({ events: adding(leftover) });
-    expect([green.verdict, green.reasons]).toEqual(['error', ['a namespace is left']]);
+    const passing = judge({ events: adding(leftover) });
+    expect([passing.verdict, passing.reasons]).toEqual(['error', ['a namespace is left']]);
     const unclear = judge({ events: (events) => adding(leftover)(missed(events)) });
     expect(unclear.verdict).toBe('inconclusive');
     expect(unclear.reasons).toEqual([
@@ -49,11 +49,11 @@ describe('the verdict of a run', () => {
       reasons: ['the run ended after 1 of 2 faults'],
     });
     expect(failovers(2, 'none').verdict).toBe('pass');
-    const red = judge({
+    const failing = judge({
       plan: (p) => ({ ...p, faults: { ...p.faults, failovers: 2 } }),
       history: (h) => h.finals.set('k2', 7),
     });
-    expect(red.reasons).toEqual([
+    expect(failing.reasons).toEqual([
       'counter-continuity: k2 is 7, but its ledger makes it 940. The cause is unknown',
     ]);
   });

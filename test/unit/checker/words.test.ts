@@ -33,9 +33,9 @@ describe('one verdict of many', () => {
   test.each<[string, Finding[], string]>([
     ['nothing', [], 'inconclusive'],
     ['only what is expected', [finding('fail', { expectedRed })], 'inconclusive'],
-    ['green', [finding('pass'), finding('fail', { expectedRed })], 'pass'],
+    ['an expected failure', [finding('pass'), finding('fail', { expectedRed })], 'pass'],
     ['one inconclusive', [finding('pass'), finding('inconclusive')], 'inconclusive'],
-    ['one red', [finding('pass'), finding('inconclusive'), finding('fail')], 'fail'],
+    ['one failure', [finding('pass'), finding('inconclusive'), finding('fail')], 'fail'],
     [
       'inconclusive as expected',
       [finding('pass'), finding('inconclusive', { expectedRed })],

@@ -70,19 +70,19 @@ describe('the statistics of failovers', () => {
     expect(statistics([finding('f1'), finding('f2', { id: 'promotion' })])).toBeNull();
   });
   test('count the faults with an unexpected failure of their own', () => {
-    const red = (change: Partial<Finding>) =>
+    const failing = (change: Partial<Finding>) =>
       statistics([...landed, finding('f2', { id: 'promotion', ...change })])?.red.count;
-    expect(red({ verdict: 'fail' })).toBe(1);
-    expect(red({ verdict: 'fail', expectedRed: true })).toBe(0);
-    expect(red({ verdict: 'inconclusive' })).toBe(0);
-    expect(red({ verdict: 'fail', faultId: 'f9' })).toBe(0);
+    expect(failing({ verdict: 'fail' })).toBe(1);
+    expect(failing({ verdict: 'fail', expectedRed: true })).toBe(0);
+    expect(failing({ verdict: 'inconclusive' })).toBe(0);
+    expect(failing({ verdict: 'fail', faultId: 'f9' })).toBe(0);
   });
   test('an inconclusive fault is not a trial, and a failed one is, even with inconclusive checks', () => {
     const open = finding('f2', { id: 'load-sufficient', verdict: 'inconclusive' });
     expect(statistics([...landed, open])?.red).toMatchObject({ count: 0, of: 1 });
     expect(statistics([...landed, open])?.red.upper).toBeCloseTo(0.95, 6);
-    const red = finding('f2', { id: 'promotion', verdict: 'fail' });
-    expect(statistics([...landed, open, red])?.red).toMatchObject({ count: 1, of: 2 });
+    const failing = finding('f2', { id: 'promotion', verdict: 'fail' });
+    expect(statistics([...landed, open, failing])?.red).toMatchObject({ count: 1, of: 2 });
     const excused = { ...open, expectedRed: true };
     expect(statistics([...landed, excused])?.red).toMatchObject({ count: 0, of: 2 });
     const both = [open, { ...open, faultId: 'f1' }];
@@ -93,29 +93,37 @@ describe('the statistics of failovers', () => {
       const { faultId: _, ...whole } = finding('', { id, verdict, ...change });
       return whole;
     };
-    const reds = (findings: readonly Finding[], lost: readonly number[] = [], w?: LossWindow[]) => {
-      const red = statistics([...landed, ...findings], lost, [one, two], w)?.red;
-      return [red?.count, red?.of];
+    const failuresOf = (
+      findings: readonly Finding[],
+      lost: readonly number[] = [],
+      w?: LossWindow[],
+    ) => {
+      const failing = statistics([...landed, ...findings], lost, [one, two], w)?.red;
+      return [failing?.count, failing?.of];
     };
     const continuity = ofRun('counter-continuity', 'fail');
     test('when inconclusive, no fault counts as a certain pass', () => {
       const unread = ofRun('linearizable', 'inconclusive');
-      expect(reds([unread])).toEqual([0, 0]);
-      expect(reds([unread, finding('f1', { id: 'promotion', verdict: 'fail' })])).toEqual([1, 1]);
-      expect(reds([ofRun('linearizable', 'inconclusive', { expectedRed: true })])).toEqual([0, 2]);
+      expect(failuresOf([unread])).toEqual([0, 0]);
+      expect(failuresOf([unread, finding('f1', { id: 'promotion', verdict: 'fail' })])).toEqual([
+        1, 1,
+      ]);
+      expect(failuresOf([ofRun('linearizable', 'inconclusive', { expectedRed: true })])).toEqual([
+        0, 2,
+      ]);
     });
     test('a lost write counts against the fault during which it was acknowledged', () => {
-      expect(reds([continuity], [55])).toEqual([1, 2]);
-      expect(reds([continuity], [40, 55])).toEqual([2, 2]);
-      expect(reds([ofRun('linearizable', 'fail')], [40, 55])).toEqual([2, 2]);
-      expect(reds([{ ...continuity, expectedRed: true }], [40, 55])).toEqual([0, 2]);
+      expect(failuresOf([continuity], [55])).toEqual([1, 2]);
+      expect(failuresOf([continuity], [40, 55])).toEqual([2, 2]);
+      expect(failuresOf([ofRun('linearizable', 'fail')], [40, 55])).toEqual([2, 2]);
+      expect(failuresOf([{ ...continuity, expectedRed: true }], [40, 55])).toEqual([0, 2]);
       const own = finding('f2', { id: 'promotion', verdict: 'fail' });
-      expect(reds([continuity, own], [55])).toEqual([1, 2]);
-      expect(reds([continuity, own], [40])).toEqual([2, 2]);
+      expect(failuresOf([continuity, own], [55])).toEqual([1, 2]);
+      expect(failuresOf([continuity, own], [40])).toEqual([2, 2]);
     });
     test('but not one that a window allows', () => {
       const window = lossWindowAt({ fromUs: 55e6, toUs: 55e6, node: 'n' });
-      expect(reds([continuity], [40, 55], [window])).toEqual([1, 2]);
+      expect(failuresOf([continuity], [40, 55], [window])).toEqual([1, 2]);
     });
     test('a drop outside the loss windows counts against the fault during which the lower value came', () => {
       const back = [{ second: 55, value: 3 }];
@@ -146,14 +154,16 @@ describe('the statistics of failovers', () => {
       expect(count([continuity, own], 55)).toBe(2);
     });
     test('what shows no time counts against one more', () => {
-      expect(reds([continuity])).toEqual([1, 2]);
+      expect(failuresOf([continuity])).toEqual([1, 2]);
       const own = finding('f2', { id: 'promotion', verdict: 'fail' });
-      expect(reds([ofRun('one-owner', 'fail'), own], [55])).toEqual([2, 2]);
-      expect(reds([ofRun('data-kept', 'fail'), own])).toEqual([2, 2]);
-      expect(reds([ofRun('data-kept', 'fail'), own, { ...own, faultId: 'f1' }])).toEqual([2, 2]);
-      expect(reds([ofRun('data-kept', 'fail'), ofRun('linearizable', 'inconclusive')])).toEqual([
-        1, 1,
+      expect(failuresOf([ofRun('one-owner', 'fail'), own], [55])).toEqual([2, 2]);
+      expect(failuresOf([ofRun('data-kept', 'fail'), own])).toEqual([2, 2]);
+      expect(failuresOf([ofRun('data-kept', 'fail'), own, { ...own, faultId: 'f1' }])).toEqual([
+        2, 2,
       ]);
+      expect(
+        failuresOf([ofRun('data-kept', 'fail'), ofRun('linearizable', 'inconclusive')]),
+      ).toEqual([1, 1]);
     });
   });
   test('of losses an unread counter tells nothing, but of those that were seen', () => {

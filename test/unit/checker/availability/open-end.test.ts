@@ -7,7 +7,7 @@ import { withOpenEnd } from '../verdict/weighed-checks.ts';
  * Goal: an app that serves nobody any more when the load ends does not pass, because the outage has no known length.
  * Method: a request each 100 ms from 10 s to 40 s; those from some moment on get another answer.
  */
-const green: Finding = {
+const passing: Finding = {
   id: 'outage-within-budget',
   verdict: 'pass',
   expected: '',
@@ -23,7 +23,7 @@ const judged = (fromMs: number, error: string, intervalMs = 100) => {
   });
   const run = runIndexOf([at(40_000, { kind: 'phase', name: 'drain', edge: 'begin' })], requests);
   const fault = indexedFault({ endUs: 40e6 });
-  return withOpenEnd({ ...run, faults: [fault] }, fault, green);
+  return withOpenEnd({ ...run, faults: [fault] }, fault, passing);
 };
 
 test.each(['timeout', 'http-502', 'ECONNREFUSED'])('nobody served in the last 4 s: %s', (error) => {
@@ -39,5 +39,5 @@ test.each<[string, number, string, number?]>([
   ['a load that could not send', 30_000, 'generator-late'],
   ['a load so slow that it may be chance', 36_000, 'timeout', 1000],
 ])('%s is no outage', (_, fromMs, error, intervalMs) => {
-  expect(judged(fromMs, error, intervalMs)).toBe(green);
+  expect(judged(fromMs, error, intervalMs)).toBe(passing);
 });

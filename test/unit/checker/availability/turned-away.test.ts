@@ -106,7 +106,7 @@ test('timeouts before the fault count as a rate limit only when the host was not
   expect(on(still)?.observed).toContain('stalled for 20.0s of it; give the machine more CPU');
 });
 test('leaves an existing failure unchanged', () => {
-  const red = { id: 'outage-within-budget', verdict: 'fail', expected: '' } as const;
-  const finding = { ...red, observed: 'longest', evidence: [] };
+  const failing = { id: 'outage-within-budget', verdict: 'fail', expected: '' } as const;
+  const finding = { ...failing, observed: 'longest', evidence: [] };
   expect(withPersistentErrors(runIndexOf([]), fault, { recoveredUs: 20e6 }, finding)).toBe(finding);
 });

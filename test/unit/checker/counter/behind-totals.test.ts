@@ -5,7 +5,7 @@ import { behindTotals } from '../../../../src/workload/http-counter/checks/conti
 import { at, request, runIndexOf } from '../small-index.ts';
 import { pageIndex } from './page/page-index.ts';
 
-const green: Finding = {
+const passing: Finding = {
   ...{ id: 'counter-continuity', verdict: 'pass', expected: '', observed: 'all', evidence: [] },
 };
 const gone: Finding = {
@@ -13,7 +13,11 @@ const gone: Finding = {
   symptoms: [{ kind: 'key-missing', owner: null }],
 };
 /** The verdict on a page of the user's with one request that has an answer, and one that has none. */
-const judged = (dataKept: Finding | null, outcome: 'ok' | 'indeterminate', continuity = green) => {
+const judged = (
+  dataKept: Finding | null,
+  outcome: 'ok' | 'indeterminate',
+  continuity = passing,
+) => {
   const rest = { grown: 0, overMs: 5000 };
   const run = runIndexOf(
     [at(0, { kind: 'app', own: false, service: 'shop', visitors: [], rest })],
@@ -35,10 +39,10 @@ test('the total stands where nothing was wiped, or every request was answered', 
 });
 
 test('a total that is wrong still fails', () => {
-  expect(judged(gone, 'indeterminate', { ...green, verdict: 'fail' })).toBe('fail');
+  expect(judged(gone, 'indeterminate', { ...passing, verdict: 'fail' })).toBe('fail');
 });
 
 test('it tells how many requests had no answer', () => {
   const run = pageIndex([request({ outcome: 'indeterminate', value: null })], 1);
-  expect(behindTotals(green, accountsOf(run), gone).observed).toContain('and 1 request');
+  expect(behindTotals(passing, accountsOf(run), gone).observed).toContain('and 1 request');
 });

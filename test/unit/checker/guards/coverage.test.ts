@@ -215,14 +215,14 @@ describe('a healthy run', () => {
   ] as const;
   const without = (gone: (event: RunEvent) => boolean) =>
     evaluate({ ...healthy, events: healthy.events.filter((event) => !gone(event)) });
-  const undecided = (evaluation: ReturnType<typeof without>) => {
+  const inconclusive = (evaluation: ReturnType<typeof without>) => {
     expect(evaluation.verdict).toBe('inconclusive');
     expect(failedChecks(evaluation)).toEqual([]);
     return evaluation;
   };
 
   test('whose observer never comes back after some moment', () => {
-    const evaluation = undecided(without((e) => e.kind === 'looks' && e.atUs > 70e6));
+    const evaluation = inconclusive(without((e) => e.kind === 'looks' && e.atUs > 70e6));
     for (const id of structural) {
       expect(check(evaluation, id).evidence.join()).toContain('no poll on record from 70.000 s');
     }
@@ -232,10 +232,12 @@ describe('a healthy run', () => {
   });
   test('whose observer was away for a while, and its stream said nothing of it', () => {
     const away = (e: RunEvent) => e.kind === 'looks' && e.atUs > 40e6 && e.atUs < 44.7e6;
-    expect(check(undecided(without(away)), 'load-sufficient').observed).toMatch(/silent for [45]/);
+    expect(check(inconclusive(without(away)), 'load-sufficient').observed).toMatch(
+      /silent for [45]/,
+    );
   });
   test('one of whose servers was not looked at', () => {
-    const evaluation = undecided(
+    const evaluation = inconclusive(
       evaluate({
         ...healthy,
         events: healthy.events.map((e) =>
@@ -251,13 +253,13 @@ describe('a healthy run', () => {
     expect(check(evaluation, 'load-sufficient').verdict).toBe('pass');
   });
   test('whose pods were not listed any more', () => {
-    const evaluation = undecided(without((e) => e.kind === 'listed' && e.atUs > 60e6));
+    const evaluation = inconclusive(without((e) => e.kind === 'listed' && e.atUs > 60e6));
     expect(check(evaluation, 'topology-converged').evidence.join()).toContain(
       'the pods were not listed from 60.000 s',
     );
   });
   test('whose pods were not listed for a while before the fault', () => {
-    const evaluation = undecided(
+    const evaluation = inconclusive(
       without((e) => e.kind === 'listed' && e.atUs > 8e6 && e.atUs < 15e6),
     );
     expect(check(evaluation, 'topology-formed').observed).toContain('the pods were not listed');
@@ -269,7 +271,7 @@ describe('a healthy run', () => {
       const { turn: _, ...rest } = event;
       return [rest];
     });
-    const evaluation = undecided(evaluate({ ...healthy, events: old }));
+    const evaluation = inconclusive(evaluate({ ...healthy, events: old }));
     for (const id of ['topology-formed', ...structural] as const) {
       expect(check(evaluation, id).observed).toContain('older version');
     }

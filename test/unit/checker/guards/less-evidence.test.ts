@@ -57,7 +57,7 @@ const passingScripts: Readonly<Record<string, ScriptOptions>> = {
   held: { events: refusals(null) },
   natural: { hold: 'none', events: refusals(null) },
 };
-const reds: Readonly<Record<string, ScriptOptions>> = {
+const failuresOf: Readonly<Record<string, ScriptOptions>> = {
   'a stale own address': {
     view: (pod, ms, server) =>
       pod === 'redis-1' && ms > after
@@ -109,8 +109,8 @@ describe.each(Object.entries(passingScripts))('a passing run (%s)', (_, options)
     fc.assert(
       fc.property(damage, (what) => {
         const { gone, evaluation } = damaged(evidence, what);
-        const red = evaluation.findings.filter(({ verdict }) => verdict === 'fail');
-        expect(red).toEqual([]);
+        const failing = evaluation.findings.filter(({ verdict }) => verdict === 'fail');
+        expect(failing).toEqual([]);
         expect(['pass', 'inconclusive']).toContain(evaluation.verdict);
         if ([...gone].some(essential)) expect(evaluation.verdict).toBe('inconclusive');
       }),
@@ -127,7 +127,7 @@ describe.each(Object.entries(passingScripts))('a passing run (%s)', (_, options)
   });
 });
 
-describe.each(Object.entries(reds))('a failing run (%s)', (name, options) => {
+describe.each(Object.entries(failuresOf))('a failing run (%s)', (name, options) => {
   const topology = name === 'an open server' ? 'cluster-auth' : 'cluster';
   const evidence: ScriptedEvidence = { ...scriptRun(options), topology };
   test('never passes', () => {

@@ -21,10 +21,10 @@ const looked = (
   change: Partial<RunIndex> = {},
   finding: Partial<Finding> = {},
 ) => {
-  const green: Finding = { id, verdict: 'pass', expected: '', observed: 'green', evidence: [] };
+  const passing: Finding = { id, verdict: 'pass', expected: '', observed: 'green', evidence: [] };
   const events = bodies.map((body) => at(0, body));
   const run = { ...runIndexOf(events, [request()]), ...change };
-  return requireCoverage(run, { ...green, ...finding }).observed;
+  return requireCoverage(run, { ...passing, ...finding }).observed;
 };
 
 test('of a counter: its first value, its last and, of our own app, its ledger', () => {

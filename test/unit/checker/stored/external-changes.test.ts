@@ -11,7 +11,7 @@ import { evidenceOf, type RunName, type StoredRun, storedRun } from './stored-ru
  * because the host stalled is no fault of the set-up. Method: a real run of both, and real passing ones in
  * which a key is emptied, as FLUSHALL would, while its server runs.
  */
-const red = (events: readonly RunEvent[], stored: StoredRun) =>
+const failing = (events: readonly RunEvent[], stored: StoredRun) =>
   evaluate({ ...evidenceOf(stored), events }).findings.filter(({ verdict }) => verdict === 'fail');
 
 test('an unexplained failover is that of a running master, not of a returning victim', () => {
@@ -76,7 +76,7 @@ test('the same fails without a host stall, and the other failover is named', () 
       ? { ...event, cpuPressure: 0, steal: 0, loopLagMs: 0, runDelay: 0 }
       : event;
   });
-  const lost = red(calm, stored).find(({ id }) => id === 'counter-continuity');
+  const lost = failing(calm, stored).find(({ id }) => id === 'counter-continuity');
   expect(lost?.cause?.id).toBe('unplanned-failover');
   expect(lost?.evidence.join('\n')).toContain('redis-2, which the fault did not target');
 });

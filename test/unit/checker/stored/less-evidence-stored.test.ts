@@ -83,7 +83,7 @@ describe.each<RunName>(['sentinel', 'standalone', 'cluster', 'two-masters'])('%s
   const run = storedRun(name);
   const evidence = evidenceOf(run);
   // a history without acknowledgements shows an outage, whoever took them out
-  const reds = (findings: ReturnType<typeof evaluate>['findings']) =>
+  const failuresOf = (findings: ReturnType<typeof evaluate>['findings']) =>
     findings.filter(
       ({ id, verdict, expectedRed }) =>
         verdict === 'fail' && !expectedRed && id !== 'outage-within-budget',
@@ -95,7 +95,7 @@ describe.each<RunName>(['sentinel', 'standalone', 'cluster', 'two-masters'])('%s
       fc.property(damage, (what) => {
         const { gone, lost, events, operations } = damaged(run, what);
         const { findings, verdict } = evaluate({ ...evidence, events, operations });
-        expect(reds(findings)).toEqual([]);
+        expect(failuresOf(findings)).toEqual([]);
         if (lost.length === 0) {
           expect(['pass', 'inconclusive']).toContain(verdict);
           const outages = findings.filter(({ id }) => id === 'outage-within-budget');
@@ -125,7 +125,7 @@ describe.each<RunName>(['sentinel', 'standalone', 'cluster', 'two-masters'])('%s
     for (const some of [acked.slice(100, 101), acked.slice(100, 160), acked]) {
       const operations = run.operations.filter((operation) => !some.includes(operation));
       const { findings, verdict } = evaluate({ ...evidence, events, operations });
-      expect(reds(findings)).toEqual([]);
+      expect(failuresOf(findings)).toEqual([]);
       expect(verdict).not.toBe('pass');
     }
   });

@@ -12,7 +12,7 @@ import { evidenceOf, storedRun } from './stored-run.ts';
  * Goal: of two faults, one of which nobody claims to survive, each answers for what it did. Method: a real run that
  * lost all its data, with the record of another fault behind it or under another name.
  */
-const red = (id: CheckId, faultId?: string, more: Partial<Finding> = {}): Finding => ({
+const failing = (id: CheckId, faultId?: string, more: Partial<Finding> = {}): Finding => ({
   ...{ id, verdict: 'fail', expected: '', observed: 'red', evidence: [] },
   ...(faultId === undefined ? {} : { faultId }),
   ...more,
@@ -59,15 +59,15 @@ test('what nobody could count after the last is not known of the first either', 
   const both = [account('f1', 'master-delete'), account('f2', 'all-delete')];
   const answers = responsibleFault(runIndexOf([]), both, new Set());
   const of = (id: CheckId, more: Partial<Finding> = {}) =>
-    answers({ ...red(id, undefined, more), verdict: 'inconclusive' })?.fault.id;
+    answers({ ...failing(id, undefined, more), verdict: 'inconclusive' })?.fault.id;
   expect(of('counter-continuity')).toBe('f1');
   expect(of('one-owner')).toBe('f2');
   expect(of('promotion', { faultId: 'f1' })).toBe('f1');
-  expect(responsibleFault(runIndexOf([]), [], new Set())(red('data-kept'))).toBeUndefined();
+  expect(responsibleFault(runIndexOf([]), [], new Set())(failing('data-kept'))).toBeUndefined();
 });
 
 test('what one has broken for good says nothing about the next', () => {
-  const broken = red('replication-restored', 'f1', { expectedRed: true });
+  const broken = failing('replication-restored', 'f1', { expectedRed: true });
   const verdicts = (recoveredUs: number | null, ...others: readonly Finding[]) => {
     const faults = [recoveredUs, null].map((us, index) => ({
       fault: { id: `f${index + 1}` },
@@ -75,14 +75,21 @@ test('what one has broken for good says nothing about the next', () => {
     }));
     return withEarlierDamage([broken, ...others], faults).map(({ verdict }) => verdict);
   };
-  const next = [red('replication-restored', 'f2'), red('promotion', 'f2'), red('one-owner')];
+  const next = [
+    failing('replication-restored', 'f2'),
+    failing('promotion', 'f2'),
+    failing('one-owner'),
+  ];
   const doubt = 'inconclusive';
   expect(verdicts(null, ...next)).toEqual(['fail', doubt, doubt, doubt]);
   expect(verdicts(9e6, ...next)).toEqual(['fail', 'fail', 'fail', 'fail']);
   // another failure, and what no claim excuses
-  const own = [red('ip-rewrite', 'f2'), red('one-owner', undefined, { contradiction: 'sure' })];
+  const own = [
+    failing('ip-rewrite', 'f2'),
+    failing('one-owner', undefined, { contradiction: 'sure' }),
+  ];
   expect(verdicts(null, ...own)).toEqual(['fail', 'fail', 'fail']);
-  expect(withEarlierDamage([red('promotion', 'f1'), red('promotion', 'f2')], [])[1]?.verdict).toBe(
-    'fail',
-  );
+  expect(
+    withEarlierDamage([failing('promotion', 'f1'), failing('promotion', 'f2')], [])[1]?.verdict,
+  ).toBe('fail');
 });

@@ -49,30 +49,30 @@ const causesOf = (evidence: Evidence) =>
   );
 const judged = (...of: Parameters<typeof evaluated>) => {
   const { verdict, findings } = evaluated(...of);
-  const red = findings.filter((finding) => finding.verdict === 'fail' && !finding.expectedRed);
-  return { verdict, red: red.map(({ id }) => id) };
+  const failing = findings.filter((finding) => finding.verdict === 'fail' && !finding.expectedRed);
+  return { verdict, failing: failing.map(({ id }) => id) };
 };
-const green = { verdict: 'pass', red: [] };
+const passing = { verdict: 'pass', failing: [] };
 
 test('external requests cause no failure, before or after the fault', () => {
-  expect(judged('standalone')).toEqual(green);
-  expect(judged('standalone', 1, 8e6)).toEqual(green);
-  expect(judged('standalone', 1, 30e6)).toEqual(green);
-  expect(judged('standalone', 300, 30e6)).toEqual({ verdict: 'inconclusive', red: [] });
+  expect(judged('standalone')).toEqual(passing);
+  expect(judged('standalone', 1, 8e6)).toEqual(passing);
+  expect(judged('standalone', 1, 30e6)).toEqual(passing);
+  expect(judged('standalone', 300, 30e6)).toEqual({ verdict: 'inconclusive', failing: [] });
 });
 
 test('one extra increment in the outage may be a retry and is inconclusive; hundreds fail', () => {
-  expect(judged('standalone', 1, 23.5e6)).toEqual({ verdict: 'inconclusive', red: [] });
-  expect(judged('standalone', 300, 23.5e6).red).toEqual(['no-duplicates']);
+  expect(judged('standalone', 1, 23.5e6)).toEqual({ verdict: 'inconclusive', failing: [] });
+  expect(judged('standalone', 300, 23.5e6).failing).toEqual(['no-duplicates']);
 });
 
 test('a wipe that the plan does not claim to survive excuses no loss and no surplus after it', () => {
   const name = 'wiped-sentinel';
-  expect(judged(name)).toEqual(green);
-  expect(judged(name, 1, 55e6)).toEqual(green);
-  expect(judged(name, -20, 50e6).red).toEqual(['counter-continuity', 'linearizable']);
-  expect(judged(name, 0, 0, -12).red).toEqual(['counter-continuity']);
-  expect(judged(name, 400, 40.5e6).red).toEqual(['no-duplicates']);
+  expect(judged(name)).toEqual(passing);
+  expect(judged(name, 1, 55e6)).toEqual(passing);
+  expect(judged(name, -20, 50e6).failing).toEqual(['counter-continuity', 'linearizable']);
+  expect(judged(name, 0, 0, -12).failing).toEqual(['counter-continuity']);
+  expect(judged(name, 400, 40.5e6).failing).toEqual(['no-duplicates']);
 });
 
 test('a replica that was behind and took over is told from a page that shows old numbers', () => {

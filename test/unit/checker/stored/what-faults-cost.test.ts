@@ -9,18 +9,23 @@ function judged(name: RunName, change: (plan: Plan) => Plan = (plan) => plan) {
   const evidence = evidenceOf(storedRun(name));
   const { verdict, findings, operations } = evaluate({ ...evidence, plan: change(evidence.plan) });
   const of = (wanted: string) => findings.flatMap((f) => (f.verdict === wanted ? [f.id] : []));
-  return { verdict, lost: operations.lost, red: of('fail'), undecided: of('inconclusive') };
+  return { verdict, lost: operations.lost, failing: of('fail'), inconclusive: of('inconclusive') };
 }
 
 const moved = (event: RunEvent, byUs: number) => Object.assign(event, { atUs: event.atUs + byUs });
 
 test('writes to a partitioned master are lost within the window, and fail with --loss strict', () => {
   // The app of that run stayed with the old master for as long as the cut lasted.
-  const undecided = ['outage-within-budget'];
-  expect(judged('partition')).toEqual({ verdict: 'inconclusive', lost: 158, red: [], undecided });
+  const inconclusive = ['outage-within-budget'];
+  expect(judged('partition')).toEqual({
+    verdict: 'inconclusive',
+    lost: 158,
+    failing: [],
+    inconclusive,
+  });
   const strict = judged('partition', (p) => ({ ...p, assert: { ...p.assert, loss: 'strict' } }));
-  expect(strict).toMatchObject({ verdict: 'fail', lost: 158, undecided });
-  expect(strict.red).toEqual(['counter-continuity', 'linearizable']);
+  expect(strict).toMatchObject({ verdict: 'fail', lost: 158, inconclusive });
+  expect(strict.failing).toEqual(['counter-continuity', 'linearizable']);
 });
 
 test('writes accepted for longer than allowed fail, or are inconclusive on a stalled host', () => {
@@ -71,8 +76,8 @@ test('with a ledger or requests missing, only losses that a partition cannot cau
 });
 
 test('all servers gone at once and no volume: all is lost, expected unless claimed, and nobody was blind', () => {
-  const red = ['counter-continuity', 'linearizable', 'data-kept'];
-  const wiped = { lost: 758, red, undecided: [] };
+  const failing = ['counter-continuity', 'linearizable', 'data-kept'];
+  const wiped = { lost: 758, failing, inconclusive: [] };
   expect(judged('wiped-sentinel')).toEqual({ ...wiped, verdict: 'pass' });
   const claimed = judged('wiped-sentinel', (p) => ({
     ...p,

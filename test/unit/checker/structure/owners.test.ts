@@ -44,7 +44,7 @@ describe('one-owner and data-kept', () => {
   test.each([
     'counter-read',
     'ledger',
-  ] as const)('red when the %s was of another node than clients are led to', (kind) => {
+  ] as const)('fails when the %s was of another node than clients are led to', (kind) => {
     const elsewhere = (owner: string) =>
       judge({
         events: (events) =>

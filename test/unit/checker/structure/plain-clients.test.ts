@@ -48,7 +48,7 @@ const well = [
   { from: 15, to: 50, server: 1 },
 ] as const;
 
-const green: Finding[] = (['single-master', 'endpoint-follows-master'] as const).map((id) => ({
+const passing: Finding[] = (['single-master', 'endpoint-follows-master'] as const).map((id) => ({
   ...{ id, verdict: 'pass', expected: '', observed: 'green', evidence: [], faultId: 'f1' },
 }));
 
@@ -57,7 +57,7 @@ function judged(
   {
     fencedAfterMs = null,
     recoveredUs = 30 * s,
-    findings = green,
+    findings = passing,
     stalls = [],
     takenOverS = 15,
     more = [],
@@ -104,7 +104,7 @@ test('an address without an answer before the fault is only a note', () => {
   expect(single?.note).toContain(
     'no server answered at redis-proxy:6379 before the fault (closed)',
   );
-  expect(endpoint).toEqual(green[1]);
+  expect(endpoint).toEqual(passing[1]);
 });
 
 describe('new connections', () => {
@@ -112,7 +112,7 @@ describe('new connections', () => {
     const { endpoint, single } = judged(well);
     expect(endpoint?.verdict).toBe('pass');
     expect(endpoint?.evidence[0]).toContain('redis-proxy:6379 after the recovery, all to redis-1');
-    expect(single).toEqual(green[0]);
+    expect(single).toEqual(passing[0]);
   });
   test('a write that waited for a paused master to wake is one, not all the time that it waited', () => {
     const [line] = answers({ from: 27, to: 28, server: 0, stays: true });
@@ -229,10 +229,10 @@ test('a client that keeps writing to a replaced master fails, unless it is fence
 describe('no finding', () => {
   test('of an address that did not lead to the master alone before the fault', () => {
     const { result } = judged([...well, { from: 0, to: 50, server: 2, error: 'READONLY' }]);
-    expect(result).toEqual(green);
+    expect(result).toEqual(passing);
   });
   test('without plain clients', () => {
-    expect(judged([]).result).toEqual(green);
+    expect(judged([]).result).toEqual(passing);
   });
   test('on routing when the set-up never recovered', () => {
     const { endpoint } = judged([...well, { from: 34, to: 50, server: 2, error: 'READONLY' }], {
@@ -243,8 +243,8 @@ describe('no finding', () => {
 });
 
 test('keeps an existing failure, and adds the check when it is missing', () => {
-  const red: Finding[] = green.map((finding) => ({ ...finding, verdict: 'fail' }));
-  expect(judged(well, { findings: red }).endpoint).toMatchObject({
+  const failing: Finding[] = passing.map((finding) => ({ ...finding, verdict: 'fail' }));
+  expect(judged(well, { findings: failing }).endpoint).toMatchObject({
     verdict: 'fail',
     observed: 'green',
   });

@@ -279,7 +279,7 @@ describe('after a stable period', () => {
     ['out of sight at the end', [[26, unseen()]], 'inconclusive'],
     ['a pod not there for a node timeout', [[25, gone], [60]], 'inconclusive'],
     ['not ready', [[60, notReady]], 'pass'],
-    ['another check’s red', [[60, violation('own-address', 'own', 'ip-rewrite')]], 'pass'],
+    ['another check’s violation', [[60, violation('own-address', 'own', 'ip-rewrite')]], 'pass'],
   ])('%s', (_, parts, verdict) => {
     expect(relapse(...parts).verdict).toBe(verdict);
   });

@@ -21,13 +21,13 @@ const restarted = (reason: string, exitCode: number): Partial<PodState> => ({
 });
 const converged = (options: ScriptOptions) => {
   const evaluation = judge(options);
-  return { ...check(evaluation, 'topology-converged'), reds: failedChecks(evaluation) };
+  return { ...check(evaluation, 'topology-converged'), failed: failedChecks(evaluation) };
 };
 
 describe('a server which the fault did not target', () => {
   test.each([25_000, 30_000, 60_000])('crashes at %d ms, and heals', (ms) => {
     expect(converged(podAt(ms, restarted('OOMKilled', 137)))).toMatchObject({
-      reds: ['topology-converged'],
+      failed: ['topology-converged'],
       observed:
         'redis-2, which the fault did not target, restarted: redis OOMKilled, exit code 137',
     });
@@ -35,13 +35,13 @@ describe('a server which the fault did not target', () => {
   test.each([
     ['maxmemory', ['topology-converged']], // its own probe may write, and kills it then
     ['process-pause', []],
-  ] as const)('a victim that restarts while %s lasts: red where it was to stay', (name, reds) => {
+  ] as const)('a victim that restarts while %s lasts fails only if it was to keep running', (name, failed) => {
     const victim: PodState = { ...podState(0, ipOf(0)), ...restarted('Error', 1) };
     const events: ScriptOptions['events'] = (all) => [
       ...all,
       { atUs: 20.1e6, kind: 'pod', part: 'redis', pod: victim },
     ];
-    expect(converged({ name, hold: 'none', events }).reds).toEqual(reds);
+    expect(converged({ name, hold: 'none', events }).failed).toEqual(failed);
   });
   test('a liveness probe that had not begun is reported, with how to cover it', () => {
     const probes = [
@@ -62,7 +62,7 @@ describe('a server which the fault did not target', () => {
   test.each([30, 90])('is killed from outside at %d s: fails, but after a host stall', (atS) => {
     const kill = podAt(atS * 1000, restarted('Error', 137));
     expect(converged(kill)).toMatchObject({
-      reds: ['topology-converged'],
+      failed: ['topology-converged'],
       cause: { id: 'healthy-servers-stopped' },
     });
     const still: ScriptOptions = {
@@ -74,7 +74,7 @@ describe('a server which the fault did not target', () => {
         ),
     };
     expect(converged(still)).toMatchObject({
-      reds: [],
+      failed: [],
       verdict: 'inconclusive',
       observed: expect.stringContaining('stalled'),
     });
@@ -96,7 +96,7 @@ describe('a server which the fault did not target', () => {
     });
     expect(converged(beside)).toMatchObject({
       verdict: 'pass',
-      reds: [],
+      failed: [],
     });
     expect(judge(beside).warnings).toMatchObject([
       {
@@ -110,14 +110,14 @@ describe('a server which the fault did not target', () => {
       view: (pod, ms, server) =>
         pod === 'redis-2' && ms > 40_000 ? { ...server, runId: 's'.repeat(40) } : server,
     };
-    expect(converged(anew).reds).toEqual(['topology-converged']);
+    expect(converged(anew).failed).toEqual(['topology-converged']);
     const unseen: ScriptOptions = {
       events: (events) => [
         ...(beside.events?.(events) ?? events),
         { atUs: 50e6, kind: 'target-gone', pod: 'redis-2', uid: 'uid-2' },
       ],
     };
-    expect(converged(unseen)).toMatchObject({ verdict: 'inconclusive', reds: [] });
+    expect(converged(unseen)).toMatchObject({ verdict: 'inconclusive', failed: [] });
   });
   test('restarts within its container', () => {
     const evaluation = converged({
@@ -125,7 +125,7 @@ describe('a server which the fault did not target', () => {
         pod === 'redis-2' && ms > 40_000 ? { ...server, runId: 's'.repeat(40) } : server,
     });
     expect(evaluation).toMatchObject({
-      reds: ['topology-converged'],
+      failed: ['topology-converged'],
       observed: expect.stringContaining('the server of redis-2, which the fault did not target'),
     });
   });
@@ -141,7 +141,7 @@ describe('a server which the fault did not target', () => {
   });
   test('stays unready after the first recovery', () => {
     expect(converged(podAt(60_000, { ready: false }))).toMatchObject({
-      reds: ['topology-converged'],
+      failed: ['topology-converged'],
       observed: expect.stringContaining('then not ready for the last'),
     });
     expect(converged(podAt(97_000, { ready: false })).verdict).toBe('pass');
@@ -172,14 +172,14 @@ describe('a server that had come back', () => {
   });
   test('crashes after recovery: fails, even when it restarts at once', () => {
     expect(converged(anew(60_000))).toMatchObject({
-      reds: ['topology-converged'],
+      failed: ['topology-converged'],
       observed: 'the server of redis-0, which had come back, was restarted (its run_id changed)',
     });
     expect(converged(counted(60_000, 139))).toMatchObject({
-      reds: ['topology-converged'],
+      failed: ['topology-converged'],
       observed: 'redis-0, which had come back, restarted: redis Error, exit code 139',
     });
-    expect(converged(counted(60_000, 137)).reds).toEqual(['topology-converged']);
+    expect(converged(counted(60_000, 137)).failed).toEqual(['topology-converged']);
   });
   test('may need several tries until then, and the kubelet may count late', () => {
     expect(converged(counted(33_500, 1)).verdict).toBe('pass');
@@ -194,6 +194,6 @@ describe('a server that had come back', () => {
           e.kind === 'host' && e.atUs > 40e6 && e.atUs < 58e6 ? { ...e, loopLagMs: 900 } : e,
         ),
     };
-    expect(converged(still)).toMatchObject({ reds: [], verdict: 'inconclusive' });
+    expect(converged(still)).toMatchObject({ failed: [], verdict: 'inconclusive' });
   });
 });

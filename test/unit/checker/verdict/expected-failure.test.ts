@@ -4,7 +4,7 @@ import { plan } from '../script-plan.ts';
 import { finding } from './small-finding.ts';
 import { inSteps, mustFail } from './small-plan.ts';
 
-const green = { verdict: 'pass' } as const;
+const passing = { verdict: 'pass' } as const;
 
 test('a plan wants a failure if it names a check for the run or for any step', () => {
   const plans = [plan, mustFail('promotion'), inSteps({}, { mustFail: ['promotion'] })];
@@ -12,9 +12,16 @@ test('a plan wants a failure if it names a check for the run or for any step', (
 });
 
 test('if only one of two named checks fails, that one is marked as planned and not excused', () => {
-  const [red, others] = [finding('promotion'), [finding('data-kept', green), finding('metrics')]];
-  const judged = withExpectedFailure(mustFail('promotion', 'data-kept'), ['f1'], [red, ...others]);
-  expect(judged.slice(0, -1)).toEqual([{ ...red, asPlanned: true }, ...others]);
+  const [failing, others] = [
+    finding('promotion'),
+    [finding('data-kept', passing), finding('metrics')],
+  ];
+  const judged = withExpectedFailure(
+    mustFail('promotion', 'data-kept'),
+    ['f1'],
+    [failing, ...others],
+  );
+  expect(judged.slice(0, -1)).toEqual([{ ...failing, asPlanned: true }, ...others]);
 });
 
 test('a step that was never injected is expected to fail under its own number', () => {
@@ -36,9 +43,13 @@ test.each([
 
 describe('the expected failure of a check', () => {
   const open = finding('promotion', { verdict: 'inconclusive' });
-  const other = finding('topology-formed', green);
+  const other = finding('topology-formed', passing);
   test.each([
-    ['is inconclusive if the check once was', [finding('promotion', green), open], 'inconclusive'],
+    [
+      'is inconclusive if the check once was',
+      [finding('promotion', passing), open],
+      'inconclusive',
+    ],
     ['is inconclusive if the run ended before it', [other], 'inconclusive'],
     ['is not met if another failed before it', [other, finding('metrics')], 'fail'],
   ])('%s', (_, findings, verdict) => {

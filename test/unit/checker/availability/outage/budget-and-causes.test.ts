@@ -50,8 +50,8 @@ describe('an outage within the budget', () => {
   test.each([
     ['for 3 s', 'fail', 15, [], []],
     ['for less', 'inconclusive', 14.999, [], []],
-    ['for 3 s with a standstill', 'inconclusive', 15, [still(13, 14)], []],
-    ['for 3 s with a standstill and NOREPLICAS', 'fail', 15, [still(13, 14)], noReplicas],
+    ['for 3 s with a host stall', 'inconclusive', 15, [still(13, 14)], []],
+    ['for 3 s with a host stall and NOREPLICAS', 'fail', 15, [still(13, 14)], noReplicas],
   ])('that lasts while the victim is away %s: %s', (_, verdict, release, stalls, answers) => {
     const run = { ...loadOf([...silent('hits', 10, 16), ...answers]), stalls };
     const held = { held: true, releaseUs: us(release) };

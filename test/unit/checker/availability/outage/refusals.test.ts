@@ -12,7 +12,7 @@ type Answers = Readonly<Record<string, number>>;
 type Parts = Partial<Record<'before' | 'first' | 'third' | 'last', Answers>>;
 
 const fault = indexedFault({ endUs: 40e6 });
-const green = { recoveredUs: 20e6 };
+const passing = { recoveredUs: 20e6 };
 const all = (answers: Answers): Parts => ({ first: answers, third: answers, last: answers });
 const half = all({ ok: 10, 'http-500': 10 });
 
@@ -27,11 +27,11 @@ function visited({ before, first, third, last }: Parts): RunIndex {
   );
 }
 const judged = (parts: Parts, change: Partial<RunIndex> = {}) =>
-  withPersistentErrors({ ...visited(parts), ...change }, fault, green, passed);
+  withPersistentErrors({ ...visited(parts), ...change }, fault, passing, passed);
 
 test('leaves a finding unchanged when it already failed, nothing recovered, or there was no load', () => {
-  const red = { ...passed, verdict: 'fail' } as const;
-  expect(withPersistentErrors(visited(half), fault, green, red)).toBe(red);
+  const failing = { ...passed, verdict: 'fail' } as const;
+  expect(withPersistentErrors(visited(half), fault, passing, failing)).toBe(failing);
   expect(withPersistentErrors(visited(half), fault, { recoveredUs: null }, passed)).toBe(passed);
   expect(judged({})).toBe(passed);
 });
