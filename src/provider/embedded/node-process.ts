@@ -162,7 +162,7 @@ export class NodeProcess {
   }
 
   #boot(options: NodeProcessOptions): Promise<unknown> {
-    const { namespace, nodes, nodeLoss, signal } = options;
+    const { namespace, nodes, zones, nodeLoss, signal } = options;
     return new Promise((resolve, reject) => {
       const settle = <T>(then: (value: T) => void) => {
         return (value: T) => {
@@ -181,7 +181,7 @@ export class NodeProcess {
       signal.addEventListener('abort', onAbort, { once: true });
       if (signal.aborted) return onAbort();
       this.#child.once('message', () => {
-        this.#send({ kind: 'start', options: { namespace, nodes, nodeLoss } });
+        this.#send({ kind: 'start', options: { namespace, nodes, zones, nodeLoss } });
       });
     });
   }
