@@ -1,5 +1,6 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs, type Span } from '../../model/duration.ts';
+import { upgradeFault } from '../../model/fault.ts';
 import type { Symptom } from '../../model/symptom.ts';
 import {
   anySymptom,
@@ -152,6 +153,16 @@ export const dataLossCauses: readonly Cause[] = [
       'The new server started while the old one was still terminating, so it could not load what the old one saved on exit',
     remedy: 'Use a StatefulSet with a volume: unlike a Deployment, it waits for the old pod to end',
     matches: (_, { wiped, overlapped }) => wiped && overlapped,
+  },
+  {
+    id: 'empty-after-upgrade',
+    checks,
+    evidence: 'A shard of one server came back empty from an upgrade',
+    explanation: 'The server came back empty with the new set-up, and there is no other copy',
+    remedy:
+      'If the old set-up survives --fault rolling-restart, look for a change of dir, dbfilename, the volume or appendonly. A server that starts with appendonly newly on ignores its RDB file, so run CONFIG SET appendonly yes before the rollout',
+    matches: (_, context) =>
+      context.fault?.name === upgradeFault && context.wiped && isOnlyCopy(context),
   },
   {
     id: 'only-copy-not-persisted',

@@ -2,7 +2,9 @@ import { expect, test } from 'vitest';
 import { evaluate } from '../../../src/checker/evaluate.ts';
 import type { UpgradeEvent } from '../../../src/model/event/fault.ts';
 import type { EventBody } from '../../../src/model/event.ts';
+import { causeOf, failed } from './causes/build-context.ts';
 import { scriptRun } from './script.ts';
+import { indexedFault } from './small-index.ts';
 
 /** Judges a healthy scripted run whose fault also applied a new set-up. */
 function judge(change: Partial<UpgradeEvent>, ...logins: readonly (boolean | null)[]) {
@@ -46,6 +48,15 @@ test('a refused change fails with the API server’s message', () => {
   expect(verdict).toBe('fail');
   expect(finding?.observed).toContain('spec: Forbidden');
   expect(finding?.cause).toEqual({ id: 'change-refused' });
+});
+
+test.each([
+  ['upgrade', 'empty-after-upgrade'],
+  ['rolling-restart', 'only-copy-not-persisted'],
+] as const)('a single server that is empty after %s: %s', (name, cause) => {
+  const shards = [{ name: '0-5460', masterId: 'a', replicas: 0, members: ['a'] }];
+  const fault = indexedFault({ name, expectation: { ...indexedFault().expectation, shards } });
+  expect(causeOf(failed('data-kept'), { fault, wiped: true })).toBe(cause);
 });
 
 test('every server must accept the new password', () => {
