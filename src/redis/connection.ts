@@ -150,16 +150,21 @@ export class Connection {
    * in its place.
    * @throws NotSentError when nothing was sent
    */
-  async pipeline(argvs: readonly (readonly string[])[]): Promise<readonly Reply[]> {
+  pipeline(argvs: readonly (readonly string[])[]): Promise<readonly Reply[]> {
+    return this.pipelineEncoded(encodeCommands(argvs), argvs.length);
+  }
+
+  /** Like `pipeline`, for `size` commands that are already RESP. */
+  async pipelineEncoded(commands: string | Buffer, size: number): Promise<readonly Reply[]> {
     if (!this.isReady) throw this.#notSent();
-    if (argvs.length === 0) return [];
+    if (size === 0) return [];
     this.#pending++;
     try {
       return await new Promise<readonly Reply[]>((resolve) => {
-        const batch: Batch = { replies: [], size: argvs.length, end: resolve, timer: undefined };
+        const batch: Batch = { replies: [], size, end: resolve, timer: undefined };
         batch.timer = setTimeout(afterSockets, this.#commandTimeoutMs, expire, batch);
         this.#batches.push(batch);
-        this.#socket.write(encodeCommands(argvs));
+        this.#socket.write(commands);
       });
     } finally {
       this.#pending--;

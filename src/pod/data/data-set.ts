@@ -1,5 +1,6 @@
 import { seededRandom } from '../../platform/random.ts';
 import type { Reply } from '../../redis/connection.ts';
+import { encodeCommands } from '../../redis/resp.ts';
 
 /**
  * The data set is a pure function of the seed, so nobody has to remember it. It consists of blocks
@@ -34,30 +35,42 @@ export class DataSet {
   readonly seed: number;
   /** Values are slices of this random text. RDB compresses each value alone and gains nothing. */
   readonly #pool: string;
+  readonly #poolBytes: Buffer;
 
   constructor(seed: number) {
     this.seed = seed;
     const random = seededRandom(seed);
     const words = Uint32Array.from({ length: poolBytes / 4 }, () => random.below(2 ** 32));
     this.#pool = Buffer.from(words.buffer).toString('base64');
+    this.#poolBytes = Buffer.from(this.#pool);
   }
 
   /** One command for each key. They expect that the keys do not exist. */
   writes(block: Block): Command[] {
-    return keysOf(block).map((key, index) => {
-      if (index < stringsPerBlock) return this.#set(key, block, index, 0);
-      const items = this.#items(block, index);
-      switch (typeOf(index)) {
-        case 'hash':
-          return ['HSET', key, ...items.flatMap((item, at) => [fields[at] ?? '', item])];
-        case 'list':
-          return ['RPUSH', key, ...items];
-        case 'set':
-          return ['SADD', key, ...items];
-        default:
-          return ['ZADD', key, ...items.flatMap((item, at) => [String(at), item])];
-      }
-    });
+    return keysOf(block).map((key, index) =>
+      index < stringsPerBlock ? this.#set(key, block, index, 0) : this.#add(key, block, index),
+    );
+  }
+
+  /** `writes` as RESP. Copying the values as bytes takes half the CPU time of encoding them. */
+  encodedWrites(block: Block): Buffer {
+    const keys = keysOf(block);
+    const rest = encodeCommands(
+      keys.slice(stringsPerBlock).map((key, at) => this.#add(key, block, stringsPerBlock + at)),
+    );
+    const extraBytes = Buffer.byteLength(block.name) - block.name.length;
+    const maxSetBytes = stringLength + Buffer.byteLength(block.name) + 80;
+    const bytes = Buffer.allocUnsafe(stringsPerBlock * maxSetBytes + Buffer.byteLength(rest));
+    let at = 0;
+    let tail = '';
+    for (const [index, key] of keys.slice(0, stringsPerBlock).entries()) {
+      const head = `*${hasTtl(index) ? 5 : 3}\r\n$3\r\nSET\r\n$${key.length + extraBytes}\r\n${key}`;
+      at += bytes.write(`${tail}${head}\r\n$${stringLength + 2}\r\n0:`, at);
+      const from = this.#offset(block, index, 0);
+      at += this.#poolBytes.copy(bytes, at, from, from + stringLength);
+      tail = hasTtl(index) ? `\r\n$2\r\nEX\r\n$${ttlSeconds.length}\r\n${ttlSeconds}\r\n` : '\r\n';
+    }
+    return bytes.subarray(0, at + bytes.write(tail + rest, at));
   }
 
   /** Gives the strings a new version. XX keeps a lost key lost, so that it is still counted. */
@@ -103,7 +116,21 @@ export class DataSet {
 
   #set(key: string, block: Block, index: number, version: number): Command {
     const value = this.#string(block, index, version);
-    return index % 4 === 0 ? ['SET', key, value, 'EX', ttlSeconds] : ['SET', key, value];
+    return hasTtl(index) ? ['SET', key, value, 'EX', ttlSeconds] : ['SET', key, value];
+  }
+
+  #add(key: string, block: Block, index: number): Command {
+    const items = this.#items(block, index);
+    switch (typeOf(index)) {
+      case 'hash':
+        return ['HSET', key, ...items.flatMap((item, at) => [fields[at] ?? '', item])];
+      case 'list':
+        return ['RPUSH', key, ...items];
+      case 'set':
+        return ['SADD', key, ...items];
+      default:
+        return ['ZADD', key, ...items.flatMap((item, at) => [String(at), item])];
+    }
   }
 
   #string(block: Block, index: number, version: number): string {
@@ -132,4 +159,8 @@ export function keysOf({ name }: Pick<Block, 'name'>): string[] {
 
 function typeOf(index: number): (typeof collections)[number] {
   return collections[index % collections.length] ?? 'hash';
+}
+
+function hasTtl(index: number): boolean {
+  return index % 4 === 0;
 }

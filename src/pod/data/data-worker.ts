@@ -5,7 +5,7 @@ import { openConnection } from '../../redis/open-connection.ts';
 import { classify, NotSentError } from '../../redis/outcome.ts';
 import type { Login } from '../logins.ts';
 import type { BlockState, DataReply, DataRequest } from './data-protocol.ts';
-import { type Block, DataSet, keysOf, stringsPerBlock } from './data-set.ts';
+import { type Block, DataSet, keysOf, keysPerBlock, stringsPerBlock } from './data-set.ts';
 
 /** Enough to keep a server busy, and little enough not to delay the observer's polls. */
 const blocksInFlight = 4;
@@ -64,15 +64,16 @@ export class DataWorker {
       );
       return { error: null, blocks: states };
     }
-    const commandsOf = {
-      fill: (block: Block) => dataSet.writes(block),
-      refill: (block: Block) => [removal(block), ...dataSet.writes(block)],
-      churn: (block: Block) => dataSet.rewrites(block, version),
-      remove: (block: Block) => [removal(block)],
+    const send = {
+      fill: (block: Block) =>
+        connection.pipelineEncoded(dataSet.encodedWrites(block), keysPerBlock),
+      refill: (block: Block) => connection.pipeline([removal(block), ...dataSet.writes(block)]),
+      churn: (block: Block) => connection.pipeline(dataSet.rewrites(block, version)),
+      remove: (block: Block) => connection.pipeline([removal(block)]),
     }[action];
     await pipelined(blocks, async (block) => {
       if (this.#stopped) throw new NotSentError('the observer is stopping');
-      for (const reply of await connection.pipeline(commandsOf(block))) {
+      for (const reply of await send(block)) {
         if (reply instanceof Error) throw reply;
       }
       if (action === 'remove') this.#toRemove.delete(block.name);

@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { size } from '../../../../src/plan/codec/codec.ts';
+import { DataSet } from '../../../../src/pod/data/data-set.ts';
 import { parseInfo } from '../../../../src/redis/info.ts';
+import { encodeCommands } from '../../../../src/redis/resp.ts';
 import { transferMs } from '../../../../src/rules/transfer.ts';
 import { defaultRoom, doesNotFit, type Limit } from '../../../../src/run/data/capacity.ts';
 import { RewriteLog } from '../../../../src/run/data/churn.ts';
@@ -25,6 +27,11 @@ describe('a size', () => {
     expect([0, 1536 * mib].map(size().toYaml)).toEqual(['0', '1536Mi']);
     expect(size().hint('4GB')).toBe('; did you mean 4Gi?');
   });
+});
+
+test.each(['rkc:r:data:7:0', 'rkc:r:data:7:@größe'])('the fast encoding of %s is exact', (name) => {
+  const [dataSet, block] = [new DataSet(3), { name, number: 7 }];
+  expect(dataSet.encodedWrites(block).toString()).toBe(encodeCommands(dataSet.writes(block)));
 });
 
 describe('capacity', () => {
