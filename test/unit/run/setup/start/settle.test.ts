@@ -8,7 +8,7 @@ import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
 import { clusterTopology } from '../../../../../src/topology/cluster/cluster.ts';
 import { expectationOf } from '../../../../../src/topology/cluster/expectation.ts';
 import { podState, viewEvent } from '../../../checker/script-cluster.ts';
-import { ipOf } from '../../../checker/script-plan.ts';
+import { ipOf, plan } from '../../../checker/script-plan.ts';
 
 /**
  * The stability window lasts until it is fully covered. Six healthy pods on a simulated clock, with
@@ -101,7 +101,7 @@ test('announces a failing check once, at the deadline', async () => {
     const lines: string[] = [];
     const progress = { status: () => {}, say: (text: string) => lines.push(text) };
     const { signal } = new AbortController();
-    const context = { topology: clusterTopology, recorder, clock, signal, progress };
+    const context = { plan, topology: clusterTopology, recorder, clock, signal, progress };
     expect(await awaitHealthy(context as unknown as TopologyContext, expectation, 0, 200)).toBe(
       false,
     );
@@ -140,7 +140,7 @@ async function alertsInWindow(isUnready: (seconds: number) => boolean) {
   const lines: unknown[] = [];
   const progress = { status: () => {}, say: (...line: unknown[]) => lines.push(line) };
   const { signal } = new AbortController();
-  const context = { topology: clusterTopology, recorder, clock, signal, progress };
+  const context = { plan, topology: clusterTopology, recorder, clock, signal, progress };
   const expectation = expectationOf(recorder.world);
   await awaitHealthy(context as unknown as TopologyContext, expectation, 10_000, 20_000);
   return lines;
