@@ -74,8 +74,10 @@ export function requireCoverage(run: RunIndex, finding: Finding): Finding {
 /**
  * Servers that were not known right before the fault. Nothing about them can then be "as before".
  */
-function unknownBefore({ coverage }: RunIndex, fault: IndexedFault): readonly string[] {
-  const known = fault.expectation.ids;
+function unknownBefore({ coverage, events }: RunIndex, fault: IndexedFault): readonly string[] {
+  // A pod that an upgrade removes is no longer in the expectation, although it was known.
+  const rollout = ofKind(events, 'rollout').find(({ faultId }) => faultId === fault.id);
+  const known = new Set([...fault.expectation.ids.keys(), ...(rollout?.resize.removed ?? [])]);
   const hidden = livePods(fault.before).filter(
     ({ name, uid }) =>
       !known.has(name) || spanAt(coverage?.servers.get(uid) ?? [], fault.beginUs) !== null,
