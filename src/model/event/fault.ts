@@ -63,37 +63,6 @@ export interface LoginEvent {
   readonly answer: string;
 }
 
-/** The pods that an upgrade adds and removes by changing replica counts, by name. */
-export interface Resize {
-  readonly addedServers: readonly string[];
-  /** Added pods with a Sentinel, whether or not they have a data server too. */
-  readonly addedSentinels: readonly string[];
-  readonly removed: readonly string[];
-}
-
-/** The API server's answer to the new set-up of an upgrade. */
-export interface UpgradeEvent {
-  readonly kind: 'rollout';
-  readonly faultId: string;
-  /** The API server's message; null when it accepted every object. */
-  readonly refusal: string | null;
-  /** What differs between the two set-ups, one line each and without values. */
-  readonly changes: readonly string[];
-  /** The workloads that were restarted because no server's pod template changed. */
-  readonly restarted: readonly string[];
-  readonly resize: Resize;
-}
-
-/** A server's answer to the password that an upgrade introduced, after the rollout. */
-export interface LoginEvent {
-  readonly kind: 'login';
-  readonly faultId: string;
-  readonly pod: string;
-  /** Null when the server gave no answer. */
-  readonly accepted: boolean | null;
-  readonly answer: string;
-}
-
 /** The files of one pod that were saved under nodes/, and what its nodes.conf says. */
 export interface SnapshotEvent {
   readonly kind: 'snapshot';

@@ -59,6 +59,7 @@ const textFields: ReadonlySet<string> = new Set([
   'error',
   'lines',
   'reason',
+  'refusal',
 ]);
 
 function redactFields<E extends EventBody | Violation>(event: E, redact: Redact): E {

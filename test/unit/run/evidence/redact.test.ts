@@ -244,6 +244,25 @@ test('redacts server replies in violations and keeps their other fields', () => 
   });
 });
 
+test('redacts a value that the API server quotes when it refuses an upgrade', () => {
+  const event = {
+    kind: 'rollout',
+    faultId: 'f1',
+    refusal: 'spec.template.spec.containers[0].args: Invalid value: "hunter2"',
+    changes: ['StatefulSet redis changes'],
+    restarted: [],
+    resize: { addedServers: [], addedSentinels: [], removed: [] },
+    newPassword: true,
+  } as const;
+  const redact = redactOf('hunter2');
+  expect(redactEvent<EventBody>(event, redact)).toEqual({
+    ...event,
+    refusal: 'spec.template.spec.containers[0].args: Invalid value: "******"',
+  });
+  const accepted = { ...event, refusal: null };
+  expect(redactEvent<EventBody>(accepted, redact)).toEqual(accepted);
+});
+
 test('redacts an error and its causes, and keeps its class', () => {
   const error = new TypeError('a hunter2', {
     cause: new AggregateError([new Error('b hunter2')], 'c'),
