@@ -1,7 +1,7 @@
 import { UsageError } from '../model/errors.ts';
 import { asMap, canonicalJson, describeValue, isMap, type JsonMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube-object.ts';
-import { parseYaml, type YamlDocument, type YamlPath } from '../model/yaml-document.ts';
+import { parseYaml, type YamlDocument, type YamlPath } from '../model/yaml/document.ts';
 import {
   formatPosition,
   objectError,

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { parseManifests } from '../../src/kube/manifest-text.ts';
 import type { KubeObject } from '../../src/model/kube-object.ts';
-import { parseYaml } from '../../src/model/yaml-document.ts';
+import { parseYaml } from '../../src/model/yaml/document.ts';
 
 /** One object that an API server takes or refuses: a base of test/fixtures/objects with a change. */
 export interface ObjectCase {

@@ -3,18 +3,16 @@ import { formatMs, momentText, type Span } from '../../model/duration.ts';
 import type { FaultTarget, Prediction } from '../../model/fault.ts';
 import { masteredShard } from '../../model/fault.ts';
 import type { Finding } from '../../model/finding.ts';
-import type { PodState } from '../../model/pod.ts';
 import type { NodeView } from '../../model/view.ts';
 import { selfInflictedTilts } from '../../rules/host-stall.ts';
-import { livePods } from '../../topology/state.ts';
 import { successorOf } from '../../topology/successor.ts';
 import { isFailoverImpossible } from '../causes/votes.ts';
 import { shortened } from '../evidence.ts';
-import { spanAt } from '../guards/coverage.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
-import { during, type IndexedFault, ofKind, type RunIndex, worldAt } from '../run-index.ts';
+import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { restartedAtUs } from './restarted.ts';
 import { isHandedOver, type Moments } from './timeline.ts';
+import { unheardSurvivors } from './unheard-survivors.ts';
 
 /**
  * The prediction for a fault, computed from the node timeout if the fault recorded none. Null when
@@ -195,39 +193,6 @@ function startedAgainResult(
   }
   const period = { fromUs: fault.beginUs, toUs: againUs };
   return { verdict: 'fail', observed, ...dependencies(run, period, silentMs - leastHoldMs) };
-}
-
-/** Too short for a server to be promoted and demoted again, µs. */
-const slowAnswerUs = 3_000_000;
-
-/**
- * Pods that may have taken over by this moment: nothing proves that anybody looked at them, or they
- * are ready and did not answer the observer. One whose process answers again as a replica a moment
- * later was only slow.
- */
-function unheardSurvivors(
-  { events, coverage }: RunIndex,
-  { targets }: IndexedFault,
-  atUs: number,
-): readonly string[] {
-  if (coverage === null) return [];
-  if (spanAt(coverage.pods, atUs) !== null) return ['the pods'];
-  const world = worldAt(events, atUs);
-  const staysReplica = (uid: string) => {
-    const answers = ofKind(events, 'view').filter(({ view }) => view.uid === uid && view.server);
-    const last = answers.findLast((one) => one.atUs <= atUs)?.view.server;
-    const next = answers.find((one) => one.atUs > atUs && one.atUs <= atUs + slowAnswerUs)?.view
-      .server;
-    return next?.replication.role === 'slave' && next.runId === last?.runId;
-  };
-  const isUnheard = ({ uid, ready }: PodState) => {
-    const unseen = coverage.servers.get(uid);
-    const isSilent = ready && world.views.get(uid)?.status === 'unreachable' && !staysReplica(uid);
-    return unseen === undefined || spanAt(unseen, atUs) !== null || isSilent;
-  };
-  return livePods(world)
-    .filter((pod) => !targets.some(({ uid }) => uid === pod.uid) && isUnheard(pod))
-    .map(({ name }) => name);
 }
 
 /** A set-up that hands over on purpose does so before its master has gone. */

@@ -6,8 +6,9 @@ import type { NodeView } from '../../model/view.ts';
 import { podUidOf } from '../../topology/state.ts';
 import { successorOf } from '../../topology/successor.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
-import { ofCheck, type ViolationSpan } from '../structure/violation-spans.ts';
+import type { ViolationSpan } from '../structure/violation-spans.ts';
 import { eachGap } from './outage/gaps.ts';
+import { endpointFollows, podReady, redundant } from './recovery-moments.ts';
 
 /**
  * The moments of one fault, µs since run start; null for those that did not happen or were not
@@ -269,45 +270,4 @@ function firstOk(
     if (endUs - previousUs > longest.us) longest = { us: endUs - previousUs, endUs };
   });
   return longest.endUs;
-}
-
-/** When no Service that had the victim's address listed it any more. */
-function endpointFollows(run: RunIndex, fault: IndexedFault, target: FaultTarget): number | null {
-  const having = new Set(
-    [...fault.before.endpoints].filter(([, ips]) => ips.includes(target.ip)).map(([name]) => name),
-  );
-  if (having.size === 0) return null;
-  for (const event of during(ofKind(run.events, 'endpoint'), fault)) {
-    if (event.addresses.includes(target.ip)) having.add(event.service);
-    else having.delete(event.service);
-    if (having.size === 0) return event.atUs;
-  }
-  return null;
-}
-
-/** When the victim's successor, or the victim itself after a restart in place, was ready again. */
-function podReady(run: RunIndex, fault: IndexedFault, target: FaultTarget): number | null {
-  let wasDown = false;
-  const names = [
-    target.pod,
-    successorOf(run.topology, fault.after, target, fault.expectation)?.name,
-  ];
-  for (const { atUs, pod } of during(ofKind(run.events, 'pod'), fault)) {
-    if (!names.includes(pod.name)) continue;
-    if (pod.ready && !pod.terminating && (wasDown || pod.uid !== target.uid)) return atUs;
-    if (!pod.ready || pod.terminating) wasDown = true;
-  }
-  return null;
-}
-
-/** When replication was first as before again, after the fault had reduced it. */
-function redundant(parts: readonly ViolationSpan[]): number | null {
-  const isShort = (part: ViolationSpan) => ofCheck(part, 'replication-restored').length > 0;
-  // While a pod cannot be seen, the replicas cannot be counted.
-  const isWhole = (part: ViolationSpan) =>
-    !isShort(part) &&
-    part.violations.every(({ code }) => code !== 'no-answer' && code !== 'unobserved');
-  const broken = parts.findIndex(isShort);
-  if (broken < 0) return null;
-  return parts.slice(broken).find(isWhole)?.fromUs ?? null;
 }

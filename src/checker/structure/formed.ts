@@ -4,7 +4,6 @@ import type { HostDependency } from '../../model/host-dependency.ts';
 import { isShipped } from '../../model/plan.ts';
 import type { PodState } from '../../model/pod.ts';
 import type { Symptom } from '../../model/symptom.ts';
-import type { Violation } from '../../model/violation.ts';
 import { steadyMs } from '../../rules/observation-windows.ts';
 import { readySinceUs } from '../../rules/ready-since.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
@@ -14,14 +13,17 @@ import { noCoverage, spansWithin } from '../guards/coverage.ts';
 import { loadWithoutFault } from '../guards/load.ts';
 import { phaseUs } from '../phases.ts';
 import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
-import { crashed, crashText, onlyStopped } from './pod-trouble.ts';
+import { onlyStopped } from './pod-trouble.ts';
 import {
-  crashSymptom,
-  isLate,
-  logSymptoms,
-  symptomsInMessage,
-  unreadySymptoms,
-} from './start-symptoms.ts';
+  crashes,
+  crashSymptoms,
+  logLines,
+  otherPodCrashes,
+  startFailureSymptoms,
+  startFailureTexts,
+  symptomsOf,
+} from './start-evidence.ts';
+import { isLate, logSymptoms } from './start-symptoms.ts';
 import { violationsBefore } from './violations-before.ts';
 
 /**
@@ -266,68 +268,4 @@ function formedEvidence(run: RunIndex, world: WorldState, untilUs: number): read
     ...(formed ? [`formed by ${formed.by} at ${momentText(formed.atUs)}: ${formed.detail}`] : []),
     ...pods,
   ];
-}
-
-/**
- * What went wrong first during the start: as data where it was recorded, otherwise from the
- * message.
- */
-function startFailureSymptoms(run: RunIndex, untilUs: number, text: string): readonly Symptom[] {
-  const [ended] = ofKind(run.events, 'broken').filter(
-    ({ atUs }) => run.faults.length === 0 || atUs <= untilUs,
-  );
-  const owner = ofKind(run.events, 'formed').at(-1)?.owner;
-  // Nodes that never met have no address or replica yet, which is no cause of its own.
-  if (owner !== undefined) return [{ kind: 'operator-did-not-form', owner }];
-  return [...symptomsOf(ended?.wrong?.slice(0, 1) ?? []), ...symptomsInMessage(text)];
-}
-
-function startFailureTexts(run: RunIndex, untilUs: number): readonly string[] {
-  // After a fault the other checks say what is broken; this one only judges the time before.
-  const broken = ofKind(run.events, 'broken')
-    .filter(({ atUs }) => run.faults.length === 0 || atUs <= untilUs)
-    .map(({ message }) => message);
-  const unformed = ofKind(run.events, 'formed')
-    .filter(({ ok, atUs }) => !ok && atUs <= untilUs)
-    .map(({ by, detail }) => `forming (by ${by}) did not succeed: ${detail}`);
-  return [...unformed, ...broken];
-}
-
-/** For a pod that is not ready, its reason tells the cause. */
-function symptomsOf(found: readonly Violation[]): readonly Symptom[] {
-  return found.flatMap((violation) =>
-    violation.kind === 'pod-not-ready'
-      ? [violation, ...unreadySymptoms(violation.reason)]
-      : [violation],
-  );
-}
-
-function crashes(world: WorldState): readonly string[] {
-  return livePods(world).flatMap((pod) => crashText(pod) ?? []);
-}
-
-function crashSymptoms(world: WorldState): readonly Symptom[] {
-  return livePods(world)
-    .flatMap((pod) => crashed(pod) ?? [])
-    .map(crashSymptom);
-}
-
-/**
- * Crashes of the set-up's other pods. One of them may be what makes a master, or only an app that
- * waits for one, so they are listed as evidence but not blamed.
- */
-function otherPodCrashes({ pods }: WorldState): readonly string[] {
-  return [...pods.values()].flatMap(({ pod, part }) => {
-    const text = part === 'other' ? crashText(pod) : null;
-    return text === null ? [] : [`beside the servers, ${text}`];
-  });
-}
-
-function logLines(run: RunIndex): readonly string[] {
-  return ofKind(run.events, 'pod-log').flatMap(({ pod, container, lines }) =>
-    lines
-      .filter((line) => line.trim() !== '')
-      .slice(-10)
-      .map((line) => `${pod}/${container}: ${line}`),
-  );
 }

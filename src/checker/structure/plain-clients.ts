@@ -1,11 +1,9 @@
 import { formatMs, momentText } from '../../model/duration.ts';
-import type { CheckId, Finding } from '../../model/finding.ts';
-import type { Symptom } from '../../model/symptom.ts';
-import type { Risk } from '../../model/warning.ts';
+import type { Finding } from '../../model/finding.ts';
 import { fencedAfterMs } from '../data/fence.ts';
-import { shortened } from '../evidence.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
 import { type EventOf, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+import { type EndpointResult, mergeResult } from './endpoint-result.ts';
 import { type MasterTerm, masterTermOf } from './master-term.ts';
 
 type Answers = EventOf<'client'>;
@@ -93,16 +91,6 @@ interface Endpoint {
   readonly during: readonly Answers[];
   /** Before the fault. Then a refusal is no proof of the recovery. */
   readonly tookWrites: boolean;
-}
-
-/** What the results at one address add to a check. */
-interface EndpointResult {
-  readonly id: CheckId;
-  readonly verdict: 'pass' | 'fail' | 'inconclusive';
-  readonly observed: string;
-  readonly symptoms: readonly Symptom[];
-  readonly risks?: readonly Risk[];
-  readonly faultId: string;
 }
 
 function judgeEndpoint(
@@ -269,35 +257,4 @@ function lateRoutingNote(run: RunIndex, { address, term, during }: Endpoint): st
   const ms = (routedUs - term.sinceUs) / 1000;
   if (ms - stalledMs(run, term.sinceUs, routedUs) <= lateMs) return null;
   return `${address} led to ${term.pod} only ${formatMs(ms)} after that had taken over: clients that use only this address could not write meanwhile`;
-}
-
-/** Adds the results at one address to the finding of a check, or creates that finding. */
-function mergeResult(findings: readonly Finding[], result: EndpointResult): readonly Finding[] {
-  const { id, verdict, observed, symptoms, risks = [], faultId } = result;
-  const at = findings.findIndex((finding) => finding.id === id);
-  const old = findings[at];
-  if (!old) {
-    const expected = "clients that connect to the master's address reach the present master";
-    const more = {
-      ...(symptoms.length > 0 ? { symptoms } : {}),
-      ...(risks.length > 0 ? { risks } : {}),
-    };
-    return [
-      ...findings,
-      { id, verdict, expected, observed, evidence: [observed], faultId, ...more },
-    ];
-  }
-  const evidence = shortened([observed, ...old.evidence]);
-  const isWorse =
-    (verdict === 'fail' && old.verdict !== 'fail') ||
-    (verdict === 'inconclusive' && old.verdict === 'pass');
-  const { note: _, ...rest } = old;
-  const next: Finding = isWorse
-    ? { ...rest, verdict, observed, evidence, ...(symptoms.length > 0 ? { symptoms } : {}) }
-    : {
-        ...old,
-        evidence,
-        ...(risks.length > 0 ? { risks: [...(old.risks ?? []), ...risks] } : {}),
-      };
-  return findings.with(at, next);
 }

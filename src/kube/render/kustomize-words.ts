@@ -1,7 +1,7 @@
 import { isAbsolute, join } from 'node:path';
 import { type Position, UsageError } from '../../model/errors.ts';
 import { isMap } from '../../model/json-value.ts';
-import { parseYaml, type YamlDocument, type YamlPath } from '../../model/yaml-document.ts';
+import { parseYaml, type YamlDocument, type YamlPath } from '../../model/yaml/document.ts';
 import { readTextOrNull } from '../../platform/files.ts';
 
 /** The file names that kustomize looks for. */

@@ -1,5 +1,5 @@
 import { isMap } from '../../model/json-value.ts';
-import type { YamlPath } from '../../model/yaml-document.ts';
+import type { YamlPath } from '../../model/yaml/document.ts';
 import { formatPath } from '../field-check.ts';
 
 /** A value within an object, and its place there. A null counts as absent, as in the API. */

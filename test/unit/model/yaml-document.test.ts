@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseYaml } from '../../../src/model/yaml-document.ts';
+import { parseYaml } from '../../../src/model/yaml/document.ts';
 
 const value = (yaml: string) => parseYaml(`k: ${yaml}`, 'f.yaml', 'kubernetes')[0]?.value;
 

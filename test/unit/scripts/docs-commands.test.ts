@@ -50,7 +50,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'clone',
   ],
   'npm install --global .': ['test/bundle/pack.test.ts', "'--global'"],
-  'npm start -- --manifests k8s/': ['test/integration/never-formed.test.ts', "'--manifests'"],
+  'npm start -- --manifests k8s/': ['test/integration/start/never-formed.test.ts', "'--manifests'"],
   'npx redis-k8s-chaos': ['test/bundle/pack.test.ts', "'npx', ['--offline', 'redis-k8s-chaos'"],
   'npm run measure -- NAME': ['test/unit/scripts/measure.test.ts', 'can be planned'],
   'npm run bench:checker': ['test/integration/checker-scale.test.ts', 'bench/checker.ts'],
@@ -69,7 +69,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'testKnownBad',
   ],
   'run --provider kind': ['test/e2e/run-kind.test.ts', "'kind'"],
-  'run --manifests k8s/': ['test/integration/never-formed.test.ts', "'--manifests'"],
+  'run --manifests k8s/': ['test/integration/start/never-formed.test.ts', "'--manifests'"],
   'run --provider kind --chart ./redis --values prod.yaml --set replicas=3': [
     'test/integration/chart.test.ts',
     "'--chart'",

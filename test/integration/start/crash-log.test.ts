@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { openActionStep } from '../support/action-step.ts';
-import { takeBerth } from '../support/machine/berth.ts';
-import { openWorkspace, runTool } from '../support/run-tool.ts';
-import { toolProgram } from '../support/tool-program.ts';
+import { openActionStep } from '../../support/action-step.ts';
+import { takeBerth } from '../../support/machine/berth.ts';
+import { openWorkspace, runTool } from '../../support/run-tool.ts';
+import { toolProgram } from '../../support/tool-program.ts';
 
 /** Goal: a Secret's value that a crashing server logs reaches neither `--json` nor an annotation. */
 const manifests = `

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { clusterManifest } from '../support/broken-cluster.ts';
-import { runForVerdict } from '../support/machine/run-for-verdict.ts';
-import { finding, openWorkspace, readReport, redChecks } from '../support/run-tool.ts';
+import { clusterManifest } from '../../support/broken-cluster.ts';
+import { runForVerdict } from '../../support/machine/run-for-verdict.ts';
+import { finding, openWorkspace, readReport, redChecks } from '../../support/run-tool.ts';
 
 /**
  * Goal: pods that their own probe kills before anybody has formed the cluster are the set-up's fault.

@@ -11,9 +11,9 @@ import {
   type ScalarTag,
   type Tags,
 } from 'yaml';
-import { describeError, type Position, UsageError } from './errors.ts';
-import { type ExpandedSize, expandAliases } from './yaml/aliases.ts';
-import { type Refuse, syntaxTree } from './yaml/tokens.ts';
+import { describeError, type Position, UsageError } from '../errors.ts';
+import { type ExpandedSize, expandAliases } from './aliases.ts';
+import { type Refuse, syntaxTree } from './tokens.ts';
 
 /** Keys and indexes from the root of a document, for example `['spec', 'ports', 0, 'name']`. */
 export type YamlPath = readonly (string | number)[];
