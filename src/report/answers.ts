@@ -14,10 +14,19 @@ import { duplicateTally, lostTally, tallyText } from './tally.ts';
  * What was done, in a line that needs no other: `Master redis-0 deleted`, `Master deleted 5 times`.
  */
 export function headline(report: Report): string {
-  const done = [...Map.groupBy(report.faults, ({ id }) => id).values()];
+  const { faults } = withoutRefusedUpgrade(report);
+  const isRefused = faults.length < report.faults.length;
+  const done = [...Map.groupBy(faults, ({ id }) => id).values()];
   const [first] = done;
-  if (!first) return withoutFault(report);
-  return done.length === 1 ? faultText(first) : faultsText(done);
+  if (!first) return isRefused ? 'The API server refused the upgrade' : withoutFault(report);
+  const text = done.length === 1 ? faultText(first) : faultsText(done);
+  return isRefused ? `${text}; upgrade refused` : text;
+}
+
+/** A refused upgrade has records for the pods that it would have replaced, but hit none of them. */
+function withoutRefusedUpgrade(report: Report): Report {
+  const refused = report.checks.find(({ cause }) => cause?.id === 'change-refused');
+  return { ...report, faults: report.faults.filter(({ id }) => id !== refused?.faultId) };
 }
 
 function withoutFault({ verdict, checks }: Report): string {
@@ -65,10 +74,11 @@ export interface Answer {
  */
 export function answers(report: Report, lastTime: Comparison | null): readonly Answer[] {
   const trend = lastTime && slower(lastTime);
+  const injected = withoutRefusedUpgrade(report);
   return [
     { topic: 'verdict', label: answerLabels.verdict, ...result(report) },
-    { topic: 'target', label: answerLabels.target, ...faultTargets(report) },
-    { topic: 'outage', label: answerLabels.outage, ...writeOutage(report) },
+    { topic: 'target', label: answerLabels.target, ...faultTargets(injected) },
+    { topic: 'outage', label: answerLabels.outage, ...writeOutage(injected) },
     { topic: 'losses', label: answerLabels.losses, ...writesLost(report) },
     ...(trend ? [{ topic: 'trend', label: answerLabels.trend, ...trend } as const] : []),
   ];

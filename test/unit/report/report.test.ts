@@ -2,11 +2,12 @@ import Ajv2020 from 'ajv/dist/2020.js';
 import { describe, expect, test } from 'vitest';
 import { reasonsOf } from '../../../src/checker/compose.ts';
 import { evaluate } from '../../../src/checker/evaluate.ts';
+import type { RunEvent } from '../../../src/model/event.ts';
 import type { FaultTarget } from '../../../src/model/fault.ts';
 import type { Report } from '../../../src/model/report.ts';
 import { firstViolation } from '../../../src/model/schema/nodes.ts';
 import { comparedParts, reportJsonSchema } from '../../../src/model/schema/report.ts';
-import { headline } from '../../../src/report/answers.ts';
+import { answers, headline } from '../../../src/report/answers.ts';
 import { buildReport, timeShares } from '../../../src/report/build.ts';
 import { causesOf } from '../../../src/report/causes.ts';
 import { compareWithPrevious } from '../../../src/report/compare/previous-run.ts';
@@ -125,6 +126,29 @@ describe('report.json', () => {
       toolMs: 2000,
     });
   });
+});
+
+test('a refused upgrade is not reported as carried out', () => {
+  const upgraded = (refusal: string | null) =>
+    reportOf({
+      name: 'upgrade',
+      events: (events) =>
+        events.flatMap((event): RunEvent[] => {
+          if (event.kind !== 'fault') return [event];
+          if (event.stage !== 'inject') return refusal === null ? [event] : [];
+          const resize = { addedServers: [], addedSentinels: [], removed: [] };
+          const change = { changes: [], restarted: [], resize, newPassword: false, refusal };
+          return [event, { kind: 'rollout', atUs: event.atUs, faultId: 'f1', ...change }];
+        }),
+    });
+  expect(headline(upgraded(null))).toBe('Master redis-0 upgraded one by one');
+  const refused = upgraded('spec: Forbidden');
+  expect(headline(refused)).toBe('The API server refused the upgrade');
+  expect(answers(refused, null).slice(0, 3)).toMatchObject([
+    { topic: 'verdict', answer: 'Failed' },
+    { topic: 'target', answer: 'None' },
+    { topic: 'outage', answer: 'Not measured' },
+  ]);
 });
 
 describe('a fault with several targets', () => {
