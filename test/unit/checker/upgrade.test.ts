@@ -1,13 +1,15 @@
 import { expect, test } from 'vitest';
 import { evaluate } from '../../../src/checker/evaluate.ts';
+import { requireCoverage } from '../../../src/checker/guards/require-coverage.ts';
+import { indexEvidence } from '../../../src/checker/index-evidence.ts';
 import type { UpgradeEvent } from '../../../src/model/event/fault.ts';
 import type { EventBody } from '../../../src/model/event.ts';
 import { causeOf, failed } from './causes/build-context.ts';
 import { scriptRun } from './script.ts';
 import { indexedFault } from './small-index.ts';
 
-/** Judges a healthy scripted run whose fault also applied a new set-up. */
-function judge(change: Partial<UpgradeEvent>, ...logins: readonly (boolean | null)[]) {
+/** A healthy scripted run whose fault also applied a new set-up. */
+function upgradeEvidence(change: Partial<UpgradeEvent>, ...logins: readonly (boolean | null)[]) {
   const evidence = scriptRun();
   const added: EventBody[] = [
     {
@@ -28,7 +30,11 @@ function judge(change: Partial<UpgradeEvent>, ...logins: readonly (boolean | nul
   const events = [...evidence.events, ...added.map((body) => ({ ...body, atUs: 20_000_000 }))].sort(
     (a, b) => a.atUs - b.atUs,
   );
-  const { verdict, reasons, findings } = evaluate({ ...evidence, events });
+  return { ...evidence, events };
+}
+
+function judge(change: Partial<UpgradeEvent>, ...logins: readonly (boolean | null)[]) {
+  const { verdict, reasons, findings } = evaluate(upgradeEvidence(change, ...logins));
   return {
     verdict,
     reasons,
@@ -76,4 +82,17 @@ test('the structure is judged against the new replica count', () => {
   });
   expect(findings.find(({ id }) => id === 'identity-kept')?.verdict).not.toBe('pass');
   expect(judge({}).findings.find(({ id }) => id === 'identity-kept')?.verdict).toBe('pass');
+});
+
+test('a pod that the upgrade removes counts as observed before the fault', () => {
+  const resize = { addedServers: [], addedSentinels: [], removed: ['redis-5'] };
+  const run = indexEvidence(upgradeEvidence({ resize }));
+  const passed = { ...failed('topology-converged'), verdict: 'pass', faultId: 'f1' } as const;
+  expect(run.faults[0]?.expectation.ids.has('redis-5')).toBe(false);
+  expect(requireCoverage(run, passed).verdict).toBe('pass');
+  const events = run.events.filter(({ kind }) => kind !== 'rollout');
+  expect(requireCoverage({ ...run, events }, passed)).toMatchObject({
+    verdict: 'inconclusive',
+    observed: 'no observation of redis-5 right before the fault',
+  });
 });
