@@ -29,6 +29,9 @@ export class UsageError extends ChaosError {
   }
 }
 
+/** We refuse to apply an object, because one of that name belongs to others. */
+export class ForeignObjectError extends UsageError {}
+
 /** The cluster, an image, the disk or the tool itself failed: exit 3, never 1. */
 export class InfrastructureError extends ChaosError {
   override readonly name: string = 'InfrastructureError';

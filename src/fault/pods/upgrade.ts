@@ -1,5 +1,5 @@
 import { KubeApiError } from '../../kube/client/errors.ts';
-import { InfrastructureError, UsageError } from '../../model/errors.ts';
+import { ForeignObjectError, InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
@@ -71,7 +71,7 @@ function replacedServers(choice: Choice): readonly FaultTarget[] {
 
 /** Whether the error blames the objects (validation, admission, quota) and not us or the cluster. */
 function isRefusal(error: unknown): error is Error {
-  if (error instanceof UsageError) return true;
+  if (error instanceof UsageError) return !(error instanceof ForeignObjectError);
   const byAdmission = /denied (the )?request|exceeded quota|failed quota|violates PodSecurity/;
   return error instanceof KubeApiError && byAdmission.test(error.detail);
 }

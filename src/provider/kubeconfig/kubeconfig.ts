@@ -5,7 +5,12 @@ import { getObject, listObjects, serverVersion } from '../../kube/client/read.ts
 import { findResource } from '../../kube/client/resource.ts';
 import { ownImage } from '../../kube/images.ts';
 import { runLabel } from '../../kube/labels.ts';
-import { describeError, InfrastructureError, UsageError } from '../../model/errors.ts';
+import {
+  describeError,
+  ForeignObjectError,
+  InfrastructureError,
+  UsageError,
+} from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { waitFor } from '../../platform/wait.ts';
 import type { ProviderOptions, Undo } from '../provider.ts';
@@ -195,7 +200,7 @@ async function refuseForeign(
       const resource = await findResource(connection, object, signal);
       const found = await getObject(connection, namespace, resource, metadata.name, signal);
       if (!found || found.metadata.labels?.[runLabel] === runId) return;
-      throw new UsageError(
+      throw new ForeignObjectError(
         `${kind} ${metadata.name} exists already in namespace ${namespace} and does not belong to this run: choose another --namespace, or delete it`,
       );
     }),

@@ -5,7 +5,7 @@ import { afterAll, expect, test } from 'vitest';
 import type { Injection } from '../../../../../src/fault/fault.ts';
 import { UpgradeRefused, upgrade } from '../../../../../src/fault/pods/upgrade.ts';
 import { KubeApiError } from '../../../../../src/kube/client/errors.ts';
-import { UsageError } from '../../../../../src/model/errors.ts';
+import { ForeignObjectError, UsageError } from '../../../../../src/model/errors.ts';
 import type { Plan } from '../../../../../src/model/plan.ts';
 import { hideChartSecrets } from '../../../../../src/run/evidence/chart-secrets.ts';
 import { workloadsBeforeFault } from '../../../../../src/run/fault/workloads-before.ts';
@@ -129,6 +129,7 @@ test('a password in --to-set is hidden in the stored plan', () => {
 
 test.each([
   [new UsageError('spec: Forbidden: updates to statefulset spec'), true],
+  [new ForeignObjectError('ConfigMap c exists already'), false],
   [new KubeApiError('apply', 400, '', 'admission webhook "p" denied the request: no'), true],
   [new KubeApiError('apply', 403, 'Forbidden', 'User "u" cannot patch resource'), false],
   [new KubeApiError('apply', 500, '', 'failed calling webhook "p"'), false],
