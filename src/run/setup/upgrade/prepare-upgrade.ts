@@ -49,7 +49,7 @@ export function upgradedPlan(plan: Plan, namespace: string): Plan {
  * @throws UsageError for a change that the run could not follow
  */
 export function withUpgrade(
-  { setup: { images } }: Plan,
+  { setup: { images, auth, sentinelAuth } }: Plan,
   runId: string,
   first: PreparedSetup,
   next: PreparedSetup,
@@ -62,7 +62,14 @@ export function withUpgrade(
   }
   const { setup } = first;
   const rollout = rolloutBetween(withoutHarness(first), withoutHarness(next));
-  const { password, sentinelPassword } = next.setup;
+  // The Secret of an installation hook is not applied again, so the servers keep its password.
+  const holderOf = (source: Plan['setup']['auth'] | undefined) =>
+    source?.kind === 'secret' &&
+    !rollout.objects.some((object) => nameOf(object) === `Secret ${source.name}`)
+      ? setup
+      : next.setup;
+  const { password } = holderOf(auth);
+  const { sentinelPassword } = holderOf(sentinelAuth);
   const tested = withoutHarness(first);
   const harness = withNextPassword(
     setup.applied.filter((object) => !tested.includes(object)),

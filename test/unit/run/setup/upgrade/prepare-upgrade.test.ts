@@ -78,6 +78,14 @@ test('our pods get a new password beside the old one', async () => {
   expect(holding('REDIS_NEXT_PASSWORD')).toEqual(['hit-counter', 'rkc-observer']);
 });
 
+test('the password of an installation hook stays, because its Secret is not applied again', async () => {
+  const hook = '{name: store, annotations: {helm.sh/hook: pre-install}}';
+  const hooked = replicated.replace('{name: store}', hook);
+  const setup = await prepare(hooked, hooked.replace('first-Pw', 'second-Pw'), { auth });
+  expect(setup.upgrade?.objects.map(({ kind }) => kind)).not.toContain('Secret');
+  expect(setup.upgrade?.password).toBe('first-Pw-81723');
+});
+
 test.each([
   [4, { addedServers: ['store-2', 'store-3'], removed: [] }],
   [1, { addedServers: [], removed: ['store-1'] }],
