@@ -7,7 +7,7 @@ import { minimumDowntimeMs } from '../../rules/outage-budget.ts';
 import { startAllowance } from '../../rules/start-allowance.ts';
 import type { Timing } from '../../topology/topology.ts';
 import type { TopologyContext } from '../context.ts';
-import { workloadsOf } from '../setup/servers/wanted-pods.ts';
+import { recoveringWorkloads } from '../setup/servers/wanted-pods.ts';
 import type { InjectedFault } from './injected.ts';
 
 /** On SIGTERM, Redis 7 and newer wait this long for lagging replicas (`shutdown-timeout`). */
@@ -66,6 +66,6 @@ export function recoveryTimeoutMs(
   { plan, setup }: Pick<TopologyContext, 'plan' | 'setup'>,
   { timing, targets }: Pick<InjectedFault, 'timing' | 'targets'>,
 ): number {
-  const redis = startAllowance(workloadsOf(setup));
+  const redis = startAllowance(recoveringWorkloads(setup));
   return recoveredWithinMs(plan.assert, timing, redis, targets.length);
 }

@@ -28,6 +28,11 @@ export function workloadsOf(
   });
 }
 
+/** The workloads that a Redis pod may come from after a fault: those of an upgrade too. */
+export function recoveringWorkloads({ objects, selector, upgrade }: Setup): readonly KubeObject[] {
+  return workloadsOf({ objects: [...objects, ...(upgrade?.objects ?? [])], selector });
+}
+
 /** The commands that form a cluster, in one string or as a list of arguments. */
 const formingCommands = /cluster[\s"',]+(create|meet|addslots(range)?|replicate)\b/i;
 

@@ -8,7 +8,7 @@ import { type ObserverClient, openObserver } from '../../watch/observer-client.t
 import { type PodWatch, startPodWatch } from '../../watch/pod-watch.ts';
 import { type RedisServer, sentinelOf, serverOf } from '../../watch/world.ts';
 import { preStopHooks } from '../servers/pre-stop-hooks.ts';
-import { workloadsOf } from '../servers/wanted-pods.ts';
+import { recoveringWorkloads, workloadsOf } from '../servers/wanted-pods.ts';
 import { observerStarted } from './ready.ts';
 
 /** Applies all objects and saves them in the report, without the values of secrets. */
@@ -26,9 +26,8 @@ export async function deploy(context: RunContext): Promise<void> {
     return object;
   });
   folder.write('manifests.yaml', redact(shown.map((object) => stringify(object)).join('---\n')));
-  const redis = workloadsOf(setup);
-  context.recorder.record({ kind: 'allowance', ...startAllowance(redis) });
-  const containers = preStopHooks(redis);
+  context.recorder.record({ kind: 'allowance', ...startAllowance(recoveringWorkloads(setup)) });
+  const containers = preStopHooks(workloadsOf(setup));
   if (containers.length > 0) context.recorder.record({ kind: 'pre-stop', containers });
   await provider.apply(setup.applied, signal);
 }

@@ -8,11 +8,13 @@ import { KubeApiError } from '../../../../../src/kube/client/errors.ts';
 import { ForeignObjectError, UsageError } from '../../../../../src/model/errors.ts';
 import type { Plan } from '../../../../../src/model/plan.ts';
 import { hideChartSecrets } from '../../../../../src/run/evidence/chart-secrets.ts';
+import { recoveryTimeoutMs } from '../../../../../src/run/fault/fault-timing.ts';
 import { workloadsBeforeFault } from '../../../../../src/run/fault/workloads-before.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
 import { workloadsOf } from '../../../../../src/run/setup/servers/wanted-pods.ts';
 import { upgradedPlan } from '../../../../../src/run/setup/upgrade/prepare-upgrade.ts';
-import { plan } from '../../../checker/script-plan.ts';
+import { clusterTopology } from '../../../../../src/topology/cluster/cluster.ts';
+import { plan, victim } from '../../../checker/script-plan.ts';
 
 const fixture = (name: string) =>
   readFileSync(join(import.meta.dirname, `../../../../fixtures/upgrade/${name}.yaml`), 'utf8');
@@ -148,4 +150,14 @@ test.each([
   const thrown = await upgrade.inject(injection).catch((reason: unknown) => reason);
   expect(thrown instanceof UpgradeRefused).toBe(isRefusal);
   expect(thrown).toHaveProperty('message', error.message);
+});
+
+test('the recovery deadline allows for the probes of the new set-up', async () => {
+  const timing = clusterTopology.timing(clusterTopology.defaults);
+  const deadlineMs = async (next: string) => {
+    const setup = await prepare(replicated, next, { auth });
+    return recoveryTimeoutMs({ plan, setup }, { timing, targets: [victim] });
+  };
+  const slow = replicated.replace('periodSeconds: 1', '$&\n            initialDelaySeconds: 90');
+  expect((await deadlineMs(slow)) - (await deadlineMs(replicated))).toBe(90_000);
 });
