@@ -5,6 +5,7 @@ import type { KubeObject } from '../../model/kube-object.ts';
 import { workloadOf } from '../../model/pod.ts';
 import { livePods } from '../../topology/state.ts';
 import type { TopologyContext } from '../context.ts';
+import { currentObjects } from '../fault/upgrade.ts';
 import { type RedisServer, serverOf } from '../watch/world.ts';
 
 /** The default port of redis_exporter (Prometheus, "Default port allocations"). */
@@ -23,7 +24,7 @@ export async function askExporters(
   when: MetricsEvent['stage'],
   faultId: string,
 ): Promise<void> {
-  const ports = exporterPorts(context.setup.objects);
+  const ports = exporterPorts(currentObjects(context));
   if (ports.size === 0) return;
   const { clock, signal, observer, recorder } = context;
   const untilUs = clock.nowUs() + timeoutUs;

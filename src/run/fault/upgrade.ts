@@ -1,10 +1,12 @@
 import type { Fault, Hold, Injection } from '../../fault/fault.ts';
 import { UpgradeRefused } from '../../fault/pods/upgrade.ts';
 import type { LoginEvent, UpgradeEvent } from '../../model/event/fault.ts';
+import type { KubeObject } from '../../model/kube-object.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { resized } from '../../topology/resize.ts';
 import type { Expectation } from '../../topology/topology.ts';
 import { NoFaultTarget, type TopologyContext } from '../context.ts';
+import { nameOf } from '../setup/upgrade/rollout.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../watch/world.ts';
 
 /**
@@ -46,6 +48,14 @@ function appliedUpgrade({ recorder }: Pick<TopologyContext, 'recorder'>): Upgrad
 /** What must hold now: the state before the first fault, with the new set-up's replica counts. */
 export function currentExpectation(context: TopologyContext, initial: Expectation): Expectation {
   return resized(context.topology, initial, appliedUpgrade(context)?.resize);
+}
+
+/** The objects that are deployed now. Those that an upgrade dropped stay in place. */
+export function currentObjects(context: TopologyContext): readonly KubeObject[] {
+  const { objects, upgrade } = context.setup;
+  if (!upgrade || !appliedUpgrade(context)) return objects;
+  const replaced = new Set(upgrade.objects.map(nameOf));
+  return [...objects.filter((object) => !replaced.has(nameOf(object))), ...upgrade.objects];
 }
 
 /** The servers' password, which is the new set-up's once that is applied. */
