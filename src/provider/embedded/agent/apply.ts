@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
+import { asList, asMap, type JsonMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { admissionRefusal } from './kubelet/pod-admission.ts';
 import { freeClusterIp, refuseTakenIp } from './network/cluster-ip.ts';
@@ -29,7 +30,14 @@ const mutableSpec: Readonly<Record<string, readonly string[]>> = {
     'revisionHistoryLimit',
   ],
   Pod: [],
-  Job: ['parallelism', 'completions', 'ttlSecondsAfterFinished', 'suspend'],
+  Job: [
+    'parallelism',
+    'completions',
+    'ttlSecondsAfterFinished',
+    'suspend',
+    'backoffLimit',
+    'activeDeadlineSeconds',
+  ],
 };
 
 /** The other way round: fields that may not change, where all others may. */
@@ -132,8 +140,8 @@ export function replaceObject(store: ObjectStore, present: AnyObject, given: New
 
 function refuseImmutable(present: AnyObject, given: NewObject): void {
   const mutable = mutableSpec[present.kind];
-  const old = (Reflect.get(present, 'spec') ?? {}) as Record<string, unknown>;
-  const now = (given.spec ?? {}) as Record<string, unknown>;
+  const old = withDefaults(present.kind, Reflect.get(present, 'spec'));
+  const now = withDefaults(present.kind, given.spec);
   const roleRef = [Reflect.get(present, 'roleRef'), given.roleRef].map((ref) =>
     JSON.stringify(ref),
   );
@@ -162,6 +170,21 @@ function refuseImmutable(present: AnyObject, given: NewObject): void {
       `${present.kind}/${present.metadata.name}: spec.${field} cannot be changed after creation; delete the object first`,
     );
   }
+}
+
+/** The API server compares after defaulting, so spelling out a default is no change. */
+function withDefaults(kind: string, given: unknown): JsonMap {
+  const spec = asMap(given);
+  if (kind !== 'StatefulSet') return spec;
+  const claims = asList(spec.volumeClaimTemplates).map(asMap);
+  return {
+    ...spec,
+    podManagementPolicy: spec.podManagementPolicy ?? 'OrderedReady',
+    volumeClaimTemplates: claims.map((claim) => ({
+      metadata: claim.metadata,
+      spec: { volumeMode: 'Filesystem', ...asMap(claim.spec) },
+    })),
+  };
 }
 
 /** Drops undefined fields, which the API server never sees. */

@@ -208,6 +208,40 @@ test('what cannot change after creation is refused as the API does', () => {
   expect(() => apply(changed)).toThrow(/serviceName cannot be changed/);
 });
 
+test('spelling out the default of an immutable field is no change', () => {
+  const { apply } = server();
+  const claim = (storage: string, more = {}) => ({
+    metadata: { name: 'data' },
+    spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage } }, ...more },
+  });
+  const set = (template: object, podManagementPolicy?: string) =>
+    setWith((spec) =>
+      Object.assign(spec, { volumeClaimTemplates: [template], podManagementPolicy }),
+    );
+  apply(set(claim('1Gi')));
+  const type = { apiVersion: 'v1', kind: 'PersistentVolumeClaim' };
+  const spelt = { ...type, ...claim('1Gi', { volumeMode: 'Filesystem' }) };
+  expect(() => apply(set(spelt, 'OrderedReady'))).not.toThrow();
+  expect(() => apply(set(spelt, 'Parallel'))).toThrow('podManagementPolicy cannot be changed');
+  expect(() => apply(set(claim('2Gi')))).toThrow('volumeClaimTemplates cannot be changed');
+});
+
+test("a Job's retry limit and deadline can be changed, and its template cannot", () => {
+  const { apply } = server();
+  const job = (image: string, limits = {}) => ({
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata: { name: 'j' },
+    spec: {
+      ...limits,
+      template: { spec: { restartPolicy: 'Never', containers: [{ name: 'c', image }] } },
+    },
+  });
+  apply(job('redis:7'));
+  expect(() => apply(job('redis:7', { backoffLimit: 9, activeDeadlineSeconds: 60 }))).not.toThrow();
+  expect(() => apply(job('redis:8'))).toThrow('template cannot be changed');
+});
+
 test('an immutable ConfigMap takes the same data in another order, and no other data', () => {
   const { apply } = server();
   const frozen = (data: object) => ({
