@@ -20,7 +20,9 @@ import {
   appDisruption,
   hasOverlapped,
   type KilledAfterGrace,
+  type KilledWhileLoading,
   killedAfterGrace,
+  killedWhileLoading,
 } from './terminations.ts';
 
 /** The evidence that tells causes apart, besides the symptoms of the finding itself. */
@@ -51,6 +53,7 @@ export interface CauseContext {
   /** The victim's replacement answered long before the victim had exited. */
   readonly overlapped: boolean;
   readonly killed: KilledAfterGrace | null;
+  readonly killedLoading: KilledWhileLoading | null;
   readonly app: AppDisruption | null;
   /** A server rejected a connection because of `maxclients` during the fault's span. */
   readonly atMaxClients: boolean;
@@ -116,6 +119,7 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     promoted: replaced.some(({ moments }) => hasTakenOver(moments)),
     overlapped: account ? hasOverlapped(run, account.fault, account.victims) : false,
     killed: fault && killedAfterGrace(run, fault),
+    killedLoading: fault && killedWhileLoading(run, fault),
     app: fault && appDisruption(run, fault),
     atMaxClients: fault !== null && reachedMaxClients(run, fault),
     clusterDown: fault !== null && wasClusterDown(run, fault),

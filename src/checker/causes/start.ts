@@ -1,3 +1,4 @@
+import { formatMs } from '../../model/duration.ts';
 import type { WritesRefusedEvent } from '../../model/event/counter.ts';
 import type { StartSymptom } from '../../model/symptom.ts';
 import { livePods } from '../../topology/state.ts';
@@ -75,6 +76,24 @@ export const startCauses: readonly Cause[] = [
     remedy:
       'Set tls-cluster yes, or set cluster-bus-port-protected-mode no where only trusted pods reach the bus port. Older Redis and Valkey reject that option',
     matches: anySymptom('bus-protected'),
+  },
+  {
+    id: 'probe-kills-loading-server',
+    checks: ['topology-converged', 'outage-within-budget'],
+    evidence:
+      'A server was stopped while it answered LOADING, and its liveness or startup probe requires PONG',
+    explanation:
+      'A probe kills the server while it loads its data, so the load starts over at each restart',
+    remedy:
+      'Let the liveness probe accept LOADING, or add a startup probe that allows for the longest load',
+    matches: (_, { check, killedLoading, promoted }) => {
+      // After a promotion, writes do not wait for the server that loads.
+      if (!killedLoading || (check === 'outage-within-budget' && promoted)) return false;
+      const limits = killedLoading.probes.map(
+        ({ name, failingMs }) => `its ${name} probe may fail for ${formatMs(failingMs)}`,
+      );
+      return `${killedLoading.pod} was stopped while loading; ${limits.join(', and ')}`;
+    },
   },
   {
     id: 'healthy-servers-stopped',

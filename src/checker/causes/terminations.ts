@@ -1,15 +1,23 @@
+import type { ProbeLimit } from '../../model/event/profile.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import { type ContainerState, type PodState, restartedContainer } from '../../model/pod.ts';
 import { successorOf } from '../../topology/successor.ts';
 import { longestOutageMs, outageSpan } from '../availability/outage/longest-gaps.ts';
 import { lostPower } from '../lost-power.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+import { wasStopped } from '../structure/pod-trouble.ts';
 
 /** A victim that SIGTERM did not end, so that the kubelet killed it after its grace period. */
 export interface KilledAfterGrace {
   readonly pod: string;
   /** The time from the deletion to the kill, ms. */
   readonly afterMs: number;
+}
+
+/** A server that was stopped while it loaded its data, and its probes that fail meanwhile. */
+export interface KilledWhileLoading {
+  readonly pod: string;
+  readonly probes: readonly (ProbeLimit & { readonly name: 'startup' | 'liveness' })[];
 }
 
 /** What happened to the app's own pods during a fault. */
@@ -47,6 +55,42 @@ export function killedAfterGrace(run: RunIndex, fault: IndexedFault): KilledAfte
     const endUs = killed?.atUs ?? (ended ? null : (gone?.atUs ?? null));
     const afterMs = endUs === null ? 0 : (endUs - first.atUs) / 1000;
     if (afterMs >= graceMs * graceShare) return { pod: target.pod, afterMs };
+  }
+  return null;
+}
+
+/**
+ * The first server whose container was stopped from outside while it loaded, either repeatedly or
+ * for good, and that has a probe which is known to reject LOADING.
+ */
+export function killedWhileLoading(
+  { events, faults }: Pick<RunIndex, 'events' | 'faults'>,
+  fault: Pick<IndexedFault, 'beginUs' | 'endUs'>,
+): KilledWhileLoading | null {
+  const pods = during(ofKind(events, 'pod'), fault);
+  const byUid = Map.groupBy(during(ofKind(events, 'view'), fault), ({ view }) => view.uid);
+  for (const [uid, views] of byUid) {
+    const own = pods.filter(({ pod }) => pod.uid === uid && !pod.terminating);
+    const stops = views.filter(({ atUs, view }, index) => {
+      const next = views[index + 1];
+      if (view.status !== 'loading' || next?.view.status !== 'unreachable') return false;
+      const isOurs = faults.some(({ beginUs }) => beginUs >= atUs && beginUs <= next.atUs);
+      const after = own.filter((one) => one.atUs > atUs).flatMap(({ pod }) => pod.containers);
+      return !isOurs && after.some(({ lastExit }) => wasStopped(lastExit));
+    });
+    const [first] = stops;
+    if (!first) continue;
+    const cameUp = views.some(({ atUs, view }) => atUs > first.atUs && view.status === 'ok');
+    if (cameUp && stops.length === 1) continue;
+    const { pod } = first.view;
+    const limits = ofKind(events, 'server-profile').findLast(
+      (one) => one.pod === pod && one.container !== null,
+    )?.container;
+    const probes = (['startup', 'liveness'] as const).flatMap((name) => {
+      const probe = limits?.[`${name}Probe`];
+      return probe?.whileLoading === 'fails' ? { name, ...probe } : [];
+    });
+    if (probes.length > 0) return { pod, probes };
   }
   return null;
 }

@@ -11,7 +11,8 @@ const outOfMemory = 'OOMKilled';
 /** Why a container restarts again and again, according to the kubelet. */
 export function crashSymptom({ reason, lastExit }: ContainerState): StartSymptom {
   const how = (): Crash => {
-    if (reason === looping && lastExit?.exitCode === 0) return 'ended';
+    // Between two back-offs the container runs, and has no reason.
+    if ((reason === looping || reason === null) && lastExit?.exitCode === 0) return 'ended';
     if (lastExit?.reason === outOfMemory || reason === outOfMemory) return 'memory';
     return lastExit && signalCodes.includes(lastExit.exitCode) ? 'stopped' : 'failed';
   };

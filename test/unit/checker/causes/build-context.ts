@@ -26,6 +26,7 @@ export function explained(finding: Finding, change: Partial<CauseContext> = {}):
     promoted: false,
     overlapped: false,
     killed: null,
+    killedLoading: null,
     app: null,
     atMaxClients: false,
     clusterDown: false,

@@ -21,6 +21,7 @@ const looping = { reason: 'CrashLoopBackOff', restarts: 3 };
 test('the exit code decides the cause of a restart loop after a fault', () => {
   const ended = { reason: 'Completed', exitCode: 0 };
   expect(causeWith({ ...looping, lastExit: ended })).toBe('container-exits-cleanly');
+  expect(causeWith({ restarts: 3, lastExit: ended })).toBe('container-exits-cleanly');
   const crashed = { reason: 'Error', exitCode: 1 };
   expect(causeWith({ ...looping, lastExit: crashed })).toBe('container-crashes');
   expect(causeWith({})).toBeNull();
