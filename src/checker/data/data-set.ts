@@ -1,5 +1,6 @@
 import type { DataVerifiedEvent } from '../../model/event/data.ts';
 import type { KeyspaceEvent } from '../../model/event/keyspace.ts';
+import { masteredShards } from '../../model/fault.ts';
 import type { Finding } from '../../model/finding.ts';
 import { formatBytes } from '../../model/size.ts';
 import { shortened } from '../evidence.ts';
@@ -9,6 +10,9 @@ import { isFull } from './keyspace-changes.ts';
 import { clockErrorUs, type LossWindow } from './loss-window.ts';
 
 type Windows = readonly Pick<LossWindow, 'fromUs' | 'toUs'>[];
+
+/** At most this share of the data set has a TTL. */
+const maxTtlShare = 0.25;
 
 /** What one verification found wrong, without what eviction or a loss window explains. */
 interface Damage {
@@ -112,11 +116,7 @@ function damageOf(run: RunIndex, read: DataVerifiedEvent & { atUs: number }, win
       !windows.some((one) => toUs >= one.fromUs - errorUs && fromUs <= one.toUs + errorUs),
   );
   // `withUserKeys` decides whether an eviction is the set-up's fault.
-  const isEvicted =
-    read.missing > 0 &&
-    ofKind(run.events, 'keyspace').some(
-      (one) => one.shard === read.shard && one.atUs <= read.atUs && mayHaveEvicted(one),
-    );
+  const isEvicted = read.missing > 0 && read.missing <= evictableKeys(run, read);
   return {
     read,
     missing: isEvicted ? 0 : read.missing,
@@ -125,8 +125,22 @@ function damageOf(run: RunIndex, read: DataVerifiedEvent & { atUs: number }, win
   };
 }
 
-function mayHaveEvicted(server: KeyspaceEvent): boolean {
-  return server.evictedKeys > 0 || (isFull(server) && server.maxmemoryPolicy !== 'noeviction');
+/** How many of a shard's keys eviction may have removed by the time of a read. */
+function evictableKeys(run: RunIndex, read: DataVerifiedEvent & { atUs: number }): number {
+  const servers = ofKind(run.events, 'keyspace').filter(
+    ({ shard, atUs }) => shard === read.shard && atUs <= read.atUs,
+  );
+  // An overlapping fault may end that master before it is asked for its evictions.
+  const wasMadeFull = run.faults.some(
+    ({ name, beginUs, targets }) =>
+      name === 'maxmemory' && beginUs <= read.atUs && masteredShards(targets).includes(read.shard),
+  );
+  const mayHaveEvicted = (server: KeyspaceEvent) =>
+    server.evictedKeys > 0 ||
+    ((wasMadeFull || isFull(server)) && server.maxmemoryPolicy !== 'noeviction');
+  if (!servers.some(mayHaveEvicted)) return 0;
+  const onlyWithTtl = servers.every((one) => one.maxmemoryPolicy.startsWith('volatile-'));
+  return onlyWithTtl ? read.keys * maxTtlShare : read.keys;
 }
 
 /** A replica that only mirrors its master's damage adds nothing. */

@@ -2,8 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { dataKeptFinding } from '../../../../../src/checker/data/data-kept.ts';
 import { evictionBeforeFault, withDataSet } from '../../../../../src/checker/data/data-set.ts';
 import type { DataVerifiedEvent } from '../../../../../src/model/event/data.ts';
+import type { KeyspaceEvent } from '../../../../../src/model/event/keyspace.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
-import { at, initial, runIndexOf } from '../../small-index.ts';
+import { victim } from '../../script-plan.ts';
+import { at, indexedFault, initial, runIndexOf } from '../../small-index.ts';
 
 const shard = '0-16383';
 const canary = (stage: 'before' | 'after', value: string | null) =>
@@ -18,11 +20,11 @@ const master = (change: Partial<DataVerifiedEvent> = {}) =>
   });
 const replica = (change: Partial<DataVerifiedEvent> = {}) =>
   master({ pod: 'kv-0', master: false, ...change });
-const evicting = (stage: 'before' | 'after') =>
+const evicting = (stage: 'before' | 'after', change: Partial<KeyspaceEvent> = {}) =>
   at(2000, {
     ...{ kind: 'keyspace', stage, faultId: 'f1', shard, pod: 'kv-1', runId: 'a', master: true },
     ...{ keys: 9000, evictedKeys: 40, otherWrites: 0, usedMemoryBytes: 10, maxmemoryBytes: 100 },
-    maxmemoryPolicy: 'volatile-lru',
+    ...{ maxmemoryPolicy: 'volatile-lru', ...change },
   });
 
 function judged(events: readonly RunEvent[], { requested = true, canaryKept = true } = {}) {
@@ -93,6 +95,25 @@ describe('eviction', () => {
     expect(evictionBeforeFault(judged([evicting('after'), master({ missing: 40 })]).run)).toEqual(
       [],
     );
+  });
+
+  test.each([
+    ['volatile-lru', 'fail'],
+    ['allkeys-lru', 'pass'],
+  ])('with %s, more missing keys than have a TTL is a %s', (maxmemoryPolicy, verdict) => {
+    const events = [evicting('before', { maxmemoryPolicy }), master({ missing: 5000 })];
+    expect(judged(events).finding.verdict).toBe(verdict);
+  });
+
+  test.each([
+    ['maxmemory', 'volatile-lru', 'pass'],
+    ['maxmemory', 'noeviction', 'fail'],
+    ['master-delete', 'volatile-lru', 'fail'],
+  ] as const)('that nobody counted, after %s with %s, is a %s', (name, policy, verdict) => {
+    const before = evicting('before', { evictedKeys: 0, maxmemoryPolicy: policy });
+    const { run, canaries } = judged([before, master({ missing: 2240 })]);
+    const faults = [indexedFault({ name, beginUs: 3e6, targets: [{ ...victim, slots: [shard] }] })];
+    expect(withDataSet(canaries, { ...run, faults }, []).verdict).toBe(verdict);
   });
 
   test('does not explain a changed value', () => {
