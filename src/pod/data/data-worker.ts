@@ -71,13 +71,19 @@ export class DataWorker {
       churn: (block: Block) => connection.pipeline(dataSet.rewrites(block, version)),
       remove: (block: Block) => connection.pipeline([removal(block)]),
     }[action];
+    let applied = false;
     await pipelined(blocks, async (block) => {
       if (this.#stopped) throw new NotSentError('the observer is stopping');
       for (const reply of await send(block)) {
         if (reply instanceof Error) throw reply;
+        applied ||= reply !== null;
       }
       if (action === 'remove') this.#toRemove.delete(block.name);
     });
+    // A master that returned empty answers nil to SET XX, which acknowledges no rewrite.
+    if (action === 'churn' && !applied) {
+      return { error: { class: 'no-keys', message: 'it has none of the keys' } };
+    }
     if (replicas === 0) return { error: null, replicated: true };
     const [confirmed] = await connection.pipeline([['WAIT', `${replicas}`, `${replicaWaitMs}`]]);
     return { error: null, replicated: typeof confirmed === 'number' && confirmed >= replicas };
