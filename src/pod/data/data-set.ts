@@ -40,9 +40,10 @@ export class DataSet {
   constructor(seed: number) {
     this.seed = seed;
     const random = seededRandom(seed);
-    const words = Uint32Array.from({ length: poolBytes / 4 }, () => random.below(2 ** 32));
+    const words = new Uint32Array(poolBytes / 4);
+    for (let at = 0; at < words.length; at++) words[at] = random.below(2 ** 32);
     this.#pool = Buffer.from(words.buffer).toString('base64');
-    this.#poolBytes = Buffer.from(this.#pool);
+    this.#poolBytes = Buffer.from(this.#pool, 'latin1');
   }
 
   /** One command for each key. They expect that the keys do not exist. */
