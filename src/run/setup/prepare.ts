@@ -91,7 +91,10 @@ async function prepareOne(
   const forwarded = plan.provider.name === 'kubeconfig';
   const access = newAccess(runId, shipped, userObjects);
   const harness = withLoadBalancerSettings(
-    await harnessObjects(appObjects, credentials, access, { alone: forwarded }),
+    await harnessObjects(appObjects, credentials, access, {
+      alone: forwarded,
+      withData: (plan.load.dataBytes ?? 0) > 0,
+    }),
     plan.provider,
   );
   // From here on labels tell the parts apart, because a replaced image no longer shows what it is.

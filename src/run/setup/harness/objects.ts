@@ -17,12 +17,23 @@ export async function harnessObjects(
   app: readonly KubeObject[],
   credentials: Credentials,
   access: Access,
-  { alone }: { readonly alone: boolean },
+  { alone, withData }: { readonly alone: boolean; readonly withData: boolean },
 ): Promise<KubeObject[]> {
   const manifests = withoutDuplicates(await observerManifests(), app);
-  const observer = alone ? manifests.flatMap(standalonePod).map(withoutNodeAffinity) : manifests;
+  const placed = alone ? manifests.flatMap(standalonePod).map(withoutNodeAffinity) : manifests;
+  const observer = withData ? placed.map(withTimeToRemoveData) : placed;
   const ours = withAccess([...marked(app, 'app'), ...marked(observer, 'observer')], access);
   return withTls(withPassword(ours, credentials), credentials.tls).map(withoutSidecars);
+}
+
+/** Less than the minute that the provider waits for a pod to go. */
+const removeDataSeconds = 45;
+
+/** After an interruption the observer's own pod deletes the data set, and exits when that is done. */
+function withTimeToRemoveData(object: KubeObject): KubeObject {
+  if (object.kind !== 'Pod') return object;
+  const spec = { ...asMap(object.spec), terminationGracePeriodSeconds: removeDataSeconds };
+  return { ...object, spec };
 }
 
 /** Managed clusters such as GKE Autopilot refuse an affinity for the control plane's label. */

@@ -53,10 +53,11 @@ const listed: readonly KubeObject[] = [
   pod('backup-x', { kind: 'Job', name: 'backup', uid: 'uid-backup' }),
 ];
 
-const prepared = (objects = asGiven(listed), selector: string | null = null) =>
+const prepared = (objects = asGiven(listed), selector: string | null = null, load = plan.load) =>
   prepareSetup(
     {
       ...plan,
+      load,
       provider: { ...plan.provider, name: 'kubeconfig' },
       setup: { ...plan.setup, topology: null, existing: true, nodeTimeoutMs: null, selector },
       faults: { ...plan.faults, name: 'none', assertOnly: true },
@@ -95,6 +96,13 @@ test('applies only our pod, its token and its program, named after the run', asy
       volumes: [{ configMap: { name: 'hit-counter-app-r1' } }],
     },
   });
+});
+
+test('gives the observer time to delete the keys of --data when it is stopped', async () => {
+  const specOf = async (dataBytes: number) =>
+    (await prepared(undefined, null, { ...plan.load, dataBytes })).applied.at(-1)?.spec;
+  expect(await specOf(2 ** 30)).toMatchObject({ terminationGracePeriodSeconds: 45 });
+  expect(await specOf(0)).toMatchObject({ terminationGracePeriodSeconds: 2 });
 });
 
 test('classifies pods by their workload, and an operator’s pods by their containers', async () => {
