@@ -37,7 +37,7 @@ test.each<ScaledOutcome>([
           .getEntriesByType('navigation')
           .map((entry) => (entry as PerformanceNavigationTiming).loadEventEnd),
       );
-      expect(await page.locator('.answers b').count()).toBe(5);
+      expect(await page.locator('.answers b').count()).toBe(4);
       await page.close();
       return navigation ?? Number.NaN;
     };

@@ -6,7 +6,8 @@ test('--project-to measures a save, a load and a full sync of real servers', asy
   using workspace = openWorkspace();
   const { exitCode, stdout, stderr } = await runForVerdict(workspace, [
     ...['run', '--provider', 'embedded', '--topology', 'sentinel-claims', '--failovers', '1'],
-    ...['--rate', '40', '--node-timeout', '2s', '--data', '24Mi', '--project-to', '20Gi'],
+    ...['--rate', '40', '--node-timeout', '2s', '--data', '24Mi', '--data-churn', '200'],
+    ...['--project-to', '20Gi'],
   ]);
   const output = stderr + stdout;
   expect(exitCode, output).toBe(0);

@@ -79,6 +79,21 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'test/integration/projection.test.ts',
     "'--project-to'",
   ],
+  'run --manifests k8s/ --data 1Gi --data-churn 2000': [
+    'test/integration/projection.test.ts',
+    "'--data-churn'",
+  ],
+  'run --fault upgrade --manifests base/deploy --to-manifests deploy': [
+    'test/integration/upgrade.test.ts',
+    "'--to-manifests'",
+  ],
+  // Rendered and validated, but not rolled out.
+  'run --fault upgrade --chart charts/redis --values prod.yaml --to-set image.tag=8.2': [
+    'test/unit/run/setup/upgrade/prepare-upgrade.test.ts',
+    'to-set',
+  ],
+  // Takes minutes, so only the script's name is checked.
+  'npm run bench:fill -- 100Mi 1Gi': ['package.json', '"bench:fill"'],
   'run --hold none': ['test/integration/campaign.test.ts', 'none'],
   'run --topology sentinel': ['test/integration/replication.test.ts', 'sentinel'],
   'run --topology sentinel-handover --fault rolling-restart --loss strict': [
