@@ -212,9 +212,12 @@ describe.concurrent('--assert-only', () => {
     );
     expect(report.operations.attempted).toBe(0);
     const said = filesBelow(join(workspace.reportDir, 'logs')).map((text) =>
-      [...text.matchAll(/^\d+\.\d+ \[\d+ [^\]]*\] "([^"]+)"/gm)].map(([, name]) => name),
+      [...text.matchAll(/^\d+\.\d+ \[\d+ [^\]]*\] "([^"]+)"(?: "([^"]+)")?/gm)].map(
+        // Some subcommands of these write.
+        ([, name = '', sub]) => (/^(ACL|FUNCTION|MODULE)$/i.test(name) ? `${name} ${sub}` : name),
+      ),
     );
-    const seen = new Set(said.flat().map((name) => name?.toUpperCase()));
+    const seen = new Set(said.flat().map((name) => name.toUpperCase()));
     expect(seen).toContain('INFO'); // what was looked at was seen
     const reads = [
       'INFO',
@@ -229,8 +232,9 @@ describe.concurrent('--assert-only', () => {
       'REPLCONF',
       'PSYNC',
       'AUTH',
+      'FUNCTION LIST',
     ];
-    expect([...seen].filter((name) => !reads.includes(name ?? ''))).toEqual([]);
+    expect([...seen].filter((name) => !reads.includes(name))).toEqual([]);
   });
   test('a cluster without replicas fails the matching check', async () => {
     using workspace = openWorkspace();
