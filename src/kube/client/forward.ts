@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
+import { PassThrough, type Readable } from 'node:stream';
 import WebSocket from 'ws';
 import { beforeAbort, type KubeConnection } from './connection.ts';
 
@@ -7,6 +8,12 @@ interface PodPort {
   readonly namespace: string;
   readonly pod: string;
   readonly port: number;
+}
+
+/** A local connection, and what it has sent. */
+interface Client {
+  readonly socket: Socket;
+  readonly request: Readable;
 }
 
 /** A port on this host that leads to a port of a pod. */
@@ -24,6 +31,14 @@ const protocol = 'v4.channel.k8s.io';
 const greetingBytes = 2;
 
 /**
+ * Each tunnel costs the API server a TLS handshake and a connection to the kubelet. An open-loop
+ * load opens a connection for every request that finds none idle, so without a limit a slow API
+ * server would get more handshakes the slower it is.
+ */
+const maxHandshakes = 4;
+const handshakeTimeoutMs = 30_000;
+
+/**
  * Listens on this host and passes every connection to the pod through the API server, as `kubectl
  * port-forward` does, for things that need no address of their own. A connection that cannot be
  * passed on is closed, and the client tries again. A function as `to` chooses the pod for each
@@ -35,13 +50,32 @@ export async function forwardPort(
   signal: AbortSignal,
 ): Promise<Forward> {
   const open = new Set<Socket>();
-  const server = createServer({ pauseOnConnect: true, noDelay: true }, (socket) => {
+  const waiting: Client[] = [];
+  let handshakes = 0;
+  const openTunnels = () => {
+    while (handshakes < maxHandshakes) {
+      // Newest first: the client of the oldest is about to give up.
+      const client = waiting.pop();
+      if (client === undefined) return;
+      if (client.socket.destroyed) continue;
+      handshakes++;
+      Promise.resolve(typeof to === 'function' ? to() : to)
+        .then((pod) => passOn(connection, pod, client, signal))
+        .catch(() => client.socket.destroy())
+        .finally(() => {
+          handshakes--;
+          openTunnels();
+        });
+    }
+  };
+  const server = createServer({ noDelay: true }, (socket) => {
     open.add(socket);
     socket.on('error', () => socket.destroy());
     socket.once('close', () => open.delete(socket));
-    Promise.resolve(typeof to === 'function' ? to() : to)
-      .then((pod) => passOn(connection, pod, socket, signal))
-      .catch(() => socket.destroy());
+    // Read at once, or the close of a client that gave up would not be seen.
+    const request = socket.pipe(new PassThrough());
+    waiting.push({ socket, request });
+    openTunnels();
   });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -56,10 +90,11 @@ export async function forwardPort(
   };
 }
 
+/** Resolves when the tunnel is open or has failed. */
 async function passOn(
   connection: KubeConnection,
   to: PodPort,
-  socket: Socket,
+  { socket, request }: Client,
   signal: AbortSignal,
 ): Promise<void> {
   const options: WebSocket.ClientOptions = {};
@@ -68,14 +103,14 @@ async function passOn(
   const remote = new WebSocket(forwardUrl(connection.server, to), protocol, {
     ...options,
     perMessageDeflate: false,
+    handshakeTimeout: handshakeTimeoutMs,
   });
   const greeted = new Set<number>();
   socket.once('close', () => remote.terminate());
   remote.on('error', () => socket.destroy());
   remote.on('close', () => socket.end());
   remote.on('open', () => {
-    socket.on('data', (data) => remote.send(Buffer.concat([Buffer.of(channel.data), data])));
-    socket.resume();
+    request.on('data', (data) => remote.send(Buffer.concat([Buffer.of(channel.data), data])));
   });
   remote.on('message', (message) => {
     const frame = message as Buffer;
@@ -89,6 +124,7 @@ async function passOn(
     remote.pause();
     socket.once('drain', () => remote.resume());
   });
+  await new Promise((resolve) => remote.once('open', resolve).once('close', resolve));
 }
 
 function forwardUrl(server: string, { namespace, pod, port }: PodPort): URL {
