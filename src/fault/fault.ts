@@ -160,6 +160,8 @@ export interface FaultTraits {
    * end.
    */
   readonly refusesWrites?: true;
+  /** It fills the master's memory, so an eviction policy removes keys. */
+  readonly fillsMemory?: true;
 }
 
 /** A fault type. Each has a file of its own and is registered in catalogue.ts. */

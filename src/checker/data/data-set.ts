@@ -1,3 +1,4 @@
+import { traitsOf } from '../../fault/catalogue.ts';
 import type { DataVerifiedEvent } from '../../model/event/data.ts';
 import type { KeyspaceEvent } from '../../model/event/keyspace.ts';
 import { masteredShards } from '../../model/fault.ts';
@@ -133,7 +134,9 @@ function evictableKeys(run: RunIndex, read: DataVerifiedEvent & { atUs: number }
   // An overlapping fault may end that master before it is asked for its evictions.
   const wasMadeFull = run.faults.some(
     ({ name, beginUs, targets }) =>
-      name === 'maxmemory' && beginUs <= read.atUs && masteredShards(targets).includes(read.shard),
+      traitsOf(name).fillsMemory &&
+      beginUs <= read.atUs &&
+      masteredShards(targets).includes(read.shard),
   );
   const mayHaveEvicted = (server: KeyspaceEvent) =>
     server.evictedKeys > 0 ||

@@ -22,6 +22,7 @@ export const maxmemory: Fault = {
   losses: 'none',
   takeover: 'none',
   refusesWrites: true,
+  fillsMemory: true,
   shownBy: 'its-hold',
   // With an eviction policy, all keys may be evicted.
   needs: () => ['own-data'],

@@ -3,15 +3,9 @@ import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { mainStep } from '../../../src/action/main-step.ts';
 import type { Warning } from '../../../src/model/warning.ts';
-import { launch } from '../../../src/run/launch.ts';
+import * as launching from '../../../src/run/launch.ts';
 import { reportOf } from './report.ts';
 import { openRunner } from './runner.ts';
-
-// The step's conclusion depends only on the report, so the run is replaced by one.
-vi.mock(import('../../../src/run/launch.ts'), async (original) => ({
-  ...(await original()),
-  launch: vi.fn(),
-}));
 
 const warning: Warning = { id: 'app-restarted', message: 'The app restarted', evidence: [] };
 
@@ -21,7 +15,9 @@ async function step(inputs: Record<string, string>, warnings: readonly Warning[]
   writeFileSync(join(runner.dir, 'summary.md'), '');
   runner.with({ provider: 'embedded', 'report-dir': runner.dir, ...inputs });
   const launched = { report: reportOf({ warnings }), lastTime: null, failure: null };
-  vi.mocked(launch).mockResolvedValue(launched as Awaited<ReturnType<typeof launch>>);
+  // The step's conclusion depends only on the report, so the run is replaced by one. `vi.mock` would
+  // miss a step that another file of this worker has loaded.
+  vi.spyOn(launching, 'launch').mockResolvedValue(launched as never);
   const conclusion = await mainStep(new AbortController().signal);
   const errors = runner.log().match(/^::error.*/gm) ?? [];
   return { conclusion, errors, verdict: runner.values('GITHUB_OUTPUT').verdict };

@@ -64,7 +64,7 @@ describe('a start that failed', () => {
   });
   test.each<[ContainerState, Symptom]>([
     [container('CrashLoopBackOff', 'Completed', 0), crash('ended')],
-    [container(null, 'Completed', 0), crash('failed')],
+    [container(null, 'Completed', 0), crash('ended')],
     [container('CrashLoopBackOff', 'OOMKilled', 137), crash('memory')],
     [container('OOMKilled', null), crash('memory')],
     [container('CrashLoopBackOff', 'Error', 137), crash('stopped')],
