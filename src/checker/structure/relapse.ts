@@ -33,10 +33,29 @@ export function judgeAfterStable(
   deadlines: Deadlines,
   healthyAfter: string,
 ): Judgement {
-  const rest = spans.filter((span) => span.toUs > fromUs);
+  const rest = withoutFirstLoad(spans).filter((span) => span.toUs > fromUs);
   return allowingRediscovery(id, rest, deadlines, (judged) =>
     judgeRelapse(id, judged, fromUs, deadlines, healthyAfter),
   );
+}
+
+/**
+ * A returned replica answers while it receives a large full sync and then says `LOADING`, so a check
+ * may be stable before the load begins. That is no relapse: the set-up has not yet been whole, and a
+ * loading server takes no writes. The checks of replication set the deadline for it.
+ */
+function withoutFirstLoad(spans: readonly ViolationSpan[]): readonly ViolationSpan[] {
+  const firstWhole = spans.findIndex(({ violations }) => violations.length === 0);
+  return spans.map((span, index) => {
+    if (index >= firstWhole) return span;
+    const loading = span.violations
+      .filter(({ violation }) => violation.kind === 'no-answer' && violation.status === 'loading')
+      .map(({ pod }) => pod);
+    const violations = span.violations.filter(
+      (one) => !(hidesState(one) && loading.includes(one.pod)),
+    );
+    return { ...span, violations };
+  });
 }
 
 function judgeRelapse(

@@ -47,6 +47,35 @@ const patience = {
 const judged = (parts: readonly Part[], id: CheckId = 'slots-covered', blind = false) =>
   judgeStructure(id, stretchesOf(parts, blind), patience);
 
+describe('a server that loads its data after a check was stable', () => {
+  const loading: CheckViolation = {
+    ...unseen(),
+    violation: { kind: 'no-answer', server: 'redis-1', status: 'loading', error: null },
+  };
+  const syncing = violation('slot-coverage', 'link of redis-1', 'replication-restored');
+  test('is still recovering while the set-up has not yet been whole', () => {
+    expect(judged([[25, syncing], [32, loading, gone], [60]])).toMatchObject({
+      verdict: 'pass',
+      observed: 'healthy after 0ms',
+    });
+  });
+  test('is unobserved time once the set-up was whole, or if it never becomes whole', () => {
+    expect(judged([[25], [32, loading, gone], [60]]).verdict).toBe('inconclusive');
+    expect(
+      judged([
+        [25, syncing],
+        [60, loading, gone],
+      ]).verdict,
+    ).toBe('inconclusive');
+  });
+  test('excuses neither a violation nor another pod that does not answer', () => {
+    expect(judged([[25, syncing], [32, loading, sl], [60]]).verdict).toBe('fail');
+    expect(judged([[25, syncing], [32, loading, unseen('redis-2')], [60]]).verdict).toBe(
+      'inconclusive',
+    );
+  });
+});
+
 describe('a relapse during a severe host stall', () => {
   const still = { ...patience, stalls: [{ fromUs: 25e6, toUs: 45e6, share: 0.8 }] };
   const starved = (id: CheckId, ...violation: readonly CheckViolation[]) =>
