@@ -1,3 +1,4 @@
+import type { ClientLibraryEvents } from './event/client.ts';
 import type { CounterEvent } from './event/counter.ts';
 import type { DataEvent } from './event/data.ts';
 import type { AroundFaultEvent } from './event/fault.ts';
@@ -28,5 +29,6 @@ export type EventBody =
   | ProfileEvent
   | AroundFaultEvent
   | CounterEvent
+  | ClientLibraryEvents
   | DataEvent
   | HarnessEvent;

@@ -10,6 +10,11 @@ export type EvidenceFile = Report['evidence'][number];
 export type PhaseTime = Report['phases'][number];
 export type TimeShares = Report['time'];
 
+/** What one client library did. */
+export type ClientResult = NonNullable<Report['clients']>[number];
+export type ClientFaultResult = ClientResult['faults'][number];
+export type ClientSymptom = ClientResult['symptoms'][number];
+
 /** The result of each failover. `merge` adds up those of several runs. */
 export type FailoverTrials = Report['trials'];
 export type StageSamples = NonNullable<FailoverTrials['stages']>[number];

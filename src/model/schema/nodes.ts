@@ -47,6 +47,10 @@ export const object = <Shape extends Readonly<Record<string, Node>>>(
   shape: Shape,
 ): Node<Readonly<z.infer<z.ZodMiniObject<Shape>>>> => described(z.object(shape), { description });
 
+/** An object whose property names and values are not ours. */
+export const dictionary = (description: string): Node<Readonly<Record<string, unknown>>> =>
+  described(z.record(z.string(), z.unknown()), { description });
+
 /** A new property must be optional, or stored reports become invalid. */
 export const optional = z.exactOptional;
 

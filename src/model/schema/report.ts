@@ -1,3 +1,4 @@
+import { client } from './clients.ts';
 import { statistics, stopModeComparison, trials } from './failovers.ts';
 import { fault } from './fault.ts';
 import { finding, warning } from './finding.ts';
@@ -103,6 +104,7 @@ export const report = object(
     ...compared,
     plan,
     data: optional(data),
+    clients: optional(list(client, 'The client libraries; left out when none ran')),
     statistics: orNull(statistics),
     trials: migrated(trials),
     beside: optional(orNull(stopModeComparison)),
