@@ -1,5 +1,3 @@
-import type { JsonMap } from '../json-value.ts';
-
 export const clientNames = [
   'ioredis',
   'node-redis',
@@ -15,7 +13,7 @@ export const clientModes = ['cluster', 'sentinel', 'single'] as const;
 export type ClientMode = (typeof clientModes)[number];
 
 /** Options by the library's own names; the app reads them from `CLIENT_OPTIONS`. */
-export type ClientOptions = Readonly<Record<string, JsonMap>>;
+export type ClientOptions = Readonly<Record<string, unknown>>;
 
 /** What a library does wrong in a fault. */
 export type ClientSymptom =
