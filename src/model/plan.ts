@@ -30,6 +30,14 @@ export type SetupStep = NonNullable<SetupPlan['steps']>[number];
 /** An object and the status condition that must be True. */
 export type AwaitedObject = NonNullable<SetupStep['waitFor']>[number];
 
+/** A client library that gets load beside the app. */
+export type ClientPlan = NonNullable<LoadPlan['clients']>[number];
+
+/** As `--client` takes it: `ioredis:tuned@5.11.1`. */
+export function clientText({ name, tuned, version }: ClientPlan): string {
+  return `${name}${tuned ? ':tuned' : ''}${version ? `@${version}` : ''}`;
+}
+
 /** Whether the set-up consists of our shipped manifests. */
 export function isShipped({
   manifests,

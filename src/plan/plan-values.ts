@@ -2,6 +2,7 @@ import type { FaultClass, FaultName, HoldMode } from '../model/fault.ts';
 import type { CheckId } from '../model/finding.ts';
 import type {
   CertificateSource,
+  ClientPlan,
   KeyPairSource,
   Plan,
   ProviderName,
@@ -87,6 +88,7 @@ export interface PlanValues {
   readonly through?: string;
   readonly waitReplicas?: number;
   readonly loadPods?: number;
+  readonly clients?: readonly ClientPlan[];
   readonly dataBytes?: number;
   readonly dataChurn?: number;
   readonly outageBudgetMs?: number;

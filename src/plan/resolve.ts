@@ -114,6 +114,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       ...(values.through && { through: values.through }),
       ...(values.waitReplicas && { waitReplicas: values.waitReplicas }),
       ...(values.loadPods && { pods: values.loadPods }),
+      ...(values.clients?.length && { clients: values.clients }),
       ...(values.dataBytes !== undefined && { dataBytes: values.dataBytes }),
       ...(values.dataChurn && { dataChurn: values.dataChurn }),
     },

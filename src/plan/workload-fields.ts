@@ -1,3 +1,4 @@
+import { clients } from './codec/clients.ts';
 import { duration, integer, positive, size, text } from './codec/codec.ts';
 import { dnsLabel, isCounterPattern, isDnsLabel } from './codec/setup.ts';
 import type { PlanFieldId, PlanFieldsOf } from './plan-values.ts';
@@ -60,6 +61,17 @@ export const workloadFields = {
     defaultText: '2',
     description: 'number of pods of the built-in app',
     of: (plan) => plan.load.pods ?? null,
+  },
+  clients: {
+    path: 'workload.clients',
+    flag: 'client',
+    input: 'clients',
+    placeholder: 'NAME',
+    codec: clients(),
+    defaultText: 'in a default run, ioredis:tuned for information',
+    description:
+      'a client library to test beside the app, as NAME[:tuned][@VERSION], all, all:tuned or none (repeatable)',
+    of: (plan) => plan.load.clients ?? null,
   },
   dataBytes: {
     path: 'workload.data',

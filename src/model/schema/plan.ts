@@ -9,6 +9,7 @@ import {
 } from './names.ts';
 import {
   count,
+  dictionary,
   flag,
   list,
   migrated,
@@ -90,6 +91,14 @@ const step = object('One fault of several', {
   pauseMs: number('Pause before the fault, ms'),
   mustFail: list(oneOf(checkIds, 'Check'), 'Checks that must fail after it'),
   overlap: optional(flag('Whether it began while the step before it was in force')),
+});
+
+const client = object('A client library under load', {
+  name: text('Library; all: every one that can run'),
+  tuned: flag('Whether it has the proven options in place of its defaults'),
+  version: optional(text('Version; absent: the pinned one')),
+  options: optional(dictionary('The user’s own options, by the library’s names')),
+  informational: optional(flag('True when it does not count for the verdict')),
 });
 
 /** The plan as it was carried out, with all defaults filled in. */
@@ -192,6 +201,7 @@ export const plan = object('The plan as carried out', {
     through: optional(text('Service at which our own app is a plain client')),
     waitReplicas: optional(count('Replicas that our own app waits for, number')),
     pods: optional(count('Pods of our own app, number')),
+    clients: optional(list(client, 'Client libraries that ran beside the app')),
     dataBytes: optional(count('Data written before the load, bytes; absent: the default set')),
     dataChurn: optional(number('Keys of that data that are rewritten, 1/s')),
   }),
