@@ -1,7 +1,9 @@
+import { clientFaults } from '../model/client/client-faults.ts';
 import { defaultFault, type FaultClass, type FaultName } from '../model/fault.ts';
 import type { FaultStep } from '../model/fault-step.ts';
 import type { Plan, ProviderName, TopologyName } from '../model/plan.ts';
 import { roleOf, type TargetSpec, targetText } from '../model/target.ts';
+import { checkClients, clientsOf, needsClientFaults } from './clients.ts';
 import { checkConsistency, type Origins } from './consistency.ts';
 import { checkOverlap, type FaultTraits } from './overlap.ts';
 import { emptySource, itemError, originError, type PlanSource } from './plan-source.ts';
@@ -30,6 +32,7 @@ export function resolvePlan(
   const given: PlanValues = { ...fromFile, ...flags.values };
   const values = { ...given, provider: given.provider ?? defaults.provider };
   checkConsistency(values, origins);
+  checkClients(values, origins);
   const plan = planOf(values, values.provider, defaults.seed);
   checkFaults(plan, origins, defaults.traits);
   return plan;
@@ -41,6 +44,9 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
   // The set-up already runs, so nothing is applied, and only its servers can tell what it is.
   const existing = values.existing ?? (assertOnly && provider === 'kubeconfig' && !own);
   const shipped = !own && !existing;
+  const clients = clientsOf(values, shipped);
+  // Where we make the steps, failovers says how often they are done.
+  const madeSteps = stepsMade(values, provider);
   return {
     provider: {
       name: provider,
@@ -86,10 +92,10 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       hold: values.hold ?? 'auto',
       awayMs: values.awayMs ?? null,
       graceSeconds: values.graceSeconds ?? null,
-      failovers: values.beside ? null : (values.failovers ?? null),
+      failovers: madeSteps ? null : (values.failovers ?? null),
       target: values.target ?? null,
-      steps: stepsGiven(values).map((step) => stepOf(step, values)),
-      repetitions: (values.beside ? values.failovers : values.repetitions) ?? 1,
+      steps: (madeSteps ?? values.steps ?? []).map((step) => stepOf(step, values)),
+      repetitions: (madeSteps ? values.failovers : values.repetitions) ?? 1,
       minutes: values.minutes ?? null,
       jitterMs: values.jitterMs ?? 1000,
       ...(values.toImages && { toImages: values.toImages }),
@@ -114,7 +120,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       ...(values.through && { through: values.through }),
       ...(values.waitReplicas && { waitReplicas: values.waitReplicas }),
       ...(values.loadPods && { pods: values.loadPods }),
-      ...(values.clients?.length && { clients: values.clients }),
+      ...(clients.length > 0 && { clients }),
       ...(values.dataBytes !== undefined && { dataBytes: values.dataBytes }),
       ...(values.dataChurn && { dataChurn: values.dataChurn }),
     },
@@ -131,13 +137,14 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
   };
 }
 
-/** The steps of the plan, or the two faults that are to be compared. */
-function stepsGiven({
-  steps = [],
-  fault = defaultFault,
-  beside,
-}: PlanValues): readonly StepValues[] {
-  return beside === undefined ? steps : [{ fault }, { fault: beside }];
+/** The two faults that are to be compared, or those for clients; null for any other plan. */
+function stepsMade(
+  values: PlanValues,
+  provider: ProviderName | 'auto',
+): readonly StepValues[] | null {
+  const { fault = defaultFault, beside } = values;
+  if (beside !== undefined) return [{ fault }, { fault: beside }];
+  return needsClientFaults(values) ? clientFaults(provider).map((one) => ({ fault: one })) : null;
 }
 
 /** For settings that a step leaves out, the plan's general ones apply. */
