@@ -186,6 +186,9 @@ inputs:
   load-pods:
     description: 'number of pods of the built-in app (default: 2)'
     required: false
+  clients:
+    description: 'a client library to test beside the app, as NAME[:tuned][@VERSION], all, all:tuned or none, one a line (default: in a default run, ioredis:tuned for information)'
+    required: false
   data:
     description: 'data to write before the load and to verify after each fault, over all shards, such as 64Mi or 4Gi; 0 for none (default: up to 10Mi; none with existing)'
     required: false
