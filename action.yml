@@ -168,6 +168,9 @@ inputs:
   claims:
     description: 'what the set-up claims to survive (a list); after other faults an outage is excused, but never a lost write, a duplicate or two owners: one-pod, majority, shard, all (default: one-pod; for cluster-dns, cluster-handover and sentinel-claims also all)'
     required: false
+  workload:
+    description: 'what each request does: count, add a job to a queue, or publish a message: counter, queue, bullmq, pubsub (default: counter)'
+    required: false
   rate:
     description: 'requests per second over all keys (default: 200)'
     required: false

@@ -9,6 +9,7 @@ import type {
   SetupStep,
   TopologyName,
 } from '../model/plan.ts';
+import type { WorkloadKind } from '../model/schema/workloads.ts';
 import type { TargetSpec } from '../model/target.ts';
 import type { Codec } from './codec/codec.ts';
 import type { AuthSource, ImagePair } from './codec/setup.ts';
@@ -77,6 +78,7 @@ export interface PlanValues {
   readonly keepGoing?: boolean;
   readonly assertOnly?: boolean;
   readonly claims?: readonly FaultClass[];
+  readonly workload?: WorkloadKind;
   readonly rate?: number;
   readonly requestTimeoutMs?: number;
   readonly maxInFlight?: number;

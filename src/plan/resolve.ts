@@ -109,6 +109,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       claims: values.claims ?? (shipped ? shippedClaims(values.topology) : ['one-pod']),
     },
     load: {
+      ...(values.workload && values.workload !== 'counter' && { workload: values.workload }),
       rate: values.rate ?? 200,
       requestTimeoutMs: values.requestTimeoutMs ?? 1000,
       maxInFlight: values.maxInFlight ?? 10_000,

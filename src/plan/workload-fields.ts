@@ -1,10 +1,20 @@
+import { workloadKinds } from '../model/schema/workloads.ts';
 import { clients } from './codec/clients.ts';
-import { duration, integer, positive, size, text } from './codec/codec.ts';
+import { choice, duration, integer, positive, size, text } from './codec/codec.ts';
 import { dnsLabel, isCounterPattern, isDnsLabel } from './codec/setup.ts';
 import type { PlanFieldId, PlanFieldsOf } from './plan-values.ts';
 
 /** The plan's settings for the load and the page that it requests. */
 export const workloadFields = {
+  workload: {
+    path: 'workload.name',
+    flag: 'workload',
+    placeholder: 'NAME',
+    codec: choice(workloadKinds),
+    defaultText: 'counter',
+    description: 'what each request does: count, add a job to a queue, or publish a message',
+    of: (plan) => plan.load.workload ?? null,
+  },
   rate: {
     path: 'workload.rate',
     flag: 'rate',

@@ -22,6 +22,7 @@ import {
   orNull,
   text,
 } from './nodes.ts';
+import { workloadKinds } from './workloads.ts';
 
 /** Where to find a password. */
 type PasswordSource =
@@ -190,6 +191,7 @@ export const plan = object('The plan as carried out', {
     keepGoing: optional(flag('Whether faults go on after a contradiction')),
   }),
   load: object('The load', {
+    workload: optional(oneOf(workloadKinds, 'What the requests do; absent: counter')),
     rate: number('Requests over all keys, 1/s'),
     requestTimeoutMs: number('Timeout of a request, ms'),
     maxInFlight: count('Highest number of requests in flight, number'),
