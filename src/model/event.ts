@@ -6,6 +6,7 @@ import type { HarnessEvent } from './event/harness.ts';
 import type { KubeEvent } from './event/kube.ts';
 import type { LifecycleEvent } from './event/lifecycle.ts';
 import type { ProfileEvent } from './event/profile.ts';
+import type { DeliveriesEvent } from './event/queue.ts';
 import type { ServerEvent } from './event/servers.ts';
 
 /**
@@ -30,5 +31,6 @@ export type EventBody =
   | AroundFaultEvent
   | CounterEvent
   | ClientLibraryEvents
+  | DeliveriesEvent
   | DataEvent
   | HarnessEvent;

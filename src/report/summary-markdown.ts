@@ -15,7 +15,7 @@ import type { RateSlices } from './rate-slices.ts';
 import { detailLines, detailsTitle, failoverLines } from './statistics-lines.ts';
 import { stopModeLines } from './stop-mode-lines.ts';
 import { checksMarkdown, marks } from './summary-checks.ts';
-import { duplicateTally, lostTally, tallyText } from './tally.ts';
+import { requestCounts } from './tally.ts';
 import { timeText } from './time-text.ts';
 import { signedText, sinceText, timelineRows } from './timeline-rows.ts';
 import { warningsMarkdown } from './warning-text.ts';
@@ -157,12 +157,20 @@ function failovers({ statistics, faults }: Report): string {
 function operations(report: Report): string {
   const o = report.operations;
   const us = (value: number | null) => (value === null ? '–' : `${(value / 1000).toFixed(1)} ms`);
+  const columns = [
+    ...(['attempted', 'ok', 'rejected', 'indeterminate'] as const).map(
+      (name) => [name, o[name]] as const,
+    ),
+    ...requestCounts(report),
+    ...(o.jobs ? [] : [['final counter', o.finalCounter ?? '–'] as const]),
+  ];
+  const row = (cells: readonly (string | number)[]) => `| ${cells.join(' | ')} |`;
   return [
     '### Requests',
     '',
-    '| attempted | ok | rejected | indeterminate | lost | applied twice | rejected but applied | final counter |',
-    '|---|---|---|---|---|---|---|---|',
-    `| ${o.attempted} | ${o.ok} | ${o.rejected} | ${o.indeterminate} | ${tallyText(lostTally(report))} | ${tallyText(duplicateTally(report))} | ${o.phantom} | ${o.finalCounter ?? '–'} |`,
+    row(columns.map(([title]) => title)),
+    `|${'---|'.repeat(columns.length)}`,
+    row(columns.map(([, value]) => value)),
     '',
     `Latency of acknowledged requests: p50 ${us(o.latencyUs.p50)}, p95 ${us(o.latencyUs.p95)}, p99 ${us(o.latencyUs.p99)}, max ${us(o.latencyUs.max)}.`,
   ].join('\n');

@@ -11,7 +11,7 @@ import { beyondTheRun } from './projection-text.ts';
 import { replayOf } from './replay.ts';
 import { statisticsLines } from './statistics-lines.ts';
 import { stopModeLines } from './stop-mode-lines.ts';
-import { duplicateTally, lostTally, tallyText } from './tally.ts';
+import { requestCounts } from './tally.ts';
 import { adjustmentLines, warningLines } from './warning-text.ts';
 
 /** The files of a report folder that the last line names. */
@@ -209,9 +209,13 @@ function faultLines(fault: FaultRecord): Line[] {
 function lossLines(report: Report): string[] {
   const { operations } = report;
   if (operations.attempted === 0) return ['no request was sent'];
+  const counts = [
+    ...requestCounts(report),
+    ...(operations.jobs ? [] : [['stale', operations.stale]]),
+  ];
   return [
     `${operations.attempted} ${operations.attempted === 1 ? 'request' : 'requests'}: ${operations.ok} acknowledged, ${operations.rejected} rejected, ${operations.indeterminate} indeterminate`,
-    `  ${tallyText(lostTally(report))} lost, ${tallyText(duplicateTally(report))} applied twice, ${operations.phantom} rejected but applied, ${operations.stale} stale${operations.longestOutageMs === null ? '' : `; longest write outage ${formatMs(operations.longestOutageMs)}`}`,
+    `  ${counts.map(([title, value]) => `${value} ${title}`).join(', ')}${operations.longestOutageMs === null ? '' : `; longest write outage ${formatMs(operations.longestOutageMs)}`}`,
   ];
 }
 

@@ -26,3 +26,18 @@ export function tallyText({ count, exact }: Tally, format: (n: number) => string
   if (exact) return format(count);
   return count === 0 ? 'none proven' : `at least ${format(count)}`;
 }
+
+/** The columns of the table of requests, after the four outcomes: a title and a value each. */
+export function requestCounts(report: Report): readonly (readonly [string, string | number])[] {
+  const { operations: o } = report;
+  const lost = ['lost', tallyText(lostTally(report))] as const;
+  const twice = tallyText(duplicateTally(report));
+  if (!o.jobs) return [lost, ['applied twice', twice], ['rejected but applied', o.phantom]];
+  return [
+    lost,
+    ['added twice', twice],
+    ['processed', o.jobs.processed],
+    ['never processed', o.jobs.unprocessed],
+    ['redelivered', o.jobs.redelivered],
+  ];
+}

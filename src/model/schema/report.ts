@@ -42,6 +42,14 @@ const operations = object('The results of the requests', {
   longestOutageMs: orNull(
     number('Longest time without an acknowledged write of any one key at the LoadBalancer, ms'),
   ),
+  jobs: optional(
+    object('With a queue workload: what the consumers did', {
+      processed: count('Jobs that were processed, number'),
+      redelivered: count('Deliveries of a job after its first, number'),
+      unprocessed: count('Acknowledged, not processed and not known to be lost, number'),
+      longestPauseMs: orNull(number('Longest time without a processed job of any one queue, ms')),
+    }),
+  ),
 });
 
 const environment = object('What it ran on', {

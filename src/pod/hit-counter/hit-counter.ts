@@ -4,13 +4,14 @@ import { UsageError } from '../../model/errors.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { ledgerKey } from '../../redis/ledger-key.ts';
 import { addresses, type Environment, integer, oneOf, requiredText } from '../environment.ts';
-import { ForbiddenError, type HttpService, sendText, serveHttp } from '../http.ts';
+import { ForbiddenError, type HttpService, sendJson, sendText, serveHttp } from '../http.ts';
 import { loginsOf } from '../logins.ts';
 import { sendUnauthorized, tokenCheck } from '../token.ts';
 import { ClusterCounter } from './cluster-counter.ts';
 import type { Counter, CounterResult } from './counter.ts';
 import { DetectingCounter } from './detecting-counter.ts';
 import { MasterFinder } from './master-finder.ts';
+import { Consumers, enqueue } from './queue.ts';
 import { SentinelCounter } from './sentinel-counter.ts';
 import { SentinelCounters } from './sentinel-counters.ts';
 import { SingleCounter } from './single-counter.ts';
@@ -24,7 +25,8 @@ const statusOf = { ok: 200, rejected: 503, indeterminate: 504 } as const;
  *
  * Only `/healthz` and the public page (`GET /`, which counts `hits`) answer without `RKC_TOKEN`'s
  * token. With it, the keys of the run `RKC_RUN_ID` can be counted too. `RKC_PAGE=none` is for a
- * Redis in which `hits` may be the user's key.
+ * Redis in which `hits` may be the user's key. With `RKC_WORKLOAD=queue` a request adds a job
+ * instead, and `GET /deliveries` tells what was processed (docs/workloads.md).
  * @throws UsageError for an invalid environment, InfrastructureError when the port cannot be used
  */
 export async function startHitCounter(env: Environment, host?: string): Promise<HttpService> {
@@ -38,17 +40,28 @@ export async function startHitCounter(env: Environment, host?: string): Promise<
   const timeoutMs = integer(env, 'WAIT_TIMEOUT_MS', 100, { low: 1, high: 10_000 });
   const wait = replicas > 0 ? { replicas, timeoutMs } : null;
   const newOpId = opIds();
-
-  const hit = async (key: string, givenOpId: string | null, response: ServerResponse) => {
+  const consumers =
+    env.RKC_WORKLOAD === 'queue' ? new Consumers(() => counterOf(env), systemClock) : null;
+  const requireOwnKey = (key: string) => {
     checkKey(key);
     if (!isOwnKey(key)) throw new ForbiddenError('the key does not belong to this run');
-    const opId = givenOpId ?? newOpId();
-    const result = copied(await counter.increment({ key, opId, wait }), replicas);
+  };
+
+  const hit = async (key: string, givenOpId: string | null, response: ServerResponse) => {
+    requireOwnKey(key);
+    const write = { key, opId: givenOpId ?? newOpId(), wait };
+    const result = copied(
+      await (consumers ? enqueue(counter, write) : counter.increment(write)),
+      replicas,
+    );
+    const done = consumers
+      ? 'queued\n'
+      : `I have been hit ${result.value} times since deployment.\n`;
     sendText(
       response,
       statusOf[result.outcome],
       result.outcome === 'ok'
-        ? `I have been hit ${result.value} times since deployment.\n`
+        ? done
         : `${result.outcome}: ${result.errorClass}${result.node ? ` (${result.node})` : ''}\n`,
       headersOf(result),
     );
@@ -65,6 +78,13 @@ export async function startHitCounter(env: Environment, host?: string): Promise<
         return hit('hits', keyPrefix === null ? opIdOf(request) : null, response);
       }
       if (!isGet) return sendText(response, 405, 'only GET\n');
+      if (consumers && path === '/deliveries') {
+        const parameters = new URLSearchParams(query);
+        const keys = parameters.getAll('key');
+        keys.forEach(requireOwnKey);
+        consumers.serve(keys);
+        return sendJson(response, consumers.report(Number(parameters.get('after')) || 0));
+      }
       if (path !== '/') return sendText(response, 404, 'GET /, GET /?key=K or GET /healthz\n');
       return hit(key ?? 'hits', opIdOf(request), response);
     },
@@ -75,6 +95,7 @@ export async function startHitCounter(env: Environment, host?: string): Promise<
     port: service.port,
     stop: async (lameDuckMs, graceMs) => {
       await service.stop(lameDuckMs, graceMs);
+      consumers?.serve([]);
       counter.close();
     },
   };

@@ -10,6 +10,8 @@ export interface Increment {
   readonly opId: string;
   /** Sends WAIT for this many replicas after EXEC; null for no WAIT. */
   readonly wait: { readonly replicas: number; readonly timeoutMs: number } | null;
+  /** Replaces the transaction, so that another command can be routed in the same way. */
+  readonly attempt?: (connection: Connection, asking: boolean) => Promise<Attempt>;
 }
 
 /** The result of one attempt on one connection. */
@@ -33,7 +35,8 @@ export async function attemptIncrement(
   increment: Increment,
   asking: boolean,
 ): Promise<Attempt> {
-  const { key, opId, wait } = increment;
+  const { key, opId, wait, attempt } = increment;
+  if (attempt) return attempt(connection, asking);
   const commands = [
     ...(asking ? [['ASKING']] : []),
     ['MULTI'],
@@ -101,7 +104,7 @@ function refusal(reply: Reply): Omit<Attempt, 'replicas'> | null {
   return { outcome, value: null, errorClass, redirect: parseRedirect(reply) };
 }
 
-function failed(error: unknown, sent: boolean): Attempt {
+export function failed(error: unknown, sent: boolean): Attempt {
   const { outcome, errorClass } = classify(error, sent);
   return { outcome, value: null, errorClass, redirect: parseRedirect(error), replicas: null };
 }

@@ -3,14 +3,27 @@ import { latenciesOf } from '../../checker/availability/latencies.ts';
 import { type History, isAcknowledged } from '../../checker/history.ts';
 import type { FaultRecord } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
-import { duplicateTally, lostTally, tallyText } from '../tally.ts';
+import { requestCounts } from '../tally.ts';
 import { html, type Markup } from './markup.ts';
 import { table } from './table.ts';
 
 /** The outcomes of the requests, and their latency before, during and after the faults. */
 export function load(report: Report, history: History): Markup {
   const { operations: o, faults } = report;
-  const totals = html`<tr><td>${o.attempted}</td><td>${o.ok}</td><td>${o.rejected}</td><td>${o.indeterminate}</td><td>${tallyText(lostTally(report))}</td><td>${tallyText(duplicateTally(report))}</td><td>${o.phantom}</td><td>${o.stale}</td><td>${o.finalCounter}</td></tr>`;
+  const columns = [
+    ['attempted', o.attempted],
+    ['acknowledged', o.ok],
+    ['rejected', o.rejected],
+    ['indeterminate', o.indeterminate],
+    ...requestCounts(report),
+    ...(o.jobs
+      ? []
+      : ([
+          ['stale', o.stale],
+          ['final counter', o.finalCounter],
+        ] as const)),
+  ] as const;
+  const totals = html`<tr>${columns.map(([, value]) => html`<td>${value}</td>`)}</tr>`;
   const { p50, p95, p99, max } = o.latencyUs;
   const whole = { what: 'the whole run', rate: null, p50, p95, p99, max };
   const parts = history.size === 0 ? [] : periods(faults, history);
@@ -21,10 +34,7 @@ export function load(report: Report, history: History): Markup {
   return html`<section id="load" tabindex="-1"><h2>Requests</h2>
 ${table(
   null,
-  [
-    ...['attempted', 'acknowledged', 'rejected', 'indeterminate', 'lost', 'applied twice'],
-    ...['rejected but applied', 'stale', 'final counter'],
-  ],
+  columns.map(([title]) => title),
   [totals],
 )}
 ${table(

@@ -182,6 +182,11 @@ function appUnderLoad(
       `--through, --wait-replicas and --load-pods apply to the built-in app, but the load goes to yours (Service ${service}); set it there`,
     );
   }
+  if (userApp !== null && load.workload !== undefined) {
+    throw new UsageError(
+      `--workload ${load.workload} needs the built-in app, but the manifests have an app behind Service ${service}; leave that app out of them, or use the counter workload`,
+    );
+  }
   const unchanged = { own: userApp === null, service, entry: [], admitted: null, remarks: [] };
   if (userApp === null || faults.assertOnly) return unchanged;
   const entry = loadEntry(userApp);

@@ -3,6 +3,7 @@ import { UsageError } from '../../../model/errors.ts';
 import { changeAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { LoadPlan, TopologyName } from '../../../model/plan.ts';
+import { hasJobs } from '../../../model/schema/workloads.ts';
 import { proxyService } from '../servers/proxy.ts';
 import {
   dataPort,
@@ -12,7 +13,7 @@ import {
 } from '../servers/redis-service.ts';
 
 /** What our hit-counter should connect to, from the manifests. */
-interface OwnAppInput extends Pick<LoadPlan, 'through' | 'waitReplicas' | 'pods'> {
+interface OwnAppInput extends Pick<LoadPlan, 'through' | 'waitReplicas' | 'pods' | 'workload'> {
   readonly theirs: readonly KubeObject[];
   /** The workloads of the data servers. */
   readonly redis: readonly KubeObject[];
@@ -28,10 +29,13 @@ interface OwnAppInput extends Pick<LoadPlan, 'through' | 'waitReplicas' | 'pods'
  * @throws UsageError when there is no such Service
  */
 export async function ownAppObjects(input: OwnAppInput): Promise<KubeObject[]> {
-  const { waitReplicas, pods } = input;
+  const { waitReplicas, workload } = input;
+  // The run asks one process for what the consumers processed.
+  const pods = hasJobs(workload) ? 1 : input.pods;
   const variables = {
     ...connectionSettings(input),
     ...(waitReplicas && { WAIT_REPLICAS: String(waitReplicas) }),
+    ...(workload && { RKC_WORKLOAD: workload }),
   };
   return (await hitCounterManifests()).map((object) => {
     if (object.kind !== 'Deployment') return object;
