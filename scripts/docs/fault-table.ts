@@ -10,6 +10,7 @@ const losses: Readonly<Record<Fault['losses'], string>> = {
   'sudden-death': 'last second, if not replicated',
   power: 'last second, if not replicated or not on disk',
   'cut-off': 'while isolated',
+  silenced: 'last second, if not replicated, and while isolated',
   paused: 'until demoted',
 };
 

@@ -1,6 +1,7 @@
 import type { FaultName, FaultTarget, Prediction } from '../model/fault.ts';
 import type { Timing } from '../topology/topology.ts';
 import type { Fault, FaultTraits } from './fault.ts';
+import { blackhole } from './node/blackhole.ts';
 import { busPartition } from './node/bus-partition.ts';
 import { dns } from './node/dns.ts';
 import { loss } from './node/loss.ts';
@@ -9,7 +10,7 @@ import { nodeStop } from './node/node-stop.ts';
 import { partition } from './node/partition.ts';
 import { partitionReset } from './node/partition-reset.ts';
 import { processKill } from './node/process-kill.ts';
-import { processPause } from './node/process-pause.ts';
+import { processPause, stall } from './node/process-pause.ts';
 import { zoneOutage } from './node/zone-outage.ts';
 import { noop } from './noop.ts';
 import { allDelete } from './pods/all-delete.ts';
@@ -42,6 +43,8 @@ const faults: readonly Fault[] = [
   upgrade,
   processKill,
   processPause,
+  stall,
+  blackhole,
   partition,
   partitionReset,
   busPartition,

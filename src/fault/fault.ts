@@ -80,6 +80,8 @@ export interface Injection {
   arm(target: FaultTarget, argvs: readonly (readonly string[])[]): Promise<void>;
   /** The servers and Sentinels in other pods. */
   peersOf(target: FaultTarget): readonly Peer[];
+  /** The observer's pod, which is a client of every server. */
+  observerPod(): PodRef;
   /** The workloads that create the servers' pods, as the faults before this one left them. */
   readonly workloads: readonly KubeObject[];
   /** Deployments that may be the operator of the set-up; only the plan's where it names one. */
@@ -136,7 +138,7 @@ export interface FaultTraits {
    */
   readonly ends: 'exit' | 'power' | 'never';
   /** Which acknowledged writes of a master may be lost; see checker/data/loss-window.ts. */
-  readonly losses: 'none' | 'sudden-death' | 'power' | 'cut-off' | 'paused';
+  readonly losses: 'none' | 'sudden-death' | 'power' | 'cut-off' | 'silenced' | 'paused';
   /** Checks that this fault fails by design, even for a set-up that claims to survive its class. */
   readonly byDesign?: readonly CheckId[];
   /** The victim's volume is deleted too. */
@@ -151,6 +153,11 @@ export interface FaultTraits {
    * victims stay masters.
    */
   readonly takeover?: 'free' | 'none';
+  /**
+   * Nobody hears from anything in the victim's pod, although it runs. Its release wakes connections
+   * that a lost machine would never answer, so the hold outlasts the outage budget.
+   */
+  readonly silencesPod?: true;
   /** It is over as soon as the victim's container is started again, whoever does that. */
   readonly endsWithRestart?: true;
   /** Slots change their owner although no replica is promoted. */
@@ -176,9 +183,17 @@ export interface Fault extends FaultTraits {
    * back.
    * - `stopped`: its node shows its process in state T.
    * - `cut-off`: its node dropped packets, and a peer gets no answer while we do.
+   * - `silent`: its node dropped packets, and neither a peer nor we get an answer.
    * - `its-hold`: the hold's own proof, while we reach the server.
    */
-  readonly shownBy: 'uid-gone' | 'new-run-id' | 'power-loss' | 'stopped' | 'cut-off' | 'its-hold';
+  readonly shownBy:
+    | 'uid-gone'
+    | 'new-run-id'
+    | 'power-loss'
+    | 'stopped'
+    | 'cut-off'
+    | 'silent'
+    | 'its-hold';
   /** The roles that a plan may aim it at; left out: masters only. */
   readonly aims?: Aims;
   /** The provider capabilities that it needs, by hold mode. */

@@ -10,10 +10,17 @@ export type FaultPlan = Plan['faults'];
  * The steps of a plan in order. A plan without steps has a single one, made from its other fields.
  */
 export function stepsOf(faults: FaultPlan): readonly [FaultStep, ...FaultStep[]] {
-  const [first, ...others] = faults.steps ?? [];
+  const [first, ...others] = (faults.steps ?? []).map(withOwnHold);
   if (first) return [first, ...others];
   const { name, target = null, hold, awayMs, graceSeconds } = faults;
-  return [{ fault: name, target, hold, awayMs, graceSeconds, pauseMs: 0, mustFail: [] }];
+  return [
+    withOwnHold({ fault: name, target, hold, awayMs, graceSeconds, pauseMs: 0, mustFail: [] }),
+  ];
+}
+
+/** A stall is never held, whatever the plan says for its other faults. */
+function withOwnHold(step: FaultStep): FaultStep {
+  return step.fault === 'stall' ? { ...step, hold: 'none', awayMs: null } : step;
 }
 
 /** The faults of a plan in order: `partition, process-kill`. */

@@ -105,17 +105,24 @@ export function cutTable(
       )
       .flatMap((match) => statements(edge).map((one) => `    ${match}${one}`))
       .join('\n');
+  // A pod that is cut off from everything still reaches itself. It also answers neighbour
+  // discovery, as it does ARP, or its node would send ICMP errors in its place.
+  const isTotal = from === null && ports === null && percent === undefined;
+  const spared = (device: 'iifname' | 'oifname') =>
+    isTotal
+      ? `    ${device} "lo" accept\n    icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept\n`
+      : '';
   return `create table inet ${table}
 table inet ${table} {
   counter hit { }
   counter seen { }
   chain in {
     type filter hook input priority -300; policy accept;
-${matches('saddr')}
+${spared('iifname')}${matches('saddr')}
   }
   chain out {
     type filter hook output priority -300; policy accept;
-${matches('daddr')}
+${spared('oifname')}${matches('daddr')}
   }
 }
 `;

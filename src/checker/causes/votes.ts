@@ -35,8 +35,9 @@ export function allPrioritiesZero({ targets, before }: FaultState): boolean {
  * enough. Null when there were enough of them.
  */
 export function tooFewVotes({ name, targets, before }: FaultState): string | null {
-  const { ends, losses } = traitsOf(name);
-  const isPodGone = ends !== 'never' && losses !== 'sudden-death'; // a killed process leaves the others in its pod
+  const { ends, losses, silencesPod } = traitsOf(name);
+  // A killed process leaves the others in its pod.
+  const isPodGone = silencesPod || (ends !== 'never' && losses !== 'sudden-death');
   const gone = new Set(isPodGone ? targets.map(({ uid }) => podUidOf(uid)) : []);
   const all = [...before.sentinels.values()].filter(({ sentinel }) => sentinel?.masters.length);
   const left = all.filter(({ uid }) => !gone.has(podUidOf(uid)));

@@ -59,9 +59,18 @@ export function lossesOf(
   const unlooked: string[] = [];
   for (const { lost } of accounts) {
     for (const index of lost) {
+      // An app whose ACL user may not ask the server for its id cannot name it.
+      const isUnnamed = !acknowledgedBy(run.history, index);
       const window = windows.find((candidate) =>
-        inWindow(candidate, run.history, index, errorUs ?? 0),
+        (isUnnamed ? isDuring : inWindow)(candidate, run.history, index, errorUs ?? 0),
       );
+      if (window && isUnnamed) {
+        unlooked.push(
+          `${describe(run.history, index)} and is missing; without x-node it is not known whether the lost master acknowledged it`,
+        );
+        windowOf.set(index, window);
+        continue;
+      }
       const copied = window?.copiedAt((run.history.endUs[index] ?? 0) + (errorUs ?? 0));
       if (copied?.copied === 'yes') copies.set(index, copied.by);
       if (copied?.copied === 'unknown') {

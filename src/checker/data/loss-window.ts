@@ -55,6 +55,8 @@ const neverCopied = (): Replicated => ({ copied: 'no' });
  * replica had them, and a killed process leaves what it wrote to the kernel, so a server that
  * restarts in place has them too. Only a machine without power also loses what was not yet synced
  * (`appendfsync everysec`, redis.conf), even if a replica had copied it.
+ * - A master that goes silent for everybody has both windows: a sudden death's before the cut, and
+ * a partition's after it, for requests that reach it once it is heard again.
  */
 export function lossWindow(
   run: RunIndex,
@@ -103,6 +105,18 @@ export function lossWindow(
       if (lengthMs === null) return window(fault.beginUs, demotion(), untilDemoted);
       const text = `in the ${formatMs(lengthMs)} after the cut, by the isolated master`;
       return stretched(run, window(fault.beginUs, injectedUs + lengthMs * 1000, text));
+    }
+    case 'silenced': {
+      const fromUs = fault.beginUs - suddenDeathMs * 1000;
+      const promotedUid = promotionOf(run, fault, target)?.uid ?? null;
+      const beforeCut = replicatedAt(run, fault, target, { deathUs: injectedUs, promotedUid });
+      const copied = (atUs: number) => (atUs > injectedUs ? neverCopied() : beforeCut(atUs));
+      const before = `in the ${formatMs(suddenDeathMs)} before the cut and copied by no replica`;
+      const lengthMs = aloneMs(run, fault, target);
+      if (lengthMs === null)
+        return window(fromUs, demotion(), `${before}, or ${untilDemoted}`, copied);
+      const text = `${before}, or in the ${formatMs(lengthMs)} after it`;
+      return stretched(run, window(fromUs, injectedUs + lengthMs * 1000, text, copied));
     }
     case 'paused':
       return window(fault.beginUs, demotion(), untilDemoted);

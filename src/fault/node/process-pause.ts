@@ -26,3 +26,13 @@ export const processPause: Fault = {
     disturbAll(injection, (target) => ({ how: 'pause', container: injection.containerOf(target) })),
   lastsMs: halfTimeoutMs,
 };
+
+/** A pause that is never held (`stepsOf`), so that it can be one step among held faults. */
+export const stall: Fault = {
+  ...processPause,
+  name: 'stall',
+  summary:
+    'Freezes the master for half the node timeout, too short for a failover: `process-pause` with `--hold none`',
+  overlaps: 'brief',
+  choose: (choice) => [aimedServer(choice, 'stall')],
+};

@@ -33,6 +33,8 @@ export const faultNames = [
   'upgrade',
   'process-kill',
   'process-pause',
+  'stall',
+  'blackhole',
   'partition',
   'partition-reset',
   'bus-partition',

@@ -2,6 +2,7 @@ import { formatMs } from '../../model/duration.ts';
 import { DeadlineError } from '../../model/errors.ts';
 import { masteredShard } from '../../model/fault.ts';
 import { holdAfterPromotionMs } from '../../rules/hold-after-promotion.ts';
+import { minimumDowntimeMs } from '../../rules/outage-budget.ts';
 import type { TopologyContext } from '../context.ts';
 import type { Load } from '../load/recorded-load.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
@@ -39,8 +40,27 @@ export async function awaitLandingAndPromotion(
   if (injected.predicted === null || !injected.held) await holdWithoutPromotion(context, injected);
   else if (await awaitPromotions(context, injected)) {
     injected.progress.promoted = true;
+    const promotedUs = context.clock.nowUs();
     await holdAfterPromotion(context, injected, load);
+    await outlastBudget(context, injected, promotedUs);
   }
+}
+
+/**
+ * Keeps a silent pod silent until the outage budget is over, unless the plan sets `--away`. A client
+ * that waits on a dead socket would otherwise be woken by the release and look healthy.
+ */
+async function outlastBudget(
+  { plan, clock, signal, progress }: TopologyContext,
+  { fault, step, timing }: InjectedFault,
+  promotedUs: number,
+): Promise<void> {
+  if (!fault.silencesPod || step.awayMs !== null) return;
+  const forMs = minimumDowntimeMs(timing.promotion, plan.assert.outageBudgetMs) ?? 0;
+  const leftMs = forMs - (clock.nowUs() - promotedUs) / 1000;
+  if (leftMs <= 0) return;
+  progress.status(`keeping the target silent for ${formatMs(leftMs)} more`);
+  await clock.sleep(leftMs, signal);
 }
 
 /**

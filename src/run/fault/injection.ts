@@ -37,6 +37,7 @@ export function injectionOf(
         : serverOfTarget(context, target).container,
     portOf: (target) => serverOfTarget(context, target).port,
     peersOf: (target) => peersOf(context, target),
+    observerPod: () => observerPodOf(context),
     ...workloadsBeforeFault(number, plan.faults, workloadsOf(setup), setup.upgrade),
     rollout: setup.upgrade,
     operators: operatorsIn(setup.objects, plan.faults.operator ?? null),
@@ -77,6 +78,14 @@ function nodeNameOf({ recorder }: TopologyContext, target: FaultTarget): string 
   const node = recorder.world.pods.get(target.uid)?.pod.nodeName;
   if (node) return node;
   throw new InfrastructureError(`pod ${target.pod} is on no node`);
+}
+
+function observerPodOf({ recorder }: TopologyContext): Peer['pod'] {
+  for (const { pod } of recorder.world.pods.values()) {
+    if (pod.labels.app === 'rkc-observer' && !pod.terminating)
+      return { name: pod.name, uid: pod.uid };
+  }
+  throw new InfrastructureError("the observer's pod is gone");
 }
 
 function serverOfTarget(context: TopologyContext, target: FaultTarget): RedisServer {

@@ -2,6 +2,7 @@ import type { Hold } from '../../fault/fault.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import type { PodState } from '../../model/pod.ts';
 import { type PollResult, waitFor } from '../../platform/wait.ts';
+import { witnessTimeoutMs } from '../../provider/disturbance.ts';
 import type { TopologyContext } from '../context.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
 import { serverIn } from '../watch/world.ts';
@@ -104,6 +105,10 @@ function landingChecks(
       const onItsNode = () => disturbed(context, target, hold, fault.shownBy === 'cut-off');
       return { held: onItsNode, plain: onItsNode };
     }
+    case 'silent': {
+      const toEverybody = () => silent(context, target, hold);
+      return { held: toEverybody, plain: toEverybody };
+    }
     case 'its-hold': {
       const inForce = () => disturbed(context, target, hold, true);
       return { held: inForce, plain: inForce };
@@ -131,6 +136,27 @@ async function disturbed(
   return answer?.ok
     ? { done: true, value: { landed: true, detail: `${detail}, a client does` } }
     : { done: false, seen: `${detail}, nor does a client` };
+}
+
+/** Confirms the fault on the target's node, and that a client's connection times out too. */
+async function silent(
+  context: TopologyContext,
+  target: FaultTarget,
+  hold: Hold | undefined,
+): Promise<PollResult<Landing>> {
+  const server = serverIn(context, target);
+  const options = { timeoutMs: witnessTimeoutMs };
+  const [onItsNode, answer] = await Promise.all([
+    disturbed(context, target, hold, false),
+    server && context.observer.ask(server.address, ['PING'], options).catch(() => null),
+  ]);
+  if (!onItsNode.done) return onItsNode;
+  const { detail } = onItsNode.value;
+  if (!answer) return { done: false, seen: `${detail}, but no client could try` };
+  const heard = answer.ok ? 'an answer' : answer.error.class;
+  return heard === 'connect-timeout'
+    ? { done: true, value: { landed: true, detail: `${detail}, nor does a client` } }
+    : { done: false, seen: `${detail}, but a client gets ${heard}` };
 }
 
 /** For a node without power: the server is unreachable, although no exit was reported. */
