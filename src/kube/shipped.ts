@@ -143,7 +143,7 @@ export async function observerManifests(): Promise<KubeObject[]> {
 
 /** What `manifests TOPOLOGY` prints: the Redis part and the app. */
 export async function shippedTextWithApp(topology: TopologyName): Promise<string> {
-  const app = withRedisSettings(await readPart('hit-counter'), topology);
+  const app = withSecrets(withRedisSettings(await readPart('hit-counter'), topology), topology);
   return joined([await shippedText(topology), app]);
 }
 
@@ -166,6 +166,31 @@ function withRedisSettings(app: string, topology: TopologyName): string {
     Object.entries(settings)
       .map(([name, value]) => `${indent}- name: ${name}\n${indent}  value: '${value}'\n`)
       .join(''),
+  );
+}
+
+/** Gives the app the password or the certificates, from the Secret that the servers use. */
+function withSecrets(app: string, topology: TopologyName): string {
+  const { tls, tlsClient } = tlsPlace;
+  const password = shippedSecret(topology);
+  const places = {
+    ...(password && { REDIS_PASSWORD: password }),
+    ...(topology === 'cluster-tls' && {
+      REDIS_TLS_CA: tls,
+      REDIS_TLS_CERT: { name: tlsClient.name, key: tlsClient.certificate },
+      REDIS_TLS_KEY: tlsClient,
+    }),
+  };
+  const lines = Object.entries(places).flatMap(([variable, { name, key }]) => [
+    `- name: ${variable}`,
+    '  valueFrom:',
+    '    secretKeyRef:',
+    `      name: ${name}`,
+    `      key: ${key}`,
+  ]);
+  return app.replace(
+    /(?:^( +)- name: REDIS_\w+\n +value: .*\n)+/m,
+    (settings, indent: string) => settings + lines.map((line) => `${indent}${line}\n`).join(''),
   );
 }
 

@@ -196,13 +196,14 @@ describe.concurrent('node-level faults that leave the pod in place pass, with lo
   let run: RunInTurn;
   beforeAll(async () => {
     run = await strikeInTurn([
-      { fault: 'process-pause', hold: 'none' },
+      { fault: 'stall' },
       { fault: 'partition', away: '1s' },
       { fault: 'partition-reset', away: '1s' },
       { fault: 'process-kill', away: '1s' },
       { fault: 'process-kill', hold: 'none', target: 'replica-of:hits' },
       { fault: 'loss', away: '1s', target: 'master-of-slot:0' },
       { fault: 'replica-delete', away: '1s', target: 'replica-of-slot:16383', overlap: true },
+      { fault: 'blackhole', away: '1s' },
     ]);
   });
 
@@ -230,6 +231,12 @@ describe.concurrent('node-level faults that leave the pod in place pass, with lo
     expect(records[0]).toMatchObject({ mode: 'promoted', timeline: { stoppedMs: null } });
     // each of the two has lost some, and it is told by which node they were acknowledged
     expect(run.report.trials?.lossy.count).toBeGreaterThanOrEqual(2);
+  });
+
+  test('a blackhole: neither a peer nor a client hears anything, and a replica takes over', () => {
+    const { proof, records } = faultOf(run, 8);
+    expect(proof).toMatch(/[1-9]\d* packets dropped, a peer gets no answer, nor does a client$/);
+    expect(records[0]).toMatchObject({ mode: 'promoted', timeline: { stoppedMs: null } });
   });
 
   test('a killed process: another run_id in the same pod', () => {

@@ -30,8 +30,8 @@ export interface WritesRefusedEvent {
 }
 
 /**
- * Whose app takes the load; recorded before the load begins. Ours keeps a ledger; a user's does
- * not, so that its accounting can only use bounds.
+ * Whose app takes the load; recorded before the load begins. Ours keeps a ledger; where a user's
+ * does not, its accounting can only use bounds.
  */
 export interface AppEvent {
   readonly kind: 'app';

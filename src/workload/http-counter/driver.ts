@@ -1,6 +1,8 @@
 import { ofKind } from '../../checker/run-index.ts';
+import { ledgerKey } from '../../redis/ledger-key.ts';
 import { counterReads } from '../counter-reads.ts';
 import type { Driver, DriverContext, RunServices, Session } from '../driver.ts';
+import type { HttpProtocol } from '../http-target.ts';
 import { announceRepeat, watchRepeatedValues } from '../repeated-values.ts';
 import { appService, portText } from '../service-ports.ts';
 import { idleGrowth, idleMs } from './page/counter-keys.ts';
@@ -9,6 +11,7 @@ import { probesRequestingPage } from './page/kubelet-probes.ts';
 import { isTooSlow, throwIfTooSlow } from './page/page-pattern.ts';
 import { pageProtocol } from './page/page-request.ts';
 import type { CountingPage } from './page/try-page.ts';
+import { findLedger, type PageLedger } from './page-ledger.ts';
 
 /** Finds the page of the user's app that counts its requests, and what else requests it. */
 export const openHttpCounter: Driver = async (context, services) => {
@@ -19,13 +22,18 @@ export const openHttpCounter: Driver = async (context, services) => {
   context.progress.say(
     `page: Service ${app.service}, port ${portText(port)}, path ${path}, counted under ${key}`,
   );
+  const ledger = await findLedger(context, services, page);
+  if (ledger) {
+    const unnamed = ledger.namesServer ? '' : ', but x-node does not name the server';
+    context.progress.say(`ledger: the app logs each request in ${ledgerKey(key)}${unnamed}`);
+  }
   const home = master === null ? {} : { master };
   const discovered = {
     page: { port: port.port, path, pattern: pattern.source, key, ...home },
     visitors: probesRequestingPage(objects, service, port, path),
     rest: await idleGrowth(context, page),
   };
-  return { ...pageSession(context, services, page), discovered };
+  return { ...pageSession(context, services, page, ledger), discovered };
 };
 
 /** Drives a page that was found. */
@@ -33,20 +41,22 @@ export function pageSession(
   context: DriverContext,
   services: RunServices,
   page: CountingPage,
+  ledger: PageLedger | null = null,
 ): Session {
   const { clock, recorder, signal } = context;
   const { key, pattern } = page;
   const reads = counterReads(context, services, [key]);
   const repeated = watchRepeatedValues();
+  const protocol = pageProtocol(page);
   return {
     origin: page.origin,
-    protocol: pageProtocol(page),
+    protocol: ledger?.namesServer === false ? withoutNode(protocol) : protocol,
     keys: [key],
     ownKeys: [],
     aim: key,
-    readInitial: () => reads.initial(),
+    readInitial: () => reads.initial(ledger?.length),
     async readFinal(acknowledged) {
-      await reads.final();
+      await reads.final(ledger?.record);
       // With a surplus, growth without our load tells external traffic from double counting.
       const initial = ofKind(recorder.events, 'initial').find((event) => event.key === key);
       const startUs = clock.nowUs();
@@ -61,5 +71,13 @@ export function pageSession(
     contradiction: () => (isTooSlow(pattern) ? '--pattern takes too long' : repeated.first),
     // Pages that were not searched would look like an outage.
     validate: () => throwIfTooSlow(pattern),
+  };
+}
+
+/** An `x-node` that means something else would turn an allowed loss into a forbidden one. */
+function withoutNode(protocol: HttpProtocol): HttpProtocol {
+  return {
+    ...protocol,
+    answer: (response, body) => ({ ...protocol.answer(response, body), node: null }),
   };
 }

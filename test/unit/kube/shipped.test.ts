@@ -113,7 +113,33 @@ describe('shippedManifests', () => {
       ),
     );
     expect(JSON.stringify(actual)).toContain('REDIS_MODE');
-    expect(actual).toEqual(expected);
+    const secretKeyRef = { name: 'redis-sentinel-auth', key: 'password' };
+    const password = { name: 'REDIS_PASSWORD', valueFrom: { secretKeyRef } };
+    const [container] = expected as [{ env: unknown[] }];
+    const env = [...container.env, ...(topology === 'standalone' ? [] : [password])];
+    expect(actual).toEqual([{ ...container, env }]);
+  });
+
+  it.each([
+    ['cluster', []],
+    ['cluster-auth', ['REDIS_PASSWORD redis-cluster-auth/password']],
+    [
+      'cluster-tls',
+      [
+        'REDIS_TLS_CA redis-cluster-tls/ca.crt',
+        'REDIS_TLS_CERT redis-cluster-tls/tls.crt',
+        'REDIS_TLS_KEY redis-cluster-tls/tls.key',
+      ],
+    ],
+  ] as const)("prints an app for %s that reads the servers' Secret", async (topology, expected) => {
+    const app = parseManifests(await shippedTextWithApp(topology), 'out').at(-1);
+    const [{ env }] = valueAt(app, ['spec', 'template', 'spec', 'containers']) as [
+      { env: { name: string; valueFrom?: { secretKeyRef: { name: string; key: string } } }[] },
+    ];
+    const secrets = env.flatMap(({ name, valueFrom: from }) =>
+      from ? [`${name} ${from.secretKeyRef.name}/${from.secretKeyRef.key}`] : [],
+    );
+    expect(secrets).toEqual(expected);
   });
 
   it('prints the Redis part and the app as one text that loads', async () => {

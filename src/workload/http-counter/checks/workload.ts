@@ -1,6 +1,7 @@
-import type { KeyAccount } from '../../../checker/counter/accounting.ts';
+import { accountsOf, type KeyAccount } from '../../../checker/counter/accounting.ts';
 import { analyseCounters, type CounterRules } from '../../../checker/counter/analysis.ts';
 import { duplicatesResult } from '../../../checker/counter/anomaly.ts';
+import { openLedgers } from '../../../checker/counter/ledgers.ts';
 import type { RunIndex } from '../../../checker/run-index.ts';
 import { storageOf } from '../../../checker/structure/storage.ts';
 import type { Finding } from '../../../model/finding.ts';
@@ -33,6 +34,21 @@ export const httpCounter: Workload = {
   mayBeShared: (run, key) => (externalRequestBound(run, key)?.max ?? 0) > 0,
   analyse: (run) => analyseCounters(run, boundsRules),
 };
+
+/** The same for an app whose ledger cannot be trusted, for this reason. */
+export function ignoringLedger(doubt: string): Workload {
+  const line = `judged by bounds, without the app's ledger: ${doubt}`;
+  const rules: CounterRules = {
+    ...boundsRules,
+    findings: (...given) =>
+      boundsRules.findings(...given).map((one) => ({ ...one, evidence: [...one.evidence, line] })),
+  };
+  return {
+    ...httpCounter,
+    analyse: (run) =>
+      analyseCounters(run, rules, accountsOf({ ...run, ledgers: openLedgers(run.history) })),
+  };
+}
 
 function duplicatesFinding(run: RunIndex, accounts: readonly KeyAccount[]): Finding {
   const { duplicates, unknown, external } = boundsSinceReset(run, accounts);

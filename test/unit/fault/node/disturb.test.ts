@@ -2,7 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { findFault } from '../../../../src/fault/catalogue.ts';
 import type { Injection } from '../../../../src/fault/fault.ts';
 import type { FaultName, FaultTarget } from '../../../../src/model/fault.ts';
-import type { Disturbance } from '../../../../src/provider/disturbance.ts';
+import { type FaultPlan, stepsOf } from '../../../../src/model/fault-step.ts';
+import { type Cut, cutTable, type Disturbance } from '../../../../src/provider/disturbance.ts';
 
 const target = (pod: string): FaultTarget => ({
   ...{ pod, uid: `uid-${pod}`, nodeId: 'n', ip: '10.0.0.1', role: 'master', slots: ['0-5460'] },
@@ -11,7 +12,7 @@ const target = (pod: string): FaultTarget => ({
 /** Strikes two targets; the node of the pod named `fails` refuses. */
 async function strike(
   name: FaultName,
-  how: { fails?: string; healed?: boolean; state?: string } = {},
+  how: { fails?: string; healed?: boolean; state?: string; alone?: true } = {},
 ) {
   const log: string[] = [];
   const done: Disturbance[] = [];
@@ -35,10 +36,14 @@ async function strike(
     targets: [target('a'), target('b')],
     containerOf: () => 'redis',
     portOf: () => 6379,
-    peersOf: () => [
-      { pod: { name: 'c', uid: 'uid-c' }, ip: '10.0.0.3' },
-      { pod: { name: 'd', uid: 'uid-d' }, ip: '10.0.0.4' },
-    ],
+    peersOf: () =>
+      how.alone
+        ? []
+        : [
+            { pod: { name: 'c', uid: 'uid-c' }, ip: '10.0.0.3' },
+            { pod: { name: 'd', uid: 'uid-d' }, ip: '10.0.0.4' },
+          ],
+    observerPod: () => ({ name: 'observer', uid: 'uid-o' }),
     faultId: 'f1',
     healAfterMs: 1000,
     signal: AbortSignal.timeout(1000),
@@ -65,6 +70,30 @@ describe('node-level disturbances', () => {
     const witness = { pod: { name: 'c', uid: 'uid-c' }, ip: '10.0.0.1', port: 16379 };
     const cut = { how: 'cut', from: null, ports: [16379], witness };
     expect((await strike('bus-partition')).done[0]).toEqual(cut);
+  });
+  test('blackhole: drops everything that leaves the pod, and sends nothing back', async () => {
+    const witness = { pod: { name: 'c', uid: 'uid-c' }, ip: '10.0.0.1', port: 6379 };
+    const [cut] = (await strike('blackhole')).done;
+    expect(cut).toEqual({ how: 'cut', from: null, ports: null, witness });
+    const rules = cutTable('rkc-f1', cut as Cut);
+    for (const device of ['iifname', 'oifname']) {
+      expect(rules).toMatch(
+        new RegExp(`${device} "lo" accept\\n.*nd-neighbor.* accept\\n +counter name hit drop`),
+      );
+    }
+    expect(rules).not.toContain('reject');
+  });
+  test('blackhole of a single server: verified from the observer', async () => {
+    const [cut] = (await strike('blackhole', { alone: true })).done;
+    expect(cut).toMatchObject({ witness: { pod: { name: 'observer' } } });
+  });
+  test('stall: a pause that is never held, also beside held faults', async () => {
+    expect((await strike('stall')).done[0]).toEqual({ how: 'pause', container: 'redis' });
+    const held = { hold: 'auto', awayMs: 1000 };
+    const steps = ['blackhole', 'stall'].map((fault) => ({ fault, ...held }));
+    const notHeld = { fault: 'stall', hold: 'none', awayMs: null };
+    expect(stepsOf({ steps } as unknown as FaultPlan)).toEqual([steps[0], notHeld]);
+    expect(stepsOf({ name: 'stall', ...held } as FaultPlan)).toMatchObject([notHeld]);
   });
   test('heals earlier targets when a later one fails', async () => {
     const { log, holds } = await strike('partition', { fails: 'b' });

@@ -59,6 +59,16 @@ describe('the window of loss', () => {
       text: 'in the 8.5s after the cut, by the isolated master',
     });
   });
+  test('blackhole: the second before the cut, and that of a partition after it', () => {
+    const window = windowOf({ name: 'blackhole' });
+    expect(window).toMatchObject({ node: idOf(0), fromUs: 9e6, toUs: 19.5e6 });
+    expect(window?.text).toBe(
+      'in the 1.0s before the cut and copied by no replica, or in the 8.5s after it',
+    );
+    expect(window?.copiedAt(12e6)).toEqual({ copied: 'no' });
+    const unfenced = windowOf({ name: 'blackhole' }, {}, [], 'window', { ...victim, nodeId: null });
+    expect(unfenced).toMatchObject({ fromUs: 9e6, toUs: 100e6 });
+  });
   test('cut off without a cluster: as long as min-replicas-max-lag lets it, else until it is demoted', () => {
     const target = { ...victim, nodeId: null };
     const toUs = (fencedAfterMs: number | null | undefined) => {
