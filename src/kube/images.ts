@@ -9,9 +9,11 @@ import { imagesOf, podTemplatePath, withImages } from './pod-template.ts';
 export const ownImage = 'node:24-slim';
 /** Earlier releases ran our pods on this image, so a mapping from it applies to them too. */
 const formerOwnImage = parseImageName('node:24');
+/** The base of the Java clients' images. No manifest names it, so a mapping from it is always valid. */
+export const jreImage = 'eclipse-temurin:21-jre';
 
 /** `--image FROM=TO`. */
-interface ImagePair {
+export interface ImagePair {
   readonly from: string;
   readonly to: string;
 }
@@ -51,6 +53,7 @@ export function mapImages(
     return withSourceOf(withImages(object, change), object);
   });
   for (const { pair } of rules) {
+    if (useOf([pair], jreImage, false) !== null) continue;
     if (allowUnused || [...used.values()].some((use) => use.from === pair.from)) continue;
     const present = [...new Set(objects.flatMap(imagesOf))].sort();
     throw new UsageError(
@@ -63,6 +66,11 @@ export function mapImages(
 /** The image for a pod of ours that is in no manifest. */
 export function mappedOwnImage(pairs: readonly ImagePair[]): string {
   return useOf(pairs, ownImage, true)?.to ?? ownImage;
+}
+
+/** What `--image` makes of an image that is in no manifest. */
+export function mappedImage(pairs: readonly ImagePair[], image: string): string {
+  return useOf(pairs, image, false)?.to ?? image;
 }
 
 function useOf(pairs: readonly ImagePair[], image: string, isOwn: boolean): ImageUse | null {

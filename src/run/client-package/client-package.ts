@@ -1,3 +1,4 @@
+import type { ImagePair } from '../../kube/images.ts';
 import type { ClientName } from '../../model/client/library.ts';
 import type { ProviderName } from '../../model/plan.ts';
 
@@ -14,6 +15,8 @@ export interface PackageContext {
   readonly provider: ProviderName;
   /** For PATH, the cache folder and the settings of package managers. */
   readonly env: NodeJS.ProcessEnv;
+  /** `--image`, for the base of an image that is built here. */
+  readonly images?: readonly ImagePair[];
   readonly signal: AbortSignal;
   /** Gets one line before a download or a build. */
   readonly progress: (line: string) => void;
