@@ -46,16 +46,23 @@ export function judgeAfterStable(
  */
 function withoutFirstLoad(spans: readonly ViolationSpan[]): readonly ViolationSpan[] {
   const firstWhole = spans.findIndex(({ violations }) => violations.length === 0);
-  return spans.map((span, index) => {
-    if (index >= firstWhole) return span;
-    const loading = span.violations
-      .filter(({ violation }) => violation.kind === 'no-answer' && violation.status === 'loading')
+  const result = [...spans];
+  let loading: readonly (string | null)[] = [];
+  for (const [index, span] of [...spans.entries()].slice(0, Math.max(0, firstWhole)).reverse()) {
+    // Right before the load, the server blocks while it syncs the file and frees its old data.
+    loading = span.violations
+      .filter(({ violation, pod }) =>
+        violation.kind === 'unreachable'
+          ? violation.error === 'timeout' && loading.includes(pod)
+          : violation.kind === 'no-answer' && violation.status === 'loading',
+      )
       .map(({ pod }) => pod);
     const violations = span.violations.filter(
       (one) => !(hidesState(one) && loading.includes(one.pod)),
     );
-    return { ...span, violations };
-  });
+    result[index] = { ...span, violations };
+  }
+  return result;
 }
 
 function judgeRelapse(

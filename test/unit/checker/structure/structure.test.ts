@@ -59,6 +59,16 @@ describe('a server that loads its data after a check was stable', () => {
       observed: 'healthy after 0ms',
     });
   });
+  test('may block right before the load, but not without one', () => {
+    const blocked: CheckViolation = {
+      ...unseen(),
+      violation: { kind: 'unreachable', server: 'redis-1', ready: false, error: 'timeout' },
+    };
+    expect(judged([[25, syncing], [30, blocked], [35, loading], [60]]).verdict).toBe('pass');
+    expect(judged([[25, syncing], [30, blocked], [35, syncing], [60]]).verdict).toBe(
+      'inconclusive',
+    );
+  });
   test('is unobserved time once the set-up was whole, or if it never becomes whole', () => {
     expect(judged([[25], [32, loading, gone], [60]]).verdict).toBe('inconclusive');
     expect(
