@@ -1,13 +1,15 @@
 import { existsSync } from 'node:fs';
-import { chmod, mkdir, rm, stat, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type BuildOptions, build, type Plugin } from 'esbuild';
+import { scriptLibraries } from '../src/model/client/script-libraries.ts';
 import { licenceNotices } from './licence-notices.ts';
 
 /**
- * Builds dist/: `pod.cjs`, which runs inside the cluster, and `index.cjs` with its three stubs, which
- * the Action and the command run. Bundles are minified whole and hold no path of this machine.
+ * Builds dist/: `pod.cjs` and `ioredis.cjs`, which run inside the cluster, and `index.cjs` with its
+ * three stubs, which the Action and the command run.
+ * Bundles are minified whole and hold no path of this machine.
  * A bundle that contains packages has their licence notices beside it, in BUNDLE.LICENSES.txt.
  */
 
@@ -42,8 +44,29 @@ async function bundle(options: BuildOptions & { readonly outfile: string }): Pro
   await (notices === null ? rm(file, { force: true }) : writeFile(file, notices));
 }
 
-/** Writes pod.cjs and returns its size in bytes. @throws Error when it is over the limit. */
+/** The library of the client in the default run, which downloads nothing. */
+async function buildIoredis(outDir: string): Promise<void> {
+  const manifest = await readFile(join(root, 'node_modules/ioredis/package.json'), 'utf8');
+  const { version } = JSON.parse(manifest) as { version: string };
+  const pinned = scriptLibraries.ioredis.version;
+  if (version !== pinned) {
+    throw new Error(`node_modules has ioredis ${version}, but the client catalogue has ${pinned}`);
+  }
+  await bundle({
+    stdin: { contents: "module.exports = require('ioredis');", resolveDir: root },
+    outfile: join(outDir, 'ioredis.cjs'),
+    target: 'node20',
+    keepNames: true, // the app reports an error by the name of its class
+    external: ['supports-color'], // optional for `debug`, and only here by chance
+  });
+}
+
+/**
+ * Writes pod.cjs and ioredis.cjs, and returns the size of pod.cjs in bytes.
+ * @throws Error when it is over the limit
+ */
 export async function buildPod(outDir: string): Promise<number> {
+  await buildIoredis(outDir);
   const outfile = join(outDir, 'pod.cjs');
   await bundle({
     entryPoints: ['src/pod/main.ts'],

@@ -1,10 +1,15 @@
 import { clientLibraries } from '../../model/client/catalogue.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { ClientPackage, ClientRequest, PackageContext } from './client-package.ts';
+import { packageNodeClient } from './node-package.ts';
+import { packagePythonClient } from './python-package.ts';
 
 type Packager = (client: ClientRequest, context: PackageContext) => Promise<ClientPackage>;
 
-const packagers: Readonly<Record<string, Packager>> = {};
+const packagers: Readonly<Record<string, Packager>> = {
+  node: packageNodeClient,
+  python: packagePythonClient,
+};
 
 /**
  * Fetches, builds and packs a client's app. It runs before anything starts.

@@ -1,0 +1,29 @@
+const Redis = require('ioredis');
+
+/** A new client. `settings.options` are ioredis's own options; empty for its defaults. */
+exports.connect = async (settings) => {
+  const client = create(settings);
+  client.on('error', (error) => console.error(error.message));
+  return client;
+};
+
+function create({ mode, host, port, login, tls, sentinels, masterName, sentinelLogin, options }) {
+  if (mode === 'cluster') {
+    return new Redis.Cluster([{ host, port }], {
+      ...options,
+      redisOptions: { ...login, tls, ...options.redisOptions },
+    });
+  }
+  if (mode === 'sentinel') {
+    return new Redis({
+      sentinels,
+      name: masterName,
+      sentinelUsername: sentinelLogin.username,
+      sentinelPassword: sentinelLogin.password,
+      ...login,
+      ...(tls && { tls, sentinelTLS: tls, enableTLSForSentinelMode: true }),
+      ...options,
+    });
+  }
+  return new Redis({ host, port, ...login, tls, ...options });
+}

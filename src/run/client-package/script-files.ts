@@ -1,0 +1,65 @@
+import { mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
+import { dirname, extname, join } from 'node:path';
+import { projectFolder } from '../../kube/shipped-files.ts';
+import { UsageError } from '../../model/errors.ts';
+import { listFolder, pathKind } from '../../platform/files.ts';
+import { cacheDir } from '../../platform/state-dir.ts';
+import type { ClientPackage } from './client-package.ts';
+
+export const fetchTimeoutMs = 300_000;
+const configMapLimitBytes = 1024 * 1024;
+
+/** The files of a ConfigMap: the shared server and Lua scripts, then those of each app folder. */
+export async function appFiles(
+  apps: readonly string[],
+  extension: '.cjs' | '.py',
+): Promise<Record<string, string>> {
+  const files: Record<string, string> = {};
+  for (const app of ['.', ...apps]) {
+    const folder = join(projectFolder(), 'clients', app);
+    for (const name of await listFolder(folder)) {
+      if (![extension, '.lua'].includes(extname(name))) continue;
+      files[name] = await readFile(join(folder, name), 'utf8');
+    }
+  }
+  return files;
+}
+
+/** @throws UsageError for text that a package manager could take for a path, a URL or a flag */
+export function checkVersion(name: string, version: string): void {
+  if (/^\d+(\.\d+){0,2}(-?(alpha|beta|next|rc|a|b)\.?\d*)?$/.test(version)) return;
+  throw new UsageError(`client ${name}: '${version}' is not a version; write one like 5.4.1 or 5`);
+}
+
+/** @throws UsageError when the files do not fit a ConfigMap */
+export function fitting(name: string, packed: ClientPackage): ClientPackage {
+  const bytes = [
+    ...Object.values(packed.files).map((text) => Buffer.byteLength(text)),
+    ...Object.values(packed.binaryFiles).map((text) => Buffer.byteLength(text, 'base64')),
+  ].reduce((sum, size) => sum + size, 0);
+  if (bytes <= configMapLimitBytes) return packed;
+  throw new UsageError(
+    `client ${name}@${packed.version} takes ${bytes} bytes, and a ConfigMap holds ${configMapLimitBytes}; choose another version`,
+  );
+}
+
+/** The cache folder of that name. `fill` makes it once; other runs never see it half filled. */
+export async function cachedFolder(
+  name: string,
+  env: NodeJS.ProcessEnv,
+  fill: (folder: string) => Promise<void>,
+): Promise<string> {
+  const folder = join(cacheDir(env), 'clients', name);
+  if ((await pathKind(folder)) === 'folder') return folder;
+  await mkdir(dirname(folder), { recursive: true });
+  const draft = await mkdtemp(`${folder}.part-`);
+  try {
+    await fill(draft);
+    await rename(draft, folder).catch(async (error: unknown) => {
+      if ((await pathKind(folder)) !== 'folder') throw error; // else another run was faster
+    });
+  } finally {
+    await rm(draft, { recursive: true, force: true });
+  }
+  return folder;
+}
