@@ -2,6 +2,7 @@ import type { FaultRecord } from '../model/fault.ts';
 import { areTogether, type FaultPlan } from '../model/fault-step.ts';
 import { checkIds, type Finding } from '../model/finding.ts';
 import type {
+  ClientResult,
   FailoverStatistics,
   FailoverTrials,
   OperationTotals,
@@ -17,6 +18,8 @@ import { type FaultAccount, faultAccounts } from './availability/fault-account.t
 import { compareStopModes } from './availability/stop-modes.ts';
 import { withCause } from './causes/catalogue.ts';
 import { causeContext } from './causes/context.ts';
+import type { ClientEvidence } from './clients/client-index.ts';
+import { judgeClient } from './clients/judge-client.ts';
 import { compose } from './compose.ts';
 import { dataKeptFinding } from './data/data-kept.ts';
 import { withDataSet } from './data/data-set.ts';
@@ -50,6 +53,8 @@ export interface Evaluation {
   readonly statistics: FailoverStatistics | null;
   readonly trials: FailoverTrials;
   readonly beside: StopModeComparison | null;
+  /** Left out when no client library ran. */
+  readonly clients?: readonly ClientResult[];
   /** Left out without `--project-to`. */
   readonly projection?: Projection;
   /** What the provider cannot show and this set-up depends on; left out when there is nothing. */
@@ -62,11 +67,12 @@ export interface Evaluation {
  */
 export interface JoinedEvidence extends Analysis {
   readonly run: RunIndex;
+  readonly clients?: readonly ClientEvidence[];
 }
 
 export function joinEvidence(evidence: Evidence): JoinedEvidence {
   const run = indexEvidence(evidence);
-  return { run, ...workloadOf(run).analyse(run) };
+  return { run, clients: evidence.clients ?? [], ...workloadOf(run).analyse(run) };
 }
 
 /** Judges a run: plan, events and history in, findings out. */
@@ -78,7 +84,7 @@ export function evaluate(evidence: Evidence): Evaluation {
  * Judges a run by its joined evidence. Pure, so that a stored report can be judged again. A check
  * that the run never got to is left out; one that lacks evidence after a fault is inconclusive.
  */
-export function judge({ run, ...analysis }: JoinedEvidence): Evaluation {
+export function judge({ run, clients = [], ...analysis }: JoinedEvidence): Evaluation {
   const formed = formedFinding(run);
   const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
   const dataKept = injected.length > 0 ? dataKeptFinding(run) : null;
@@ -95,6 +101,8 @@ export function judge({ run, ...analysis }: JoinedEvidence): Evaluation {
         withDataSet(withUserKeys(dataKept, run), run, allWindows),
       ]
     : [];
+  const reference = { run, perFault, windows: allWindows, dataKept, findings: whole };
+  const judged = clients.map((client) => judgeClient(reference, client));
   const existing = isExisting(run);
   const wasObserved = existing
     ? phaseUs(run.events, 'window', 'begin') !== null
@@ -111,6 +119,7 @@ export function judge({ run, ...analysis }: JoinedEvidence): Evaluation {
     ...whole,
     ...(auth && (run.faults.length > 0 || existing) ? [auth] : []),
     ...(metrics ? [metrics] : []),
+    ...(injected.length > 0 ? judged.flatMap(({ finding }) => finding ?? []) : []),
   ].filter(({ id }) => !run.notApplicable.includes(id));
   const after = applyVerdictSteps(observed, {
     run,
@@ -127,7 +136,9 @@ export function judge({ run, ...analysis }: JoinedEvidence): Evaluation {
     .sort((a, b) => checkIds.indexOf(a.id) - checkIds.indexOf(b.id));
   const records = perFault.flatMap(({ victims }) => victims.map(({ record }) => record));
   // A failure that the plan asks for still counts as a failed failover.
-  const trials = failoverTrials(run, workload, after['earlier-damage'], records);
+  // A client library's failure does not.
+  const ofRedis = after['earlier-damage'].filter(({ client }) => client === undefined);
+  const trials = failoverTrials(run, workload, ofRedis, records);
   const projection = project(run);
   const untested = embeddedGaps(run);
   return {
@@ -142,6 +153,7 @@ export function judge({ run, ...analysis }: JoinedEvidence): Evaluation {
     statistics: failoverStatistics([trials]),
     trials,
     beside: compareStopModes(run, records),
+    ...(judged.length > 0 && { clients: judged.map(({ result }) => result) }),
     ...(projection && { projection }),
     ...(untested.length > 0 && { untested }),
   };

@@ -21,6 +21,7 @@ const unconditional: readonly CheckId[] = [
   'load-sufficient',
   'auth-enforced',
   'upgrade-accepted',
+  'client-survives', // applies the claims itself, to each fault
 ];
 
 /** Whether a check is asked for after this fault. */

@@ -19,45 +19,57 @@ import { type Evidence, inOrder, ofKind, type RunIndex, worldAt } from './run-in
 export function indexEvidence(evidence: Evidence): RunIndex {
   const recorded = inOrder(evidence.events);
   const events = withoutProvoked(recorded);
-  const history = isHistory(evidence.operations)
-    ? evidence.operations
-    : historyOf(evidence.operations);
-  const initial = ofKind(events, 'initial');
   // An assert-only run ends after its observation window; its logs come later.
   const lookedUs = evidence.plan.faults.assertOnly ? phaseUs(events, 'window', 'end') : null;
   const endUs = lookedUs ?? lastLook(events);
   const topology = topologyOf(evidence.topology);
   const faults = indexFaults(topology, events, endUs, evidence.plan.faults);
   const settings = settingsOf(topology, evidence.plan, events, faults[0]?.before);
-  const page = ofKind(events, 'app').at(-1)?.page;
-  const home = page?.master === undefined ? undefined : page;
-  const slotOf = new Map(initial.map(({ key, slot }) => [key, slot]));
-  const load = loadPeriod(events, history);
+  const ofLoad = indexLoad({ ...evidence, events }, topology);
   return {
     plan: evidence.plan,
     topology,
     topologyName: evidence.topology,
     notApplicable: evidence.notApplicable ?? [],
     events,
-    history,
-    ledgers: evidence.ledgers ?? ledgersOf(history, events),
+    ...ofLoad,
     faults,
     timing: topology.timing(settings),
     timingKnown: settings.known,
-    slotOf,
-    covers: (shard, key) =>
-      (home !== undefined && home.key === key ? home.master === shard : true) &&
-      topology.covers(shard, key, slotOf.get(key)),
-    keys: [...new Set([...initial.map(({ key }) => key), ...history.keys])].sort(),
-    acknowledgedUs: acknowledgedTimes(history),
-    load,
     endUs,
     allowance: ofKind(events, 'allowance')[0] ?? { podMs: 0, allMs: 0, ordered: false },
     stalls: hostStalls(events),
     coverage: coverageOf(events, endUs),
     eventsIncomplete: missingEvents(recorded),
+    takeovers: takeovers({ events, faults, topology, load: ofLoad.load }),
+  };
+}
+
+/** The part of the index that depends on whose load it is. The events must be sorted. */
+export function indexLoad(
+  evidence: Pick<Evidence, 'plan' | 'events' | 'operations' | 'ledgers'>,
+  topology: Topology,
+) {
+  const { events } = evidence;
+  const history = isHistory(evidence.operations)
+    ? evidence.operations
+    : historyOf(evidence.operations);
+  const initial = ofKind(events, 'initial');
+  const page = ofKind(events, 'app').at(-1)?.page;
+  const home = page?.master === undefined ? undefined : page;
+  const slotOf = new Map(initial.map(({ key, slot }) => [key, slot]));
+  const load = loadPeriod(events, history);
+  return {
+    history,
+    ledgers: evidence.ledgers ?? ledgersOf(history, events),
+    slotOf,
+    covers: (shard: string, key: string) =>
+      (home !== undefined && home.key === key ? home.master === shard : true) &&
+      topology.covers(shard, key, slotOf.get(key)),
+    keys: [...new Set([...initial.map(({ key }) => key), ...history.keys])].sort(),
+    acknowledgedUs: acknowledgedTimes(history),
+    load,
     historyIncomplete: missingRequests({ events, history, plan: evidence.plan }),
-    takeovers: takeovers({ events, faults, topology, load }),
   };
 }
 

@@ -10,6 +10,7 @@ import type { HostStall } from '../rules/host-stall.ts';
 import type { StartAllowance } from '../rules/start-allowance.ts';
 import { advance, emptyWorld, type WorldState } from '../topology/state.ts';
 import type { Expectation, Timing, Topology } from '../topology/topology.ts';
+import type { ClientEvidence } from './clients/client-index.ts';
 import type { Ledgers } from './counter/ledgers.ts';
 import type { Coverage } from './guards/coverage.ts';
 import type { History, OpIndex } from './history.ts';
@@ -25,6 +26,8 @@ export interface Evidence {
   readonly ledgers?: Ledgers;
   /** Checks that were added after the version that collected this evidence. They are not judged. */
   readonly notApplicable?: readonly CheckId[];
+  /** The client libraries that ran beside the reference client. */
+  readonly clients?: readonly ClientEvidence[];
 }
 
 /** The events of one kind. */

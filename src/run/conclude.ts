@@ -18,7 +18,7 @@ export async function conclude(
 ): Promise<RunResult> {
   const { recorder, progress, folder, eventsFile, earlier, startedAt, wallMs } = records;
   const environment = provider?.environment() ?? null;
-  const judgement = openJudgement({ plan, setup, recorder }, records.history, records.disk);
+  const judgement = openJudgement({ plan, setup, recorder, folder }, records.history, records.disk);
   // A sample that arrives after the verdict would describe the time before it, and `check` would
   // then judge by more than the run did.
   records.stopHostSampling();

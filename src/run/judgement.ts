@@ -4,6 +4,7 @@ import { describeError } from '../model/errors.ts';
 import type { EventBody } from '../model/event.ts';
 import type { RunContext } from './context.ts';
 import { topologyNow } from './setup/start/detect-topology.ts';
+import { readClients } from './stored/stored-evidence.ts';
 
 /** The verdict on everything recorded so far. */
 export interface Judgement {
@@ -20,11 +21,12 @@ export interface Judgement {
  * the verdict too.
  */
 export function openJudgement(
-  { plan, setup, recorder }: Pick<RunContext, 'plan' | 'setup' | 'recorder'>,
+  { plan, setup, recorder, folder }: Pick<RunContext, 'plan' | 'setup' | 'recorder' | 'folder'>,
   history: HistoryBuilder,
   disk: AbortSignal,
 ): Judgement {
   let finished: History | null = null;
+  let clients: ReturnType<typeof readClients> | null = null;
   let joined: JoinedEvidence | null = null;
   let judged: Evaluation | null = null;
   let diskErrorRecorded = false;
@@ -40,7 +42,8 @@ export function openJudgement(
   const evidence = () => {
     const { events } = recorder;
     const topology = topologyNow(setup.topology, events);
-    joined ??= joinEvidence({ plan, events, operations: finishedHistory(), topology });
+    clients ??= readClients(folder.path, events); // their files were closed with the scenario
+    joined ??= joinEvidence({ plan, events, operations: finishedHistory(), topology, clients });
     return joined;
   };
   return {

@@ -1,9 +1,11 @@
+import type { ClientMode } from '../client/library.ts';
+
 /**
  * The evidence of the client libraries. The run's own events.ndjson has one `client-library` event for
  * each. Everything else is in the client's folder (`clientFiles`): its history, and its own events
  * on the run's clock (`initial`, `counter-read`, `ledger`, `generator`, `client-error`, `note`).
  */
-export type ClientLibraryEvents = ClientLibraryEvent | ClientErrorEvent;
+export type ClientLibraryEvents = ClientLibraryEvent | ClientErrorEvent | ClientRestartedEvent;
 
 /** A client that takes part in the run; recorded before its pod is deployed. */
 export interface ClientLibraryEvent {
@@ -14,6 +16,8 @@ export interface ClientLibraryEvent {
   readonly name: string;
   /** The version that really ran. */
   readonly version: string;
+  /** How it finds the master; left out, as is usual for the topology. */
+  readonly mode?: ClientMode;
   /** Where its options come from. */
   readonly preset: 'defaults' | 'tuned' | 'custom';
   /** By the library's own option names. */
@@ -30,6 +34,11 @@ export interface ClientErrorEvent {
   /** As in `Operation.error`. */
   readonly error: string;
   readonly message: string;
+}
+
+/** The client had not recovered when its watch ended, so the run replaced its pod. */
+interface ClientRestartedEvent {
+  readonly kind: 'client-restarted';
 }
 
 /** The folder, below the report folder, with one folder for each client. */

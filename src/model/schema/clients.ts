@@ -30,7 +30,7 @@ const figures = {
   lost: orNull(count('Acknowledged and missing from the ledger, number; null: not read')),
   duplicates: orNull(count('More than once in the ledger, number; null: not read')),
   appliedLate: orNull(
-    count('Failed or timed out, and applied after the caller had been told so, number'),
+    count('Failed or timed out for the caller, and applied all the same, number'),
   ),
 };
 
@@ -68,6 +68,7 @@ export const client = object('What one client library did in the run', {
     }),
     'For a failed client: what its evidence shows',
   ),
+  advice: optional(text('For a failed client: its symptoms and its fix, in words')),
   fix: optional(
     orNull(dictionary('For a failed client: the proven options; null: there is no known fix')),
   ),

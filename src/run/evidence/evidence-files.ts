@@ -1,13 +1,14 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { clientsFolder } from '../../model/event/client.ts';
 import { canonicalJson } from '../../model/json-value.ts';
 import type { EvidenceFile } from '../../model/report.ts';
 import { chunksOf } from '../../platform/files.ts';
 
 /** The files that the verdict is based on. */
 const files = ['history.ndjson', 'events.ndjson'] as const;
-const folder = 'nodes';
+const folders = ['nodes', clientsFolder];
 
 /** The parts of report.json that the verdict is based on. */
 interface JudgedBy {
@@ -64,13 +65,13 @@ function sha256OfValue(value: unknown): string {
 
 /** Paths below the report folder, sorted, with `/` as separator. */
 function evidenceFiles(reportDir: string): readonly string[] {
-  const snapshots = join(reportDir, folder);
-  const below = existsSync(snapshots)
-    ? readdirSync(snapshots, { recursive: true, withFileTypes: true })
-        .filter((entry) => entry.isFile())
-        .map((entry) => join(entry.parentPath, entry.name).slice(reportDir.length))
-        .map((name) => name.replace(/^[/\\]+/, '').replaceAll('\\', '/'))
-    : [];
+  const below = folders
+    .map((folder) => join(reportDir, folder))
+    .filter((path) => existsSync(path))
+    .flatMap((path) => readdirSync(path, { recursive: true, withFileTypes: true }))
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name).slice(reportDir.length))
+    .map((name) => name.replace(/^[/\\]+/, '').replaceAll('\\', '/'));
   return [...files.filter((name) => existsSync(join(reportDir, name))), ...below.sort()];
 }
 

@@ -1,9 +1,11 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ClientEvidence } from '../../checker/clients/client-index.ts';
 import { openLedgers } from '../../checker/counter/ledgers.ts';
 import { buildHistory } from '../../checker/history.ts';
-import type { Evidence } from '../../checker/run-index.ts';
-import { UsageError } from '../../model/errors.ts';
+import { type Evidence, ofKind } from '../../checker/run-index.ts';
+import { describeError, UsageError } from '../../model/errors.ts';
+import { clientFiles } from '../../model/event/client.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { type Operation, outcomes } from '../../model/operation.ts';
 import type { Report } from '../../model/report.ts';
@@ -19,7 +21,40 @@ const minLineBytes = 150;
  * written; the evidence of an earlier version is migrated.
  */
 export function readEvidence(reportDir: string, stored: Report): Evidence {
-  const path = join(reportDir, 'history.ndjson');
+  const files = { history: 'history.ndjson', events: 'events.ndjson' };
+  const { events, ...load } = readLoad(reportDir, files);
+  const { plan, environment, notApplicable = [] } = migrateReport(stored);
+  return {
+    plan,
+    topology: environment.topology,
+    events: migrateEvents(stored, events),
+    ...load,
+    notApplicable,
+    clients: readClients(reportDir, events),
+  };
+}
+
+/**
+ * Reads the evidence of the client libraries that the run's events name. A client whose files cannot
+ * be read is inconclusive, because it must not keep Redis from being judged.
+ */
+export function readClients(
+  reportDir: string,
+  events: readonly RunEvent[],
+): readonly ClientEvidence[] {
+  return ofKind(events, 'client-library').map((client) => {
+    try {
+      if (/^\.|[/\\]/.test(client.id)) throw new TypeError('its id is not the name of a folder');
+      return { client, ...readLoad(reportDir, clientFiles(client.id)) };
+    } catch (error) {
+      const unreadable = describeError(error).replaceAll(join(reportDir, '/'), '');
+      return { client, events: [], operations: [], unreadable };
+    }
+  });
+}
+
+function readLoad(reportDir: string, files: ReturnType<typeof clientFiles>) {
+  const path = join(reportDir, files.history);
   // A run that ended before its load started may have no history.
   const bytes = existsSync(path) ? statSync(path).size : 0;
   const builder = buildHistory(Math.ceil(bytes / minLineBytes));
@@ -28,7 +63,7 @@ export function readEvidence(reportDir: string, stored: Report): Evidence {
 
   const ledgers = openLedgers(history);
   const events: RunEvent[] = [];
-  const eventsPath = join(reportDir, 'events.ndjson');
+  const eventsPath = join(reportDir, files.events);
   if (!existsSync(eventsPath)) throw new UsageError(`there is no ${eventsPath}`);
   readNdjson(eventsPath, (value) => {
     const event = asEvent(value);
@@ -39,15 +74,7 @@ export function readEvidence(reportDir: string, stored: Report): Evidence {
       events.push(event);
     }
   });
-  const { plan, environment, notApplicable = [] } = migrateReport(stored);
-  return {
-    plan,
-    topology: environment.topology,
-    events: migrateEvents(stored, events),
-    operations: history,
-    ledgers,
-    notApplicable,
-  };
+  return { events, operations: history, ledgers };
 }
 
 function asOperation(value: unknown): Operation {

@@ -31,7 +31,7 @@ export function withOpenEnd(
 }
 
 /** The keys that were not served any more when the load ended, since when; the longest first. */
-function openGaps(run: RunIndex): readonly Gap[] {
+export function openGaps(run: RunIndex): readonly Gap[] {
   const { load, keys, acknowledgedUs } = run;
   if (load === null) return [];
   const { toUs } = load;

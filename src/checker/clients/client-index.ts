@@ -1,0 +1,42 @@
+import type { ClientLibraryEvent } from '../../model/event/client.ts';
+import type { RunEvent } from '../../model/event.ts';
+import { indexLoad } from '../index-evidence.ts';
+import { type Evidence, inOrder, type RunIndex } from '../run-index.ts';
+
+/** What one client library left in its own folder. */
+export interface ClientEvidence extends Pick<Evidence, 'events' | 'operations' | 'ledgers'> {
+  readonly client: ClientLibraryEvent;
+  /** Why its files could not be read; it then has no events and no operations. */
+  readonly unreadable?: string;
+}
+
+/** The events about the reference client's load and keys. */
+const ofReference: ReadonlySet<string> = new Set([
+  'app',
+  'initial',
+  'counter-read',
+  'ledger',
+  'generator',
+  'idle-growth',
+  'deliveries',
+]);
+
+/**
+ * The run as if this client had been its only load: the same faults, servers and host, with the
+ * client's history and reads. The checks of the reference client apply to it unchanged.
+ */
+export function indexClient(run: RunIndex, evidence: ClientEvidence): RunIndex {
+  const { client, operations, ledgers } = evidence;
+  const app: RunEvent = { kind: 'app', atUs: 0, own: true, service: client.id };
+  const events = inOrder([
+    ...run.events.filter(({ kind }) => !ofReference.has(kind)),
+    ...evidence.events.filter(({ kind }) => kind !== 'app'),
+    app,
+  ]);
+  const plan = { ...run.plan, load: { ...run.plan.load, rate: client.rate } };
+  const own = indexLoad({ plan, events, operations, ...(ledgers && { ledgers }) }, run.topology);
+  // Time after its last request is no outage, even if the reference client's load went on.
+  const lastUs = own.history.startUs.at(-1) ?? 0;
+  const load = own.load && { ...own.load, toUs: Math.min(own.load.toUs, lastUs) };
+  return { ...run, ...own, plan, events, load };
+}

@@ -1,0 +1,206 @@
+import { clientLabel } from '../../model/client/label.ts';
+import { formatMs } from '../../model/duration.ts';
+import type { Finding } from '../../model/finding.ts';
+import type { ClientFaultResult, ClientResult } from '../../model/report.ts';
+import type { CheckVerdict } from '../../model/verdict.ts';
+import { workloadOf } from '../../workload/catalogue.ts';
+import type { FaultAccount } from '../availability/fault-account.ts';
+import type { KeyAccount } from '../counter/accounting.ts';
+import type { LossWindow } from '../data/loss-window.ts';
+import { shortened } from '../evidence.ts';
+import { withClaims } from '../expectations.ts';
+import { requireCoverage } from '../guards/require-coverage.ts';
+import { type OpIndex, outcomeCodes } from '../history.ts';
+import { responsibleFault } from '../responsible-fault.ts';
+import { faultOfOperation, ofKind, type RunIndex } from '../run-index.ts';
+import { weighed } from '../verdict/evidence-steps.ts';
+import { type ClientEvidence, indexClient } from './client-index.ts';
+import { type ClientOutage, clientOutage } from './client-outage.ts';
+import {
+  adviceFor,
+  errorOf,
+  oneLine,
+  outageSymptoms,
+  retrySymptom,
+  topError,
+} from './client-symptoms.ts';
+
+/** What the run's own load showed about Redis. */
+export interface Reference {
+  readonly run: RunIndex;
+  readonly perFault: readonly FaultAccount[];
+  readonly windows: readonly LossWindow[];
+  readonly dataKept: Finding | null;
+  /** Its findings about the data. */
+  readonly findings: readonly Finding[];
+}
+
+export interface JudgedClient {
+  readonly result: ClientResult;
+  /** `client-survives`; null for an informational client, which decides nothing. */
+  readonly finding: Finding | null;
+}
+
+/** Judges one client library by the checks of the reference client, on its own history. */
+export function judgeClient(reference: Reference, evidence: ClientEvidence): JudgedClient {
+  const { id, name, version, preset, options, informational } = evidence.client;
+  const run = indexClient(reference.run, evidence);
+  const analysis = workloadOf(run).analyse(run);
+  const checked = analysis.check(reference.windows, reference.dataKept);
+  const data = checked.findings.map((finding) =>
+    withoutRedisLoss(reference, requireCoverage(run, weighed(run, finding))),
+  );
+  const outages = reference.perFault
+    .filter(({ fault }) => fault.injectedUs !== null)
+    .map((account) => clientOutage(reference.run, run, account));
+  const writes = writesOf(run, analysis.accounts);
+  const faults = outages.map((outage): ClientFaultResult => {
+    const { fault } = outage.account;
+    const isOfFault = (index: OpIndex) => faultOfOperation(run, index) === fault;
+    const verdicts = data.map(({ id: check, verdict, faultId }) => {
+      if (faultId !== undefined) return faultId === fault.id ? verdict : 'pass';
+      if (verdict !== 'fail') return verdict;
+      // A duplicate also breaks the counter's model, which names no request.
+      const own = checked.witnesses(check);
+      const witnesses = own.length > 0 ? own : (writes?.duplicates ?? []);
+      if (witnesses.length === 0) return 'inconclusive';
+      return witnesses.some(isOfFault) ? 'fail' : 'pass';
+    });
+    const verdict = worst([outage.finding.verdict, ...verdicts]);
+    const counts = countsOf(writes, isOfFault);
+    return { id: fault.id, name: fault.name, verdict, ...outage.figures, ...counts };
+  });
+  const parts = [
+    ...outages.map((outage) => ({ ...outage.finding, observed: outageText(outage) })),
+    // A duplicate is the cause of what the other checks then see.
+    ...data.toSorted((a, b) => Number(b.id === 'no-duplicates') - Number(a.id === 'no-duplicates')),
+  ];
+  const unjudged = unjudgedBecause(evidence, run, outages);
+  const verdict = unjudged === null ? worst(parts.map((part) => part.verdict)) : 'inconclusive';
+  const deciding = unjudged === null ? parts.filter((part) => part.verdict === verdict) : [];
+  const failed = outages.filter(({ finding }) => finding.verdict === 'fail');
+  const found = [
+    ...failed.flatMap((outage) => outageSymptoms(run, outage, writes?.appliedLate ?? [])),
+    ...retrySymptom(run, writes?.duplicates ?? []),
+  ];
+  const symptoms = found.filter((one, at) => found.findIndex(({ id }) => id === one.id) === at);
+  const result: ClientResult = {
+    ...{ id, name, version, preset, options, informational, verdict },
+    reason: unjudged ?? (verdict === 'pass' ? survived : (deciding[0]?.observed ?? '')),
+    ...overall(faults),
+    ...countsOf(writes, () => true),
+    faults,
+    topError: topError(run),
+    symptoms: verdict === 'fail' ? symptoms : [],
+    ...(verdict === 'fail' && adviceFor(run, evidence.client, symptoms)),
+  };
+  const faultOf = responsibleFault(run, reference.perFault, analysis.rollbacks);
+  const { name: planned, claims } = run.plan.faults;
+  const claimed = parts.map((part) =>
+    withClaims(part, faultOf(part)?.fault.name ?? planned, claims),
+  );
+  return { result, finding: informational ? null : findingOf(result, unjudged ? [] : claimed) };
+}
+
+const survived = 'it resumed within the budget, and applied each acknowledged write once';
+
+/** The client's check. Of `parts`, those that the plan's claims excuse decide nothing. */
+function findingOf(result: ClientResult, parts: readonly Finding[]): Finding {
+  const label = clientLabel(result);
+  const open = parts.filter(({ verdict }) => verdict !== 'pass');
+  const deciding = open.filter(({ expectedRed }) => !expectedRed);
+  const verdict = deciding.length > 0 ? worst(deciding.map((part) => part.verdict)) : result.verdict;
+  const reason = deciding.find((part) => part.verdict === verdict)?.observed ?? result.reason;
+  const isSure = deciding.some((part) => part.verdict === 'fail' && part.contradiction === 'sure');
+  return {
+    id: 'client-survives',
+    client: result.id,
+    verdict,
+    expected:
+      'the client resumes within the outage budget, loses no acknowledged write outside a loss window, and applies none twice',
+    observed: `${label}: ${reason}`,
+    evidence: shortened((open.length > 0 ? open : parts).map(({ observed }) => observed)),
+    ...(verdict === 'fail' && { why: `${label} failed. ${result.advice}` }),
+    ...(isSure && { contradiction: 'sure' }),
+    ...(open.length > 0 && deciding.length === 0 && { expectedRed: true }),
+  };
+}
+
+function unjudgedBecause(
+  { unreadable, events }: ClientEvidence,
+  run: RunIndex,
+  outages: readonly ClientOutage[],
+): string | null {
+  if (unreadable !== undefined) return `its evidence cannot be read: ${oneLine(unreadable)}`;
+  if (run.history.size === 0) {
+    const [note] = ofKind(events, 'note');
+    return note ? `it had no load: ${oneLine(note.text)}` : 'it had no load';
+  }
+  return outages.length === 0 ? 'no fault was injected' : null;
+}
+
+function outageText({ account: { fault }, finding, figures }: ClientOutage): string {
+  const { outageMs, redisOutageMs, budgetMs, recovered } = figures;
+  const where = `${fault.name} (${fault.id})`;
+  const isPartial = finding.symptoms?.some(({ kind }) => kind === 'persistent-errors') && recovered;
+  if (finding.verdict === 'inconclusive' || outageMs === null || isPartial) {
+    return `${where}: ${finding.observed}`;
+  }
+  const took = `${recovered ? 'took' : 'had not recovered after'} ${formatMs(outageMs)}`;
+  const budget = budgetMs === null ? '' : ` (budget ${formatMs(budgetMs)})`;
+  return `${where}: Redis was writable after ${formatMs(redisOutageMs ?? 0)}; the client ${took}${budget}`;
+}
+
+/** What went wrong for the reference client too, or took other keys too, was done by Redis. */
+function withoutRedisLoss({ findings }: Reference, finding: Finding): Finding {
+  if (finding.verdict !== 'fail') return finding;
+  const isShared = ({ id, faultId }: Finding) =>
+    (id === finding.id && faultId === finding.faultId) ||
+    (id === 'data-kept' && finding.id !== 'no-duplicates');
+  const shared = findings.find((other) => other.verdict === 'fail' && isShared(other));
+  if (!shared) return finding;
+  const { contradiction: _, ...rest } = finding;
+  const observed = `${finding.observed}; but Redis itself failed ${shared.id}`;
+  return { ...rest, verdict: 'inconclusive', observed, unanswered: true };
+}
+
+type Writes = Readonly<Record<'lost' | 'duplicates' | 'appliedLate', readonly OpIndex[]>>;
+
+/** A subscriber's request fails with this after its write was applied and acknowledged. */
+const notHeard = 'not-heard';
+
+/** Null unless every ledger was read. */
+function writesOf({ history }: RunIndex, accounts: readonly KeyAccount[]): Writes | null {
+  if (accounts.length === 0 || accounts.some(({ ledger }) => ledger === null)) return null;
+  const hasFailed = (entry: number) =>
+    history.outcome[entry] === outcomeCodes.indeterminate && errorOf(history, entry) !== notHeard;
+  return {
+    lost: accounts.flatMap(({ lost }) => lost),
+    duplicates: accounts.flatMap(({ duplicate }) => duplicate),
+    appliedLate: accounts.flatMap(({ ledger }) => [...new Set(ledger?.entries.filter(hasFailed))]),
+  };
+}
+
+function countsOf(writes: Writes | null, counts: (index: OpIndex) => boolean) {
+  const count = (kind: keyof Writes) => writes?.[kind].filter(counts).length ?? null;
+  return { lost: count('lost'), duplicates: count('duplicates'), appliedLate: count('appliedLate') };
+}
+
+/** The outage of the worst fault: one without a recovery, or else the longest. */
+function overall(faults: readonly ClientFaultResult[]) {
+  const [longest] = faults
+    .filter(({ outageMs }) => outageMs !== null)
+    .sort((a, b) => Number(a.recovered) - Number(b.recovered) || (b.outageMs ?? 0) - (a.outageMs ?? 0));
+  const stalled = faults.flatMap(({ healthyShardsStalled }) => healthyShardsStalled ?? []);
+  return {
+    outageMs: longest?.outageMs ?? null,
+    redisOutageMs: longest?.redisOutageMs ?? null,
+    recovered: longest?.recovered ?? null,
+    healthyShardsStalled: stalled.length === 0 ? null : stalled.includes(true),
+  };
+}
+
+function worst(verdicts: readonly CheckVerdict[]): CheckVerdict {
+  if (verdicts.includes('fail')) return 'fail';
+  return verdicts.includes('inconclusive') ? 'inconclusive' : 'pass';
+}

@@ -1,0 +1,123 @@
+import { clientLabel } from '../model/client/label.ts';
+import { formatMs } from '../model/duration.ts';
+import type { ClientFaultResult, ClientResult } from '../model/report.ts';
+import { escapedCell as cell } from './markdown.ts';
+import { plural } from './plural.ts';
+import { marks } from './summary-checks.ts';
+
+/** The Clients table in words, for every format. Its text is not escaped. */
+export interface ClientTable {
+  /** The heads of each row's `cells`. */
+  readonly heads: readonly string[];
+  readonly rows: readonly {
+    readonly label: string;
+    readonly verdict: ClientResult['verdict'];
+    readonly cells: readonly string[];
+    /** What decided its result, its fix and its most frequent error. */
+    readonly notes: readonly string[];
+  }[];
+}
+
+export const clientsTitle = 'Clients';
+
+/** With more faults than this, a column shows the worst of all faults of a name. */
+const maxFaultColumns = 4;
+
+/** One row for each client library, with a column for each fault. Null when none ran. */
+export function clientTable(clients: readonly ClientResult[] = []): ClientTable | null {
+  const [first] = clients;
+  if (!first) return null;
+  const isShort = first.faults.length <= maxFaultColumns;
+  const isRepeated = new Set(first.faults.map(({ name }) => name)).size < first.faults.length;
+  const headOf = ({ id, name }: ClientFaultResult) =>
+    isShort && isRepeated ? `${name} (${id})` : name;
+  const faults = [...new Set(first.faults.map(headOf))];
+  return {
+    heads: [...faults, 'lost', 'twice', 'applied late', 'healthy shards'],
+    rows: clients.map((client) => ({
+      label: `${clientLabel(client)}${client.informational ? ' (informational)' : ''}`,
+      verdict: client.verdict,
+      cells: [
+        ...faults.map((head) => faultCell(client.faults.filter((one) => headOf(one) === head))),
+        ...[client.lost, client.duplicates, client.appliedLate].map((count) => `${count ?? '–'}`),
+        client.healthyShardsStalled === null ? '–' : client.healthyShardsStalled ? 'stalled' : 'ok',
+      ],
+      notes: notesOf(client),
+    })),
+  };
+}
+
+const rank = { fail: 0, inconclusive: 1, pass: 2 } as const;
+
+/** The worst of some results: `4.2 s`, `fail: not back after 45.0 s`, `fail: 6.1 s, 3 twice`. */
+export function faultCell(results: readonly ClientFaultResult[]): string {
+  const [worst] = results.toSorted(
+    (a, b) => rank[a.verdict] - rank[b.verdict] || (b.outageMs ?? 0) - (a.outageMs ?? 0),
+  );
+  if (!worst) return '–';
+  const { verdict, outageMs, recovered, lost, duplicates } = worst;
+  if (outageMs === null) return verdict;
+  const figures = [
+    `${recovered ? '' : 'not back after '}${formatMs(outageMs)}`,
+    ...(lost ? [`${lost} lost`] : []),
+    ...(duplicates ? [`${duplicates} twice`] : []),
+  ];
+  return `${verdict === 'pass' ? '' : `${verdict}: `}${figures.join(', ')}`;
+}
+
+function notesOf(client: ClientResult): readonly string[] {
+  const { name, verdict, reason, advice, outageMs, redisOutageMs, options, topError } = client;
+  const times =
+    outageMs === null || redisOutageMs === null
+      ? reason
+      : `Redis was writable after ${formatMs(redisOutageMs)}; ${name} took ${formatMs(outageMs)}`;
+  const words = topError?.message ? `: ${topError.message}` : ', no answer from the library';
+  return [
+    verdict === 'pass' ? times : reason,
+    ...(advice === undefined ? [] : [advice]),
+    ...(Object.keys(options).length > 0 ? [`Options: ${JSON.stringify(options)}`] : []),
+    ...(topError
+      ? [`Most frequent error (${plural(topError.count, 'request')}): ${topError.error}${words}`]
+      : []),
+  ];
+}
+
+/** The table for a terminal. Only clients that did not pass get all their notes. */
+export function clientLines(clients: readonly ClientResult[] | undefined): readonly string[] {
+  const table = clientTable(clients);
+  if (table === null) return [];
+  const grid = [
+    ['client', 'result', ...table.heads],
+    ...table.rows.map(({ label, verdict, cells }) => [label, verdict, ...cells]),
+  ];
+  const width = (column: number) => Math.max(...grid.map((row) => row[column]?.length ?? 0));
+  return [
+    ...grid.map((row) => row.map((text, column) => text.padEnd(width(column))).join('  ').trimEnd()),
+    '',
+    ...table.rows.flatMap(({ label, verdict, notes: [first, ...more] }) => [
+      `${label}: ${first}`,
+      ...(verdict === 'pass' ? [] : more.map((note) => `  ${note}`)),
+    ]),
+  ];
+}
+
+export function clientsMarkdown(clients: readonly ClientResult[] | undefined): string {
+  const table = clientTable(clients);
+  if (table === null) return '';
+  const row = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
+  const heads = ['client', 'result', ...table.heads];
+  return [
+    `### ${clientsTitle}`,
+    '',
+    row(heads.map(cell)),
+    `|${'---|'.repeat(heads.length)}`,
+    ...table.rows.map(({ label, verdict, cells }) =>
+      row([cell(label), marks[verdict], ...cells.map(cell)]),
+    ),
+    '',
+    ...table.rows.flatMap(({ label, notes: [first = '', ...more] }) => [
+      `- **${cell(label)}**: ${cell(first)}`,
+      ...more.map((note) => `  - ${cell(note)}`),
+    ]),
+  ].join('\n');
+}

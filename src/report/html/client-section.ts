@@ -1,0 +1,25 @@
+import type { Report } from '../../model/report.ts';
+import { clientsTitle, clientTable } from '../client-table.ts';
+import { html, type Markup, nothing } from './markup.ts';
+import { table } from './table.ts';
+
+const caption =
+  'For each fault, the longest time without an acknowledged write. Applied late: the request failed for the caller and was applied all the same.';
+
+/** The client libraries side by side, and below them what decided each one's result. */
+export function clientSection({ clients }: Report): Markup {
+  const content = clientTable(clients);
+  if (content === null) return nothing;
+  const cell = (text: string) =>
+    /^(fail|stalled)/.test(text) ? html`<td class="fail">${text}</td>` : html`<td>${text}</td>`;
+  const rows = content.rows.map(
+    ({ label, verdict, cells }) =>
+      html`<tr><th scope="row">${label}</th><td class="${verdict}">${verdict}</td>${cells.map(cell)}</tr>`,
+  );
+  const notes = content.rows.map(({ label, verdict, notes: [first = '', ...more] }) => {
+    const items = more.map((note) => html`<li>${note}</li>`);
+    return html`<div class="why ${verdict}"><b>${label}</b>: ${first}${items.length > 0 ? html`<ul class="plain dim">${items}</ul>` : nothing}</div>`;
+  });
+  return html`<section id="clients" tabindex="-1"><h2>${clientsTitle}</h2>
+${table(caption, ['client', 'result', ...content.heads], rows)}${notes}</section>`;
+}
