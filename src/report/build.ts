@@ -33,6 +33,7 @@ export function buildReport(input: ReportInput): Report {
     faults: evaluation.faults,
     operations: evaluation.operations,
     ...testedData(events),
+    ...(evaluation.clients && { clients: evaluation.clients }),
     statistics: evaluation.statistics,
     trials: evaluation.trials,
     beside: evaluation.beside,

@@ -64,7 +64,8 @@ function casesOf(findings: readonly Finding[], report?: Report): readonly TestCa
       ...(why ? [`why: ${why}`] : []),
       ...evidence,
     ];
-    return { name: id, result, message: `${mark}${observed}`, text: text.join('\n') };
+    const name = finding.client === undefined ? id : `${id} (${finding.client})`;
+    return { name, result, message: `${mark}${observed}`, text: text.join('\n') };
   });
   if (report?.verdict !== 'error') return cases;
   const message = report.reasons[0] ?? 'infrastructure error';

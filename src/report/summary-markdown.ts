@@ -4,6 +4,7 @@ import { masteredShard, silentFromMs, targetRoleText } from '../model/fault.ts';
 import type { Report } from '../model/report.ts';
 import { answers, answersMarkdown, headline } from './answers.ts';
 import { causesOf } from './causes.ts';
+import { clientsMarkdown } from './client-table.ts';
 import type { Comparison } from './compare/compare.ts';
 import { environmentText } from './environment-text.ts';
 import { outcomes } from './fault-text.ts';
@@ -42,6 +43,7 @@ export function summaryMarkdown(
     `## ${verdictMarks[report.verdict]}: ${cell(headline(report))}`,
     answersMarkdown(answers(report, lastTime)),
     causes(report),
+    clientsMarkdown(report.clients),
     warningsMarkdown(report.warnings),
     ...beyondTheRun(report).map(({ title, lines }) =>
       [`### ${title}`, '', ...lines.map((line) => `- ${cell(line)}`)].join('\n'),

@@ -5,6 +5,7 @@ import type { Finding } from '../model/finding.ts';
 import type { Report } from '../model/report.ts';
 import { answers, headline } from './answers.ts';
 import { causesOf } from './causes.ts';
+import { clientLines, clientsTitle } from './client-table.ts';
 import type { Comparison } from './compare/compare.ts';
 import { environmentText } from './environment-text.ts';
 import { beyondTheRun } from './projection-text.ts';
@@ -96,6 +97,8 @@ function verdictLines(report: Report, lastTime: Comparison | null): Line[] {
     ...warningLines(report.warnings).map(markWarning),
     '',
     ...answerLines(report, lastTime),
+    ...(report.clients ? ['', heading(clientsTitle)] : []),
+    ...clientLines(report.clients).map((line) => `  ${line}`.trimEnd()),
     ...beyondTheRun(report).flatMap(({ title, lines }) => [
       '',
       heading(title),

@@ -120,7 +120,7 @@ function findingOf(result: ClientResult, parts: readonly Finding[]): Finding {
       'the client resumes within the outage budget, loses no acknowledged write outside a loss window, and applies none twice',
     observed: `${label}: ${reason}`,
     evidence: shortened((open.length > 0 ? open : parts).map(({ observed }) => observed)),
-    ...(verdict === 'fail' && { why: `${label} failed. ${result.advice}` }),
+    ...(verdict === 'fail' && { why: `${label}: ${result.advice}` }),
     ...(isSure && { contradiction: 'sure' }),
     ...(open.length > 0 && deciding.length === 0 && { expectedRed: true }),
   };

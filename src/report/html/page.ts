@@ -11,6 +11,7 @@ import { replayOf } from '../replay.ts';
 import { timeText } from '../time-text.ts';
 import { anomalousRequests } from './anomalous-requests.ts';
 import { checkList, failedCheckList } from './check-list.ts';
+import { clientSection } from './client-section.ts';
 import { documentOf } from './document.ts';
 import { faultSection } from './fault-section.ts';
 import { firstScreen } from './first-screen.ts';
@@ -45,6 +46,7 @@ export function htmlPage({ report, evidence, files, lastTime }: PageInput): stri
   const charts = chartsOf(report.faults, evidence);
   const undrawn = report.faults.length - charts.size;
   const main = html`${firstScreen(report, lastTime, charts)}
+${clientSection(report)}
 ${failedCheckList(report.checks)}
 ${anomalousRequests(accounts, run.history, run.events, report.checks)}
 ${report.faults.flatMap((fault) => charts.get(fault) ?? [])}
