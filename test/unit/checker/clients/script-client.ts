@@ -1,7 +1,10 @@
 import type { ClientEvidence } from '../../../../src/checker/clients/client-index.ts';
+import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { ClientLibraryEvent } from '../../../../src/model/event/client.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
+import { buildReport } from '../../../../src/report/build.ts';
+import { scriptRun } from '../script.ts';
 import { idOf, times } from '../script-plan.ts';
 
 const keys = [
@@ -68,3 +71,27 @@ export const says = (error: string, message: string): ClientScript => ({
   error,
   events: [{ atUs: 21_000_000, kind: 'client-error', error, message }],
 });
+
+/** The healthy run of script.ts with these clients, and its report. */
+export function clientsRun(clients: readonly ClientEvidence[]) {
+  const declared = clients.map(({ client }) => ({ ...client, atUs: 4_000_000 }));
+  const evidence = { ...scriptRun({ events: (events) => [...events, ...declared] }), clients };
+  const report = buildReport({
+    toolVersion: '0.1.0',
+    run: { id: 'r1', seed: 7, startedAt: '2026-01-01T00:00:00.000Z', wallMs: 101_000 },
+    environment: {
+      provider: 'embedded',
+      kubernetes: 'embedded',
+      redis: '7.0.15',
+      topology: 'cluster',
+      fidelity: [],
+      host: { platform: 'linux', cpus: 2, node: 'v24.0.0' },
+      clockErrorMs: 0.3,
+    },
+    plan: evidence.plan,
+    events: evidence.events,
+    evaluation: evaluate(evidence),
+    evidence: [],
+  });
+  return { evidence, report };
+}

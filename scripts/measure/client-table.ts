@@ -1,0 +1,63 @@
+import type { Report } from '../../src/model/report.ts';
+import { faultCell } from '../../src/report/client-table.ts';
+import { escapedCell } from '../../src/report/markdown.ts';
+import { table } from '../docs/table.ts';
+
+const begin = '<!-- measured:clients -->';
+const end = '<!-- /measured:clients -->';
+
+/**
+ * The table of docs/clients.md: a row for each library, options and topology, and a column for each
+ * fault. A later report replaces what an earlier one says about the same cell.
+ */
+export function measuredClients(reports: readonly Report[]): string {
+  const rows = new Map<string, { names: readonly string[]; cells: Map<string, string> }>();
+  const faultNames = new Set<string>();
+  const add = (names: readonly string[], fault: string, cell: string) => {
+    const row = rows.get(names.join(' ')) ?? { names, cells: new Map() };
+    rows.set(names.join(' '), row);
+    row.cells.set(fault, cell);
+    faultNames.add(fault);
+  };
+  for (const { environment, clients = [] } of reports) {
+    const { topology, provider } = environment;
+    const where = provider === 'embedded' ? topology : `${topology} on ${provider}`;
+    for (const { name, version, preset, options, faults } of clients) {
+      const isUntuned = preset === 'tuned' && Object.keys(options).length === 0;
+      const names = [name, version, where, isUntuned ? 'tuned (same as defaults)' : preset];
+      for (const [fault, results] of Map.groupBy(faults, (one) => one.name)) {
+        add(names, fault, faultCell(results));
+      }
+    }
+  }
+  const lines = [...rows]
+    .sort(([a], [b]) => a.localeCompare(b, 'en'))
+    .map(([, { names, cells }]) => [
+      ...names.map(escapedCell),
+      ...[...faultNames].map((fault) => {
+        const cell = cells.get(fault) ?? '–';
+        return cell.startsWith('fail') ? `**${cell}**` : cell;
+      }),
+    ]);
+  const heads = ['library', 'version', 'topology', 'options'];
+  return [
+    table([...heads, ...[...faultNames].map((name) => `\`${name}\``)], lines).trimEnd(),
+    `Each cell is the longest time without an acknowledged write in one run, and a pass unless it says otherwise. Measured with \`npm run measure -- clients\` on ${conditionsOf(reports)}.`,
+  ].join('\n\n');
+}
+
+function conditionsOf(reports: readonly Report[]): string {
+  const conditions = reports.map(({ environment: { provider, redis, host }, plan, run }) => {
+    const { nodeTimeoutMs } = plan.setup;
+    const timeout = nodeTimeoutMs === null ? '' : `, node timeout ${nodeTimeoutMs / 1000} s`;
+    return `${provider} (Redis ${redis}${timeout}, ${host.cpus} CPUs, ${run.startedAt.slice(0, 10)})`;
+  });
+  return [...new Set(conditions)].join(' and ');
+}
+
+/** The page with `text` between its markers; null when it lacks them. */
+export function withMeasuredClients(page: string, text: string): string | null {
+  const [from, to] = [page.indexOf(begin), page.indexOf(end)];
+  if (from < 0 || to < from) return null;
+  return `${page.slice(0, from)}${begin}\n\n${text}\n\n${page.slice(to)}`;
+}
