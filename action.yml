@@ -112,7 +112,7 @@ inputs:
     description: 'test what already runs in --namespace on your own cluster, instead of deploying it (default: false; true with assert-only on your own cluster)'
     required: false
   fault:
-    description: 'the fault to inject (master-delete: the master that owns hits): master-delete, replica-delete, proxy-delete, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, upgrade, process-kill, process-pause, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, loss, dns, maxmemory, reshard, scale, operator-away, noop, none (default: master-delete)'
+    description: 'the fault to inject (master-delete: the master that owns hits): master-delete, replica-delete, proxy-delete, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, upgrade, process-kill, process-pause, stall, blackhole, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, loss, dns, maxmemory, reshard, scale, operator-away, noop, none (default: master-delete)'
     required: false
   hold:
     description: 'whether a deleted pod is kept down until its replica is promoted, and a while longer: auto, none (default: auto)'
@@ -130,7 +130,7 @@ inputs:
     description: 'the target server, resolved just before the fault: master-of:KEY, master-of-slot:N, replica-of:KEY, replica-of-slot:N, any-master, each-master, any-replica, random, sentinel, pod:NAME (default: the fault''s own; with several faults, the master of the next shard each time)'
     required: false
   beside:
-    description: 'another fault after the first one, on the same set-up, to compare how long writes stop (process-kill: without a shutdown): master-delete, replica-delete, proxy-delete, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, upgrade, process-kill, process-pause, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, loss, dns, maxmemory, reshard, scale, operator-away, noop, none'
+    description: 'another fault after the first one, on the same set-up, to compare how long writes stop (process-kill: without a shutdown): master-delete, replica-delete, proxy-delete, shard-delete, all-delete, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, upgrade, process-kill, process-pause, stall, blackhole, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, loss, dns, maxmemory, reshard, scale, operator-away, noop, none'
     required: false
   operator:
     description: 'Deployment of the operator that operator-away scales down (default: the one whose service account may create pods)'
@@ -223,7 +223,7 @@ inputs:
     description: 'which acknowledged writes may be lost: those of the fault''s window, or none: window, strict (default: window)'
     required: false
   must-fail:
-    description: 'checks that are expected to fail (a list); the run passes only if they do: topology-formed, promotion, ip-rewrite, identity-kept, topology-converged, slots-covered, replication-restored, one-owner, counter-continuity, no-duplicates, linearizable, outage-within-budget, data-kept, auth-enforced, single-master, sentinels-agree, no-ghosts, endpoint-follows-master, metrics, upgrade-accepted'
+    description: 'checks that are expected to fail (a list); the run passes only if they do: topology-formed, promotion, ip-rewrite, identity-kept, topology-converged, slots-covered, replication-restored, one-owner, counter-continuity, no-duplicates, linearizable, outage-within-budget, data-kept, auth-enforced, single-master, sentinels-agree, no-ghosts, endpoint-follows-master, metrics, upgrade-accepted, client-survives'
     required: false
   project-to:
     description: 'size of the production data; warns of limits that the measured rates would pass at that size'

@@ -21,7 +21,8 @@ if (process.argv[2] === 'clients') process.exit(await measureClients(process.arg
 const { values, positionals } = parseOptions();
 const [name = '', ...extraFlags] = positionals;
 const measurement =
-  measurements.get(name) ?? usageError(`name one of: clients, ${[...measurements.keys()].join(', ')}`);
+  measurements.get(name) ??
+  usageError(`name one of: clients, ${[...measurements.keys()].join(', ')}`);
 const runs = wholeNumber('runs', measurement.runs, 1);
 const jobs = wholeNumber('jobs', measurement.jobs ?? 1, 1);
 const firstSeed = wholeNumber('seed', 1, 0);

@@ -27,6 +27,7 @@ const passesWhen: Readonly<Record<CheckId, string>> = {
   'endpoint-follows-master': "the master's Service leads only to the current master",
   'upgrade-accepted': 'the API server accepts the new set-up, and every server its password',
   metrics: 'the exporter agrees with its server',
+  'client-survives': 'a client library resumes in time and applies each write once',
   'expected-failure': 'the named checks failed',
 };
 
@@ -42,6 +43,7 @@ const scopes: Readonly<Partial<Record<CheckId, string>>> = {
   'auth-enforced': 'set-ups with a password or TLS',
   'upgrade-accepted': 'with the fault `upgrade`',
   metrics: 'servers with an exporter sidecar',
+  'client-survives': 'with `--client`',
   'expected-failure': 'with `--must-fail`',
 };
 

@@ -42,7 +42,8 @@ export async function measureClients(args: readonly string[]): Promise<number> {
       },
     });
     const { from, keep, page } = values;
-    if (from && positionals[0]) throw new UsageError(`${positionals[0]}: give each folder a --from`);
+    if (from && positionals[0])
+      throw new UsageError(`${positionals[0]}: give each folder a --from`);
     // Find out before the runs that there is no place for the table.
     pageWith(page, '');
     const folders = from ?? (await runAll(keep, positionals));

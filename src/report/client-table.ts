@@ -92,7 +92,12 @@ export function clientLines(clients: readonly ClientResult[] | undefined): reado
   ];
   const width = (column: number) => Math.max(...grid.map((row) => row[column]?.length ?? 0));
   return [
-    ...grid.map((row) => row.map((text, column) => text.padEnd(width(column))).join('  ').trimEnd()),
+    ...grid.map((row) =>
+      row
+        .map((text, column) => text.padEnd(width(column)))
+        .join('  ')
+        .trimEnd(),
+    ),
     '',
     ...table.rows.flatMap(({ label, verdict, notes: [first, ...more] }) => [
       `${label}: ${first}`,

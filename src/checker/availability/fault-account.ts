@@ -63,6 +63,27 @@ function lastTakingWrites(victims: readonly Victim[]): number | null {
   return Number.isFinite(lastUs) ? lastUs : null;
 }
 
+/** `outage-within-budget` for the run's load; null where it does not apply. */
+export function faultOutage(
+  run: RunIndex,
+  { fault, recovery, victims }: Omit<FaultAccount, 'findings'>,
+): Finding | null {
+  const budgeted =
+    run.plan.assert.outageBudgetMs !== null || applies('outage-within-budget', fault.name);
+  return budgeted
+    ? withOpenEnd(
+        run,
+        fault,
+        withPersistentErrors(
+          run,
+          fault,
+          recovery,
+          outageFinding(run, fault, victims[0]?.moments ?? nobodyAway),
+        ),
+      )
+    : neverServedAgain(run, fault, lastTakingWrites(victims));
+}
+
 function findingsOf(
   run: RunIndex,
   fault: IndexedFault,
@@ -79,20 +100,7 @@ function findingsOf(
   const promotions = applies('promotion', fault.name)
     ? victims.flatMap((victim) => promotionFinding(run, fault, victim) ?? [])
     : [];
-  const budgeted =
-    run.plan.assert.outageBudgetMs !== null || applies('outage-within-budget', fault.name);
-  const outage = budgeted
-    ? withOpenEnd(
-        run,
-        fault,
-        withPersistentErrors(
-          run,
-          fault,
-          recovery,
-          outageFinding(run, fault, victims[0]?.moments ?? nobodyAway),
-        ),
-      )
-    : neverServedAgain(run, fault, lastTakingWrites(victims));
+  const outage = faultOutage(run, { fault, recovery, victims });
   // What holds again after faults that overlap is judged once, from the first of them on.
   const isFirst = concurrentFaults(run, fault).every(({ beginUs }) => beginUs >= fault.beginUs);
   const converged = isFirst ? convergenceFindings(run, fault, recovery) : [];

@@ -45,7 +45,9 @@ function messageOf(events: RunIndex['events'], error: string): string | null {
 /** Text of a library or its pod, bounded and safe to print. */
 export function oneLine(text: string): string {
   const line = escapeControls(text.replaceAll(/\s+/g, ' ').trim());
-  return line.length > maxMessageLength ? `${line.slice(0, maxMessageLength).toWellFormed()}…` : line;
+  return line.length > maxMessageLength
+    ? `${line.slice(0, maxMessageLength).toWellFormed()}…`
+    : line;
 }
 
 /** The load never sends a request twice, so the library did. */

@@ -109,7 +109,8 @@ function findingOf(result: ClientResult, parts: readonly Finding[]): Finding {
   const label = clientLabel(result);
   const open = parts.filter(({ verdict }) => verdict !== 'pass');
   const deciding = open.filter(({ expectedRed }) => !expectedRed);
-  const verdict = deciding.length > 0 ? worst(deciding.map((part) => part.verdict)) : result.verdict;
+  const verdict =
+    deciding.length > 0 ? worst(deciding.map((part) => part.verdict)) : result.verdict;
   const reason = deciding.find((part) => part.verdict === verdict)?.observed ?? result.reason;
   const isSure = deciding.some((part) => part.verdict === 'fail' && part.contradiction === 'sure');
   return {
@@ -183,14 +184,20 @@ function writesOf({ history }: RunIndex, accounts: readonly KeyAccount[]): Write
 
 function countsOf(writes: Writes | null, counts: (index: OpIndex) => boolean) {
   const count = (kind: keyof Writes) => writes?.[kind].filter(counts).length ?? null;
-  return { lost: count('lost'), duplicates: count('duplicates'), appliedLate: count('appliedLate') };
+  return {
+    lost: count('lost'),
+    duplicates: count('duplicates'),
+    appliedLate: count('appliedLate'),
+  };
 }
 
 /** The outage of the worst fault: one without a recovery, or else the longest. */
 function overall(faults: readonly ClientFaultResult[]) {
   const [longest] = faults
     .filter(({ outageMs }) => outageMs !== null)
-    .sort((a, b) => Number(a.recovered) - Number(b.recovered) || (b.outageMs ?? 0) - (a.outageMs ?? 0));
+    .sort(
+      (a, b) => Number(a.recovered) - Number(b.recovered) || (b.outageMs ?? 0) - (a.outageMs ?? 0),
+    );
   const stalled = faults.flatMap(({ healthyShardsStalled }) => healthyShardsStalled ?? []);
   return {
     outageMs: longest?.outageMs ?? null,

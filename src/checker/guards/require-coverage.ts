@@ -47,6 +47,7 @@ const missing: Readonly<Record<CheckId, Missing>> = {
   'endpoint-follows-master': nothing,
   metrics: missingMetrics,
   'upgrade-accepted': nothing, // the API server answered
+  'client-survives': nothing, // each of its parts was asked
   'expected-failure': nothing, // judged by the other findings
 };
 

@@ -77,6 +77,7 @@ export const checkIds = [
   'endpoint-follows-master',
   'metrics',
   'upgrade-accepted',
+  'client-survives',
   'expected-failure',
 ] as const;
 

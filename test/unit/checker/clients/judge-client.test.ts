@@ -25,7 +25,10 @@ const lost: ClientScript = { applied: once(50_000, 0) };
 test('passes a client that is back with Redis', () => {
   const { evaluation, result } = run({});
   expect(evaluation.verdict).toBe('pass');
-  expect(check(evaluation, 'client-survives')).toMatchObject({ verdict: 'pass', client: 'ioredis' });
+  expect(check(evaluation, 'client-survives')).toMatchObject({
+    verdict: 'pass',
+    client: 'ioredis',
+  });
   const figures = { outageMs: 7800, redisOutageMs: 7500, recovered: true, lost: 0, duplicates: 0 };
   expect(result).toMatchObject({ ...figures, healthyShardsStalled: false, appliedLate: 0 });
   expect(result.faults).toMatchObject([{ id: 'f1', verdict: 'pass', ...figures }]);
@@ -119,12 +122,14 @@ describe('is inconclusive', () => {
   test('when lines of its history are missing', () => {
     const client = scriptClient({ backMs: 49_000 });
     const operations = client.operations.filter(({ startUs }) => startUs < 3e7 || startUs > 49e6);
-    const numbered = (events: readonly RunEvent[]) =>
-      [...events, { atUs: 102e6, kind: 'phase', name: 'report', edge: 'begin' } as const];
+    const numbered = (events: readonly RunEvent[]) => [
+      ...events,
+      { atUs: 102e6, kind: 'phase', name: 'report', edge: 'begin' } as const,
+    ];
     const evidence = scriptRun({ events: numbered });
     const events = evidence.events.map((event, index) => ({ ...event, seq: index + 1 }));
-    const [result] = evaluate({ ...evidence, events, clients: [{ ...client, operations }] })
-      .clients ?? [];
+    const [result] =
+      evaluate({ ...evidence, events, clients: [{ ...client, operations }] }).clients ?? [];
     expect(result?.verdict).toBe('inconclusive');
     expect(result?.reason).toContain('requests that were started');
   });
@@ -178,7 +183,12 @@ describe('symptoms', () => {
     ['another address', { ...late, ...says('E', 'dial 10.0.0.12:6379') }, {}, []],
     ['a replica', { ...late, ...says('E', 'READONLY You cannot') }, silent, ['stale-slot-map']],
     ['timeouts of all shards after a close', everywhere, {}, []],
-    ['failed requests that were applied', { ...everywhere, applied: queued }, {}, ['offline-queue']],
+    [
+      'failed requests that were applied',
+      { ...everywhere, applied: queued },
+      {},
+      ['offline-queue'],
+    ],
   ])('%s', (_, script, options, expected) => {
     const { result, symptoms } = run(script, options);
     expect(result.verdict).toBe('fail');
