@@ -36,8 +36,8 @@ describe.skipIf(missing !== null)('act', () => {
     rmSync(scratch, { recursive: true, force: true });
   });
 
-  const act = (platform: string) =>
-    runUnderAct(copy, platform, { NODE_IMAGE: lab.nodeImage }, join(scratch, 'state'));
+  const act = (platform: string, variables: Readonly<Record<string, string>>) =>
+    runUnderAct(copy, platform, variables, join(scratch, 'state'));
 
   function expectGreen({ exitCode, output }: Ended): void {
     expect(output).toMatch(/PASS {2}Master redis-cluster-\d deleted/);
@@ -59,11 +59,14 @@ describe.skipIf(missing !== null)('act', () => {
     expect(containersOf(`rkc-${runIdIn(output)}`)).toEqual([]);
   }
 
-  test('on this machine', async () => {
-    expectGreen(await act('-self-hosted'));
+  // The Action on this machine's kind is in action-cancel.test.ts.
+  test('on this machine, with the embedded provider', async () => {
+    expectGreen(
+      await act('-self-hosted', { PROVIDER: 'embedded', RATE: '40', NODE_TIMEOUT: '2s' }),
+    );
   });
 
-  test.skipIf(noImage !== null)('in a container', async () => {
-    expectGreen(await act(runnerImage));
+  test.skipIf(noImage !== null)('in a container, with kind', async () => {
+    expectGreen(await act(runnerImage, { PROVIDER: 'kind', NODE_IMAGE: lab.nodeImage }));
   });
 });

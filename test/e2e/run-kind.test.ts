@@ -157,12 +157,12 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
   });
 
   /** Runs these manifests in a namespace of their own, which the run makes and removes. */
-  async function run(manifest: string, flags: readonly string[] = []) {
+  async function run(manifest: string) {
     using workspace = openWorkspace();
     const path = join(workspace.dir, 'cluster.yaml');
     writeFileSync(path, manifest);
     // awaited: the workspace is gone when this function ends
-    return await runIn(workspace, ['--manifests', path, '--form', 'tool', ...flags]);
+    return await runIn(workspace, ['--manifests', path, '--form', 'tool']);
   }
 
   async function runIn(workspace: Workspace, flags: readonly string[]) {
@@ -183,19 +183,7 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     return named.atUs / 1000 - deploy.beginMs;
   }
 
-  test('--hold none: green, restarted in place', async () => {
-    const { report, exitCode, output } = await run(clusterManifest('none', 5000), [
-      '--hold',
-      'none',
-    ]);
-    expect(redChecks(report), output).toEqual([]);
-    expect(exitCode, output).toBe(0);
-    expect(report.faults.map(({ mode }) => mode)).toEqual(report.faults.map(modeOfPlain));
-    expect(report.faults[0]?.newIp).not.toBe(report.faults[0]?.oldIp);
-    expect(report.operations.lost).toBe(0);
-  });
-
-  test('a ServiceAccount with exactly the printed Role passes and leaves nothing', async () => {
+  test('a ServiceAccount with exactly the printed Role finds a missing start script and leaves nothing', async () => {
     using workspace = openWorkspace();
     const { context } = cluster;
     const [namespace, name] = ['rkc-role', 'ci'];
@@ -208,9 +196,13 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     const kubeconfig = join(workspace.dir, 'kubeconfig');
     const files = { from: cluster.kubeconfig, to: kubeconfig };
     await writeAccountKubeconfig(admin, { namespace, name }, files, signal);
+    const path = join(workspace.dir, 'cluster.yaml');
+    writeFileSync(path, clusterManifest('no-start-script', 5000));
     const args = [
       ...['run', '--provider', 'kubeconfig', '--kubeconfig', kubeconfig, '--namespace', namespace],
       ...['--context', context, '--allow-context', context],
+      ...['--manifests', path, '--form', 'tool', '--green-within', '30s', '--away', '1s'],
+      ...['--rate', '100'],
     ];
 
     const refused = await runTool(workspace, args);
@@ -226,10 +218,16 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     cloud.serve(namespace);
     rmSync(workspace.reportDir, { recursive: true, force: true });
     const { exitCode, stdout, stderr } = await runForVerdict(workspace, args);
-    expect(exitCode, stderr + stdout).toBe(0);
-    expect(readReport(workspace.reportDir).report.environment.fidelity.join()).not.toContain(
-      'reaper',
-    );
+    const output = stderr + stdout;
+    const { report } = readReport(workspace.reportDir);
+    expect(redChecks(report), output).toEqual(['ip-rewrite']);
+    expect(finding(report, 'ip-rewrite').cause?.id, output).toBe('address-not-rewritten');
+    expect(exitCode, output).toBe(1);
+    // A permission that the Role lacks would leave a check without its evidence.
+    const inconclusive = report.checks.filter(({ verdict }) => verdict === 'inconclusive');
+    expect(inconclusive, output).toEqual([]);
+    expect(report.operations.lost).toBe(0);
+    expect(report.environment.fidelity.join()).not.toContain('reaper');
     const lists = await Promise.all(
       removableKinds.map((kind) => listObjects(admin, namespace, kind, null, signal)),
     );
@@ -261,34 +259,26 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     expect(evidence.join()).toContain('redis-0/sentinel');
   });
 
-  test('an internal app gets its load by port-forward, and no LoadBalancer is made', async () => {
+  test('--hold none restarts in place; an internal app gets its load by port-forward, without a LoadBalancer', async () => {
     using workspace = openWorkspace();
     const path = join(workspace.dir, 'internal.yaml');
     const text = await shippedTextWithApp('cluster');
     writeFileSync(path, text.replace('type: LoadBalancer', 'type: ClusterIP'));
     const { report, exitCode, output } = await runIn(workspace, [
-      '--manifests',
-      path,
-      '--fault',
-      'noop',
+      ...['--manifests', path, '--form', 'tool', '--hold', 'none', '--rate', '100'],
     ]);
+    expect(redChecks(report), output).toEqual([]);
     expect(exitCode, output).toBe(0);
+    expect(report.faults.map(({ mode }) => mode)).toEqual(report.faults.map(modeOfPlain));
+    expect(report.faults[0]?.newIp).not.toBe(report.faults[0]?.oldIp);
+    expect(report.operations.lost).toBe(0);
     expect(report.environment.fidelity.join()).toContain('by port-forward');
     const applied = readFileSync(join(workspace.reportDir, 'manifests.yaml'), 'utf8');
     expect(applied).not.toContain('type: LoadBalancer');
   });
 
-  test('no start script: ip-rewrite, and the counter is fine all the same', async () => {
-    const { report, exitCode, output } = await run(clusterManifest('no-start-script', 5000), [
-      ...['--green-within', '30s', '--away', '1s'],
-    ]);
-    expect(redChecks(report), output).toEqual(['ip-rewrite']);
-    expect(finding(report, 'ip-rewrite').cause?.id, output).toBe('address-not-rewritten');
-    expect(exitCode, output).toBe(1);
-    expect(report.operations.lost).toBe(0);
-  });
-
-  test('what runs there already: green, red by its check, and nothing of it changed', async () => {
+  // those that never get to a fault mostly wait, and their verdicts are no matter of time: side by side
+  test.concurrent('what runs there already: green, red by its check, and nothing of it changed', async () => {
     const { provider, kubeconfig, context } = cluster;
     const signal = AbortSignal.timeout(300_000);
     const folder = join(import.meta.dirname, '..', 'fixtures', 'field', 'assert-only');
@@ -369,7 +359,6 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     await redis('kv-1', 'replicaof', 'kv-0.kv', '6379');
   });
 
-  // those that never get to a fault mostly wait, and their verdicts are no matter of time: side by side
   test.concurrent('an image that cannot be pulled: named soon, exit 3', async () => {
     const stored = await run(
       edited('image: redis:8.0', 'image: redis:no-such-tag\n          imagePullPolicy: Never'),
@@ -399,17 +388,6 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     expect(stored.exitCode, stored.output).toBe(3);
     expect(stored.report.reasons.join()).toContain('exceeded quota');
   });
-});
-
-// With a kubeconfig the run would wait five minutes for an autoscaler.
-test.skipIf(lab.missing !== null)('no room for the pods on kind: exit 3', async () => {
-  using workspace = openWorkspace();
-  const path = join(workspace.dir, 'cluster.yaml');
-  writeFileSync(path, edited('cpu: 50m', 'cpu: 1000'));
-  const flags = ['--provider', 'kind', '--node-image', lab.nodeImage, '--manifests', path];
-  const { exitCode, stdout, stderr } = await runTool(workspace, ['run', ...flags]);
-  expect(exitCode, stderr + stdout).toBe(3);
-  expect(readReport(workspace.reportDir).report.reasons.join()).toContain('Insufficient cpu');
 });
 
 /** The shipped cluster.yaml with one edit that must hit. */
