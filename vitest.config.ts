@@ -48,6 +48,7 @@ const long = [
   'replication',
   'tutorials',
   'fresh-clone',
+  'existing',
   'campaign',
   'contract/embedded',
   'checker-scale',

@@ -13,7 +13,7 @@ import { readReport as readStored, startTool } from '../../test/support/run-tool
 import { toolProgram } from '../../test/support/tool-program.ts';
 import type { Place } from '../measure/lab-runs.ts';
 import { type BaseName, bases } from './bases.ts';
-import { controls, type Entry, entries } from './entries.ts';
+import { type ControlName, controls, type Entry, entries } from './entries.ts';
 import { controlMismatch, entryMismatch } from './expectations.ts';
 import { knownBadFolder } from './manifests.ts';
 import { controlRunName, record } from './recordings.ts';
@@ -105,13 +105,25 @@ export function startSuite(options: SuiteOptions): ReadonlyMap<string, Promise<R
   return new Map(chosen.map((entry) => [entry.name, rowOf(entry)]));
 }
 
+/** Runs one set-up without its control. */
+export function runEntry(name: string, options: SuiteOptions): Promise<RunResult> {
+  const entry = entries.find((one) => one.name === name);
+  if (!entry) throw new Error(`there is no known-bad set-up ${name}`);
+  return runJob(entryJob(entry), options);
+}
+
+/** Runs one control without its set-ups. */
+export function runControl(control: ControlName, options: SuiteOptions): Promise<RunResult> {
+  return runJob(controlJob({ control }), options);
+}
+
 function entryJob(entry: Entry): Job {
   const { name, base, fault, failingCheck } = entry;
   const flags = [...manifestFlags(name, base), ...fault, ...away(fault), ...soon];
   return { name, flags, failingCheck, mismatchOf: (report) => entryMismatch(entry, report) };
 }
 
-function controlJob({ control }: Entry): Job {
+function controlJob({ control }: Pick<Entry, 'control'>): Job {
   const { file, flags } = controls[control];
   const setUp =
     typeof file === 'string'

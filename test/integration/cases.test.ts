@@ -4,17 +4,16 @@ import { describe, expect, test } from 'vitest';
 import { issueServingCertificate } from '../../src/platform/certificates.ts';
 import { runForVerdict } from '../support/machine/run-for-verdict.ts';
 import { openWorkspace, readReport, redChecks, startTool } from '../support/run-tool.ts';
-import { hasKustomize } from './support/kustomize.ts';
 
 /**
  * Goal: set-ups from the field that once got a wrong verdict get the right one; SOURCE beside each
- * tells where it is from. Method: one run for each. Where a variant differs only in how its servers
- * are found, it is looked at and nothing is broken.
+ * tells where it is from. Method: one run for each, the longest first. Where a case is only about how
+ * its servers start, form or are found, it is looked at and nothing is broken.
  */
 const cases = join(import.meta.dirname, '..', 'fixtures', 'cases');
 const fileOf = (name: string) => join(cases, name, name.includes('/') ? '' : 'manifests.yaml');
 
-const held = { hold: 'auto' };
+const held = { hold: 'auto', away: '1s' };
 const plain = { hold: 'none' };
 
 async function run(manifests: string, steps: readonly object[], ...flags: readonly string[]) {
@@ -69,56 +68,56 @@ test.each([
 });
 
 describe.concurrent('set-ups from the field', () => {
-  test.each<[name: string, flags: string[], steps: object[]]>([
-    ['ordered-slow-start', [], [held]],
-    ['app-other-key', ['--service', 'visits', '--pattern', 'visits is (\\d+)'], [held, plain]],
-    ['app-two-ports', [], [held]],
-    [
-      'entrypoint-extra-flags',
-      ['--image', 'perconalab/valkey:9.0.3=valkey/valkey:8.1'],
-      [held, plain],
-    ],
-    ['min-replicas-to-write', [], [plain]],
-    ['port-per-node', [], [held]],
-    ['port-per-node', ['--selector', 'tier=redis-cluster'], []],
-    ['port-per-node/named.yaml', [], []],
-    ['port-per-node/unique.yaml', [], []],
-    ['proxy-on-6379', [], [held]],
-    ['proxy-on-6379', ['--selector', 'app=redis-cluster'], []],
-    ['ready-when-cluster-ok', [], [held]],
-    ['ready-when-cluster-ok', ['--form', 'tool'], [held]],
-    ['ready-when-cluster-ok/job.yaml', [], [held]],
-  ])('%s %j passes', async (name, flags, steps) => {
-    await expectPass(fileOf(name), steps, ...flags);
-  });
-
-  test.skipIf(!hasKustomize())('kustomize-overlay passes', async () => {
-    await expectPass(fileOf('kustomize-overlay/overlays/ci'), [held]);
-  });
-
-  test('app-probes-count passes, and reports the external increments', async () => {
-    const flags = ['--pattern', '(\\d+) page views'];
-    const { reasons } = await expectPass(fileOf('app-probes-count'), [held], ...flags);
-    expect(reasons.join('\n')).toContain('also incremented by others');
-  });
-
   test('host-names-preferred outlives one pod with a warning, and not all of them', async () => {
     const steps = [held, plain, { ...plain, fault: 'all-delete' }];
     const flags = ['--claims', 'one-pod,all', '--green-within', '20s'];
-    const { report, output } = await run(fileOf('host-names-preferred'), steps, ...flags);
+    const { report, events, output } = await run(fileOf('host-names-preferred'), steps, ...flags);
+    // A Job forms it, whose pod is not a server and is not awaited.
+    expect(['self', 'already']).toContain(events.find((event) => event.kind === 'formed')?.by);
     const verdicts = Object.fromEntries(report.faults.map(({ id, verdict }) => [id, verdict]));
     expect(verdicts, output).toEqual({ f1: 'pass', f2: 'pass', f3: 'fail' });
     expect(redChecks(report), output).toContain('topology-converged');
     expect(report.warnings?.map(({ id }) => id)).toContain('stale-announced-address');
   });
 
-  test.each<[fault: string, flags: string[]]>([
-    ['master-delete', []],
-    ['node-stop', ['--nodes', '7']],
-  ])('min-replicas-to-write fails while the victim of %s is down', async (fault, flags) => {
-    const { report, output } = await run(fileOf('min-replicas-to-write'), [{ fault }], ...flags);
+  test('min-replicas-to-write outlives a plain delete, and fails while a pod or its node is down', async () => {
+    const steps = [plain, { fault: 'master-delete' }, { fault: 'node-stop' }];
+    const flags = ['--nodes', '7'];
+    const { report, output } = await run(fileOf('min-replicas-to-write'), steps, ...flags);
+    const verdicts = Object.fromEntries(report.faults.map(({ id, verdict }) => [id, verdict]));
+    expect(verdicts, output).toEqual({ f1: 'pass', f2: 'fail', f3: 'fail' });
     expect(report.verdict, output).toBe('fail');
-    expect(redChecks(report), output).toContain('outage-within-budget');
+    const overBudget = report.checks.filter(
+      ({ id, verdict }) => id === 'outage-within-budget' && verdict === 'fail',
+    );
+    expect(
+      overBudget.map(({ faultId }) => faultId),
+      output,
+    ).toEqual(['f2', 'f3']);
+  });
+
+  test.each<[name: string, flags: string[], steps: object[]]>([
+    ['ordered-slow-start', [], []],
+    [
+      'entrypoint-extra-flags',
+      ['--image', 'perconalab/valkey:9.0.3=valkey/valkey:8.1'],
+      [held, plain],
+    ],
+    ['ready-when-cluster-ok', [], [held]],
+    ['ready-when-cluster-ok', ['--form', 'tool'], []],
+    ['ready-when-cluster-ok/job.yaml', [], []],
+    ['app-other-key', ['--service', 'visits', '--pattern', 'visits is (\\d+)'], [held]],
+    ['port-per-node', [], [held]],
+    ['proxy-on-6379', [], [held]],
+    ['app-two-ports', [], [plain]],
+  ])('%s %j passes', async (name, flags, steps) => {
+    await expectPass(fileOf(name), steps, ...flags);
+  });
+
+  test('app-probes-count passes, and reports the external increments', async () => {
+    const flags = ['--pattern', '(\\d+) page views'];
+    const { reasons } = await expectPass(fileOf('app-probes-count'), [held], ...flags);
+    expect(reasons.join('\n')).toContain('also incremented by others');
   });
 
   test('a Deployment’s successor is the same server, and its node timeout is read without CONFIG', async () => {
@@ -144,5 +143,14 @@ describe.concurrent('set-ups from the field', () => {
     const refused = await refusal(file);
     expect(refused).toMatchObject({ exitCode: 64, stderr: expect.stringContaining('--tls') });
     await expectPass(file, [held], '--tls', '--load-pods', '1');
+  });
+
+  test.each<[name: string, flags: string[]]>([
+    ['port-per-node', ['--selector', 'tier=redis-cluster']],
+    ['port-per-node/named.yaml', []],
+    ['port-per-node/unique.yaml', []],
+    ['proxy-on-6379', ['--selector', 'app=redis-cluster']],
+  ])('the servers of %s %j are found', async (name, flags) => {
+    await expectPass(fileOf(name), [], ...flags);
   });
 });

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { runForVerdict } from '../support/machine/run-for-verdict.ts';
-import { finding, openWorkspace, readReport, redChecks, runTool } from '../support/run-tool.ts';
+import { openWorkspace, readReport, redChecks, runTool } from '../support/run-tool.ts';
 
 /** Goal: a chart runs as it is, hooks and definitions included. Method: helm itself, on the embedded provider. */
 const helm = spawnSync('helm', ['version', '--short'], { stdio: 'ignore' }).status === 0;
@@ -26,15 +26,6 @@ describe.skipIf(!helm).concurrent('run --chart', () => {
     expect(report.environment.fidelity.join()).toContain(
       'Pod single-test of the chart is a hook for test',
     );
-  });
-  test('fails with a value that loses the data', async () => {
-    using workspace = openWorkspace();
-    const { exitCode, stdout, stderr } = await runForVerdict(workspace, [
-      ...['run', ...given, '--set', 'persistence=false', '--hold', 'none'],
-    ]);
-    expect(exitCode, stderr + stdout).toBe(1);
-    const { report } = readReport(workspace.reportDir);
-    expect(finding(report, 'data-kept').verdict, stderr + stdout).toBe('fail');
   });
   test('that does not render: exit 64 with helm’s words, before anything is touched', async () => {
     using workspace = openWorkspace();

@@ -42,14 +42,18 @@ describe('a fresh clone', () => {
   }
 
   /** As the README says it; what a busy machine left inconclusive again, with more room. */
-  async function npmStart(home: string, asUser: readonly string[]): Promise<Started> {
+  async function npmStart(
+    home: string,
+    asUser: readonly string[],
+    flags: readonly string[] = [],
+  ): Promise<Started> {
     mkdirSync(home, { recursive: true });
     if (asUser.length > 0) spawnSync('chown', ['-R', `${nobody}:${nobody}`, dir]);
-    const first = await start(home, asUser, [], 'many');
+    const first = await start(home, asUser, flags, 'many');
     if (first.exitCode !== 2) return first;
     const starved = starvation(readReport(join(clone, 'report')).events);
     if (starved === null) return first;
-    const roomy = withMoreRoom([]);
+    const roomy = withMoreRoom(flags);
     console.log(
       `undecided on a busy machine (${starved}); again, with more room: npm start -- ${roomy.join(' ')}`,
     );
@@ -126,7 +130,9 @@ describe('a fresh clone', () => {
     const asUser = isRoot
       ? ['setpriv', `--reuid=${nobody}`, `--regid=${nobody}`, '--clear-groups']
       : [];
-    const { exitCode, output } = await npmStart(join(dir, 'user-home'), asUser);
+    // The defaults are run once: by root where there is one.
+    const short = isRoot ? ['--node-timeout', '2s', '--away', '1s', '--rate', '40'] : [];
+    const { exitCode, output } = await npmStart(join(dir, 'user-home'), asUser, short);
     expect(exitCode, output).toBe(0);
     expectPromoted(readReport(join(clone, 'report')).report);
   });

@@ -1,31 +1,32 @@
 import { describe, expect, test } from 'vitest';
-import { modeOfPlain } from '../support/run-tool.ts';
-import { testKnownBad } from './support/known-bad-runs.ts';
+import type { ControlName } from '../../scripts/known-bad/entries.ts';
+import { runControl, runEntry } from '../../scripts/known-bad/run.ts';
+import { onEmbedded, testKnownBad } from './support/known-bad-runs.ts';
 
 /**
- * The set-ups that need the run itself to do something particular, besides the two of
- * known-bad-smoke.test.ts. All are judged from their recordings (test/unit/scripts/known-bad-recordings.test.ts).
+ * The set-ups and controls that need the run itself to do something that no other test's run does.
+ * All are judged from their recordings (test/unit/scripts/known-bad-recordings.test.ts).
  */
-const live = [
-  'empty-dir', // reads nodes.conf from the pods
-  'unknown-directive', // gives up on a crash loop
-  'literal-announced-address', // gives up on forming
-  'no-persistence', // deletes without a hold
-  'full-coverage', // deletes a shard
-  'all-pods', // deletes every pod
-  'password-once', // connects without the password
-  'sentinel-labels-one-alone', // follows the master's Service
-  'sentinel-no-fence', // pauses a master and keeps a client connected to it
-  'sentinel-exporter-without-password', // scrapes the exporters
-];
+describe.concurrent('the known-bad suite', () => {
+  testKnownBad([
+    'password-once', // connects without the password
+    'sentinel-no-fence', // pauses a master and keeps a client connected to it
+  ]);
 
-describe('the known-bad suite', () => {
-  const rowOf = testKnownBad(live);
+  // Their controls are the runs of default-run.test.ts and known-bad-smoke.test.ts.
+  test.for([
+    'empty-dir', // reads nodes.conf from the pods
+    'sentinel-labels-one-alone', // follows the master's Service
+    'sentinel-exporter-without-password', // scrapes the exporters
+  ])('%s fails its check', async (name, { signal }) => {
+    expect((await runEntry(name, onEmbedded(signal))).mismatch).toBeNull();
+  });
 
-  /** The report of a set-up's control, whose fault must have landed. */
-  const controlOf = async (name: string) => {
-    const control = (await rowOf(name)).control;
-    if (!control.report) throw new Error(`the control of ${name} has no report: ${control.output}`);
+  /** The report of a control, which must have passed with its fault landed. */
+  const controlOf = async (name: ControlName, signal: AbortSignal) => {
+    const control = await runControl(name, onEmbedded(signal));
+    expect(control.mismatch).toBeNull();
+    if (!control.report) throw new Error(`the control ${name} has no report: ${control.output}`);
     const { report, output } = control;
     const landed = report.checks.filter(({ id }) => id === 'fault-landed');
     expect(landed.map(({ verdict }) => verdict)).toEqual(['pass']);
@@ -38,15 +39,10 @@ describe('the known-bad suite', () => {
     };
   };
 
-  test('a master is deleted plainly: usually back before anybody misses it', async () => {
-    const { report, hit, failed } = await controlOf('no-persistence');
-    expect(hit).toEqual([expect.stringMatching(/ master$/)]);
-    expect(failed).toEqual([]);
-    expect(report.faults.map(({ mode }) => mode)).toEqual(report.faults.map(modeOfPlain));
-  });
-
-  test('a shard is deleted: its replica may be left behind, which is expected and not hidden', async () => {
-    const { report, output, hit, failed } = await controlOf('full-coverage');
+  test('a shard is deleted: its replica may be left behind, which is expected and not hidden', async ({
+    signal,
+  }) => {
+    const { report, output, hit, failed } = await controlOf('shard', signal);
     expect(hit).toEqual(['redis-cluster-0 master', expect.stringMatching(/ slave$/)]);
     expect(
       failed.filter((check) => check.id !== 'replication-restored' || !check.expectedRed),
@@ -56,8 +52,10 @@ describe('the known-bad suite', () => {
     expect(report.operations.lost).toBe(0);
   });
 
-  test('all pods of cluster-dns are deleted: they find each other again, and that is claimed', async () => {
-    const { report, output, hit, failed } = await controlOf('all-pods');
+  test('all pods of cluster-dns are deleted: they find each other again, and that is claimed', async ({
+    signal,
+  }) => {
+    const { report, output, hit, failed } = await controlOf('all pods', signal);
     expect(hit).toHaveLength(6);
     expect(failed, output).toEqual([]);
     expect(report.plan.faults.claims).toContain('all');

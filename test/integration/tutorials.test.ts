@@ -8,7 +8,7 @@ import { finding, openWorkspace, readReport, redChecks } from '../support/run-to
 /**
  * Goal: manifests as people have them from the tutorials are judged as they are: they pass when they are
  * right, and fail the named check when one thing in them is wrong. Method: the whole tool on the embedded
- * provider, a held master delete.
+ * provider, a held master delete. Addresses that are not rewritten are in the known-bad suite.
  */
 const tutorials = join(import.meta.dirname, '..', 'fixtures', 'tutorials');
 
@@ -42,10 +42,9 @@ async function judge(
     writeFileSync(join(folder, name), text);
   }
   if (missing.size > 0) throw new Error(`${tutorial} no longer holds ${[...missing][0]?.[0]}`);
-  const path = flags.includes('--no-app') ? join(folder, 'redis-cluster.yaml') : folder;
   const result = await runForVerdict(workspace, [
-    ...['run', '--provider', 'embedded', '--manifests', path, '--away', '1s', '--rate', '40'],
-    ...flags.filter((flag) => flag !== '--no-app'),
+    ...['run', '--provider', 'embedded', '--manifests', folder, '--away', '1s', '--rate', '40'],
+    ...flags,
   ]);
   const output = result.stderr + result.stdout;
   if (![0, 1].includes(result.exitCode)) throw new Error(`exit ${result.exitCode}: ${output}`);
@@ -65,12 +64,6 @@ function expectPass({ report, exitCode, output }: Judged): void {
   expect(report.operations.lost).toBe(0);
 }
 
-function expectRed({ report, exitCode, output }: Judged, check: 'ip-rewrite'): void {
-  expect(redChecks(report), output).toContain(check);
-  expect(finding(report, check).cause, output).not.toBe(undefined);
-  expect(exitCode, output).toBe(1);
-}
-
 describe.concurrent('the plain one: a start script, no probes, an app of its own', () => {
   test('passes by bounds, with the load sent to the user’s app', async () => {
     const judged = await judge('plain', [], [...oldImage, '--service', 'hit-counter-lb']);
@@ -79,30 +72,16 @@ describe.concurrent('the plain one: a start script, no probes, an app of its own
     expect(finding(judged.report, 'counter-continuity').observed).toContain('keeps no ledger');
     expect(judged.report.operations.finalCounter).toBeGreaterThan(200);
   });
-
-  test('passes without an app: ours is deployed and accounts for each request', async () => {
-    const judged = await judge('plain', [], ['--no-app', ...oldImage]);
-    expectPass(judged);
-    expect(finding(judged.report, 'counter-continuity').observed).not.toContain('keeps no ledger');
-  });
-
-  test('a pattern of three octets: ip-rewrite', async () => {
-    const edit: Edit = ['[.]){3}', '[.]){2}'];
-    expectRed(await judge('plain', [edit], [...oldImage, ...soon]), 'ip-rewrite');
-  });
 });
 
 describe.concurrent('the announced one: no script, formed by its last pod', () => {
   test('passes when it forms itself, although nodes.conf on disk is stale', async () => {
     const judged = await judge('announced');
     expectPass(judged);
+    // it brings no app: ours is deployed and accounts for each request
+    expect(finding(judged.report, 'counter-continuity').observed).not.toContain('keeps no ledger');
     // on a slow machine its last pod is still at it when the tool looks
     expect(['self', 'already']).toContain(judged.formedBy);
-  });
-
-  test('nothing announced: ip-rewrite', async () => {
-    const edit: Edit = [', --cluster-announce-ip, $(POD_IP)]', ']'];
-    expectRed(await judge('announced', [edit], soon), 'ip-rewrite');
   });
 
   test('a literal announced: never formed, topology-formed, which passes where it must fail', async () => {
@@ -114,13 +93,8 @@ describe.concurrent('the announced one: no script, formed by its last pod', () =
   });
 });
 
+// Jobs that form a healthy cluster are in cases.test.ts.
 describe.concurrent('one that a Job forms, with Redis’s own image', () => {
-  test('passes when a Job forms it: the Job’s pod is not a server and is not awaited', async () => {
-    const judged = await judge('job');
-    expectPass(judged);
-    expect(['self', 'already']).toContain(judged.formedBy);
-  });
-
   test('a Job that forms with too few replicas: topology-formed', async () => {
     const judged = await judge('job', [['--cluster-replicas 1', '--cluster-replicas 0']], soon);
     expect(redChecks(judged.report), judged.output).toEqual(['topology-formed']);
