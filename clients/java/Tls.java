@@ -1,8 +1,8 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
@@ -68,12 +68,21 @@ record Tls(TrustManagerFactory trust, KeyManagerFactory keys, SSLContext context
   private static byte[] asPkcs8(byte[] key, byte[] publicKey) {
     int algorithmAt = publicKey[1] < 0 ? 2 + (publicKey[1] & 0x7f) : 2;
     int algorithmBytes = 2 + publicKey[algorithmAt + 1];
-    int bodyBytes = 3 + algorithmBytes + 4 + key.length;
-    return ByteBuffer.allocate(4 + bodyBytes)
-        .putShort((short) 0x3082).putShort((short) bodyBytes)
-        .put(new byte[] {2, 1, 0})
-        .put(publicKey, algorithmAt, algorithmBytes)
-        .putShort((short) 0x0482).putShort((short) key.length).put(key)
-        .array();
+    var body = new ByteArrayOutputStream();
+    body.writeBytes(new byte[] {2, 1, 0});
+    body.write(publicKey, algorithmAt, algorithmBytes);
+    body.writeBytes(element(0x04, key));
+    return element(0x30, body.toByteArray());
+  }
+
+  /** A DER element: its tag, its length in the shortest form, its content. */
+  private static byte[] element(int tag, byte[] content) {
+    var out = new ByteArrayOutputStream();
+    out.write(tag);
+    if (content.length > 0xff) out.writeBytes(new byte[] {(byte) 0x82, (byte) (content.length >> 8)});
+    else if (content.length > 0x7f) out.write(0x81);
+    out.write(content.length);
+    out.writeBytes(content);
+    return out.toByteArray();
   }
 }

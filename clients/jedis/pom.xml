@@ -12,6 +12,7 @@
 
   <properties>
     <library.version>8.0.2</library.version>
+    <library.api>since-7.2</library.api>
   </properties>
 
   <dependencies>
@@ -21,4 +22,17 @@
       <version>${library.version}</version>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <compileSourceRoots combine.children="append">
+            <root>${project.basedir}/${library.api}</root>
+          </compileSourceRoots>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

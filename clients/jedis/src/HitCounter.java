@@ -11,18 +11,15 @@ import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisClientConfig;
-import redis.clients.jedis.RedisClient;
-import redis.clients.jedis.RedisClusterClient;
-import redis.clients.jedis.RedisSentinelClient;
 import redis.clients.jedis.UnifiedJedis;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** A hit-counter on Jedis. This file holds all that concerns the library; the rest is in ../java. */
+/** A hit-counter on Jedis. Clients.java has the constructors, which changed in 7.2; HTTP is in ../java. */
 public final class HitCounter {
   private final Tls tls = Tls.fromEnv();
   private final DefaultJedisClientConfig.Builder config = DefaultJedisClientConfig.builder();
   private final ConnectionPoolConfig pool = new ConnectionPoolConfig();
-  private int maxAttempts = RedisClusterClient.DEFAULT_MAX_ATTEMPTS;
+  private int maxAttempts = 5; // the library's default
   private Duration maxTotalRetriesDuration = null;
   private Duration topologyRefreshPeriod = null;
   /** One client for each master that the Sentinels monitor; otherwise there is one. */
@@ -81,16 +78,9 @@ public final class HitCounter {
     }
     HostAndPort address = HostAndPort.from(Settings.ADDRESS);
     if (Settings.MODE.equals("cluster")) {
-      return RedisClusterClient.builder()
-          .nodes(Set.of(address))
-          .maxAttempts(maxAttempts)
-          .maxTotalRetriesDuration(maxTotalRetriesDuration)
-          .topologyRefreshPeriod(topologyRefreshPeriod)
-          .clientConfig(data)
-          .poolConfig(pool)
-          .build();
+      return Clients.cluster(address, data, pool, maxAttempts, maxTotalRetriesDuration, topologyRefreshPeriod);
     }
-    return RedisClient.builder().hostAndPort(address).clientConfig(data).poolConfig(pool).build();
+    return Clients.single(address, data, pool);
   }
 
   private UnifiedJedis connectBySentinel(String master, JedisClientConfig data, JedisClientConfig sentinel) {
@@ -100,13 +90,7 @@ public final class HitCounter {
       var names = first.sentinelMasters().stream().map(each -> each.get("name"));
       if (master.isEmpty()) master = names.sorted().findFirst().orElseThrow();
     }
-    return RedisSentinelClient.builder()
-        .masterName(master)
-        .sentinels(sentinels)
-        .sentinelClientConfig(sentinel)
-        .clientConfig(data)
-        .poolConfig(pool)
-        .build();
+    return Clients.sentinel(master, sentinels, sentinel, data, pool);
   }
 
   private synchronized JedisClientConfig configFor(Settings.Login login) {

@@ -87,15 +87,18 @@ export async function javaToolchain(build: Build, context: PackageContext): Prom
   const MAVEN_OPTS = `${lightJvm.join(' ')} ${context.env.MAVEN_OPTS ?? ''}`;
   const env = { ...context.env, JAVA_HOME: home, MAVEN_OPTS };
   const release = name === 'lettuce' && /^[\d.]+$/.test(version) ? `${version}.RELEASE` : version;
+  const isOld = version.localeCompare('7.2', 'en', { numeric: true }) < 0;
+  const api = isOld ? 'before-7.2' : 'since-7.2';
   return {
     id,
-    folders: ['java', name, `${name}/src`],
+    folders: ['java', name, `${name}/src`, ...(name === 'jedis' ? [`jedis/${api}`] : [])],
     baseImage: jreImage,
     entrypoint: ['java', ...appFlags, '-cp', '/opt/app/classes:/opt/app/lib/*', 'HitCounter'],
     build: async (sources, out) => {
       const folder = join(sources, name);
       const classifier = arch === 'arm64' ? 'linux-aarch_64' : 'linux-x86_64';
-      const settings = [`-Dlibrary.version=${release}`, `-Depoll.classifier=${classifier}`];
+      const own = name === 'jedis' ? `-Dlibrary.api=${api}` : `-Depoll.classifier=${classifier}`;
+      const settings = [`-Dlibrary.version=${release}`, own];
       const args = ['--batch-mode', '--quiet', '--file', folder, ...settings, 'compile'];
       await runStep(mvn, args, { ...context, env }, (output) => {
         if (
