@@ -10,6 +10,7 @@ const { createServer } = require('node:http');
 const net = require('node:net');
 const { join, resolve } = require('node:path');
 const tls = require('node:tls');
+const consumers = require('./consumers.cjs');
 
 const { env } = process;
 const mode = ['queue', 'bullmq', 'pubsub'].includes(env.RKC_WORKLOAD)
@@ -77,6 +78,7 @@ async function settingsFor(masterName) {
     masterName,
     sentinelLogin: sentinels.length > 0 ? await sentinelLogin(sentinels[0], secure) : {},
     options: nested(JSON.parse(env.CLIENT_OPTIONS || '{}')),
+    consumers,
     lua: (name) => readFileSync(join(__dirname, `${name}.lua`), 'utf8'),
   };
 }
@@ -108,6 +110,7 @@ async function answer({ method, url, headers }) {
   if (method !== 'GET') return [405, 'only GET'];
   if (path === '/healthz') return [200, 'ok'];
   if (!hasToken(headers)) return [401, "this needs the run's token"];
+  if (path === '/deliveries') return tellDeliveries(new URLSearchParams(query));
   if (path !== '/') return [404, 'GET /?key=K or GET /healthz'];
   const key = new URLSearchParams(query).get('key') ?? '';
   if (!key.startsWith(`rkc:${env.RKC_RUN_ID}:`))
@@ -125,6 +128,16 @@ async function answer({ method, url, headers }) {
     // A library's error does not prove that the write was not applied.
     return [503, error.message, { 'x-outcome': 'indeterminate', 'x-error': errorClass(error) }];
   }
+}
+
+/** With a queue, `hit.consume(key, signal)` runs a key's consumer. */
+function tellDeliveries(query) {
+  const keys = query.getAll('key');
+  if (!keys.every((key) => key.startsWith(`rkc:${env.RKC_RUN_ID}:`)))
+    return [403, 'the key does not belong to this run'];
+  const after = Number(query.get('after')) || 0;
+  const consume = async (key, signal) => (await appFor(key)).consume(key, signal);
+  return [200, JSON.stringify(consumers.deliveries(keys, after, consume))];
 }
 
 /** The system's code, Redis's error prefix, or the name of the error's class. */

@@ -33,7 +33,7 @@ def load_app():
     folder = Path(sys.argv[1]) if len(sys.argv) > 1 else HERE
     mode = env["RKC_WORKLOAD"] if env.get("RKC_WORKLOAD") in ("queue", "pubsub") else "counter"
     # By path, and the folder last: queue.py must not hide the standard library's module.
-    sys.path.append(str(folder))
+    sys.path += [str(folder), str(HERE)]
     spec = importlib.util.spec_from_file_location(f"app_{mode}", folder / f"{mode}.py")
     module = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(module)
@@ -122,12 +122,26 @@ def has_token(headers):
     return bool(token) and hmac.compare_digest(given.encode(), f"Bearer {token}".encode())
 
 
+def tell_deliveries(query):
+    """With a queue, hit.consume(key, stop) runs a key's consumer."""
+    keys = query.get("key", [])
+    if not all(key.startswith(f"rkc:{env['RKC_RUN_ID']}:") for key in keys):
+        return 403, "the key does not belong to this run", {}
+    after = int(query.get("after", ["0"])[0])
+    report = importlib.import_module("consumers").deliveries(
+        keys, after, lambda key, stop: app_for(key).consume(key, stop)
+    )
+    return 200, json.dumps(report), {}
+
+
 def answer(url, headers):
     path, _, query = url.partition("?")
     if path == "/healthz":
         return 200, "ok", {}
     if not has_token(headers):
         return 401, "this needs the run's token", {}
+    if path == "/deliveries":
+        return tell_deliveries(parse_qs(query))
     if path != "/":
         return 404, "GET /?key=K or GET /healthz", {}
     key = parse_qs(query).get("key", [""])[0]

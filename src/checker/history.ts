@@ -176,9 +176,8 @@ export function describe(history: History, index: OpIndex): string {
   const to = ((history.endUs[index] ?? 0) / 1e6).toFixed(3);
   const outcome = outcomes[history.outcome[index] ?? 0] ?? 'ok';
   const error = history.errors[history.error[index] ?? 0];
-  const end =
-    outcome === 'ok'
-      ? `got ${history.value[index]}`
-      : `was ${outcome}${error ? ` (${error})` : ''}`;
+  const value = history.value[index];
+  const acknowledged = Number.isNaN(value) ? 'was acknowledged' : `got ${value}`;
+  const end = outcome === 'ok' ? acknowledged : `was ${outcome}${error ? ` (${error})` : ''}`;
   return `${history.ids.idOf(index)} (${from}-${to} s) ${end}`;
 }

@@ -10,7 +10,7 @@ const labels: Readonly<Record<PhaseName, string>> = {
   connect: 'connecting to Redis',
   form: 'forming the topology',
   settle: 'waiting for replicas to sync',
-  page: "finding the app's counter",
+  page: 'finding the app',
   fill: 'writing the data set',
   'load-before': 'measuring baseline load',
   snapshot: 'saving server state',

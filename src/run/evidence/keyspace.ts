@@ -19,8 +19,16 @@ const ownPageKeys = 2500;
 /** Keeps a request to the observer below its size limit. */
 const maxNameLength = 256;
 const ownKey = /^\{?rkc:/;
-/** What our load and probes write with. Neither command can remove a key. */
-const ownWrites: ReadonlySet<string> = new Set(['incr', 'rpush']);
+/** What our load and probes write with. None of these commands can remove a key. */
+const ownWrites: ReadonlySet<string> = new Set([
+  'incr',
+  'rpush',
+  'xadd',
+  'xreadgroup',
+  'xack',
+  'xgroup',
+  'xgroup|create',
+]);
 
 /** Each run's samples by fault and shard. Key names are sensitive, so they stay in memory. */
 const samples = new WeakMap<TopologyContext['recorder'], Map<string, Sample>>();
