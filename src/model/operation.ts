@@ -36,6 +36,8 @@ export const rateLimited = 'http-429';
 export const serviceUnavailable = 'http-503-retry-after';
 /** The error class of a request that the load could not send in time. */
 export const notSent = 'generator-late';
+/** The error class of a message that was published, and that the app's subscriber missed. */
+export const notHeard = 'not-heard';
 
 /** Whether the error is a timeout, as opposed to a refusal or a broken connection. */
 export function isTimeout(error: string): boolean {

@@ -110,6 +110,12 @@ export interface KilledSymptom {
   readonly kind: 'others-killed';
 }
 
+/** A consumer that kept up before the fault did not resume, or not in time. */
+interface ConsumerSymptom {
+  readonly kind: 'consumer-stopped';
+  readonly consumer: 'group' | 'subscription';
+}
+
 /** The new set-up of an upgrade did not take effect. */
 interface UpgradeSymptom {
   readonly kind: 'change-refused' | 'new-password-rejected';
@@ -124,5 +130,6 @@ export type Symptom =
   | CounterSymptom
   | ExporterSymptom
   | ClientSymptom
+  | ConsumerSymptom
   | UpgradeSymptom
   | KilledSymptom;

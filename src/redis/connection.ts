@@ -55,6 +55,7 @@ export class Connection {
   readonly #commandTimeoutMs: number;
   readonly #batches: Batch[] = [];
   readonly #onClose: ((error: Error | null) => void)[] = [];
+  #onPush: ((reply: Reply) => void) | null = null;
   #remoteAddress = '';
   #state: 'connecting' | 'ready' | 'ended' = 'connecting';
   #pending = 0;
@@ -111,6 +112,11 @@ export class Connection {
   onClose(listener: (error: Error | null) => void): void {
     if (this.#socket.closed) listener(this.#lastError);
     else this.#onClose.push(listener);
+  }
+
+  /** Calls `listener` with what arrives while no command is waiting: a subscription's messages. */
+  onPush(listener: (reply: Reply) => void): void {
+    this.#onPush = listener;
   }
 
   /**
@@ -189,6 +195,7 @@ export class Connection {
     if (!batch) {
       // Said before anything was asked: why it hangs up on us, in a moment (protected mode, maxclients).
       if (reply instanceof Error) this.#lastError ??= reply;
+      else this.#onPush?.(reply);
       return;
     }
     batch.replies.push(reply);

@@ -3,6 +3,7 @@ import { faultId as faultIdOf, overlapping } from '../model/fault-step.ts';
 import type { Expectation } from '../topology/topology.ts';
 import { assertExisting } from './assert-existing.ts';
 import { watchOnly } from './assert-only.ts';
+import { watchConsumers } from './consumers/watch-consumers.ts';
 import { type RunContext, SetupBroken, type TopologyContext } from './context.ts';
 import { startChurn } from './data/churn.ts';
 import { emptyDataSet, fillDataSet, removeDataSet } from './data/fill.ts';
@@ -128,6 +129,7 @@ async function failover(
   await awaitLivenessProbes(context, faultId);
   if (number === 1) await awaitSteadyPods(context); // a probe may have had a server killed meanwhile
   const numbers = [number, ...overlapping(context.plan.faults, number)];
+  const awaitConsumers = await watchConsumers(context, faultId);
   using _logs = await keepLogsBeforeFault(context, faultId);
   await record('before', numbers);
   using _transfers = watchTransfers(context);
@@ -146,6 +148,7 @@ async function failover(
     );
     recovered = stayed;
     if (!stayed) await throwIfInfrastructureFailed(context);
+    await awaitConsumers?.(targets, deadlineMs);
     const victims = targets.map(({ uid }) => uid);
     await awaitLivenessProbes(context, faultId, victims);
   } else await throwIfInfrastructureFailed(context);

@@ -11,6 +11,7 @@ import { withBystanders } from '../structure/bystanders.ts';
 import { convergenceFindings, type Recovery, recoveryOf } from '../structure/convergence.ts';
 import { withPlainClients } from '../structure/plain-clients.ts';
 import { upgradeFinding } from '../structure/upgrade.ts';
+import { appConsumersFinding } from './app-consumers.ts';
 import { withOpenEnd } from './outage/open-end.ts';
 import { outageFinding } from './outage/outage.ts';
 import { withPersistentErrors } from './outage/persistent-errors.ts';
@@ -117,12 +118,14 @@ function findingsOf(
       victims.some(({ record }) => record.mode === 'drifted');
     return drifted && finding.verdict === 'pass' ? { ...finding, note: driftNote } : finding;
   });
+  const consumers = appConsumersFinding(run, fault, recovery.recoveredUs);
   return [
     ...injection,
     loadFinding(run, fault, recovery),
     ...promotions,
     ...(isFirst ? withPlainClients(run, fault, recovery.recoveredUs, structural) : []),
     ...(outage ? [outage] : []),
+    ...(consumers ? [consumers] : []),
   ];
 }
 

@@ -1,6 +1,7 @@
 import type { Finding } from '../../model/finding.ts';
 import { addressCauses } from './addresses.ts';
 import type { Cause } from './cause.ts';
+import { consumerCauses } from './consumers.ts';
 import type { CauseContext } from './context.ts';
 import { dataLossCauses } from './data-loss.ts';
 import { duplicateCauses } from './duplicates.ts';
@@ -24,6 +25,7 @@ export const causes: readonly Cause[] = [
   ...replicationCauses,
   ...sentinelCauses,
   ...formingCauses,
+  ...consumerCauses,
   ...outageCauses,
   ...dataLossCauses,
   ...duplicateCauses,

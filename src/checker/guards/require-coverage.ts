@@ -45,6 +45,8 @@ const missing: Readonly<Record<CheckId, Missing>> = {
   'sentinels-agree': nothing,
   'no-ghosts': nothing,
   'endpoint-follows-master': nothing,
+  'app-consumers-resume': nothing, // a server showed each one at work
+  'subscribers-resume': nothing, // judged by the load, like the outage
   metrics: missingMetrics,
   'upgrade-accepted': nothing, // the API server answered
   'client-survives': nothing, // each of its parts was asked

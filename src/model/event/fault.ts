@@ -1,5 +1,6 @@
 import type { FaultName, FaultTarget, HoldMode, Prediction } from '../fault.ts';
 import type { Draw } from '../target.ts';
+import type { ConsumersEvent } from './consumers.ts';
 
 /** A fault, and what was asked right before and after it. */
 export type AroundFaultEvent =
@@ -8,6 +9,7 @@ export type AroundFaultEvent =
   | FaultEvent
   | SnapshotEvent
   | RefusalEvent
+  | ConsumersEvent
   | MetricsEvent;
 
 export interface FaultEvent {

@@ -75,6 +75,8 @@ export const checkIds = [
   'sentinels-agree',
   'no-ghosts',
   'endpoint-follows-master',
+  'app-consumers-resume',
+  'subscribers-resume',
   'metrics',
   'upgrade-accepted',
   'client-survives',

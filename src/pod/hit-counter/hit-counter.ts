@@ -11,12 +11,14 @@ import { ClusterCounter } from './cluster-counter.ts';
 import type { Counter, CounterResult } from './counter.ts';
 import { DetectingCounter } from './detecting-counter.ts';
 import { MasterFinder } from './master-finder.ts';
+import { PubSubCounter } from './pubsub.ts';
 import { Consumers, enqueue } from './queue.ts';
 import { SentinelCounter } from './sentinel-counter.ts';
 import { SentinelCounters } from './sentinel-counters.ts';
 import { SingleCounter } from './single-counter.ts';
 
 const statusOf = { ok: 200, rejected: 503, indeterminate: 504 } as const;
+const subscriberTimeouts = { connectTimeoutMs: 500, commandTimeoutMs: 500 };
 
 /**
  * The hit-counter of docs/your-app.md: `GET /` and `GET /?key=K` increment a counter. `GET
@@ -35,7 +37,10 @@ export async function startHitCounter(env: Environment, host?: string): Promise<
   const hasPage = oneOf(env, 'RKC_PAGE', ['public', 'none']) === 'public';
   const isOwnKey = (key: string) =>
     key === 'hits' ? hasPage : keyPrefix !== null && key.startsWith(keyPrefix);
-  const counter = counterOf(env);
+  const counter =
+    env.RKC_WORKLOAD === 'pubsub'
+      ? new PubSubCounter(counterOf(env), { ...loginsOf(env).data, ...subscriberTimeouts })
+      : counterOf(env);
   const replicas = integer(env, 'WAIT_REPLICAS', 0, { low: 0, high: 100 });
   const timeoutMs = integer(env, 'WAIT_TIMEOUT_MS', 100, { low: 1, high: 10_000 });
   const wait = replicas > 0 ? { replicas, timeoutMs } : null;

@@ -1,0 +1,141 @@
+import { describe, expect, test } from 'vitest';
+import type { ConsumerSample } from '../../../../src/model/event/consumers.ts';
+import type { RunEvent } from '../../../../src/model/event.ts';
+import { check, failedChecks, judge } from '../judging.ts';
+import type { ScriptOptions } from '../script.ts';
+
+type Poll = (second: number) => Partial<ConsumerSample>;
+
+/** Five polls before the scripted fault, and 26 from 50 s on, when the cluster has recovered. */
+function polled(before: Poll, after: Poll | null, options: ScriptOptions = {}) {
+  const event = (
+    stage: 'before' | 'after',
+    fromS: number,
+    count: number,
+    poll: Poll,
+  ): RunEvent => ({
+    ...{ kind: 'app-consumers', faultId: 'f1', stage, atUs: (fromS + count) * 1e6 },
+    samples: Array.from({ length: count }, (_, at) => ({
+      ...{ atUs: (fromS + at) * 1e6, groups: [], subscriptions: [], allListed: true },
+      ...poll(fromS + at),
+    })),
+    ...(stage === 'after' && { timeoutMs: 25_000 }),
+  });
+  const own = [event('before', 14, 5, before), ...(after ? [event('after', 50, 26, after)] : [])];
+  return judge({ ...options, events: (all) => [...(options.events?.(all) ?? all), ...own] });
+}
+const id = 'app-consumers-resume';
+const finding = (...args: Parameters<typeof polled>) =>
+  polled(...args).findings.find((one) => one.id === id);
+
+const group = (lastEntry: number | null, delivered: number | null) => ({
+  groups: [
+    {
+      name: 'group workers of stream orders',
+      lastEntry: lastEntry === null ? null : `${lastEntry}-0`,
+      delivered: delivered === null ? null : `${delivered}-0`,
+    },
+  ],
+});
+const keepsUp: Poll = (second) => group(second, second - 1);
+const stopped: Poll = (second) => group(second, 20);
+
+describe('a consumer group', () => {
+  test('fails the run when it kept up before the fault and stops', () => {
+    const evaluation = polled(keepsUp, stopped);
+    expect(failedChecks(evaluation)).toEqual([id]);
+    expect(evaluation.verdict).toBe('fail');
+    const { observed, cause, why } = check(evaluation, id);
+    expect(observed).toContain(
+      'stream orders: stays at 20-0, while the stream has entries up to 75-0',
+    );
+    expect(cause?.id).toBe('stream-worker-stopped');
+    expect(why).toContain('XREADGROUP');
+  });
+
+  test('fails when it is gone and nobody creates it again', () => {
+    const gone = finding(keepsUp, (second) => group(second, null));
+    expect(gone).toMatchObject({ verdict: 'fail', observed: expect.stringContaining('no longer') });
+  });
+
+  test.each<[string, Poll]>([
+    ['keeps up again', keepsUp],
+    ['works off a backlog', (second) => group(second, second - 25)],
+    ['resumes late', (second) => group(second, second < 70 ? 20 : 60)],
+    ['has no work', () => group(20, 20)],
+    ['has an empty stream', () => group(null, 20)],
+    ['passes an id with more digits', (second) => group(200, second < 60 ? 99 : 100)],
+  ])('passes when it %s', (_, after) => {
+    const evaluation = polled(keepsUp, after);
+    expect([check(evaluation, id).verdict, evaluation.verdict]).toEqual(['pass', 'pass']);
+  });
+
+  test.each<[string, Poll]>([
+    ['idle', () => group(3, 3)],
+    ['stopped already', (second) => group(second, 3)],
+    ['behind', (second) => group(second, second - 10)],
+    ['served by one batch', (second) => group(second, second < 16 ? 3 : 16)],
+  ])('is not judged when it was %s before the fault', (_, before) => {
+    expect(finding(before, stopped)).toBeUndefined();
+  });
+
+  test.each<[string, Poll | null]>([
+    ['was not polled', null],
+    ['could not be read', () => ({})],
+    ['was read only briefly', (second) => (second < 55 ? stopped(second) : {})],
+  ])('is inconclusive when it %s afterwards', (_, after) => {
+    expect(finding(keepsUp, after)?.verdict).toBe('inconclusive');
+  });
+
+  test('is inconclusive when the host stalled', () => {
+    const events: ScriptOptions['events'] = (all) =>
+      all.map((one) => (one.kind === 'host' && one.atUs > 50e6 ? { ...one, loopLagMs: 900 } : one));
+    expect(finding(keepsUp, stopped, { events })).toMatchObject({ starved: true });
+  });
+
+  test('is not blamed when Redis does not recover', () => {
+    expect(finding(keepsUp, null, { backMs: null })).toBeUndefined();
+  });
+});
+
+const channel = (subscribers: number, pods = ['redis-0', 'redis-3']) => ({
+  subscriptions: subscribers === 0 ? [] : [{ name: 'channel news', subscribers, pods }],
+});
+const one: Poll = () => channel(1);
+const none: Poll = () => channel(0);
+
+describe('a subscriber', () => {
+  test.each([
+    [1, 0],
+    [2, 1],
+  ])('fails the run when %i were there throughout and %i come back', (before, after) => {
+    const evaluation = polled(
+      () => channel(before),
+      () => channel(after),
+    );
+    expect(failedChecks(evaluation)).toEqual([id]);
+    const { observed, cause } = check(evaluation, id);
+    expect(observed).toContain(`channel news: ${after} of ${before} subscribers are back`);
+    expect(cause?.id).toBe('subscriber-not-resubscribed');
+  });
+
+  test.each<[string, Poll, Poll]>([
+    ['is back on another server', one, () => channel(1, ['redis-1'])],
+    ['is back for a while', one, (second) => channel(second === 62 ? 1 : 0)],
+    ['had company that came and went', (second) => channel(2 + (second % 2)), one],
+  ])('passes when it %s', (_, before, after) => {
+    expect(finding(before, after)?.verdict).toBe('pass');
+  });
+
+  test.each<[string, Poll, Poll]>([
+    ['came and went before the fault', (second) => channel(second === 16 ? 0 : 1), none],
+    ['may listen under a new name', one, () => ({ newChannel: true })],
+    ['left a shard that the fault spared', () => channel(1, ['redis-1', 'redis-4']), none],
+  ])('is not judged when it %s', (_, before, after) => {
+    expect(finding(before, after)).toBeUndefined();
+  });
+
+  test('is inconclusive when a server did not list its channels', () => {
+    expect(finding(one, () => ({ allListed: false }))?.verdict).toBe('inconclusive');
+  });
+});
