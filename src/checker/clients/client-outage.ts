@@ -63,12 +63,23 @@ export function clientOutage(
     healthyShardsStalled: healthyShardsStalled(run, account, gaps, redis.healthyMs),
   };
   const found = faultOutage(run, account) ?? finding('pass', 'it wrote again when Redis did');
-  const doubt = figures.recovered
-    ? run.historyIncomplete
-    : 'it had not recovered when the watch ended, so the length of its outage is unknown';
+  const doubt = unprovenBecause(client, account, figures.recovered);
   const seen = found.verdict === 'pass' && doubt ? finding('inconclusive', doubt) : found;
   const judged = withoutRedisOutage(run, account, figures, weighed(run, seen));
   return { account, finding: requireCoverage(run, judged), figures, gap };
+}
+
+/** Why an outage within the budget proves nothing; null when it does. */
+function unprovenBecause(
+  { load, historyIncomplete }: RunIndex,
+  { fault, recovery }: FaultAccount,
+  recovered: boolean,
+): string | null {
+  const overUs = recovery.recoveredUs ?? fault.releasedUs ?? fault.injectedUs ?? fault.endUs;
+  if (load === null || load.toUs < overUs) return 'its load ended before the fault was over';
+  return recovered
+    ? historyIncomplete
+    : 'it had not recovered when the watch ended, so the length of its outage is unknown';
 }
 
 const unmeasured: Figures = {

@@ -121,10 +121,27 @@ function findingOf(result: ClientResult, parts: readonly Finding[]): Finding {
       'the client resumes within the outage budget, loses no acknowledged write outside a loss window, and applies none twice',
     observed: `${label}: ${reason}`,
     evidence: shortened((open.length > 0 ? open : parts).map(({ observed }) => observed)),
-    ...(verdict === 'fail' && { why: `${label}: ${result.advice}` }),
+    ...(verdict === 'fail' && { why: `${label} ${failureText(result, parts)}. ${result.advice}` }),
     ...(isSure && { contradiction: 'sure' }),
     ...(open.length > 0 && deciding.length === 0 && { expectedRed: true }),
   };
+}
+
+/** How a client failed, in a few words. */
+function failureText(
+  { recovered, lost, duplicates }: ClientResult,
+  parts: readonly Finding[],
+): string {
+  const failed = (check: Finding['id']) =>
+    parts.some(({ id, verdict }) => id === check && verdict === 'fail');
+  const writes = (count: number) => `${count} ${count === 1 ? 'write' : 'writes'}`;
+  const away = recovered ? 'stayed away beyond the budget' : 'did not recover';
+  const ways = [
+    ...(failed('outage-within-budget') ? [away] : []),
+    ...(lost && failed('counter-continuity') ? [`lost ${writes(lost)}`] : []),
+    ...(duplicates ? [`applied ${writes(duplicates)} twice`] : []),
+  ];
+  return ways.join(' and ') || 'failed';
 }
 
 function unjudgedBecause(

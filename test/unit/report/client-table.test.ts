@@ -9,6 +9,7 @@ import { reportJsonSchema } from '../../../src/model/schema/report.ts';
 import { compareWithPrevious } from '../../../src/report/compare/previous-run.ts';
 import { clientSection } from '../../../src/report/html/client-section.ts';
 import { junitXml } from '../../../src/report/junit-xml.ts';
+import { mergeReports } from '../../../src/report/merge/merge.ts';
 import { summaryMarkdown } from '../../../src/report/summary-markdown.ts';
 import { summaryText } from '../../../src/report/summary-text.ts';
 import { openWorkspace } from '../../support/run-tool.ts';
@@ -26,9 +27,9 @@ const { report, evidence } = clientsRun([slow, tuned]);
 
 test('the terminal has a row for each client, and compares it with Redis', () => {
   const text = summaryText(report, 'report');
-  expect(text).toMatch(/^ {2}lettuce 7\.9\.0 +fail +fail: 29\.0 s +0 +0 +0 +ok$/m);
-  expect(text).toMatch(/^ {2}ioredis:tuned 6\.2\.0 +pass +7\.8 s /m);
-  expect(text).toContain('Redis was writable after 7.5 s; ioredis took 7.8 s');
+  expect(text).toMatch(/^ {2}lettuce 7\.9\.0 +fail +fail: 29\.0s +0 +0 +0 +ok$/m);
+  expect(text).toMatch(/^ {2}ioredis:tuned 6\.2\.0 +pass +7\.8s /m);
+  expect(text).toContain('Redis was writable after 7.5s; ioredis took 7.8s');
 });
 
 test('a library’s message stays text in the summary and on the page', () => {
@@ -59,6 +60,12 @@ test('a client that begins to fail is a regression', () => {
   expect(compareWithPrevious([before], report)?.checks).toMatchObject([
     { id: 'client-survives', regressed: true },
   ]);
+});
+
+test('a merged report names the client that failed', () => {
+  const { verdict, reasons } = mergeReports([report]);
+  expect(verdict).toBe('fail');
+  expect(reasons.join()).toContain('lettuce 7.9.0 stayed away beyond the budget');
 });
 
 describe('check', () => {
@@ -96,12 +103,12 @@ describe('check', () => {
 describe('the table of the docs', () => {
   test('has a row for each client, from the last report that has it', () => {
     expect(measuredClients([report])).toContain(
-      '| lettuce | 7.9.0 | cluster | defaults | **fail: 29.0 s** |',
+      '| lettuce | 7.9.0 | cluster | defaults | **fail: 29.0s** |',
     );
     const again = clientsRun([{ ...tuned, client: slow.client }]).report;
     const text = measuredClients([report, again]);
-    expect(text).toContain('| lettuce | 7.9.0 | cluster | defaults | 7.8 s |');
-    expect(text).toContain('| ioredis | 6.2.0 | cluster | tuned | 7.8 s |');
+    expect(text).toContain('| lettuce | 7.9.0 | cluster | defaults | 7.8s |');
+    expect(text).toContain('| ioredis | 6.2.0 | cluster | tuned | 7.8s |');
     expect(text).not.toContain('fail');
   });
 

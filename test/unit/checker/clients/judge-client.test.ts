@@ -40,7 +40,7 @@ describe('fails a client', () => {
     const { evaluation, result } = run({ backMs: 49_000 });
     expect(evaluation.verdict).toBe('fail');
     expect(failedChecks(evaluation)).toEqual(['client-survives']);
-    expect(result.reason).toContain('Redis was writable after 7.5 s; the client took 29.0 s');
+    expect(result.reason).toContain('Redis was writable after 7.5s; the client took 29.0s');
     const { faults, trials, operations } = judge();
     expect(evaluation).toMatchObject({ faults, trials, operations });
   });
@@ -58,7 +58,10 @@ describe('fails a client', () => {
   });
 
   test('that applies a write twice', () => {
-    const { result, symptoms } = run(doubled);
+    const { evaluation, result, symptoms } = run(doubled);
+    expect(check(evaluation, 'client-survives').why).toContain(
+      '6.2.0 applied 1 write twice. A retry',
+    );
     expect(result).toMatchObject({ verdict: 'fail', duplicates: 1, recovered: true });
     expect(result.faults).toMatchObject([{ verdict: 'fail', duplicates: 1 }]);
     expect(result.reason).toContain('in the ledger of c0 twice');
@@ -134,6 +137,10 @@ describe('is inconclusive', () => {
     expect(result?.reason).toContain('requests that were started');
   });
 
+  test('when its load ended before the fault took effect', () => {
+    expectInconclusive(run({ endMs: 20_200 }), 'its load ended before the fault was over');
+  });
+
   test('when a ledger was not read', () => {
     const client = scriptClient();
     const judgement = judged({ ...client, events: client.events.slice(0, -1) });
@@ -144,7 +151,9 @@ describe('is inconclusive', () => {
   test('when a stalled host explains the outage', () => {
     const events = (all: readonly RunEvent[]) =>
       all.map((event) =>
-        event.kind === 'host' && event.atUs === 38e6 ? { ...event, loopLagMs: 9000 } : event,
+        event.kind === 'host' && event.atUs > 28e6 && event.atUs < 38e6
+          ? { ...event, loopLagMs: 900 }
+          : event,
       );
     expect(run({ backMs: 38_000 }).result.verdict).toBe('fail');
     expectInconclusive(run({ backMs: 38_000 }, { events }), 'stalled');

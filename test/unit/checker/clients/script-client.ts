@@ -20,6 +20,8 @@ export interface ClientScript {
   readonly client?: Partial<ClientLibraryEvent>;
   /** When it writes the victim's key again, ms since run start. */
   readonly backMs?: number;
+  /** When its load ends. */
+  readonly endMs?: number;
   /** Further times in which its requests fail. */
   readonly isAway?: (key: string, ms: number) => boolean;
   readonly error?: string;
@@ -34,7 +36,7 @@ export function scriptClient(script: ClientScript = {}) {
   const events: RunEvent[] = [...(script.events ?? [])];
   for (const [lane, { key, slot, owner }] of keys.entries()) {
     const entries: string[] = [];
-    for (let ms = 6000; ms < 100_000; ms += everyMs) {
+    for (let ms = 6000; ms < (script.endMs ?? 100_000); ms += everyMs) {
       const isHit = owner === 0 && ms >= times.stopped;
       const failed = (isHit && ms < backMs) || isAway?.(key, ms);
       const id = `${key}:${ms}`;
