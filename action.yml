@@ -223,7 +223,7 @@ inputs:
     description: 'which acknowledged writes may be lost: those of the fault''s window, or none: window, strict (default: window)'
     required: false
   must-fail:
-    description: 'checks that are expected to fail (a list); the run passes only if they do: topology-formed, promotion, ip-rewrite, identity-kept, topology-converged, slots-covered, replication-restored, one-owner, counter-continuity, no-duplicates, linearizable, outage-within-budget, data-kept, auth-enforced, single-master, sentinels-agree, no-ghosts, endpoint-follows-master, app-consumers-resume, subscribers-resume, metrics, upgrade-accepted, client-survives'
+    description: 'checks that are expected to fail (a list); the run passes only if they do: topology-formed, promotion, ip-rewrite, identity-kept, topology-converged, slots-covered, replication-restored, one-owner, counter-continuity, no-duplicates, linearizable, outage-within-budget, data-kept, auth-enforced, single-master, sentinels-agree, no-ghosts, endpoint-follows-master, app-consumers-resume, subscribers-resume, jobs-processed, consumers-resume, metrics, upgrade-accepted, client-survives'
     required: false
   project-to:
     description: 'size of the production data; warns of limits that the measured rates would pass at that size'

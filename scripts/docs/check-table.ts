@@ -19,6 +19,8 @@ const passesWhen: Readonly<Record<CheckId, string>> = {
   'no-duplicates': 'no write was applied twice',
   linearizable: 'each key behaves like one counter',
   'outage-within-budget': 'the write outage fits its budget',
+  'jobs-processed': 'every acknowledged job is processed, or lost within a loss window',
+  'consumers-resume': 'jobs are processed again within the budget',
   'data-kept': 'untouched keys survive',
   'auth-enforced': 'unauthenticated clients are refused',
   'single-master': 'there are as many masters as before',
@@ -42,6 +44,11 @@ const structural = {
 /** Checks whose scope does not follow from the topology. */
 const scopes: Readonly<Partial<Record<CheckId, string>>> = {
   promotion: 'set-ups with automatic failover',
+  'counter-continuity': 'without a queue workload',
+  'no-duplicates': 'without a queue workload',
+  linearizable: 'without a queue workload',
+  'jobs-processed': 'with `--workload queue` or `bullmq`',
+  'consumers-resume': 'with `--workload queue` or `bullmq`',
   'auth-enforced': 'set-ups with a password or TLS',
   'upgrade-accepted': 'with the fault `upgrade`',
   'app-consumers-resume': 'your own set-up, if it has any',

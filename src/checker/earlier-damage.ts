@@ -7,6 +7,7 @@ const consequences: ReadonlySet<CheckId> = new Set([
   'promotion',
   'one-owner',
   'outage-within-budget',
+  'consumers-resume',
 ]);
 
 /**

@@ -11,7 +11,11 @@ interface Wanted {
 }
 
 /** Checks of the whole run that a loss fails; the evidence tells which fault it came with. */
-const ofLosses: ReadonlySet<CheckId> = new Set(['counter-continuity', 'data-kept']);
+const ofLosses: ReadonlySet<CheckId> = new Set([
+  'counter-continuity',
+  'jobs-processed',
+  'data-kept',
+]);
 
 /**
  * Failures that prove nothing about the expected one: whether the fault hit, and the state before

@@ -8,6 +8,7 @@ const ofData: ReadonlySet<CheckId> = new Set([
   'counter-continuity',
   'no-duplicates',
   'linearizable',
+  'jobs-processed',
   'data-kept',
 ]);
 

@@ -55,6 +55,7 @@ export const answerLabels = {
   target: 'Fault target',
   outage: 'Write outage (RTO)',
   losses: 'Acknowledged writes lost (RPO)',
+  consumers: 'Consumer outage',
   trend: 'Slower than the previous run',
 } as const;
 
@@ -80,6 +81,7 @@ export function answers(report: Report, lastTime: Comparison | null): readonly A
     { topic: 'target', label: answerLabels.target, ...faultTargets(injected) },
     { topic: 'outage', label: answerLabels.outage, ...writeOutage(injected) },
     { topic: 'losses', label: answerLabels.losses, ...writesLost(report) },
+    ...consumerPause(report),
     ...(trend ? [{ topic: 'trend', label: answerLabels.trend, ...trend } as const] : []),
   ];
 }
@@ -183,6 +185,7 @@ const modeTexts = {
 function writesLost(report: Report): Answered {
   const { operations: o, checks } = report;
   const continuity = checks.filter(({ id }) => id === 'counter-continuity');
+  if (o.jobs) return jobsLost(report, o.jobs);
   if (lostWrites(report) === null) {
     return { answer: 'Not measured', tone: 'open', more: 'the evidence is insufficient' };
   }
@@ -216,6 +219,51 @@ function writesLost(report: Report): Answered {
     tone: isAllowed ? 'open' : 'bad',
     more: `of ${amount(o.ok)} acknowledged writes${allowed}${twice}`,
   };
+}
+
+type Jobs = NonNullable<Report['operations']['jobs']>;
+
+function jobsLost(report: Report, { unprocessed }: Jobs): Answered {
+  const { operations: o, checks } = report;
+  const judged = checks.find(({ id }) => id === 'jobs-processed');
+  const total = `${amount(o.ok)} acknowledged jobs`;
+  if (!judged || (judged.verdict === 'inconclusive' && o.lost === 0)) {
+    return { answer: 'Not measured', tone: 'open', more: 'the evidence is insufficient' };
+  }
+  const left = unprocessed === 0 ? '' : `; ${amount(unprocessed)} were never processed`;
+  if (o.lost > 0) {
+    const isAllowed = judged.verdict === 'pass';
+    const allowed = isAllowed ? ', within what this fault is allowed to lose' : '';
+    const tone = judged.verdict === 'fail' ? 'bad' : 'open';
+    return { answer: `${amount(o.lost)} lost`, tone, more: `of ${total}${allowed}${left}` };
+  }
+  if (checks.some(({ id, verdict }) => id === 'data-kept' && verdict === 'fail')) {
+    return {
+      answer: 'Yes',
+      tone: 'bad',
+      more: `other keys are gone (data-kept), but no job${left}`,
+    };
+  }
+  if (unprocessed > 0) return { answer: 'None', tone: 'bad', more: `of ${total}${left}` };
+  return judged.note
+    ? { answer: 'No job', tone: 'open', more: judged.note }
+    : { answer: 'None', tone: 'good', more: `all ${total} were processed` };
+}
+
+/** Only with a queue workload. */
+function consumerPause({ operations: { jobs }, checks }: Report): readonly Answer[] {
+  if (!jobs) return [];
+  const verdicts = checks.filter(({ id }) => id === 'consumers-resume').map((one) => one.verdict);
+  const { longestPauseMs, redelivered } = jobs;
+  return [
+    {
+      topic: 'consumers',
+      label: answerLabels.consumers,
+      answer: longestPauseMs === null ? 'Not measured' : formatMs(longestPauseMs),
+      more: `${longestPauseMs === null ? '' : 'of any queue under load; '}${amount(redelivered)} redelivered`,
+      ...(verdicts.includes('fail') && { tone: 'bad' }),
+    },
+  ];
 }
 
 /** `12,345`. */

@@ -5,7 +5,7 @@ import type { IndexedFault, RunIndex } from '../checker/run-index.ts';
 import type { CheckId, Finding } from '../model/finding.ts';
 import type { OperationTotals } from '../model/report.ts';
 
-export type WorkloadName = 'ledger-counter' | 'http-counter';
+export type WorkloadName = 'ledger-counter' | 'http-counter' | 'queue' | 'bullmq';
 
 /** The pure half of a workload: how its history is judged. The live half is in driver.ts. */
 export interface Workload {

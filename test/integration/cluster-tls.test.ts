@@ -28,7 +28,7 @@ describe('cluster-tls', () => {
   beforeAll(async () => {
     workspace = openWorkspace();
     const args = ['--provider', 'embedded', '--topology', 'cluster-tls', '--node-timeout', '2s'];
-    const rest = ['--rate', '40', '--away', '1s'];
+    const rest = ['--rate', '40', '--away', '1s', '--workload', 'queue'];
     result = await runForVerdict(workspace, ['run', ...args, ...rest], lines.begin);
     stored = readReport(workspace.reportDir);
   });
@@ -41,6 +41,14 @@ describe('cluster-tls', () => {
     expect(redChecks(stored.report), result.stderr + result.stdout).toEqual([]);
     expect(result.exitCode).toBe(0);
     expect(stored.report.faults[0]?.mode).toBe('promoted');
+  });
+
+  test('the consumers of its queues resume and process every job', () => {
+    expect(finding(stored.report, 'consumers-resume').verdict).toBe('pass');
+    expect(finding(stored.report, 'jobs-processed').verdict).toBe('pass');
+    expect(stored.report.operations.jobs?.processed).toBeGreaterThanOrEqual(
+      stored.report.operations.ok,
+    );
   });
 
   test('refuses a plain client on every server, before, during and after', () => {

@@ -13,7 +13,7 @@ import { affectedShards, type CauseContext } from './context.ts';
 import { acknowledgedWithin, lostBeforeMasterEnded, rolledBackAtMasterEnd } from './loss-timing.ts';
 import { differenceText } from './promoted-replica.ts';
 
-const writeChecks = ['counter-continuity', 'linearizable'] as const;
+const writeChecks = ['counter-continuity', 'linearizable', 'jobs-processed'] as const;
 const checks = [...writeChecks, 'data-kept'] as const;
 
 function isOnlyCopy({ fault }: CauseContext): boolean {

@@ -47,6 +47,8 @@ const missing: Readonly<Record<CheckId, Missing>> = {
   'endpoint-follows-master': nothing,
   'app-consumers-resume': nothing, // a server showed each one at work
   'subscribers-resume': nothing, // judged by the load, like the outage
+  'jobs-processed': nothing, // each job was seen to be processed
+  'consumers-resume': nothing, // an unobserved delivery only makes a pause longer
   metrics: missingMetrics,
   'upgrade-accepted': nothing, // the API server answered
   'client-survives': nothing, // each of its parts was asked

@@ -77,6 +77,8 @@ export const checkIds = [
   'endpoint-follows-master',
   'app-consumers-resume',
   'subscribers-resume',
+  'jobs-processed',
+  'consumers-resume',
   'metrics',
   'upgrade-accepted',
   'client-survives',

@@ -93,6 +93,7 @@ export function outageDecided(checks: Report['checks']): boolean {
  */
 export function lostWrites({ operations, checks }: Report): boolean | null {
   if (operations.lost > 0) return true;
+  if (operations.jobs) return operations.lostExact ? false : null;
   const found = checks.filter(({ id }) => id === 'counter-continuity');
   if (found.some(({ verdict }) => verdict === 'fail')) return true;
   return found.some(({ verdict }) => verdict === 'pass') ? false : null;

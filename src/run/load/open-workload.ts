@@ -20,7 +20,7 @@ export async function openWorkload(
   const { app, objects, shipped, existing } = context.setup;
   const { own, service } = app;
   const restartApp = formedByUs ? () => restartApps(context, 'answered with errors') : null;
-  const open = drivers[workloadFor(app).name];
+  const open = drivers[workloadFor(app, context.plan).name];
   const session = await open(context, { ...readServices(context), restartApp }).catch(
     async (error: unknown) => {
       if (!own) await throwIfWritesRefused(context);

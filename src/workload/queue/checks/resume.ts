@@ -1,0 +1,142 @@
+import { firstFrom } from '../../../checker/ascending.ts';
+import { budgetOf } from '../../../checker/availability/outage/budget.ts';
+import { withClientStalls } from '../../../checker/availability/outage/client-stalls.ts';
+import { type Gap, outageSpan } from '../../../checker/availability/outage/longest-gaps.ts';
+import { servedAgainMs } from '../../../checker/availability/outage/served-again.ts';
+import { unknownTimeout } from '../../../checker/availability/promotion.ts';
+import { momentsOf } from '../../../checker/availability/timeline.ts';
+import { shortened } from '../../../checker/evidence.ts';
+import { applies } from '../../../checker/expectations.ts';
+import type { IndexedFault, RunIndex } from '../../../checker/run-index.ts';
+import { recoveryOf } from '../../../checker/structure/convergence.ts';
+import { formatMs, type Span } from '../../../model/duration.ts';
+import type { Finding } from '../../../model/finding.ts';
+import { budgetSlackMs } from '../../../rules/outage-budget.ts';
+import type { Deliveries } from './deliveries.ts';
+
+/** A time in which no new job of a key was processed. */
+export interface Pause extends Gap {
+  /** For how much of it the producers added jobs, ms. For the rest there was nothing to do. */
+  readonly fedMs: number;
+  /** It had not ended by the end of the period. */
+  readonly isOpen: boolean;
+}
+
+/** Shorter pauses are the normal time between jobs, ms. */
+const leastPauseMs = 1000;
+
+/** The longest pause of each key within a period and all that are not short, the longest first. */
+export function pausesOf(run: RunIndex, deliveries: Deliveries, span: Span): readonly Pause[] {
+  // Two acknowledgements that are further apart than this had an outage between them.
+  const steadyUs = Math.max(leastPauseMs * 1000, (2e6 * run.keys.length) / run.plan.load.rate);
+  const pauses = run.keys.flatMap((key) => {
+    const acknowledged = run.acknowledgedUs(key);
+    const pause = (fromUs: number, toUs: number): Pause => {
+      const ends = acknowledged.subarray(
+        firstFrom(acknowledged, fromUs),
+        firstFrom(acknowledged, toUs),
+      );
+      const fedUs = ends.reduce((sum, us, at) => {
+        const sinceUs = us - (ends[at - 1] ?? us);
+        return sinceUs <= steadyUs ? sum + sinceUs : sum;
+      }, 0);
+      return { key, fromUs, toUs, fedMs: fedUs / 1000, isOpen: toUs === span.toUs };
+    };
+    const all = deliveries.processedUs(key);
+    const moments = all.subarray(firstFrom(all, span.fromUs), firstFrom(all, span.toUs));
+    const found: Pause[] = [];
+    let longestUs = -1;
+    for (let at = 0; at <= moments.length; at++) {
+      const [fromUs, toUs] = [moments[at - 1] ?? span.fromUs, moments[at] ?? span.toUs];
+      if (toUs - fromUs > Math.min(longestUs, leastPauseMs * 1000)) found.push(pause(fromUs, toUs));
+      longestUs = Math.max(longestUs, toUs - fromUs);
+    }
+    return found;
+  });
+  return pauses.sort((a, b) => lengthMs(b) - lengthMs(a));
+}
+
+/**
+ * `consumers-resume`: no queue goes without a processed job for longer than the outage budget. While
+ * nothing can be added the consumers are not at fault, and `outage-within-budget` judges that.
+ */
+export function resumeFinding(run: RunIndex, fault: IndexedFault, deliveries: Deliveries): Finding {
+  const budgetMs = consumerBudgetMs(run, fault);
+  const finding = (
+    verdict: Finding['verdict'],
+    observed: string,
+    shown: readonly Pause[] = [],
+  ) => ({
+    id: 'consumers-resume' as const,
+    verdict,
+    expected:
+      budgetMs === null
+        ? `jobs are processed within ${formatMs(servedAgainMs)} once they can be added again`
+        : `no queue without a processed job for more than ${formatMs(budgetMs)}`,
+    observed,
+    evidence: shortened(shown.map(pauseText)),
+    faultId: fault.id,
+  });
+  const span = outageSpan(run, fault);
+  if (span === null) return finding('inconclusive', 'there was no load');
+  const pauses = pausesOf(run, deliveries, span).map((pause) =>
+    run.faults.at(-1) === fault ? followedToTheEnd(pause, deliveries) : pause,
+  );
+  const [longest] = pauses;
+  if (!longest || deliveries.observedUs === null) {
+    return finding('inconclusive', 'the app never told its deliveries');
+  }
+  const fedLimitMs = budgetMs === null ? servedAgainMs : budgetSlackMs;
+  const late = pauses.filter((one) => lengthMs(one) > (budgetMs ?? 0) && one.fedMs > fedLimitMs);
+  if (late[0]) {
+    const isGuess =
+      budgetMs !== null && run.plan.assert.outageBudgetMs === null && !run.timingKnown;
+    const missingEvidence = isGuess
+      ? `${unknownTimeout(run)}; set the budget with --outage-budget`
+      : deliveries.incomplete;
+    const stalls = withClientStalls(run, fault, span);
+    return {
+      ...finding('fail', pauseText(late[0]), late),
+      dependsOnHost: [{ kind: 'outage', gaps: late, budgetMs: budgetMs ?? fedLimitMs, stalls }],
+      ...(missingEvidence !== null && { missingEvidence }),
+    };
+  }
+  // A queue that stood still at the end has not shown that its consumers resume.
+  const everyMs = (1000 * run.keys.length) / run.plan.load.rate;
+  const open = pauses.find((one) => one.isOpen && lengthMs(one) > budgetSlackMs + 2 * everyMs);
+  if (open) {
+    const text = `not seen to resume: ${pauseText(open)}`;
+    return {
+      ...finding('inconclusive', text, [open]),
+      ...(open.fedMs === 0 && { unanswered: true }),
+    };
+  }
+  const worst = run.keys.flatMap((key) => pauses.find((pause) => pause.key === key) ?? []);
+  return finding('pass', `longest: ${pauseText(longest)}`, worst);
+}
+
+/** Jobs that wait at the end of the load can still be processed, so the pause goes on until then. */
+function followedToTheEnd(pause: Pause, deliveries: Deliveries): Pause {
+  if (!pause.isOpen || pause.fedMs < leastPauseMs || pause.key === null) return pause;
+  const moments = deliveries.processedUs(pause.key);
+  const nextUs = moments[firstFrom(moments, pause.toUs)];
+  const toUs = nextUs ?? Math.max(pause.toUs, deliveries.observedUs ?? 0);
+  return { ...pause, toUs, isOpen: nextUs === undefined };
+}
+
+/** The budget of the write outage; null after a fault that leaves no replica to take over. */
+function consumerBudgetMs(run: RunIndex, fault: IndexedFault): number | null {
+  const [target] = fault.targets;
+  if (!target || !applies('outage-within-budget', fault.name))
+    return run.plan.assert.outageBudgetMs;
+  return budgetOf(run, fault, momentsOf(run, fault, recoveryOf(run, fault).parts, target));
+}
+
+function pauseText(pause: Pause): string {
+  const { key, fromUs, fedMs } = pause;
+  return `no job of ${key} was processed for ${formatMs(lengthMs(pause))} from ${(fromUs / 1e6).toFixed(1)} s on; jobs were added for ${formatMs(fedMs)} of that`;
+}
+
+export function lengthMs({ fromUs, toUs }: Span): number {
+  return (toUs - fromUs) / 1000;
+}

@@ -1,0 +1,100 @@
+import { latenciesOf } from '../../../checker/availability/latencies.ts';
+import { longestOutageMs } from '../../../checker/availability/outage/longest-gaps.ts';
+import { accountsOf } from '../../../checker/counter/accounting.ts';
+import { effectsOf } from '../../../checker/counter/analysis.ts';
+import { faultOfOperation, type RunIndex } from '../../../checker/run-index.ts';
+import type { OperationTotals } from '../../../model/report.ts';
+import type { Analysis, Workload } from '../../workload.ts';
+import { type Deliveries, deliveriesOf } from './deliveries.ts';
+import { jobLosses, processedFinding, type Queue, queueOf } from './processed.ts';
+import { lengthMs, pausesOf, resumeFinding } from './resume.ts';
+
+/** Jobs on Redis Streams. A stream has an entry for each job, so it is its own ledger. */
+export const queue: Workload = {
+  name: 'queue',
+  keepsLedger: true,
+  mayBeShared: () => false,
+  analyse,
+};
+
+/** BullMQ's stream of events is the ledger. */
+export const bullmq: Workload = { ...queue, name: 'bullmq' };
+
+function analyse(run: RunIndex): Analysis {
+  const accounts = accountsOf(run);
+  const deliveries = deliveriesOf(run);
+  const queues = accounts.map((account) => queueOf(run, account, deliveries));
+  const gone = accounts.flatMap(({ lost }) => lost);
+  return {
+    accounts: [],
+    // What Redis lost counts here, whether or not it had been processed.
+    wasWiped: effectsOf(run, accounts).wasWiped,
+    rollbacks: new Set(
+      gone.flatMap((index) => {
+        const endUs = run.history.endUs[index] ?? 0;
+        const during = faultOfOperation(run, index);
+        const next = run.faults.find(({ beginUs }) => beginUs > endUs);
+        // Once a fault is over, only the next one can take a job.
+        return (endUs > (during?.releasedUs ?? Number.POSITIVE_INFINITY) && next) || during || [];
+      }),
+    ),
+    totals: () => totalsOf(run, queues, deliveries),
+    check(windows, dataKept) {
+      const losses = jobLosses(run, queues, windows);
+      const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
+      const findings = dataKept
+        ? [
+            processedFinding(run, queues, deliveries, losses),
+            ...injected.map((fault) => resumeFinding(run, fault, deliveries)),
+          ]
+        : [];
+      return {
+        findings,
+        lost: queues.flatMap(({ lost }) => lost),
+        knowsAllLosses: (judged) =>
+          judged.every(({ id, verdict }) => id !== 'jobs-processed' || verdict !== 'inconclusive'),
+        witnesses: (check) =>
+          check === 'jobs-processed'
+            ? [...losses.forbidden, ...queues.flatMap(({ waiting }) => waiting.slice(0, 1))]
+            : [],
+      };
+    },
+  };
+}
+
+function totalsOf(
+  run: RunIndex,
+  queues: readonly Queue[],
+  deliveries: Deliveries,
+): OperationTotals {
+  const sum = (of: (queue: Queue) => number) => queues.reduce((total, one) => total + of(one), 0);
+  const { times, incomplete } = deliveries;
+  const isRead =
+    run.historyIncomplete === null &&
+    run.history.ids.repeated === 0 &&
+    queues.every(({ ledger }) => ledger !== null);
+  const processed = times.reduce((count, n) => count + Math.min(n, 1), 0);
+  const [longest] = run.load === null ? [] : pausesOf(run, deliveries, run.load);
+  return {
+    attempted: run.history.size,
+    ok: sum(({ counts }) => counts.ok),
+    rejected: sum(({ counts }) => counts.rejected),
+    indeterminate: sum(({ counts }) => counts.indeterminate),
+    // A job whose delivery may not have been recorded is not known to be lost.
+    lost: incomplete === null ? sum(({ lost }) => lost.length) : 0,
+    lostExact: isRead && (incomplete === null || sum(({ lost }) => lost.length) === 0),
+    phantom: sum(({ phantom }) => phantom.length),
+    duplicate: sum(({ duplicate }) => duplicate.length),
+    duplicateExact: isRead,
+    stale: 0,
+    finalCounter: null,
+    latencyUs: latenciesOf(run.history),
+    longestOutageMs: longestOutageMs(run),
+    jobs: {
+      processed,
+      redelivered: times.reduce((count, n) => count + n, 0) - processed,
+      unprocessed: sum(({ waiting }) => waiting.length),
+      longestPauseMs: longest && incomplete === null ? Math.round(lengthMs(longest)) : null,
+    },
+  };
+}
