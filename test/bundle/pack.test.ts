@@ -37,6 +37,9 @@ afterAll(() => rmSync(dir, { recursive: true, force: true }));
 test('the package has what the program needs, and no tests', () => {
   const names = readdirSync(join(dir, 'package'));
   expect(names).toEqual(expect.arrayContaining(['LICENSE', 'README.md', 'dist', 'manifests']));
+  expect(readdirSync(join(dir, 'package', 'clients'))).toEqual(
+    expect.arrayContaining(['ledger.lua', 'server.cjs', 'ioredis']),
+  );
   expect(names).not.toContain('test');
   expect(names).not.toContain('node_modules');
 });

@@ -20,7 +20,9 @@ export async function openActionCopy(): Promise<ActionCopy> {
   await buildPod(dist);
   await buildEntries(dist);
   cpSync(join(root, 'action.yml'), join(dir, 'action.yml'));
-  cpSync(join(root, 'manifests'), join(dir, 'manifests'), { recursive: true });
+  for (const name of ['manifests', 'clients']) {
+    cpSync(join(root, name), join(dir, name), { recursive: true });
+  }
   cpSync(join(root, 'test', 'fixtures', 'act'), join(dir, '.github', 'workflows'), {
     recursive: true,
   });

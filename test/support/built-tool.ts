@@ -15,7 +15,9 @@ export default async function buildTool(): Promise<() => void> {
   const dist = join(dir, 'dist');
   mkdirSync(dist);
   await Promise.all([buildPod(dist), buildEntries(dist)]);
-  cpSync(join(root, 'manifests'), join(dir, 'manifests'), { recursive: true });
+  for (const name of ['manifests', 'clients']) {
+    cpSync(join(root, name), join(dir, name), { recursive: true });
+  }
   copyFileSync(join(root, 'package.json'), join(dir, 'package.json'));
   process.env[builtToolVariable] = dist;
   return () => rmSync(dir, { recursive: true, force: true });

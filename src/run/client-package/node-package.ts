@@ -1,4 +1,4 @@
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { projectFolder } from '../../kube/shipped-files.ts';
 import { clientLibraries } from '../../model/client/catalogue.ts';
@@ -60,8 +60,7 @@ export async function packLibrary(
   }
   checkVersion(npmName, version);
   const name = ['npm', npmName, version, ...external].join('-').replaceAll('/', '+');
-  const folder = await cachedFolder(name, context.env, async (draft) => {
-    const work = join(draft, 'work');
+  const folder = await cachedFolder(name, context.env, async (draft, work) => {
     await install(npmName, version, work, context);
     const modules = join(work, 'node_modules');
     const entry = join(work, 'entry.cjs');
@@ -79,7 +78,6 @@ export async function packLibrary(
     );
     const manifest = await readFile(join(modules, npmName, 'package.json'), 'utf8');
     await writeFile(join(draft, 'version'), (JSON.parse(manifest) as { version: string }).version);
-    await rm(work, { recursive: true });
   });
   const read = (file: string) => readFile(join(folder, file), 'utf8');
   return { version: await read('version'), code: await read('library.js') };
@@ -97,7 +95,6 @@ async function install(
     throw new UsageError(`${wanted} has to be fetched with npm, which is not on PATH; install npm`);
   }
   progress(`fetching ${wanted} with npm`);
-  await mkdir(folder);
   await writeFile(join(folder, 'package.json'), '{}\n');
   const { exitCode, stdout } = await runProcess(
     npm,

@@ -1,14 +1,17 @@
 import { clientLibraries } from '../../model/client/catalogue.ts';
-import { UsageError } from '../../model/errors.ts';
+import type { ClientLibrary } from '../../model/client/library.ts';
 import type { ClientPackage, ClientRequest, PackageContext } from './client-package.ts';
 import { packageNodeClient } from './node-package.ts';
+import { packageBuilt } from './package-built.ts';
 import { packagePythonClient } from './python-package.ts';
 
 type Packager = (client: ClientRequest, context: PackageContext) => Promise<ClientPackage>;
 
-const packagers: Readonly<Record<string, Packager>> = {
+const packagers: Readonly<Record<ClientLibrary['language'], Packager>> = {
   node: packageNodeClient,
   python: packagePythonClient,
+  go: packageBuilt,
+  java: packageBuilt,
 };
 
 /**
@@ -19,7 +22,5 @@ export async function packageClient(
   client: ClientRequest,
   context: PackageContext,
 ): Promise<ClientPackage> {
-  const packager = packagers[clientLibraries[client.name].language];
-  if (!packager) throw new UsageError(`client ${client.name} cannot be packed`);
-  return packager(client, context);
+  return packagers[clientLibraries[client.name].language](client, context);
 }

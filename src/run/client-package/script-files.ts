@@ -1,9 +1,10 @@
-import { mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
-import { dirname, extname, join } from 'node:path';
+import { readFile } from 'node:fs/promises';
+import { extname, join } from 'node:path';
 import { projectFolder } from '../../kube/shipped-files.ts';
 import { UsageError } from '../../model/errors.ts';
-import { listFolder, pathKind } from '../../platform/files.ts';
+import { listFolder } from '../../platform/files.ts';
 import { cacheDir } from '../../platform/state-dir.ts';
+import { buildOnce } from './build-cache.ts';
 import type { ClientPackage } from './client-package.ts';
 
 export const fetchTimeoutMs = 300_000;
@@ -43,23 +44,13 @@ export function fitting(name: string, packed: ClientPackage): ClientPackage {
   );
 }
 
-/** The cache folder of that name. `fill` makes it once; other runs never see it half filled. */
+/** The cache folder of that name, which `fill` makes once. */
 export async function cachedFolder(
   name: string,
   env: NodeJS.ProcessEnv,
-  fill: (folder: string) => Promise<void>,
+  fill: Parameters<typeof buildOnce>[1],
 ): Promise<string> {
   const folder = join(cacheDir(env), 'clients', name);
-  if ((await pathKind(folder)) === 'folder') return folder;
-  await mkdir(dirname(folder), { recursive: true });
-  const draft = await mkdtemp(`${folder}.part-`);
-  try {
-    await fill(draft);
-    await rename(draft, folder).catch(async (error: unknown) => {
-      if ((await pathKind(folder)) !== 'folder') throw error; // else another run was faster
-    });
-  } finally {
-    await rm(draft, { recursive: true, force: true });
-  }
+  await buildOnce(folder, fill);
   return folder;
 }
