@@ -1,6 +1,8 @@
 import type { KubeObject } from '../model/kube-object.ts';
 import type { Plan, ProviderName } from '../model/plan.ts';
 import type { Provider } from '../provider/provider.ts';
+import { clientObjects, type PackedClient } from './clients/client-objects.ts';
+import { builtImages } from './clients/prepare-clients.ts';
 import { InsufficientLoad, type RunContext } from './context.ts';
 import { isRunOutcome, recordEnd, rootCauseOfEnd } from './early-end.ts';
 import { collectLogs } from './evidence/collect-logs.ts';
@@ -31,7 +33,7 @@ export interface Attempt {
 /** Opens the provider and runs the scenario. Never throws: any failure is in the result. */
 export async function attemptScenario(
   options: RunOptions,
-  { plan, setup, steps }: PreparedRun,
+  { plan, setup, steps, clients }: PreparedRun,
   records: Records,
   signal: AbortSignal,
 ): Promise<Attempt> {
@@ -46,7 +48,8 @@ export async function attemptScenario(
       attempt.chosen = name;
     };
     const providerContext = {
-      ...contextOf(plan, setup),
+      ...contextOf(plan, setup, clients, runId),
+      clientImages: builtImages(clients),
       undo,
       signal,
       chose,
@@ -55,7 +58,7 @@ export async function attemptScenario(
     const provider = await phase(records, 'provision', () => options.openProvider(providerContext));
     attempt.provider = provider;
     const services = { recorder, progress, folder, history, redact, onWriteFailure, clock, signal };
-    let context: RunContext = { plan, runId, setup, provider, ...services };
+    let context: RunContext = { plan, runId, setup, clients, provider, ...services };
     try {
       if (steps !== null) {
         const search = { signal: options.signal };
@@ -81,9 +84,15 @@ export async function attemptScenario(
 function contextOf(
   plan: Plan,
   setup: Setup,
+  clients: readonly PackedClient[],
+  runId: string,
 ): Pick<ProviderContext, 'namespace' | 'applied' | 'adopted'> {
-  const { namespace, existing, upgrade } = setup;
-  const applied = [...setup.applied, ...(upgrade?.objects ?? [])];
+  const { namespace, existing, upgrade, clientAccess: access } = setup;
+  // Only the user's cluster asks for the rights to these.
+  const ofClients = clients.flatMap((client) =>
+    access ? clientObjects(client, {}, { plan, runId, setup, access, provider: 'kubeconfig' }) : [],
+  );
+  const applied = [...setup.applied, ...(upgrade?.objects ?? []), ...ofClients];
   const isServerPod = (pod: KubeObject) => ['redis', 'sentinel'].includes(partOfPod(pod, setup));
   const adopted = { has: isServerPod, breakable: !plan.faults.assertOnly };
   return { namespace, applied, ...(existing && { adopted }) };

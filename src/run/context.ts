@@ -5,6 +5,7 @@ import type { Violation } from '../model/violation.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Provider } from '../provider/provider.ts';
 import type { Topology } from '../topology/topology.ts';
+import type { PackedClient } from './clients/client-objects.ts';
 import type { Redact } from './evidence/redact.ts';
 import type { ReportFolder } from './evidence/report-folder.ts';
 import type { Setup } from './setup/setup.ts';
@@ -17,6 +18,8 @@ export interface RunContext {
   readonly plan: Plan;
   readonly runId: string;
   readonly setup: Setup;
+  /** The client libraries that get load beside the app. */
+  readonly clients?: readonly PackedClient[];
   readonly provider: Provider;
   readonly recorder: Recorder;
   readonly folder: ReportFolder;

@@ -1,13 +1,19 @@
 import type { Plan } from '../model/plan.ts';
+import {
+  type PreparedClients,
+  packingNeedsProvider,
+  prepareClients,
+} from './clients/prepare-clients.ts';
 import { withoutUnsupportedHolds } from './fault/fault-needs.ts';
 import type { RunOptions } from './run-options.ts';
+import { chooseProvider } from './setup/open-provider.ts';
 import { prepareSetup } from './setup/prepare.ts';
 import { serversIn } from './setup/servers/redis-service.ts';
 import type { Setup } from './setup/setup.ts';
 import { type PreparedStep, prepareSteps } from './setup/steps/prepare-steps.ts';
 
 /** What a run is about, read from its manifests; nothing has been touched yet. */
-export interface PreparedRun {
+export interface PreparedRun extends PreparedClients {
   readonly plan: Plan;
   readonly setup: Setup;
   /** What is applied before the set-up; null when the plan has no such steps. */
@@ -17,9 +23,20 @@ export interface PreparedRun {
 }
 
 /** @throws UsageError for a plan or manifests that cannot be used */
-export async function prepareRun({ plan, runId, where, signal }: RunOptions): Promise<PreparedRun> {
+export async function prepareRun(options: RunOptions): Promise<PreparedRun> {
+  const { plan, runId, where, signal } = options;
   const { steps, setup } = plan.setup.steps
     ? await prepareSteps(plan, runId, where, { signal })
     : { steps: null, setup: await prepareSetup(plan, runId, where, { signal }) };
-  return { steps, setup, ...withoutUnsupportedHolds(plan, serversIn(setup.objects)) };
+  const adjusted = withoutUnsupportedHolds(plan, serversIn(setup.objects));
+  const { name } = plan.provider;
+  const isKnown = name !== 'auto' || !packingNeedsProvider(plan);
+  const provider = isKnown ? name : await chooseProvider(plan, signal);
+  const clients = await prepareClients(plan, setup, {
+    provider: provider === 'auto' ? 'embedded' : provider,
+    env: process.env,
+    signal,
+    progress: (line) => options.progress.say(line),
+  });
+  return { steps, setup, ...adjusted, ...clients };
 }

@@ -25,6 +25,8 @@ export interface RunOptions {
 export interface ProviderContext extends ProviderOptions {
   /** Called before the provider opens, so that the report names it even if that fails. */
   readonly chose: (name: ProviderName) => void;
+  /** Local images that were built for the clients. */
+  readonly clientImages?: readonly string[];
 }
 
 export interface RunResult {

@@ -18,9 +18,9 @@ export async function runPlan(options: RunOptions): Promise<RunResult> {
   // A full disk ends the run like an interruption: holds are released and everything that was
   // started is ended.
   const signal = AbortSignal.any([options.signal, records.disk]);
-  if (prepared.remark !== null) {
-    records.recorder.record({ kind: 'note', text: prepared.remark });
-    records.progress.say(prepared.remark);
+  for (const text of [prepared.remark ?? [], prepared.leftOut].flat()) {
+    records.recorder.record({ kind: 'note', text });
+    records.progress.say(text);
   }
   const attempt = await attemptScenario(options, prepared, records, signal);
   return conclude(options, attempt, records, signal);

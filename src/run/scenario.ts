@@ -3,6 +3,8 @@ import { faultId as faultIdOf, overlapping } from '../model/fault-step.ts';
 import type { Expectation } from '../topology/topology.ts';
 import { assertExisting } from './assert-existing.ts';
 import { watchOnly } from './assert-only.ts';
+import { type Clients, startClients } from './clients/clients.ts';
+import { openLibraryClient } from './clients/library-client.ts';
 import { watchConsumers } from './consumers/watch-consumers.ts';
 import { type RunContext, SetupBroken, type TopologyContext } from './context.ts';
 import { startChurn } from './data/churn.ts';
@@ -76,13 +78,20 @@ export async function runScenario(context: RunContext): Promise<void> {
   const data = emptyDataSet(observed);
 
   try {
+    await using clients = startClients(
+      observed,
+      (context.clients ?? []).map(
+        (client) => (signal) => openLibraryClient({ ...observed, signal }, client, keys),
+      ),
+    );
     // After the search for the app's counter, which scans every key, and before the canaries: a
     // server that still has its canary must then have the data set too.
     await phase(context, 'fill', () => fillDataSet(observed, data, keys));
     // The load is drained before the keys are removed, or requests in flight would recreate them.
-    await using load = await phase(context, 'load-before', () =>
-      steadyLoad(observed, keys, session),
-    );
+    await using load = await phase(context, 'load-before', async () => {
+      await clients.startLoad();
+      return { ...(await steadyLoad(observed, keys, session)), ofClients: clients.acknowledged };
+    });
     await using churn = startChurn(observed, data);
     const verify: VerifyData = async (faultId, recovered) => {
       if (data.every(({ blocks }) => blocks.length === 0)) return;
@@ -90,16 +99,26 @@ export async function runScenario(context: RunContext): Promise<void> {
       await phase(observed, 'verify', () => churn.paused(read), faultId);
     };
     await campaign(observed, {
-      failover: (number) => failover(observed, keys, load, expectation, number, verify),
+      failover: (number) =>
+        failover(observed, { keys, load, expectation, clients }, number, verify),
       contradiction: load.contradiction,
     });
-    await phase(context, 'drain', () => load.drain());
-    await phase(context, 'audit', () => audit(observed, keys, session, load.acknowledged));
+    await phase(context, 'drain', () => Promise.all([load.drain(), clients.drain()]));
+    await phase(context, 'audit', () =>
+      Promise.all([audit(observed, keys, session, load.acknowledged), clients.readFinal()]),
+    );
     await measureRates(observed);
   } finally {
     await removeOwnKeys(observed, keys);
     await removeDataSet(observed, data);
   }
+}
+
+interface UnderLoad {
+  readonly keys: RunKeys;
+  readonly load: Load;
+  readonly expectation: Expectation;
+  readonly clients: Clients;
 }
 
 type VerifyData = (faultId: string, recovered: boolean) => Promise<void>;
@@ -110,9 +129,7 @@ type VerifyData = (faultId: string, recovered: boolean) => Promise<void>;
  */
 async function failover(
   context: TopologyContext,
-  keys: RunKeys,
-  load: Load,
-  expectation: Expectation,
+  { keys, load, expectation, clients }: UnderLoad,
   number: number,
   verify: VerifyData,
 ): Promise<void> {
@@ -126,6 +143,7 @@ async function failover(
     }
   };
 
+  await clients.beforeFault();
   await awaitLivenessProbes(context, faultId);
   if (number === 1) await awaitSteadyPods(context); // a probe may have had a server killed meanwhile
   const numbers = [number, ...overlapping(context.plan.faults, number)];
@@ -135,17 +153,21 @@ async function failover(
   using _transfers = watchTransfers(context);
   const { faults, refused } = await followFault(context, { keys, load, expectation }, number);
   const targets = faults.flatMap((fault) => fault.targets);
-  const [{ timing }] = faults;
+  const [{ timing, injectedUs }] = faults;
+  const healedUs = context.recorder.nowUs();
   const deadlineMs = recoveryTimeoutMs(context, { timing, targets });
   const expected = currentExpectation(context, expectation);
   let recovered = false;
   if (await step('recover', () => awaitHealthy(context, expected, 0, deadlineMs))) {
-    const [stayed] = await step('window', () =>
-      Promise.all([
+    const [stayed] = await step('window', async () => {
+      const results = await Promise.all([
         awaitHealthy(context, expected, timing.stableMs, deadlineMs),
         awaitAcknowledgedLoad(context, load),
-      ]),
-    );
+      ]);
+      // Their time counts from the injection, so it has run during the waits above.
+      await clients.afterFault({ injectedUs, healedUs });
+      return results;
+    });
     recovered = stayed;
     if (!stayed) await throwIfInfrastructureFailed(context);
     await awaitConsumers?.(targets, deadlineMs);

@@ -23,22 +23,26 @@ interface HoldContext extends Pick<TopologyContext, 'clock' | 'progress' | 'sign
 export async function holdAfterPromotion(
   context: HoldContext,
   { timing, step, targets }: Pick<InjectedFault, 'timing' | 'step' | 'targets'>,
-  { acknowledged }: Pick<Load, 'acknowledged'>,
+  { acknowledged, ofClients }: Pick<Load, 'acknowledged' | 'ofClients'>,
 ): Promise<void> {
   const { clock, progress, signal, topology, plan } = context;
   const forMs = holdAfterPromotionMs(step, timing.silenceMs);
   const shards = masteredShards(targets);
-  const keys = [...acknowledged.keys()].filter((key) =>
-    shards.some((shard) => topology.covers(shard, key)),
-  );
-  const served = () => keys.reduce((sum, key) => sum + (acknowledged.get(key) ?? 0), 0);
-  const before = served();
+  // For the app and each client library: whether a request to these shards has succeeded since.
+  const served = [acknowledged, ...(ofClients?.() ?? [])].flatMap((counts) => {
+    const keys = [...counts.keys()].filter((key) =>
+      shards.some((shard) => topology.covers(shard, key)),
+    );
+    const total = () => keys.reduce((sum, key) => sum + (counts.get(key) ?? 0), 0);
+    const before = total();
+    return keys.length === 0 ? [] : [() => total() > before];
+  });
   progress.status(`holding the target down for ${formatMs(forMs)} more`);
   await clock.sleep(forMs, signal);
   const minDowntimeMs = minimumDowntimeMs(timing.promotion, plan.assert.outageBudgetMs);
-  if (minDowntimeMs === null || keys.length === 0) return;
+  if (minDowntimeMs === null) return;
   const untilUs = clock.nowUs() + (minDowntimeMs - forMs) * 1000;
-  while (served() === before && clock.nowUs() < untilUs) {
+  while (!served.every((isServed) => isServed()) && clock.nowUs() < untilUs) {
     progress.status('extending the hold: no request has succeeded since the promotion');
     await clock.sleep(pollIntervalMs, signal);
   }

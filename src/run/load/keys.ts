@@ -9,8 +9,8 @@ import type { TopologyContext } from '../context.ts';
  */
 export interface RunKeys {
   readonly load: readonly string[];
-  /** The workload's keys that belong to this run alone. */
-  readonly own: readonly string[];
+  /** The workload's keys that belong to this run alone. Client libraries add theirs. */
+  readonly own: string[];
   readonly probes: readonly string[];
   readonly canaries: readonly string[];
   /** Plain clients that write to an address which leads to a master; each has a key of its own. */
@@ -29,7 +29,7 @@ export function chooseKeys(
   const perShard = (kind: string) =>
     shards.map(({ name }) => topology.keyFor(`rkc:${runId}:${kind}:`, name));
   const [probes, canaries] = [perShard('probe'), perShard('canary')];
-  return { load: keys, own: ownKeys, probes, canaries, clients, aim };
+  return { load: keys, own: [...ownKeys], probes, canaries, clients, aim };
 }
 
 /** The keys to delete. Probes come last, because one may write once more after it is stopped. */

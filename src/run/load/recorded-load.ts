@@ -10,6 +10,8 @@ import { warmUp } from '../../workload/warm-up.ts';
 export interface Load extends AsyncDisposable {
   /** The number of acknowledged requests so far, by key. */
   readonly acknowledged: ReadonlyMap<string, number>;
+  /** The same for each client library that counts for the verdict. */
+  readonly ofClients?: () => readonly ReadonlyMap<string, number>[];
   /** Ends the load; resolves when the last request has ended and the history file is complete. */
   drain(): Promise<void>;
 }

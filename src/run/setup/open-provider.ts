@@ -83,7 +83,7 @@ export async function openProvider(
         zones: plan.provider.zones,
         nodeImage: plan.provider.nodeImage ?? process.env.KIND_NODE_IMAGE ?? null,
         kindVersion: plan.provider.kindVersion,
-        loadImages: plan.provider.loadImages,
+        loadImages: [...plan.provider.loadImages, ...(context.clientImages ?? [])],
         stateDir: run.stateDir,
         ...context,
       });

@@ -17,7 +17,7 @@ import { mayExpose, shippedExposure, withLoadBalancerSettings } from './harness/
 import { loadEntry, userAppService } from './harness/load-entry.ts';
 import { harnessNetworkPolicies } from './harness/network-policies.ts';
 import { harnessObjects } from './harness/objects.ts';
-import { ownAppObjects } from './harness/own-app.ts';
+import { connectionSettings, ownAppObjects } from './harness/own-app.ts';
 import { withMountedCa } from './servers/mounted-tls.ts';
 import { marked } from './servers/part.ts';
 import { requireAccess } from './servers/server-access.ts';
@@ -78,15 +78,16 @@ async function prepareOne(
   withoutUnsupportedHolds(plan, redis); // rejects an impossible plan before anything is created
   if (!shipped) requireAccess(userObjects, redis, setup);
   const credentials = await credentialsOf(withMountedCa(setup, userObjects, redis), userObjects);
+  const appInput = {
+    ...plan.load,
+    theirs: userObjects,
+    redis,
+    sentinels,
+    topology: setup.topology,
+  };
   const appObjects =
     app.own && !plan.faults.assertOnly // no load is sent
-      ? await ownAppObjects({
-          ...plan.load,
-          theirs: userObjects,
-          redis,
-          sentinels,
-          topology: setup.topology,
-        }).then((own) => awayFromLostNodes(own, plan))
+      ? await ownAppObjects(appInput).then((own) => awayFromLostNodes(own, plan))
       : app.entry;
   const forwarded = plan.provider.name === 'kubeconfig';
   const access = newAccess(runId, shipped, userObjects);
@@ -103,14 +104,20 @@ async function prepareOne(
     return part === null ? object : marked([object], part);
   });
   const policies = existing && forwarded ? [] : harnessNetworkPolicies(userObjects, app.admitted);
+  const { clients = [] } = plan.load;
+  const hasNamedClient = clients.some(({ informational }) => !informational);
   // An existing set-up stays as it is, and its objects may have the same names as ours.
   const { objects, used } = mapImages(
     existing
       ? [...renamedForExisting(harness, app.entry[0] ?? null, runId), ...policies]
       : [...labelled, ...harness, ...policies],
     setup.images,
-    { allowUnused: hasUpgrade(plan) }, // an image may be in only one of the two set-ups
+    // An image may be in only one of the two set-ups, or be a client's.
+    { allowUnused: hasUpgrade(plan) || hasNamedClient },
   );
+  const unusedImages = hasUpgrade(plan)
+    ? []
+    : setup.images.filter(({ from }) => !used.some((use) => use.from === from));
   refuseUnsuitableFault(plan, asMapped(redis, objects), operators);
   const applied = addRunLabels(shipped ? objects.map(withServerProgram) : objects, {
     runId,
@@ -140,6 +147,9 @@ async function prepareOne(
     user,
     tls: tls !== null,
     sentinelPassword: sentinelPassword ?? (shipped && sentinels.length > 0 ? password : null),
+    ...(clients.length > 0 && {
+      clientAccess: { connection: connectionSettings(appInput), credentials, access, unusedImages },
+    }),
     remarks: [
       ...remarks,
       ...used.map(({ image, to }) => `image ${image} runs as ${to}`),

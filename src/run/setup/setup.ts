@@ -1,6 +1,8 @@
 import type { PodEvent } from '../../model/event/kube.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
-import type { TopologyName } from '../../model/plan.ts';
+import type { SetupPlan, TopologyName } from '../../model/plan.ts';
+import type { Access } from './harness/access.ts';
+import type { Credentials } from './harness/credentials.ts';
 import type { ServerChoice } from './servers/part.ts';
 import type { DescribedRollout } from './upgrade/rollout.ts';
 
@@ -53,6 +55,15 @@ export interface Setup {
   readonly sentinelPassword: string | null;
   /** What the fault `upgrade` rolls out, with its passwords; left out without that fault. */
   readonly upgrade?: DescribedRollout & Pick<Setup, 'password' | 'sentinelPassword'>;
+  /** What the pods of client libraries need; left out when the plan has none. */
+  readonly clientAccess?: {
+    /** The variables that say where Redis is, as for the built-in app. */
+    readonly connection: Readonly<Record<string, string>>;
+    readonly credentials: Credentials;
+    readonly access: Access;
+    /** The plan's image mappings that match nothing else. */
+    readonly unusedImages: SetupPlan['images'];
+  };
   /** Remarks of one line each: replaced images, ignored fields. */
   readonly remarks: readonly string[];
 }

@@ -56,7 +56,8 @@ interface Container {
   readonly env?: readonly { readonly name: string }[];
 }
 
-function connectionSettings(input: OwnAppInput): Readonly<Record<string, string>> {
+/** @throws UsageError when no Service leads to Redis */
+export function connectionSettings(input: OwnAppInput): Readonly<Record<string, string>> {
   const { theirs, redis, sentinels, topology } = input;
   if (input.through !== undefined) return seedSettings(input, namedService(input, input.through));
   if (topology === 'sentinel-proxy') {

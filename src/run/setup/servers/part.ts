@@ -13,6 +13,9 @@ import { redisContainer, runsServer, sentinelContainer } from './server-containe
  */
 export const partLabel = 'redis-k8s-chaos/part';
 
+/** On the pod of a client library; its value is the name of the client's Deployment. */
+export const clientLabel = 'redis-k8s-chaos/client';
+
 type LabelSelector = ReadonlyMap<string, string>;
 
 /**
