@@ -10,7 +10,8 @@ import type { PlanValues } from './plan-values.ts';
 const maxClients = 24;
 
 /** @throws UsageError for an unknown library or option, and for items that contradict each other */
-export function checkClients({ clients = [], assertOnly }: PlanValues, origins: Origins): void {
+export function checkClients(values: PlanValues, origins: Origins): void {
+  const { clients = [] } = values;
   let count = 0;
   for (const [index, client] of clients.entries()) {
     count += client.name === 'all' ? clientNames.length : 1;
@@ -19,9 +20,14 @@ export function checkClients({ clients = [], assertOnly }: PlanValues, origins: 
       problemOf(client, clients.length) ??
       (isRepeated ? `${clientText(client)} is given twice` : null) ??
       (count > maxClients ? `a run takes at most ${maxClients} clients` : null) ??
-      (assertOnly && client.name !== 'none' ? 'assert-only sends no load to a client' : null);
+      (client.name === 'none' ? null : conflictOf(values));
     if (problem !== null) throw itemError(origins.clients, index, problem);
   }
+}
+
+function conflictOf({ assertOnly, workload }: PlanValues): string | null {
+  if (assertOnly) return 'assert-only sends no load to a client';
+  return workload === 'bullmq' ? 'BullMQ brings its own client; use --workload queue' : null;
 }
 
 function isSame(one: ClientPlan, other: ClientPlan): boolean {
@@ -46,9 +52,12 @@ function hasDefaultFaults({ fault, steps, beside, assertOnly }: PlanValues): boo
   return fault === undefined && steps === undefined && beside === undefined && !assertOnly;
 }
 
-/** The clients of the plan. */
-export function clientsOf(values: PlanValues, _shipped: boolean): readonly ClientPlan[] {
-  return (values.clients ?? []).filter(({ name }) => name !== 'none');
+/** The clients of the plan. The default run of a shipped topology shows one real library. */
+export function clientsOf(values: PlanValues, shipped: boolean): readonly ClientPlan[] {
+  const { clients, workload = 'counter' } = values;
+  if (clients) return clients.filter(({ name }) => name !== 'none');
+  const isDefaultRun = shipped && hasDefaultFaults(values) && workload === 'counter';
+  return isDefaultRun ? [{ name: 'ioredis', tuned: true, informational: true }] : [];
 }
 
 /** Whether the plan names a client and no fault, so that it gets the faults that separate clients. */

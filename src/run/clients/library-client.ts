@@ -193,6 +193,7 @@ function configure(context: TopologyContext, client: PackedClient, aim: string) 
     ...access.connection,
     REDIS_MODE: mode,
     ...(mode === 'sentinel' && { REDIS_MASTER_NAME: shards[0]?.name ?? '' }),
+    ...(plan.load.workload && { RKC_WORKLOAD: plan.load.workload }),
     CLIENT_OPTIONS: JSON.stringify(options),
   };
   const place = { plan, runId, setup, access, provider: context.provider.name };

@@ -62,11 +62,17 @@ export async function prepareClients(
 }
 
 async function packFor(
-  _plan: Plan,
+  { load: { workload } }: Plan,
   request: Parameters<typeof packageClient>[0],
   context: PackageContext,
   pack: typeof packageClient,
 ): Promise<ClientPackage> {
+  const { language } = clientLibraries[request.name];
+  if (workload !== undefined && language !== 'node' && language !== 'python') {
+    throw new UsageError(
+      `client ${request.name} only counts; --workload ${workload} runs with the Node and Python clients`,
+    );
+  }
   return pack(request, context);
 }
 
