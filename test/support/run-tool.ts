@@ -24,6 +24,8 @@ export interface Workspace extends Disposable {
   readonly env: NodeJS.ProcessEnv;
   /** What is run: the tool as it was built for the tests, or its source. */
   readonly program: string;
+  /** Whether a default run keeps its informational client, which most tests need not pay for. */
+  readonly withDefaultClient?: boolean;
 }
 
 export function openWorkspace(program = toolProgram()): Workspace {
@@ -48,10 +50,13 @@ export interface ToolResult {
  * in the session of the tests have one run's share together, and starve while all others have enough.
  */
 export function startTool(
-  workspace: Pick<Workspace, 'program' | 'dir' | 'env'>,
+  workspace: Pick<Workspace, 'program' | 'dir' | 'env' | 'withDefaultClient'>,
   args: readonly string[],
 ): { child: ChildProcess; result: Promise<ToolResult> } {
-  const child = spawn(process.execPath, [workspace.program, ...args], {
+  const [command, ...rest] = args;
+  const isAsGiven = command !== 'run' || workspace.withDefaultClient || rest.includes('--client');
+  const all = isAsGiven ? args : [command, '--client', 'none', ...rest];
+  const child = spawn(process.execPath, [workspace.program, ...all], {
     env: workspace.env,
     cwd: workspace.dir,
     stdio: ['ignore', 'pipe', 'pipe'],

@@ -6,5 +6,5 @@ import type { ProviderName } from '../plan.ts';
  * the user's cluster nothing may act on a node.
  */
 export function clientFaults(provider: ProviderName | 'auto'): readonly FaultName[] {
-  return provider === 'kubeconfig' ? [defaultFault] : [defaultFault];
+  return provider === 'kubeconfig' ? [defaultFault] : [defaultFault, 'blackhole', 'stall'];
 }

@@ -83,6 +83,7 @@ describe('resolvePlan', () => {
         port: null,
         path: null,
         key: null,
+        clients: [{ name: 'ioredis', tuned: true, informational: true }],
       },
       assert: { outageBudgetMs: null, greenWithinMs: null, loss: 'window', mustFail: [] },
       seed: 42,

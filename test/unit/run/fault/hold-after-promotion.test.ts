@@ -12,13 +12,16 @@ async function awayFor(
   servedAfterMs: number | null,
   awayMs: number | null = null,
   outageBudgetMs: number | null = null,
+  libraryServedAfterMs = 0,
 ) {
   let nowMs = 0;
   const acknowledged = new Map([['hits', 200]]);
+  const ofLibrary = new Map([['hits', 10]]);
   const clock = {
     nowUs: () => nowMs * 1000,
     sleep: async (ms: number) => {
       nowMs += ms;
+      if (nowMs >= libraryServedAfterMs) ofLibrary.set('hits', 11);
       if (servedAfterMs !== null && nowMs >= servedAfterMs) acknowledged.set('hits', 201);
     },
   };
@@ -35,7 +38,7 @@ async function awayFor(
     { timing, step: { awayMs }, targets: [target] } as unknown as Parameters<
       typeof holdAfterPromotion
     >[1],
-    { acknowledged },
+    { acknowledged, ofClients: () => [ofLibrary] },
   );
   return nowMs;
 }
@@ -52,6 +55,11 @@ test('extends the hold beyond the outage budget when no request succeeds', async
 
 test('ends the extension when a slow client finds the new master', async () => {
   expect(await awayFor(6000)).toBe(6000);
+});
+
+test('extends the hold for a client library that is slower than the app', async () => {
+  expect(await awayFor(1000, null, null, 6500)).toBe(6500);
+  expect(lowMs + (await awayFor(1000, null, null, 600_000))).toBeGreaterThan(highMs + 3000);
 });
 
 test('honours a short --away only when requests succeed', async () => {
