@@ -22,7 +22,7 @@ import { isRestarted } from './restarted.ts';
 export async function awaitLandingAndPromotion(
   context: TopologyContext,
   injected: InjectedFault,
-  load: Pick<Load, 'acknowledged'>,
+  load: Pick<Load, 'acknowledged' | 'ofClients'>,
   injectOverlapping: () => Promise<void>,
 ): Promise<void> {
   await confirmLanded(context, injected);

@@ -69,7 +69,7 @@ describe('preparing clients', () => {
 });
 
 describe("a client's objects", () => {
-  const text = `{setup: {topology: sentinel, authUser: app, images: ["python=mirror/python"]},
+  const text = `{setup: {topology: cluster-auth, authUser: app, images: ["python=mirror/python"]},
     workload: {clients: [redis-py]}}`;
   const objectsOn = async (provider: ProviderName, existing = false) => {
     const { plan, setup, clients } = await prepare(text);
