@@ -35,6 +35,7 @@ export async function prepareRun(options: RunOptions): Promise<PreparedRun> {
   const clients = await prepareClients(plan, setup, {
     provider: provider === 'auto' ? 'embedded' : provider,
     env: process.env,
+    images: plan.setup.images,
     signal,
     progress: (line) => options.progress.say(line),
   });

@@ -61,7 +61,7 @@ export function openLibraryClient(
 ): LibraryClient {
   const { plan, runId, folder, clock } = context;
   const { id, name, app, informational = false } = client;
-  const { shards, options, objects } = configure(context, client, keys.aim);
+  const { shards, mode, options, objects } = configure(context, client, keys.aim);
   const rate = Math.max(leastRate, ratePerKey * shards.length);
   const preset = client.options ? 'custom' : client.tuned ? 'tuned' : 'defaults';
   const declared = {
@@ -78,7 +78,7 @@ export function openLibraryClient(
   const eventsFile = openNdjson(`${folder.path}/${files.events}`, context.onWriteFailure);
   const { nowUs } = context.recorder;
   const { record } = openRecorder({ ...clock, nowUs }, 0, eventsFile, context.redact);
-  context.recorder.record({ kind: 'client-library', ...declared });
+  context.recorder.record({ kind: 'client-library', ...declared, mode });
   const pod = clientPod(context, objects);
   const streaks = new Map<string, readonly number[]>();
   let session: Session | null = null;
@@ -197,7 +197,7 @@ function configure(context: TopologyContext, client: PackedClient, aim: string) 
     CLIENT_OPTIONS: JSON.stringify(options),
   };
   const place = { plan, runId, setup, access, provider: context.provider.name };
-  return { shards, options, objects: clientObjects(client, variables, place) };
+  return { shards, mode, options, objects: clientObjects(client, variables, place) };
 }
 
 const maxMessageLength = 300;
