@@ -40,7 +40,12 @@ function timedRun(client: string, folder: string) {
 
 const signal = AbortSignal.timeout(runTimeoutMs);
 for (const name of clientNames) {
-  const context = { provider: 'embedded', env: process.env, signal, progress: console.log } as const;
+  const context = {
+    provider: 'embedded',
+    env: process.env,
+    signal,
+    progress: console.log,
+  } as const;
   await packageClient({ name, version: null }, context);
 }
 console.log(`${cpus().length} x ${cpus()[0]?.model}; reports in ${dir}`);
