@@ -53,7 +53,7 @@ export async function goToolchain(build: Build, context: PackageContext): Promis
     runStep(go, ['-C', folder, ...args], { ...context, env }, (output) => {
       const wanted = /requires go >= ([\d.]+)/.exec(output)?.[1];
       if (wanted) return missing(name, `Go ${wanted} or later`, `this is ${id}`, 'setup-go');
-      if (/go-redis\/v9@.*(unknown revision|invalid version|: 404|: 410)/.test(output)) {
+      if (/go-redis\/v9@.*(unknown revision|invalid version|: 40[34]|: 410)/.test(output)) {
         return unknownVersion(build, 'the Go module proxy');
       }
       return /^\.\/\w+\.go:\d+/m.test(output) ? unsupportedVersion(build) : null;
@@ -176,7 +176,7 @@ function missing(name: ClientName, tool: string, why: string, action: string | n
 }
 
 function unknownVersion({ name, version }: Build, registry: string): UsageError {
-  return new UsageError(`client ${name}@${version}: ${registry} has no such version`);
+  return new UsageError(`client ${name}@${version}: ${registry} does not serve this version`);
 }
 
 function unsupportedVersion({ name, version }: Build): string {

@@ -123,14 +123,14 @@ describe('packageBuilt', () => {
       'go1.26',
       failWith('go: github.com/redis/go-redis/v9@v9.99.0: unknown revision'),
     );
-    await expectUsageError(pack('go-redis', '9.99.0'), 'has no such version');
+    await expectUsageError(pack('go-redis', '9.99.0'), 'does not serve this version');
     await expectUsageError(pack('go-redis', '8.11.5'), 'versions 9.x');
     await installJdk('21.0.1');
     await install(
       'bin/mvn',
       failWith('Could not find artifact redis.clients:jedis:jar:9.9.9 in x'),
     );
-    await expectUsageError(pack('jedis', '9.9.9'), 'has no such version');
+    await expectUsageError(pack('jedis', '9.9.9'), 'does not serve this version');
   });
 
   it('refuses a version that the app does not compile against', async () => {
