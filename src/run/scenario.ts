@@ -173,7 +173,10 @@ async function failover(
     await awaitConsumers?.(targets, deadlineMs);
     const victims = targets.map(({ uid }) => uid);
     await awaitLivenessProbes(context, faultId, victims);
-  } else await throwIfInfrastructureFailed(context);
+  } else {
+    await throwIfInfrastructureFailed(context);
+    await clients.afterFault({ injectedUs, healedUs });
+  }
   await record('after', numbers.slice(0, faults.length));
   await verify(faultId, recovered);
   if (refused) throw refused;

@@ -30,9 +30,9 @@ describe('the default run, of dist/cli.cjs without node_modules', () => {
   let result: ToolResult;
   let stored: StoredReport;
   beforeAll(async () => {
-    for (const name of ['dist', 'manifests', 'package.json'])
+    for (const name of ['dist', 'manifests', 'clients', 'package.json'])
       cpSync(join(root, name), join(tool, name), { recursive: true });
-    workspace = openWorkspace(join(tool, 'dist', 'cli.cjs'));
+    workspace = { ...openWorkspace(join(tool, 'dist', 'cli.cjs')), withDefaultClient: true };
     workspace.env.NODE_PATH = '';
     result = await runForVerdict(workspace, ['run', '--provider', 'embedded', '--seed', '7']);
     stored = readReport(workspace.reportDir);
@@ -53,6 +53,12 @@ describe('the default run, of dist/cli.cjs without node_modules', () => {
     expect(stored.report.operations).toMatchObject({ lost: 0, phantom: 0, duplicate: 0, stale: 0 });
     expect(stored.report.operations.attempted).toBe(stored.history.length);
     expect(stored.report.operations.finalCounter).toBeGreaterThan(200);
+  });
+
+  test('shows a real library for information', () => {
+    expect(stored.report.clients).toMatchObject([
+      { name: 'ioredis', preset: 'tuned', informational: true, lost: 0, duplicates: 0 },
+    ]);
   });
 
   test('leaves the plan as it was run, and that is one to run again', async () => {

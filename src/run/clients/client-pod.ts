@@ -13,7 +13,7 @@ export interface ClientPod {
   /** Resolves when it listens. @throws InfrastructureError when it does not start */
   start(): Promise<void>;
   /** Resolves when its process has ended, so that it can write no more. */
-  stop(): Promise<void>;
+  stop(signal?: AbortSignal): Promise<void>;
   /** Saves its log in the report folder; a log that cannot be read is left out. */
   saveLog(signal: AbortSignal): Promise<void>;
 }
@@ -36,10 +36,12 @@ export function clientPod(context: PodContext, objects: readonly KubeObject[]): 
       context.folder.write(`logs/${pod.name}.client.log`, await logOf(pod.name, until));
     }
   };
+  let isApplied = false;
   return {
     service: name,
     saveLog,
     async start() {
+      isApplied = true;
       await provider.apply(objects, signal);
       // A real cluster may have to pull the image.
       const timeoutMs = provider.name === 'embedded' ? 90_000 : 300_000;
@@ -61,19 +63,27 @@ export function clientPod(context: PodContext, objects: readonly KubeObject[]): 
         },
       );
     },
-    async stop() {
-      await saveLog(signal);
+    async stop(until = signal) {
+      if (!isApplied) return;
+      await saveLog(until);
       const none = deployments.map((one) => ({
         ...one,
         spec: { ...asMap(one.spec), replicas: 0 },
       }));
-      await provider.apply(none, signal);
-      const wait = { what: 'its pod to end', timeoutMs: stopTimeoutMs, everyMs, signal, clock };
+      await provider.apply(none, until);
+      const wait = {
+        what: 'its pod to end',
+        timeoutMs: stopTimeoutMs,
+        everyMs,
+        signal: until,
+        clock,
+      };
       await waitFor(wait, async () =>
-        (await pods()).length === 0
+        (await pods(until)).length === 0
           ? { done: true, value: undefined }
           : { done: false, seen: 'it is still there' },
       );
+      isApplied = false;
     },
   };
 }

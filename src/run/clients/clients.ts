@@ -27,7 +27,7 @@ const watchMs = 45_000;
 const leastWatchMs = 3000;
 /** How long a running client may take to be served before a fault, ms. */
 const baselineMs = 30_000;
-/** The longest that an informational client may delay the run, once: it then drops out, ms. */
+/** An informational client drops out when it delays a step of the run for so long, ms. */
 const informationalMs = 10_000;
 
 type ClientsContext = Pick<RunContext, 'recorder' | 'clock' | 'signal' | 'progress'>;
@@ -139,7 +139,7 @@ export function startClients(
         members.map(async ({ client, out, step }) => {
           out.abort(new Error('the run has ended'));
           await step;
-          await client.close();
+          await client.close(signal);
         }),
       );
     },

@@ -3,12 +3,14 @@ import { clientModes } from '../../model/client/library.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { clientFiles } from '../../model/event/client.ts';
 import type { Operation } from '../../model/operation.ts';
+import { hasJobs } from '../../model/schema/workloads.ts';
 import { openNdjson } from '../../platform/ndjson/writer.ts';
 import { waitFor } from '../../platform/wait.ts';
+import { workloadFor } from '../../workload/catalogue.ts';
 import type { Session } from '../../workload/driver.ts';
+import { drivers } from '../../workload/drivers.ts';
 import type { HttpAnswer } from '../../workload/http-answer.ts';
 import { type HttpProtocol, openHttpTarget } from '../../workload/http-target.ts';
-import { openLedgerCounter } from '../../workload/ledger-counter/driver.ts';
 import type { TopologyContext } from '../context.ts';
 import { readServices } from '../evidence/audit.ts';
 import { armKeyCleanup, type RunKeys } from '../load/keys.ts';
@@ -34,8 +36,8 @@ export interface LibraryClient {
   /** Stops its pod, so that no queued write arrives later, and reads its final state. */
   readFinal(): Promise<void>;
   note(text: string): void;
-  /** Completes its files. */
-  close(): Promise<void>;
+  /** Completes its files. `signal` is the run's, because the client's own is aborted by then. */
+  close(signal: AbortSignal): Promise<void>;
 }
 
 /**
@@ -93,7 +95,7 @@ export function openLibraryClient(
       events: context.recorder.events,
       record: recordTo,
     };
-    const opened = await openLedgerCounter(
+    const opened = await drivers[workloadFor({ own: true }, plan).name](
       {
         ...context,
         runId: `${runId}:${keyPart}`,
@@ -122,7 +124,6 @@ export function openLibraryClient(
       // On other keys, because a first request that times out may be applied after the initial read.
       const trial = await openSession(`${id}:trial`, () => {});
       await armKeyCleanup(context, keys);
-      await trial.readInitial();
       await awaitFirstWrites(context, trial);
     },
     async startLoad() {
@@ -162,13 +163,16 @@ export function openLibraryClient(
     },
     drain: async () => load?.drain(),
     async readFinal() {
-      await pod.stop();
+      // A queue's consumers must live to finish their jobs and to report them.
+      if (!hasJobs(plan.load.workload)) await pod.stop();
       if (load) await session?.readFinal(load.acknowledged);
     },
     note: (text) => record({ kind: 'note', text }),
-    async close() {
+    async close(signal) {
       await load?.drain();
       await pod.saveLog(AbortSignal.timeout(logTimeoutMs)).catch(() => {}); // reported by the folder
+      // Its queued writes would create our keys again after they were deleted from the user's Redis.
+      if (!context.setup.shipped) await pod.stop(signal).catch(() => {});
       await eventsFile.close();
     },
   };

@@ -64,7 +64,7 @@ describe('clients in a plan file', () => {
     [{}, ''],
     [{ clients: 'none' }, ''],
     [{ clients: 'all lettuce:tuned@7.1.0', failovers: '2' }, ''],
-    [{}, inFile('{name: "ioredis:tuned", options: {connectTimeout: 500}}')],
+    [{}, inFile('{name: "ioredis:tuned", options: {slotsRefreshInterval: 500}}')],
   ])('the written plan asks for the same run: %j %s', (flags, file) => {
     const plan = resolve(flags, file);
     expect(resolve({}, formatPlan(plan))).toEqual(plan);

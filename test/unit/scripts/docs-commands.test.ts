@@ -94,6 +94,15 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   ],
   // Takes minutes, so only the script's name is checked.
   'npm run bench:fill -- 100Mi 1Gi': ['package.json', '"bench:fill"'],
+  'run --client ioredis --client ioredis:tuned': [
+    'test/integration/clients.test.ts',
+    "'ioredis:tuned'",
+  ],
+  // Needs Go and Java, so it is only planned and prepared.
+  'run --topology sentinel --client all': [
+    'test/unit/run/clients/prepare-clients.test.ts',
+    'all says which it left out',
+  ],
   'run --hold none': ['test/integration/campaign.test.ts', 'none'],
   'run --topology sentinel': ['test/integration/replication.test.ts', 'sentinel'],
   'run --topology sentinel-handover --fault rolling-restart --loss strict': [
