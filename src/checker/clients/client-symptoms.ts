@@ -3,7 +3,7 @@ import { type ClientMode, clientModes, clientNames } from '../../model/client/li
 import { formatMs } from '../../model/duration.ts';
 import type { ClientLibraryEvent } from '../../model/event/client.ts';
 import { canonicalJson } from '../../model/json-value.ts';
-import { isTimeout, notSent } from '../../model/operation.ts';
+import { isTimeout, notHeard, notSent } from '../../model/operation.ts';
 import { escapeControls } from '../../model/printable.ts';
 import type { ClientResult, ClientSymptom } from '../../model/report.ts';
 import { firstFrom } from '../ascending.ts';
@@ -95,6 +95,10 @@ function routingSymptom(
     );
     return errors.filter((error) => matching.includes(error)).length > errors.length / 2;
   };
+  if (errors.filter((error) => error === notHeard).length > errors.length / 2) {
+    const evidence = `${after}, Redis accepted messages that the subscriber missed`;
+    return { id: 'subscriber-not-listening', evidence };
+  }
   if (isMost((words) => /\b(MOVED|READONLY)\b/.test(words))) {
     return { id: 'stale-slot-map', evidence: `${after}, its requests went to a replica` };
   }
@@ -151,6 +155,7 @@ const symptomNames: Readonly<Record<ClientSymptom['id'], string>> = {
   'stale-slot-map': 'Stale slot map or master address',
   'retry-after-timeout': 'A retry after a timeout',
   'offline-queue': 'An offline queue',
+  'subscriber-not-listening': 'A subscriber that is not listening',
 };
 
 /** The proven options for a failed client, and a text with its symptoms and those options. */
@@ -162,6 +167,15 @@ export function adviceFor(
   const seen = symptoms.map(({ id, evidence }) => `${symptomNames[id]}: ${evidence}`);
   const advice = (text: string) =>
     [...(seen.length > 0 ? seen : ['The evidence shows no known symptom']), text].join('. ');
+  // The tuned options were proven for writes, not for subscriptions.
+  if (symptoms.some(({ id }) => id === 'subscriber-not-listening')) {
+    return {
+      fix: null,
+      advice: advice(
+        'No known fix among the options: PING on its connection, and subscribe on a new one after a timeout',
+      ),
+    };
+  }
   const name = clientNames.find((known) => known === client.name);
   const fix = name && tunedOptions(name, client.mode ?? usualMode(topologyName));
   if (!name || !fix) return { fix: null, advice: advice('No known fix') };

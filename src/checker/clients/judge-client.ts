@@ -1,6 +1,7 @@
 import { clientLabel } from '../../model/client/label.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
+import { notHeard } from '../../model/operation.ts';
 import type { ClientFaultResult, ClientResult } from '../../model/report.ts';
 import type { CheckVerdict } from '../../model/verdict.ts';
 import { workloadOf } from '../../workload/catalogue.ts';
@@ -184,12 +185,10 @@ function withoutRedisLoss({ findings }: Reference, finding: Finding): Finding {
 
 type Writes = Readonly<Record<'lost' | 'duplicates' | 'appliedLate', readonly OpIndex[]>>;
 
-/** A subscriber's request fails with this after its write was applied and acknowledged. */
-const notHeard = 'not-heard';
-
 /** Null unless every ledger was read. */
 function writesOf({ history }: RunIndex, accounts: readonly KeyAccount[]): Writes | null {
   if (accounts.length === 0 || accounts.some(({ ledger }) => ledger === null)) return null;
+  // A missed message fails its request after the write was applied and acknowledged.
   const hasFailed = (entry: number) =>
     history.outcome[entry] === outcomeCodes.indeterminate && errorOf(history, entry) !== notHeard;
   return {

@@ -14,7 +14,13 @@ import {
 
 const verdicts = ['pass', 'fail', 'inconclusive'] as const;
 
-const symptoms = ['dead-socket', 'stale-slot-map', 'retry-after-timeout', 'offline-queue'] as const;
+const symptoms = [
+  'dead-socket',
+  'stale-slot-map',
+  'retry-after-timeout',
+  'offline-queue',
+  'subscriber-not-listening',
+] as const;
 
 const figures = {
   outageMs: orNull(

@@ -37,10 +37,12 @@ const isUsersName = (name: string) =>
 
 /**
  * The streams of a master on which a client has called XREADGROUP. `gap` says why there may be more.
+ * The `ownKeys` of the run's data set do not count towards the search's limit.
  */
 export async function findStreams(
   observer: Observer,
   { address, shard }: DataServer,
+  ownKeys = 0,
 ): Promise<{ readonly streams: readonly Stream[]; readonly gap: string | null }> {
   const [stats, keyspace] = await observer.askAll(address, [
     ['INFO', 'commandstats'],
@@ -55,7 +57,8 @@ export async function findStreams(
   for (const [, database = '0'] of databases) {
     let cursor = '0';
     do {
-      if (pages++ >= maxScanPages) return { streams, gap: 'too many keys to search' };
+      if (pages++ >= maxScanPages + ownKeys / pageKeys)
+        return { streams, gap: 'too many keys to search' };
       const scan = ['SCAN', cursor, 'COUNT', String(pageKeys), 'TYPE', 'stream'];
       const [answer] = await askIn(observer, address, database, [scan]);
       if (!answer?.ok) return { streams, gap: `SCAN: ${answer?.error.message}` };

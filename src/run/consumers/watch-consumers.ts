@@ -137,7 +137,11 @@ function tolerant({ observer, signal }: TopologyContext): Observer {
 
 async function allStreams(context: TopologyContext, gaps: Set<string>): Promise<readonly Stream[]> {
   const masters = dataServers(context).filter(({ master }) => master);
-  const found = await Promise.all(masters.map((one) => findStreams(tolerant(context), one)));
+  const filled = context.recorder.events.find((event) => event.kind === 'data-filled');
+  const ownKeys = (filled?.keys ?? 0) / masters.length;
+  const found = await Promise.all(
+    masters.map((one) => findStreams(tolerant(context), one, ownKeys)),
+  );
   for (const { gap } of found) if (gap !== null) gaps.add(gap);
   return found.flatMap(({ streams }) => streams);
 }

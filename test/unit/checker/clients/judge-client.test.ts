@@ -204,6 +204,12 @@ describe('symptoms', () => {
     expect(symptoms).toEqual(expected);
   });
 
+  test('a subscriber that misses messages has no late writes and gets no options', () => {
+    const { result, symptoms } = run({ ...late, error: 'not-heard', applied: () => 1 });
+    expect(symptoms).toEqual(['subscriber-not-listening']);
+    expect(result).toMatchObject({ verdict: 'fail', appliedLate: 0, fix: null });
+  });
+
   test('counts late writes and notices stalled healthy shards', () => {
     const { result } = run({ ...everywhere, applied: queued });
     expect(result).toMatchObject({ appliedLate: 42, healthyShardsStalled: true });
