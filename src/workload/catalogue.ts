@@ -4,7 +4,7 @@ import { hasJobs } from '../model/schema/workloads.ts';
 import { httpCounter, ignoringLedger } from './http-counter/checks/workload.ts';
 import { ledgerDoubt } from './ledger-counter/checks/followed.ts';
 import { ledgerCounter } from './ledger-counter/checks/workload.ts';
-import { pubsubOver } from './pubsub/workload.ts';
+import { pubsubOver } from './pubsub/checks/workload.ts';
 import { bullmq, queue } from './queue/checks/workload.ts';
 import type { Workload } from './workload.ts';
 

@@ -1,15 +1,15 @@
-import { firstFrom } from '../../checker/ascending.ts';
-import { budgetOf } from '../../checker/availability/outage/budget.ts';
-import { servedAgainMs } from '../../checker/availability/outage/served-again.ts';
-import { shortened } from '../../checker/evidence.ts';
-import { isAcknowledged } from '../../checker/history.ts';
-import { concurrentFaults, type IndexedFault, type RunIndex } from '../../checker/run-index.ts';
-import { traitsOf } from '../../fault/catalogue.ts';
-import { formatMs } from '../../model/duration.ts';
-import type { Finding } from '../../model/finding.ts';
-import { notHeard } from '../../model/operation.ts';
-import { budgetSlackMs } from '../../rules/outage-budget.ts';
-import type { Workload } from '../workload.ts';
+import { firstFrom } from '../../../checker/ascending.ts';
+import { budgetOf } from '../../../checker/availability/outage/budget.ts';
+import { servedAgainMs } from '../../../checker/availability/outage/served-again.ts';
+import { shortened } from '../../../checker/evidence.ts';
+import { isAcknowledged } from '../../../checker/history.ts';
+import { concurrentFaults, type IndexedFault, type RunIndex } from '../../../checker/run-index.ts';
+import { traitsOf } from '../../../fault/catalogue.ts';
+import { formatMs } from '../../../model/duration.ts';
+import type { Finding } from '../../../model/finding.ts';
+import { notHeard } from '../../../model/operation.ts';
+import { budgetSlackMs } from '../../../rules/outage-budget.ts';
+import type { Workload } from '../../workload.ts';
 
 /**
  * Pub/sub on top of a counter: the app publishes each operation's id with its increment, and
