@@ -2,9 +2,9 @@ import { firstFrom } from '../../../checker/ascending.ts';
 import { budgetOf } from '../../../checker/availability/outage/budget.ts';
 import { servedAgainMs } from '../../../checker/availability/outage/served-again.ts';
 import { shortened } from '../../../checker/evidence.ts';
+import { applies } from '../../../checker/expectations.ts';
 import { isAcknowledged } from '../../../checker/history.ts';
 import { concurrentFaults, type IndexedFault, type RunIndex } from '../../../checker/run-index.ts';
-import { traitsOf } from '../../../fault/catalogue.ts';
 import { formatMs } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { notHeard } from '../../../model/operation.ts';
@@ -86,7 +86,7 @@ function subscribersFinding(run: RunIndex, fault: IndexedFault): Finding {
   // Without a failover the outage lasts as long as the hold, so only the subscriber's share counts.
   const failsOver =
     run.timing.promotion !== null &&
-    concurrentFaults(run, fault).every(({ name }) => traitsOf(name).class === 'one-pod');
+    concurrentFaults(run, fault).every(({ name }) => applies('promotion', name));
   const excessMs = (silence: Silence) =>
     failsOver
       ? Math.min(lengthMs(silence) - budgetMs, silence.deafUs / 1000 - budgetSlackMs)
