@@ -3,6 +3,7 @@ import { formatMs } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
 import { notHeard } from '../../model/operation.ts';
 import type { ClientFaultResult, ClientResult } from '../../model/report.ts';
+import { hasJobs } from '../../model/schema/workloads.ts';
 import type { CheckVerdict } from '../../model/verdict.ts';
 import { workloadOf } from '../../workload/catalogue.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
@@ -85,9 +86,10 @@ export function judgeClient(reference: Reference, evidence: ClientEvidence): Jud
     ...retrySymptom(run, writes?.duplicates ?? []),
   ];
   const symptoms = found.filter((one, at) => found.findIndex(({ id }) => id === one.id) === at);
+  const passed = hasJobs(run.plan.load.workload) ? processedAll : survived;
   const result: ClientResult = {
     ...{ id, name, version, preset, options, informational, verdict },
-    reason: unjudged ?? (verdict === 'pass' ? survived : (deciding[0]?.observed ?? '')),
+    reason: unjudged ?? (verdict === 'pass' ? passed : (deciding[0]?.observed ?? '')),
     ...overall(faults),
     ...countsOf(writes, () => true),
     faults,
@@ -104,6 +106,8 @@ export function judgeClient(reference: Reference, evidence: ClientEvidence): Jud
 }
 
 const survived = 'it resumed within the budget, and applied each acknowledged write once';
+const processedAll =
+  'its producers and consumers resumed within the budget, and left no job behind';
 
 /** The client's check. Of `parts`, those that the plan's claims excuse decide nothing. */
 function findingOf(result: ClientResult, parts: readonly Finding[]): Finding {
@@ -140,6 +144,8 @@ function failureText(
   const ways = [
     ...(failed('outage-within-budget') ? [away] : []),
     ...(lost && failed('counter-continuity') ? [`lost ${writes(lost)}`] : []),
+    ...(failed('consumers-resume') ? ['stopped consuming beyond the budget'] : []),
+    ...(failed('jobs-processed') ? ['left jobs unprocessed'] : []),
     ...(duplicates ? [`applied ${writes(duplicates)} twice`] : []),
   ];
   return ways.join(' and ') || 'failed';

@@ -15,7 +15,7 @@ const fewRows = 12;
 const kinds = ['lost', 'duplicate', 'phantom'] as const;
 
 const meanings: Readonly<Record<(typeof kinds)[number], string>> = {
-  lost: 'acknowledged, and missing from the final counter’s history',
+  lost: 'acknowledged, and missing in the end',
   duplicate: 'applied twice',
   phantom: 'rejected but applied',
 };
@@ -41,6 +41,7 @@ export function anomalousRequests(
   const violated = findings.some(
     ({ id, verdict }) => counterChecks.includes(id) && verdict !== 'pass',
   );
+  const hasJobs = findings.some(({ id }) => id === 'jobs-processed');
   const podOf = podNames(events);
   const drawn = violated
     ? drawCounterexamples(counterexamples(accounts, history), history, podOf)
@@ -55,7 +56,8 @@ export function anomalousRequests(
   const rows = Math.min(most, Math.floor(maxRows / Math.max(1, found.length)));
   const groups = found.map((one) => group(one, rows, history, podOf));
   if (groups.length === 0 && drawn === nothing) return nothing;
-  const title = violated ? 'Consistency violations' : 'Requests lost in the fault’s window';
+  const ofCounters = violated ? 'Consistency violations' : 'Requests lost in the fault’s window';
+  const title = hasJobs ? 'Jobs that were lost or added twice' : ofCounters;
   return html`<section id="requests" tabindex="-1"><h2>${title}</h2>${drawn}${groups}</section>`;
 }
 
@@ -94,11 +96,12 @@ function describeRequest(history: History, index: OpIndex) {
   const { startUs, endUs, outcome, value, node, nodes, error, errors, ids } = history;
   const seconds = (us: number | undefined) => ((us ?? 0) / 1e6).toFixed(3);
   const ok = outcome[index] === outcomeCodes.ok;
+  const acknowledged = Number.isNaN(value[index]) ? 'acknowledged' : `got ${value[index]}`;
   return {
     id: ids.idOf(index),
     from: seconds(startUs[index]),
     to: seconds(endUs[index]),
-    answer: ok ? `got ${value[index]}` : (errors[error[index] ?? 0] ?? 'no answer'),
+    answer: ok ? acknowledged : (errors[error[index] ?? 0] ?? 'no answer'),
     node: nodes[node[index] ?? 0] ?? null,
   };
 }

@@ -10,6 +10,7 @@ import { isShipped, type Plan } from '../../model/plan.ts';
 import { refuseUnsuitableFault, withoutUnsupportedHolds } from '../fault/fault-needs.ts';
 import { operatorsIn } from '../find/operators.ts';
 import { newAccess } from './harness/access.ts';
+import { withBullmq } from './harness/bullmq-app.ts';
 import { awayFromLostNodes } from './harness/control-plane.ts';
 import { credentialsOf } from './harness/credentials.ts';
 import { renamedForExisting } from './harness/existing-names.ts';
@@ -87,7 +88,9 @@ async function prepareOne(
   };
   const appObjects =
     app.own && !plan.faults.assertOnly // no load is sent
-      ? await ownAppObjects(appInput).then((own) => awayFromLostNodes(own, plan))
+      ? await ownAppObjects(appInput)
+          .then((own) => (plan.load.workload === 'bullmq' ? withBullmq(own, search) : own))
+          .then((own) => awayFromLostNodes(own, plan))
       : app.entry;
   const forwarded = plan.provider.name === 'kubeconfig';
   const access = newAccess(runId, shipped, userObjects);

@@ -13,7 +13,6 @@ const idleLimitMs = 15_000;
 export function watchDeliveries(context: DriverContext, origin: string, keys: readonly string[]) {
   const { clock, signal, recorder, setup } = context;
   const seen = new Set<string>();
-  let instance = '';
   let after = 0;
   let polling: Promise<unknown> | null = null;
   let polledUs = Number.NEGATIVE_INFINITY;
@@ -30,13 +29,10 @@ export function watchDeliveries(context: DriverContext, origin: string, keys: re
       });
       const text = await body.text();
       if (statusCode !== 200) throw new Error(`HTTP ${statusCode}`);
-      const report = JSON.parse(text) as DeliveryReport;
-      const { first, jobs } = report;
-      if (jobs.length > 0 || last || report.instance !== instance) {
-        recorder.record({ kind: 'deliveries', instance: report.instance, first, jobs, ...last });
-      }
+      const { instance, first, jobs } = JSON.parse(text) as DeliveryReport;
+      // Also without jobs: that shows until when a process which is later lost was idle.
+      recorder.record({ kind: 'deliveries', instance, first, jobs, ...last });
       for (const [opId] of jobs) seen.add(opId);
-      instance = report.instance;
       after = first + jobs.length;
       return true;
     } catch (error) {

@@ -1,4 +1,5 @@
 import { gzipSync } from 'node:zlib';
+import type { ProgramSearch } from '../../../kube/render/kustomize-program.ts';
 import { clientLibraries } from '../../../model/client/catalogue.ts';
 import { asList, asMap, changeAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
@@ -17,7 +18,8 @@ const filesName = 'hit-counter-app-bullmq';
  */
 const connection = { connectTimeout: 1000 };
 const options = {
-  cluster: { slotsRefreshInterval: 1000, redisOptions: connection },
+  // A Worker that reconnects while the cluster is down waits for ever for a failed ready check.
+  cluster: { enableReadyCheck: false, slotsRefreshInterval: 1000, redisOptions: connection },
   sentinel: {
     ...connection,
     failoverDetector: true,
@@ -33,8 +35,14 @@ const options = {
  */
 export async function withBullmq(
   app: readonly KubeObject[],
-  context: PackageContext,
+  search: Partial<ProgramSearch>,
 ): Promise<KubeObject[]> {
+  const context: PackageContext = {
+    provider: 'kubeconfig', // the files are the same for every provider
+    env: search.env ?? process.env,
+    signal: search.signal ?? new AbortController().signal,
+    progress: search.log ?? (() => {}),
+  };
   const bullmq = await packLibrary('bullmq', bullmqVersion, context, ['ioredis', 'pg', 'redis']);
   const ioredis = await packLibrary('ioredis', clientLibraries.ioredis.version, context);
   const data = {

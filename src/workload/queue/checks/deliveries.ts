@@ -11,6 +11,8 @@ export interface Deliveries {
   readonly observedUs: number | null;
   /** The run's last wait for missing jobs, in which none came; null when it did not get that far. */
   readonly idle: Span | null;
+  /** The periods of which deliveries may be missing, in order. */
+  readonly unobserved: readonly Span[];
   /** Why deliveries may be missing from the evidence; null when none can be. */
   readonly incomplete: string | null;
 }
@@ -20,9 +22,12 @@ export function deliveriesOf({ events, history }: RunIndex): Deliveries {
   const times = new Uint32Array(history.size);
   const byKey = history.keys.map((): number[] => []);
   let count = 0;
-  let hasHoles = false;
-  for (const { atUs, first, jobs } of reports) {
-    hasHoles ||= first !== count;
+  const unobserved: Span[] = [];
+  for (const [place, { atUs, instance, first, jobs }] of reports.entries()) {
+    const before = reports[place - 1];
+    if (first !== count || (before && before.instance !== instance)) {
+      unobserved.push({ fromUs: before?.atUs ?? 0, toUs: atUs });
+    }
     count = first + jobs.length;
     for (const [opId, ageMs] of jobs) {
       const index = history.ids.find(opId);
@@ -39,11 +44,13 @@ export function deliveriesOf({ events, history }: RunIndex): Deliveries {
   const reasons = [
     reports.some(({ instance }) => instance !== last?.instance) &&
       "the app's pod was restarted, and its last deliveries went with it",
-    hasHoles && 'some deliveries were not recorded',
+    unobserved.length > 0 && 'some deliveries were not recorded',
     idle === null && 'the deliveries were not read after the load',
   ];
+  if (idle === null) unobserved.push({ fromUs: last?.atUs ?? 0, toUs: Number.POSITIVE_INFINITY });
   return {
     times,
+    unobserved,
     processedUs: (key) => sorted[history.keys.indexOf(key)] ?? new Float64Array(0),
     observedUs: last?.atUs ?? null,
     idle,

@@ -79,13 +79,17 @@ export function resumeFinding(run: RunIndex, fault: IndexedFault, deliveries: De
   });
   const span = outageSpan(run, fault);
   if (span === null) return finding('inconclusive', 'there was no load');
-  const pauses = pausesOf(run, deliveries, span).map((pause) =>
-    run.faults.at(-1) === fault ? followedToTheEnd(pause, deliveries) : pause,
+  // What happened before the app was restarted can fail the check, but not pass it.
+  const hole = deliveries.unobserved.find(
+    ({ fromUs, toUs }) => fromUs < span.toUs && toUs > span.fromUs,
+  );
+  const observed = { ...span, toUs: Math.max(span.fromUs, hole?.fromUs ?? span.toUs) };
+  const isLast = run.faults.at(-1) === fault && deliveries.incomplete === null;
+  const pauses = pausesOf(run, deliveries, observed).map((pause) =>
+    isLast ? followedToTheEnd(pause, deliveries) : pause,
   );
   const [longest] = pauses;
-  if (!longest || deliveries.observedUs === null) {
-    return finding('inconclusive', 'the app never told its deliveries');
-  }
+  if (!longest) return finding('inconclusive', 'no key was under load');
   const fedLimitMs = budgetMs === null ? servedAgainMs : budgetSlackMs;
   const late = pauses.filter((one) => lengthMs(one) > (budgetMs ?? 0) && one.fedMs > fedLimitMs);
   if (late[0]) {
@@ -93,7 +97,7 @@ export function resumeFinding(run: RunIndex, fault: IndexedFault, deliveries: De
       budgetMs !== null && run.plan.assert.outageBudgetMs === null && !run.timingKnown;
     const missingEvidence = isGuess
       ? `${unknownTimeout(run)}; set the budget with --outage-budget`
-      : deliveries.incomplete;
+      : null;
     const stalls = withClientStalls(run, fault, span);
     return {
       ...finding('fail', pauseText(late[0]), late),
@@ -101,6 +105,7 @@ export function resumeFinding(run: RunIndex, fault: IndexedFault, deliveries: De
       ...(missingEvidence !== null && { missingEvidence }),
     };
   }
+  if (hole) return finding('inconclusive', deliveries.incomplete ?? '');
   // A queue that stood still at the end has not shown that its consumers resume.
   const everyMs = (1000 * run.keys.length) / run.plan.load.rate;
   const open = pauses.find((one) => one.isOpen && lengthMs(one) > budgetSlackMs + 2 * everyMs);

@@ -26,7 +26,7 @@ function analyse(run: RunIndex): Analysis {
   const queues = accounts.map((account) => queueOf(run, account, deliveries));
   const gone = accounts.flatMap(({ lost }) => lost);
   return {
-    accounts: [],
+    accounts: queues,
     // What Redis lost counts here, whether or not it had been processed.
     wasWiped: effectsOf(run, accounts).wasWiped,
     rollbacks: new Set(

@@ -135,6 +135,13 @@ describe('consumers-resume', () => {
     expect(failedChecks(evaluation)).toEqual(['jobs-processed', 'consumers-resume']);
   });
 
+  test('judges only what was seen before a restart of the app', () => {
+    const verdictWith = (restartMs: number) =>
+      check(judge({ processed: awayUntil(50_000), restartMs }), 'consumers-resume').verdict;
+    expect(verdictWith(45_000)).toBe('fail');
+    expect(verdictWith(30_000)).toBe('inconclusive');
+  });
+
   test('does not blame the consumers for an outage of the producers', () => {
     const evaluation = judge({ promotedMs: 45_000, releasedMs: 45_400, backMs: 51_000 });
     expect(check(evaluation, 'outage-within-budget').verdict).not.toBe('pass');
