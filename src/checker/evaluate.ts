@@ -18,7 +18,6 @@ import { type FaultAccount, faultAccounts } from './availability/fault-account.t
 import { compareStopModes } from './availability/stop-modes.ts';
 import { withCause } from './causes/catalogue.ts';
 import { causeContext } from './causes/context.ts';
-import type { ClientEvidence } from './clients/client-index.ts';
 import { judgeClient } from './clients/judge-client.ts';
 import { compose } from './compose.ts';
 import { dataKeptFinding } from './data/data-kept.ts';
@@ -32,7 +31,7 @@ import { phaseUs } from './phases.ts';
 import { embeddedGaps } from './profile/embedded-gaps.ts';
 import { type Projection, project } from './profile/projection.ts';
 import { responsibleFault } from './responsible-fault.ts';
-import { type Evidence, isExisting, type RunIndex } from './run-index.ts';
+import { type ClientEvidence, type Evidence, isExisting, type RunIndex } from './run-index.ts';
 import { assertOnlyFindings } from './structure/assert-only.ts';
 import { authFinding } from './structure/auth.ts';
 import { formedFinding } from './structure/formed.ts';

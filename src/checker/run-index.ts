@@ -1,4 +1,5 @@
 import type { Span } from '../model/duration.ts';
+import type { ClientLibraryEvent } from '../model/event/client.ts';
 import type { EventBody, RunEvent } from '../model/event.ts';
 import type { FaultName, FaultTarget, HoldMode, Prediction } from '../model/fault.ts';
 import { areTogether } from '../model/fault-step.ts';
@@ -10,7 +11,6 @@ import type { HostStall } from '../rules/host-stall.ts';
 import type { StartAllowance } from '../rules/start-allowance.ts';
 import { advance, emptyWorld, type WorldState } from '../topology/state.ts';
 import type { Expectation, Timing, Topology } from '../topology/topology.ts';
-import type { ClientEvidence } from './clients/client-index.ts';
 import type { Ledgers } from './counter/ledgers.ts';
 import type { Coverage } from './guards/coverage.ts';
 import type { History, OpIndex } from './history.ts';
@@ -28,6 +28,13 @@ export interface Evidence {
   readonly notApplicable?: readonly CheckId[];
   /** The client libraries that ran beside the reference client. */
   readonly clients?: readonly ClientEvidence[];
+}
+
+/** What one client library left in its own folder. */
+export interface ClientEvidence extends Pick<Evidence, 'events' | 'operations' | 'ledgers'> {
+  readonly client: ClientLibraryEvent;
+  /** Why its files could not be read; it then has no events and no operations. */
+  readonly unreadable?: string;
 }
 
 /** The events of one kind. */

@@ -220,6 +220,7 @@ test('nobody reads what people are told: causes go by signs', () => {
   expect(readers.sort()).toEqual([
     'checker/causes/addresses.ts',
     'checker/causes/context.ts',
+    'checker/clients/client-symptoms.ts',
     'checker/data/one-owner.ts',
     'checker/data/stalled-read.ts',
     'checker/structure/start-symptoms.ts',

@@ -1,14 +1,6 @@
-import type { ClientLibraryEvent } from '../../model/event/client.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { indexLoad } from '../index-evidence.ts';
-import { type Evidence, inOrder, type RunIndex } from '../run-index.ts';
-
-/** What one client library left in its own folder. */
-export interface ClientEvidence extends Pick<Evidence, 'events' | 'operations' | 'ledgers'> {
-  readonly client: ClientLibraryEvent;
-  /** Why its files could not be read; it then has no events and no operations. */
-  readonly unreadable?: string;
-}
+import { type ClientEvidence, inOrder, type RunIndex } from '../run-index.ts';
 
 /** The events about the reference client's load and keys. */
 const ofReference: ReadonlySet<string> = new Set([

@@ -99,7 +99,7 @@ function routingSymptom(
     const evidence = `${after}, Redis accepted messages that the subscriber missed`;
     return { id: 'subscriber-not-listening', evidence };
   }
-  if (isMost((words) => /\b(MOVED|READONLY)\b/.test(words))) {
+  if (isMost(saysReplica)) {
     return { id: 'stale-slot-map', evidence: `${after}, its requests went to a replica` };
   }
   const timedOut = isMost(saysTimeout);
@@ -107,14 +107,20 @@ function routingSymptom(
     const evidence = `the old master went silent without closing its connections, and ${after}, requests still timed out`;
     return { id: 'dead-socket', evidence };
   }
-  const namesOld = (words: string) =>
-    fault.targets.some(({ ip }) => ip !== '' && words.split(/[^\d.]+/).includes(ip));
-  if (isMost(namesOld)) {
+  if (isMost((words) => fault.targets.some(({ ip }) => namesAddress(words, ip)))) {
     return { id: 'stale-slot-map', evidence: `${after}, its errors named the old master` };
   }
   if (!timedOut || figures.healthyShardsStalled !== false) return null;
   const evidence = `it kept writing to the other shards, but ${after}, it did not reach that one`;
   return { id: 'stale-slot-map', evidence };
+}
+
+function saysReplica(words: string): boolean {
+  return /\b(MOVED|READONLY)\b/.test(words);
+}
+
+function namesAddress(words: string, ip: string): boolean {
+  return ip !== '' && words.split(/[^\d.]+/).includes(ip);
 }
 
 function saysTimeout(words: string): boolean {

@@ -7,16 +7,16 @@ import { hasJobs } from '../../model/schema/workloads.ts';
 import type { CheckVerdict } from '../../model/verdict.ts';
 import { workloadOf } from '../../workload/catalogue.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
-import type { KeyAccount } from '../counter/accounting.ts';
+import { accountsOf } from '../counter/accounting.ts';
 import type { LossWindow } from '../data/loss-window.ts';
 import { shortened } from '../evidence.ts';
 import { withClaims } from '../expectations.ts';
 import { requireCoverage } from '../guards/require-coverage.ts';
 import { type OpIndex, outcomeCodes } from '../history.ts';
 import { responsibleFault } from '../responsible-fault.ts';
-import { faultOfOperation, ofKind, type RunIndex } from '../run-index.ts';
+import { type ClientEvidence, faultOfOperation, ofKind, type RunIndex } from '../run-index.ts';
 import { weighed } from '../verdict/evidence-steps.ts';
-import { type ClientEvidence, indexClient } from './client-index.ts';
+import { indexClient } from './client-index.ts';
 import { type ClientOutage, clientOutage } from './client-outage.ts';
 import {
   adviceFor,
@@ -49,13 +49,15 @@ export function judgeClient(reference: Reference, evidence: ClientEvidence): Jud
   const run = indexClient(reference.run, evidence);
   const analysis = workloadOf(run).analyse(run);
   const checked = analysis.check(reference.windows, reference.dataKept);
-  const data = checked.findings.map((finding) =>
-    withoutRedisLoss(reference, requireCoverage(run, weighed(run, finding))),
-  );
   const outages = reference.perFault
     .filter(({ fault }) => fault.injectedUs !== null)
     .map((account) => clientOutage(reference.run, run, account));
-  const writes = writesOf(run, analysis.accounts);
+  // A fault that shows nothing about the client shows nothing about its consumers either.
+  const unwatched = outages.filter(({ gap }) => gap === null).map(({ finding }) => finding.faultId);
+  const data = checked.findings
+    .filter(({ faultId }) => !unwatched.includes(faultId))
+    .map((finding) => withoutRedisLoss(reference, requireCoverage(run, weighed(run, finding))));
+  const writes = writesOf(run, checked.lost);
   const faults = outages.map((outage): ClientFaultResult => {
     const { fault } = outage.account;
     const isOfFault = (index: OpIndex) => faultOfOperation(run, index) === fault;
@@ -192,13 +194,15 @@ function withoutRedisLoss({ findings }: Reference, finding: Finding): Finding {
 type Writes = Readonly<Record<'lost' | 'duplicates' | 'appliedLate', readonly OpIndex[]>>;
 
 /** Null unless every ledger was read. */
-function writesOf({ history }: RunIndex, accounts: readonly KeyAccount[]): Writes | null {
+function writesOf(run: RunIndex, lost: readonly OpIndex[]): Writes | null {
+  const { history } = run;
+  const accounts = accountsOf(run);
   if (accounts.length === 0 || accounts.some(({ ledger }) => ledger === null)) return null;
   // A missed message fails its request after the write was applied and acknowledged.
   const hasFailed = (entry: number) =>
     history.outcome[entry] === outcomeCodes.indeterminate && errorOf(history, entry) !== notHeard;
   return {
-    lost: accounts.flatMap(({ lost }) => lost),
+    lost,
     duplicates: accounts.flatMap(({ duplicate }) => duplicate),
     appliedLate: accounts.flatMap(({ ledger }) => [...new Set(ledger?.entries.filter(hasFailed))]),
   };

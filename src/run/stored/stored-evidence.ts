@@ -1,9 +1,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClientEvidence } from '../../checker/clients/client-index.ts';
 import { openLedgers } from '../../checker/counter/ledgers.ts';
 import { buildHistory } from '../../checker/history.ts';
-import { type Evidence, ofKind } from '../../checker/run-index.ts';
+import { type ClientEvidence, type Evidence, ofKind } from '../../checker/run-index.ts';
 import { describeError, UsageError } from '../../model/errors.ts';
 import { clientFiles } from '../../model/event/client.ts';
 import type { RunEvent } from '../../model/event.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { ClientEvidence } from '../../../../src/checker/clients/client-index.ts';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
+import type { ClientEvidence } from '../../../../src/checker/run-index.ts';
 import { clientLibraries, tunedOptions } from '../../../../src/model/client/catalogue.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { check, failedChecks, judge } from '../judging.ts';

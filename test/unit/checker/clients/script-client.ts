@@ -1,5 +1,5 @@
-import type { ClientEvidence } from '../../../../src/checker/clients/client-index.ts';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
+import type { ClientEvidence } from '../../../../src/checker/run-index.ts';
 import type { ClientLibraryEvent } from '../../../../src/model/event/client.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
