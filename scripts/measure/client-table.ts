@@ -42,7 +42,7 @@ export function measuredClients(reports: readonly Report[]): string {
   const heads = ['library', 'version', 'topology', 'options'];
   return [
     table([...heads, ...[...faultNames].map((name) => `\`${name}\``)], lines).trimEnd(),
-    `Each cell is the longest time without an acknowledged write in one run, and a pass unless it says otherwise. Measured with \`npm run measure -- clients\` on ${conditionsOf(reports)}.`,
+    `Each cell is the longest time without an acknowledged write in one run, and a pass unless it says otherwise. A silent master comes back, so a client that would wait for ever shows the time until then. Measured with \`npm run measure -- clients\` on ${conditionsOf(reports)}.`,
   ].join('\n\n');
 }
 

@@ -18,7 +18,7 @@ export function clientSection({ clients }: Report): Markup {
   );
   const notes = content.rows.map(({ label, verdict, notes: [first = '', ...more] }) => {
     const items = more.map((note) => html`<li>${note}</li>`);
-    return html`<div class="why ${verdict}"><b>${label}</b>: ${first}${items.length > 0 ? html`<ul class="plain dim">${items}</ul>` : nothing}</div>`;
+    return html`<div class="why ${verdict}"><b>${label}</b>: ${first}${items.length > 0 ? html`<div class="dim"><ul class="plain">${items}</ul></div>` : nothing}</div>`;
   });
   return html`<section id="clients" tabindex="-1"><h2>${clientsTitle}</h2>
 ${table(caption, ['client', 'result', ...content.heads], rows)}${notes}</section>`;

@@ -14,7 +14,8 @@ import type { Report } from '../../../../src/model/report.ts';
  * cores with sixty programs that wanted them the others took the new master for dead as well (118.8 s), and while it
  * was watched a manual failover was requested (SENTINEL FAILOVER, 151.2 s). `partition` (of `cluster`) and
  * `wiped-sentinel` (all its servers deleted at once) lost writes, as such faults do. `starved-kind` is the shipped
- * cluster on kind under a CPU pressure of 0.9 and more, which an early version judged a failure.
+ * cluster on kind under a CPU pressure of 0.9 and more, which an early version judged a failure. `clients` has
+ * ioredis 6.2.0 and redis-py 8.2.1 beside the reference client of `cluster`, in a delete, a blackhole and a stall.
  */
 export type RunName =
   | 'sentinel'
@@ -23,6 +24,7 @@ export type RunName =
   | 'two-masters'
   | 'starved-sentinel'
   | 'starved-kind'
+  | 'clients'
   | 'partition'
   | 'wiped-sentinel';
 
