@@ -104,7 +104,9 @@ function routingSymptom(
   }
   const timedOut = isMost(saysTimeout);
   if (wentSilent(run, account) && timedOut) {
-    const evidence = `the old master went silent without closing its connections, and ${after}, requests still timed out`;
+    const waited = figures.recovered && gap.toUs >= (fault.releaseUs ?? Number.POSITIVE_INFINITY);
+    const until = waited ? '; it resumed only after the old master was back' : '';
+    const evidence = `the old master went silent without closing its connections, and ${after}, requests still timed out${until}`;
     return { id: 'dead-socket', evidence };
   }
   if (isMost((words) => fault.targets.some(({ ip }) => namesAddress(words, ip)))) {
@@ -142,12 +144,14 @@ function queueSymptom(
   applied: readonly OpIndex[],
 ): ClientSymptom | null {
   const { stoppedUs = null, promotedUs = null } = victims[0]?.moments ?? {};
-  if (stoppedUs === null || promotedUs === null) return null;
+  // A silent master never stops.
+  const goneUs = stoppedUs ?? fault.injectedUs;
+  if (goneUs === null || promotedUs === null) return null;
   const { history } = run;
   const keys = victimKeys(run, fault);
   const kept = applied.filter(
     (index) =>
-      (history.startUs[index] ?? 0) > stoppedUs &&
+      (history.startUs[index] ?? 0) > goneUs &&
       (history.endUs[index] ?? 0) < promotedUs &&
       keys.includes(history.keys[history.key[index] ?? 0] ?? ''),
   );
