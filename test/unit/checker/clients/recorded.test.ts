@@ -21,20 +21,35 @@ test('a silent loss separates real libraries that a delete and a stall do not', 
   expect(report.trials.red.count).toBe(0);
 });
 
-test('a client that never comes back fails that fault, and the later ones show nothing', () => {
+/** The run with redis-py timing out from the first fault on, on the victim's shard or on all. */
+function neverBack(shards: 'victim' | 'all'): Report {
   const run = storedRun('clients');
-  const faultUs = 1000 * (run.report.faults[0]?.timeline.injectedMs ?? 0);
+  const [fault] = run.report.faults;
+  const faultUs = 1000 * (fault?.timeline.injectedMs ?? 0);
   const file = 'clients/redis-py/history.ndjson';
-  const history = (run.files[file] ?? '').replaceAll(/^.+$/gm, (line) => {
-    const operation = JSON.parse(line) as Operation;
-    const failed = { outcome: 'indeterminate', value: null, error: 'timeout', node: null };
-    return JSON.stringify({ ...operation, ...(operation.startUs > faultUs && failed) });
+  const lines = (run.files[file] ?? '').trim().split('\n');
+  const operations = lines.map((line) => JSON.parse(line) as Operation);
+  const hit = operations.find(({ node }) => node === fault?.target.nodeId)?.key;
+  const failed = { outcome: 'indeterminate', value: null, error: 'timeout', node: null };
+  const history = operations.map((operation) => {
+    const fails = operation.startUs > faultUs && (shards === 'all' || operation.key === hit);
+    return `${JSON.stringify({ ...operation, ...(fails && failed) })}\n`;
   });
-  const report = checked({ ...run, files: { ...run.files, [file]: history } });
+  return checked({ ...run, files: { ...run.files, [file]: history.join('') } });
+}
+
+test('a client that never comes back fails that fault, and the later ones show nothing', () => {
+  const report = neverBack('victim');
   expect(clientOf(report, 'redis-py')).toMatchObject({ verdict: 'fail', recovered: false });
   expect(verdicts(report, 'redis-py')).toEqual([
     'master-delete fail',
     'blackhole inconclusive',
     'stall inconclusive',
   ]);
+});
+
+test('silence on all shards is inconclusive under the CPU pressure of this recording', () => {
+  const client = clientOf(neverBack('all'), 'redis-py');
+  expect(client).toMatchObject({ verdict: 'inconclusive', recovered: false });
+  expect(client?.reason).toContain('give the machine more CPU');
 });
