@@ -70,6 +70,9 @@ export async function planCommand(
           ...before.steps.flatMap(stepLines),
           '# would then find the resulting Redis pods, and apply its own app and observer',
         ]),
+    ...(plan.load.clients
+      ? ['# would add a ConfigMap, a Service and a Deployment for each client, once Redis is whole']
+      : []),
     ...(setup.upgrade?.changes ?? []).map((change) => `# upgrade: ${change}`),
     ...warnings.map((warning) => `# warning: ${warning}`),
   ];
