@@ -21,10 +21,10 @@ test('a silent loss separates real libraries that a delete and a stall do not', 
   expect(report.trials.red.count).toBe(0);
 });
 
-/** The run with redis-py timing out from the first fault on, on the victim's shard or on all. */
-function neverBack(shards: 'victim' | 'all'): Report {
+/** The run with redis-py timing out from the blackhole on, on the victim's shard or on all. */
+function neverBack(shards: 'victim' | 'all', cpuPressure: number): Report {
   const run = storedRun('clients');
-  const [fault] = run.report.faults;
+  const fault = run.report.faults.find(({ name }) => name === 'blackhole');
   const faultUs = 1000 * (fault?.timeline.injectedMs ?? 0);
   const file = 'clients/redis-py/history.ndjson';
   const lines = (run.files[file] ?? '').trim().split('\n');
@@ -35,21 +35,30 @@ function neverBack(shards: 'victim' | 'all'): Report {
     const fails = operation.startUs > faultUs && (shards === 'all' || operation.key === hit);
     return `${JSON.stringify({ ...operation, ...(fails && failed) })}\n`;
   });
-  return checked({ ...run, files: { ...run.files, [file]: history.join('') } });
+  // The recording's own host stalls would excuse the outage.
+  const events = run.events.map((event) => {
+    if (event.kind === 'host')
+      return { ...event, cpuPressure, steal: 0, loopLagMs: 0, runDelay: 0 };
+    if (event.kind === 'generator') return { ...event, maxLagUs: 0 };
+    return event.kind === 'looks' ? { ...event, runDelay: 0 } : event;
+  });
+  return checked({ ...run, events, files: { ...run.files, [file]: history.join('') } });
 }
 
 test('a client that never comes back fails that fault, and the later ones show nothing', () => {
-  const report = neverBack('victim');
+  const report = neverBack('victim', 1);
   expect(clientOf(report, 'redis-py')).toMatchObject({ verdict: 'fail', recovered: false });
   expect(verdicts(report, 'redis-py')).toEqual([
-    'master-delete fail',
-    'blackhole inconclusive',
+    'master-delete pass',
+    'blackhole fail',
     'stall inconclusive',
   ]);
 });
 
-test('silence on all shards is inconclusive under the CPU pressure of this recording', () => {
-  const client = clientOf(neverBack('all'), 'redis-py');
+test('silence on all shards fails, unless CPU pressure may have starved the client', () => {
+  const calm = clientOf(neverBack('all', 0), 'redis-py');
+  expect(calm).toMatchObject({ verdict: 'fail', healthyShardsStalled: true });
+  const client = clientOf(neverBack('all', 1), 'redis-py');
   expect(client).toMatchObject({ verdict: 'inconclusive', recovered: false });
   expect(client?.reason).toContain('give the machine more CPU');
 });
