@@ -53,6 +53,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   'npm start -- --manifests k8s/': ['test/integration/start/never-formed.test.ts', "'--manifests'"],
   'npx redis-k8s-chaos': ['test/bundle/pack.test.ts', "'npx', ['--offline', 'redis-k8s-chaos'"],
   'npm run measure -- NAME': ['test/unit/scripts/measure.test.ts', 'can be planned'],
+  'npm run measure -- clients': ['test/unit/scripts/measure.test.ts', 'clientRuns('],
   'npm run bench:checker': ['test/integration/checker-scale.test.ts', 'bench/checker.ts'],
   'npm run bench:porcupine': ['test/integration/checker-scale.test.ts', 'bench/porcupine.ts'],
   'npm run bench:load': ['test/integration/workload/open-loop-rate.test.ts', 'bench/lateness.ts'],

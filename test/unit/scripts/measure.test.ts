@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { clientRuns } from '../../../scripts/measure/clients.ts';
 import { measurements } from '../../../scripts/measure/measurements.ts';
 import { summarize, withRow } from '../../../scripts/measure/summary.ts';
 import { parseArguments } from '../../../src/cli/arguments.ts';
@@ -25,6 +26,13 @@ test.each(plannable)('the runs of %s can be planned', async (_, { runs, trial })
     const plan = planFrom(invocation.planPath, invocation.flags, 'auto');
     await expect(plan).resolves.toHaveProperty('seed');
   }
+});
+
+test.each([...clientRuns(['--rate', '40'])])('the run %s can be planned', async (_, flags) => {
+  const invocation = parseArguments(['run', ...flags]);
+  if (invocation.command !== 'run') throw new Error(`${flags.join(' ')} is not a run`);
+  const plan = await planFrom(invocation.planPath, invocation.flags, 'auto');
+  expect(plan.load).toMatchObject({ rate: 40, clients: [{ name: 'all' }] });
 });
 
 test('counts results by group, sums lost writes and keeps the longest outage', () => {
