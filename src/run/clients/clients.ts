@@ -1,7 +1,7 @@
 import { formatMs } from '../../model/duration.ts';
 import { DeadlineError, describeError } from '../../model/errors.ts';
+import { waitFor } from '../../platform/wait.ts';
 import type { RunContext } from '../context.ts';
-import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
 import type { LibraryClient } from './library-client.ts';
 
 /**
@@ -21,7 +21,7 @@ export interface Clients extends AsyncDisposable {
   readFinal(): Promise<void>;
 }
 
-/** A failing client is watched for this long after the injection, ms. */
+/** A failing client is watched for this long after the injection, host stalls included, ms. */
 const watchMs = 45_000;
 /** Enough for the requests that show a recovery, ms. */
 const leastWatchMs = 3000;
@@ -93,9 +93,14 @@ export function startClients(
   };
   /** @returns whether the client was served in time */
   const awaitSteady = ({ client, out }: Member, sinceUs: number, timeoutMs: number) =>
-    waitExcludingStalls(
-      { recorder, clock, signal: AbortSignal.any([signal, out.signal]) },
-      { what: `client ${client.id} to be served`, timeoutMs, everyMs: 50 },
+    waitFor(
+      {
+        what: `client ${client.id} to be served`,
+        timeoutMs,
+        everyMs: 50,
+        clock,
+        signal: AbortSignal.any([signal, out.signal]),
+      },
       () => {
         if (client.isSteady(sinceUs)) return { done: true, value: true };
         progress.status(`waiting for client ${client.id}`);
