@@ -15,6 +15,9 @@ import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.masterreplica.MasterReplica;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.Delay;
+import io.lettuce.core.resource.Transports;
+import io.netty.resolver.dns.DnsNameResolverBuilder;
+import io.netty.resolver.dns.RoundRobinDnsAddressResolverGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +60,7 @@ public final class HitCounter {
         case "timeout" -> timeout = Settings.duration(value);
         case "masterReplica" -> masterReplica = value.getAsBoolean();
         case "reconnectDelay" -> shared.reconnectDelay(Delay.constant(Settings.duration(value)));
+        case "addressResolverGroup" -> shared.addressResolverGroup(resolver(value.getAsString()));
         case "connectTimeout" -> socket.connectTimeout(Settings.duration(value));
         case "keepAlive" -> socket.keepAlive(value.getAsBoolean());
         case "tcpUserTimeout" -> socket.tcpUserTimeout(
@@ -82,6 +86,15 @@ public final class HitCounter {
     client.socketOptions(socket.build());
     options = client.topologyRefreshOptions(refresh.build()).build();
     resources = shared.build();
+  }
+
+  /** The default resolver takes a name's first address every time, even if that Sentinel is gone. */
+  private static RoundRobinDnsAddressResolverGroup resolver(String name) {
+    if (!name.equals("RoundRobinDnsAddressResolverGroup")) {
+      throw new IllegalArgumentException("CLIENT_OPTIONS: addressResolverGroup can only be RoundRobinDnsAddressResolverGroup");
+    }
+    return new RoundRobinDnsAddressResolverGroup(
+        new DnsNameResolverBuilder().datagramChannelType(Transports.datagramChannelClass()));
   }
 
   private RedisScriptingAsyncCommands<String, String> redis(String master) {

@@ -1,6 +1,6 @@
-import { type ClientLibrary, untried } from './library.ts';
+import { type ClientFix, type ClientLibrary, type Tuning, untried } from './library.ts';
 
-const tuned = { cluster: untried, sentinel: untried, single: untried };
+const proven = (...fixes: readonly ClientFix[]): Tuning => ({ kind: 'proven', fixes });
 
 /** Fields of go-redis's option structs. */
 const goRedisOptions = [
@@ -30,6 +30,7 @@ const lettuceOptions = [
   'reconnectDelay',
   'disconnectedBehavior',
   'requestQueueSize',
+  'addressResolverGroup',
 ];
 
 const jedisOptions = [
@@ -42,6 +43,21 @@ const jedisOptions = [
   'testOnBorrow',
 ];
 
+const goRedisTimeouts: ClientFix = {
+  options: { DialTimeout: '500ms', DialerRetries: 1, ReadTimeout: '1s' },
+  removes: ['dead-socket'],
+};
+
+const lettuceRejects: ClientFix = {
+  options: { timeout: '1s', disconnectedBehavior: 'REJECT_COMMANDS' },
+  removes: ['offline-queue'],
+};
+
+const jedisTimeouts: ClientFix = {
+  options: { timeoutMillis: 1000, maxWait: '500ms' },
+  removes: ['dead-socket'],
+};
+
 /** The libraries whose apps are built on the runner. */
 export const builtLibraries = {
   'go-redis': {
@@ -53,7 +69,15 @@ export const builtLibraries = {
       sentinel: goRedisOptions,
       single: goRedisOptions,
     },
-    tuned,
+    tuned: {
+      cluster: proven(
+        goRedisTimeouts,
+        { options: { ClusterStateReloadInterval: '1s' }, removes: ['stale-slot-map'] },
+        { options: { MaxRedirects: -1 }, removes: ['retry-after-timeout'] },
+      ),
+      sentinel: untried,
+      single: untried,
+    },
   },
   lettuce: {
     name: 'lettuce',
@@ -72,7 +96,17 @@ export const builtLibraries = {
       sentinel: [...lettuceOptions, 'masterReplica'],
       single: lettuceOptions,
     },
-    tuned,
+    tuned: {
+      cluster: proven(
+        {
+          options: { connectTimeout: '1s', enablePeriodicRefresh: '1s' },
+          removes: ['dead-socket', 'stale-slot-map'],
+        },
+        lettuceRejects,
+      ),
+      sentinel: untried,
+      single: untried,
+    },
   },
   jedis: {
     name: 'jedis',
@@ -83,6 +117,13 @@ export const builtLibraries = {
       sentinel: jedisOptions,
       single: jedisOptions,
     },
-    tuned,
+    tuned: {
+      cluster: proven(jedisTimeouts, {
+        options: { maxAttempts: 1 },
+        removes: ['retry-after-timeout'],
+      }),
+      sentinel: untried,
+      single: untried,
+    },
   },
 } as const satisfies Record<string, ClientLibrary>;
