@@ -14,6 +14,8 @@ function create({ mode, host, port, login, tls, sentinels, masterName, sentinelL
       redisOptions: { ...login, tls, ...options.redisOptions },
     });
   }
+  // JSON has no functions: the option `retryStrategy: N` stands for `() => N`.
+  const retry = 'retryStrategy' in options && { retryStrategy: () => options.retryStrategy };
   if (mode === 'sentinel') {
     return new Redis({
       sentinels,
@@ -23,7 +25,8 @@ function create({ mode, host, port, login, tls, sentinels, masterName, sentinelL
       ...login,
       ...(tls && { tls, sentinelTLS: tls, enableTLSForSentinelMode: true }),
       ...options,
+      ...retry,
     });
   }
-  return new Redis({ host, port, ...login, tls, ...options });
+  return new Redis({ host, port, ...login, tls, ...options, ...retry });
 }

@@ -1,4 +1,6 @@
-import { type ClientLibrary, untried } from './library.ts';
+import { type ClientFix, type ClientLibrary, type Tuning, untried } from './library.ts';
+
+const proven = (...fixes: readonly ClientFix[]): Tuning => ({ kind: 'proven', fixes });
 
 const under = (parent: string, names: readonly string[]) =>
   names.map((name) => `${parent}.${name}`);
@@ -40,13 +42,21 @@ const ioredis: ClientLibrary = {
       ...ioredisClient,
       ...ioredisConnection,
       'failoverDetector',
+      'retryStrategy',
       'sentinelCommandTimeout',
       'sentinelMaxConnections',
       'updateSentinels',
     ],
-    single: [...ioredisClient, ...ioredisConnection],
+    single: [...ioredisClient, ...ioredisConnection, 'retryStrategy'],
   },
-  tuned: { cluster: untried, sentinel: untried, single: untried },
+  tuned: {
+    cluster: proven(
+      { options: { slotsRefreshInterval: 1000 }, removes: ['stale-slot-map', 'dead-socket'] },
+      { options: { 'redisOptions.connectTimeout': 1000 }, removes: ['dead-socket'] },
+    ),
+    sentinel: untried,
+    single: proven({ options: { connectTimeout: 1000 }, removes: ['dead-socket'] }),
+  },
 };
 
 const nodeRedisConnection = [
@@ -87,7 +97,31 @@ const nodeRedis: ClientLibrary = {
     ],
     single: [...nodeRedisClient, ...nodeRedisConnection],
   },
-  tuned: { cluster: untried, sentinel: untried, single: untried },
+  tuned: {
+    cluster: proven(
+      {
+        // socketTimeout counts idle time, and every write resets it. Only a full queue stops the
+        // writes, so the limit has to be what the app sends to a shard in a few seconds.
+        options: {
+          'defaults.commandsQueueMaxLength': 20,
+          'defaults.pingInterval': 500,
+          'defaults.socket.socketTimeout': 1500,
+          'defaults.socket.connectTimeout': 1000,
+          'defaults.socket.reconnectStrategy': 250,
+        },
+        removes: ['dead-socket'],
+      },
+      {
+        options: { topologyRefreshOnReconnectionAttemptStrategy: 500 },
+        removes: ['stale-slot-map'],
+      },
+    ),
+    sentinel: untried,
+    single: proven({
+      options: { 'socket.connectTimeout': 1000, 'socket.reconnectStrategy': 250 },
+      removes: ['dead-socket'],
+    }),
+  },
 };
 
 /** `retry.retries: N` stands for `retry=Retry(NoBackoff(), N)`. */
@@ -99,6 +133,12 @@ const redisPyConnection = [
   'socket_keepalive',
   'socket_timeout',
 ];
+
+const noRetry: ClientFix = { options: { 'retry.retries': 0 }, removes: ['retry-after-timeout'] };
+const shortTimeouts: ClientFix = {
+  options: { socket_timeout: 1, socket_connect_timeout: 1 },
+  removes: ['dead-socket'],
+};
 
 const redisPy: ClientLibrary = {
   name: 'redis-py',
@@ -118,7 +158,11 @@ const redisPy: ClientLibrary = {
     ],
     single: [...redisPyConnection, 'health_check_interval'],
   },
-  tuned: { cluster: untried, sentinel: untried, single: untried },
+  tuned: {
+    cluster: proven(noRetry, shortTimeouts),
+    sentinel: untried,
+    single: proven(noRetry, shortTimeouts),
+  },
 };
 
 /** The libraries whose apps run from a ConfigMap on a stock image. */
