@@ -1,4 +1,4 @@
-import { type ClientFix, type ClientLibrary, type Tuning, untried } from './library.ts';
+import type { ClientFix, ClientLibrary, Tuning } from './library.ts';
 
 const proven = (...fixes: readonly ClientFix[]): Tuning => ({ kind: 'proven', fixes });
 
@@ -48,6 +48,17 @@ const goRedisTimeouts: ClientFix = {
   removes: ['dead-socket'],
 };
 
+const goRedisOneMaster = proven(goRedisTimeouts, {
+  options: { MaxRetries: -1 },
+  removes: ['retry-after-timeout'],
+});
+
+const lettuceReconnects = {
+  connectTimeout: '500ms',
+  tcpUserTimeout: '1s',
+  reconnectDelay: '200ms',
+};
+
 const lettuceRejects: ClientFix = {
   options: { timeout: '1s', disconnectedBehavior: 'REJECT_COMMANDS' },
   removes: ['offline-queue'],
@@ -75,8 +86,8 @@ export const builtLibraries = {
         { options: { ClusterStateReloadInterval: '1s' }, removes: ['stale-slot-map'] },
         { options: { MaxRedirects: -1 }, removes: ['retry-after-timeout'] },
       ),
-      sentinel: untried,
-      single: untried,
+      sentinel: goRedisOneMaster,
+      single: goRedisOneMaster,
     },
   },
   lettuce: {
@@ -104,8 +115,17 @@ export const builtLibraries = {
         },
         lettuceRejects,
       ),
-      sentinel: untried,
-      single: untried,
+      sentinel: proven(
+        {
+          options: {
+            ...lettuceReconnects,
+            addressResolverGroup: 'RoundRobinDnsAddressResolverGroup',
+          },
+          removes: ['dead-socket'],
+        },
+        lettuceRejects,
+      ),
+      single: proven({ options: lettuceReconnects, removes: ['dead-socket'] }, lettuceRejects),
     },
   },
   jedis: {
@@ -122,8 +142,8 @@ export const builtLibraries = {
         options: { maxAttempts: 1 },
         removes: ['retry-after-timeout'],
       }),
-      sentinel: untried,
-      single: untried,
+      sentinel: proven(jedisTimeouts),
+      single: proven(jedisTimeouts),
     },
   },
 } as const satisfies Record<string, ClientLibrary>;
