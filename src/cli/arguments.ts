@@ -105,10 +105,11 @@ function splitWords(command: CommandName, spec: CommandSpec, words: readonly str
 }
 
 function flagOf(command: CommandName, spec: CommandSpec, label: string): FlagSpec {
-  const flag = spec.flags.find(({ name }) => label === `--${name}`);
+  const flag = spec.flags.find(({ name, alias }) => label === `--${name}` || label === alias);
   if (flag) return flag;
   const names = spec.flags.map(({ name }) => name);
-  const hint = didYouMean(label.replace(/^-+/, ''), names, '--');
+  // Helm's name for the chart's version is taken by ours.
+  const hint = didYouMean(label === '--version' ? 'chart-version' : label.replace(/^-+/, ''), names, '--');
   throw new UsageError(`unknown flag ${label}${hint} (redis-k8s-chaos help ${command} lists them)`);
 }
 

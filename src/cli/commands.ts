@@ -21,6 +21,8 @@ export type CommandName = (typeof commandNames)[number];
 export interface FlagSpec {
   /** The name without its dashes. */
   readonly name: string;
+  /** Another spelling, with its dashes. */
+  readonly alias?: string;
   /** The placeholder for the value in the help; null for a switch, which takes no value. */
   readonly placeholder: string | null;
   readonly description: string;
@@ -48,10 +50,11 @@ export interface CommandSpec {
 
 /** The flags that mirror the plan, in the order of the help. */
 export const planFlags: readonly FlagSpec[] = planFieldIds.flatMap((id) => {
-  const { flag, placeholder, description, defaultText, codec } = planField(id);
+  const { flag, alias, placeholder, description, defaultText, codec } = planField(id);
   if (flag === null) return [];
   return {
     name: flag,
+    ...(alias && { alias }),
     placeholder,
     description,
     defaultText,

@@ -126,7 +126,8 @@ function flagRow(flag: FlagSpec): [string, string] {
     : flag.choices
       ? `: ${flag.choices.join(', ')}`
       : '';
-  return [`--${flag.name}${value}`, `${flag.description}${choices}${defaultText}`];
+  const alias = flag.alias ? `; also ${flag.alias}` : '';
+  return [`--${flag.name}${value}`, `${flag.description}${alias}${choices}${defaultText}`];
 }
 
 function table(rows: readonly [string, string][]): string[] {

@@ -47,6 +47,9 @@ export function isShipped({
   return manifests === null && chart === null && !existing;
 }
 
+/** The settings that belong to a chart, in the set-up and in a step. */
+export const chartSettings = ['repo', 'chartVersion', 'releaseName', 'values', 'set', 'setString', 'setFile'] as const;
+
 /** Whether the set-up, or a step before it, is a Helm chart. */
 export function hasChart({ chart, steps = [] }: Pick<SetupPlan, 'chart' | 'steps'>): boolean {
   return chart !== null || steps.some((step) => step.chart !== undefined);

@@ -15,14 +15,19 @@ export function checkConsistency(values: PlanValues, origins: Origins): void {
   const own =
     values.manifests !== undefined ? 'manifests' : values.chart !== undefined ? 'chart' : null;
 
-  if (values.manifests !== undefined && values.chart !== undefined) {
-    refuse('chart', 'manifests and a chart exclude each other; give one of them');
-  }
   if (values.values !== undefined && values.chart === undefined) {
     refuse('values', 'values belong to a chart, and no chart is given');
   }
-  if (values.set !== undefined && values.chart === undefined) {
-    refuse('set', 'it sets a value of a chart, and no chart is given');
+  for (const id of ['set', 'setString', 'setFile'] as const) {
+    if (values[id] === undefined || values.chart !== undefined) continue;
+    refuse(id, 'it sets a value of a chart, and no chart is given');
+  }
+  for (const id of ['repo', 'chartVersion'] as const) {
+    if (values[id] === undefined || values.chart !== undefined) continue;
+    refuse(id, 'it says which chart to fetch, and no chart is given');
+  }
+  if (values.repo !== undefined && values.chart?.includes('/')) {
+    refuse('repo', "with a repository, give only the chart's name, such as redis");
   }
   if (values.releaseName !== undefined && values.chart === undefined) {
     refuse('releaseName', 'it names the release of a chart, and no chart is given');

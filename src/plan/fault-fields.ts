@@ -2,7 +2,7 @@ import { defaultFault, faultClasses, faultNames } from '../model/fault.ts';
 import type { FaultStep } from '../model/fault-step.ts';
 import { targetForms } from '../model/target.ts';
 import { choice, duration, flag, integer, listOf, paths, positive, text } from './codec/codec.ts';
-import { chartValues, imagePair } from './codec/setup.ts';
+import { chartReference, chartValues, chartVersion, imagePair } from './codec/setup.ts';
 import { steps } from './codec/steps.ts';
 import { target } from './codec/target.ts';
 import type { PlanFieldId, PlanFieldsOf, StepValues } from './plan-values.ts';
@@ -125,11 +125,20 @@ export const faultFields = {
   toChart: {
     path: 'faults.toChart',
     flag: 'to-chart',
-    placeholder: 'PATH',
-    codec: text(),
+    placeholder: 'CHART',
+    codec: chartReference,
     defaultText: 'the same chart',
     description: 'the Helm chart that the fault upgrade rolls out',
     of: (plan) => plan.faults.toChart ?? null,
+  },
+  toChartVersion: {
+    path: 'faults.toChartVersion',
+    flag: 'to-chart-version',
+    placeholder: 'VERSION',
+    codec: chartVersion,
+    defaultText: 'the same; of another chart, the latest',
+    description: 'version of the remote chart that the fault upgrade rolls out',
+    of: (plan) => plan.faults.toChartVersion ?? null,
   },
   toValues: {
     path: 'faults.toValues',

@@ -41,8 +41,12 @@ export interface PlanValues {
   readonly topology?: TopologyName;
   readonly manifests?: string;
   readonly chart?: string;
+  readonly repo?: string;
+  readonly chartVersion?: string;
   readonly values?: readonly string[];
   readonly set?: readonly string[];
+  readonly setString?: readonly string[];
+  readonly setFile?: readonly string[];
   readonly releaseName?: string;
   readonly images?: readonly ImagePair[];
   readonly nodeTimeoutMs?: number;
@@ -72,6 +76,7 @@ export interface PlanValues {
   readonly toImages?: readonly ImagePair[];
   readonly toManifests?: string;
   readonly toChart?: string;
+  readonly toChartVersion?: string;
   readonly toValues?: readonly string[];
   readonly toSet?: readonly string[];
   readonly operator?: string;
@@ -129,6 +134,8 @@ export interface PlanField<T> {
    */
   readonly flag: string | null;
   readonly input?: string;
+  /** Another spelling of the flag on the command line, with its dashes. */
+  readonly alias?: string;
   /** The placeholder for the value in the help; null for a switch. */
   readonly placeholder: string | null;
   readonly codec: Codec<T>;

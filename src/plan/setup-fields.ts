@@ -1,6 +1,6 @@
 import { topologyNames } from '../model/plan.ts';
 import { choice, duration, flag, integer, listOf, paths, text } from './codec/codec.ts';
-import { authSource, chartValues, dnsLabel, imagePair, isDnsLabel } from './codec/setup.ts';
+import { authSource, chartReference, chartValues, chartVersion, dnsLabel, imagePair, isDnsLabel, repositoryUrl } from './codec/setup.ts';
 import { setupSteps } from './codec/setup-steps.ts';
 import { certificateSource, keyPairSource } from './codec/tls.ts';
 import type { PlanFieldId, PlanFieldsOf } from './plan-values.ts';
@@ -29,15 +29,34 @@ export const setupFields = {
   chart: {
     path: 'setup.chart',
     flag: 'chart',
-    placeholder: 'PATH',
-    codec: text(),
+    placeholder: 'CHART',
+    codec: chartReference,
     defaultText: null,
-    description: 'your own Helm chart, instead of manifests (needs helm on PATH)',
+    description: 'a Helm chart: a folder, an archive, oci://…, REPO/NAME, or a name in --repo (needs helm on PATH)',
     of: (plan) => plan.setup.chart,
+  },
+  repo: {
+    path: 'setup.repo',
+    flag: 'repo',
+    placeholder: 'URL',
+    codec: repositoryUrl,
+    defaultText: null,
+    description: 'the repository that has the chart',
+    of: (plan) => plan.setup.repo ?? null,
+  },
+  chartVersion: {
+    path: 'setup.chartVersion',
+    flag: 'chart-version',
+    placeholder: 'VERSION',
+    codec: chartVersion,
+    defaultText: 'the latest',
+    description: 'version of a remote chart, or a range',
+    of: (plan) => plan.setup.chartVersion ?? null,
   },
   values: {
     path: 'setup.values',
     flag: 'values',
+    alias: '-f',
     placeholder: 'FILE',
     codec: listOf(text()),
     defaultText: null,
@@ -53,12 +72,31 @@ export const setupFields = {
     description: 'one value of the chart (repeatable)',
     of: (plan) => plan.setup.set ?? [],
   },
+  setString: {
+    path: 'setup.setString',
+    flag: 'set-string',
+    placeholder: 'KEY=VALUE',
+    codec: chartValues(),
+    defaultText: null,
+    description: 'one value of the chart that stays a string (repeatable)',
+    of: (plan) => plan.setup.setString ?? null,
+  },
+  setFile: {
+    path: 'setup.setFile',
+    flag: 'set-file',
+    placeholder: 'KEY=FILE',
+    codec: chartValues(),
+    defaultText: null,
+    description: 'one value of the chart, read from a file (repeatable)',
+    of: (plan) => plan.setup.setFile ?? null,
+  },
   releaseName: {
     path: 'setup.releaseName',
     flag: 'release-name',
+    alias: '--release',
     placeholder: 'NAME',
     codec: dnsLabel,
-    defaultText: "the name of the chart's folder or file",
+    defaultText: 'the last part of --chart',
     description: "name of the chart's release",
     of: (plan) => plan.setup.releaseName ?? null,
   },

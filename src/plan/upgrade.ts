@@ -1,7 +1,7 @@
 import { upgradeFault } from '../model/fault.ts';
 import type { PlanFieldId, PlanValues } from './plan-values.ts';
 
-const targetFields = ['toManifests', 'toChart', 'toValues', 'toSet'] as const;
+const targetFields = ['toManifests', 'toChart', 'toChartVersion', 'toValues', 'toSet'] as const;
 const standardInput = /^(-|\/dev\/stdin)$/m;
 
 /** Refuses an upgrade without a set-up to roll to, and `--to-*` settings that nothing would use. */
@@ -32,13 +32,17 @@ export function checkUpgrade(
   if (given === undefined) {
     refuse(
       named,
-      'upgrade needs the set-up to roll out: --to-manifests, --to-chart, --to-values or --to-set',
+      'upgrade needs the set-up to roll out: --to-manifests, --to-chart, --to-chart-version, --to-values or --to-set',
     );
   }
-  if (toManifests !== undefined && toChart !== undefined) {
+  const hasBoth = manifests !== undefined && chart !== undefined;
+  if (toManifests !== undefined && toChart !== undefined && !hasBoth) {
     refuse('toChart', 'manifests and a chart exclude each other; give one of them');
   }
-  const rollsToChart = toManifests === undefined && (toChart ?? chart) !== undefined;
+  const rollsToChart = hasBoth || (toManifests === undefined && (toChart ?? chart) !== undefined);
+  if (values.toChartVersion !== undefined && !rollsToChart) {
+    refuse('toChartVersion', 'it is the version of a chart, and the upgrade rolls out none');
+  }
   for (const id of ['toValues', 'toSet'] as const) {
     if (values[id] !== undefined && !rollsToChart) {
       refuse(id, 'values belong to a chart, and the upgrade rolls out none');

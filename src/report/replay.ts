@@ -7,13 +7,19 @@ export interface Replay {
   readonly command: string;
 }
 
+interface Source {
+  readonly manifests?: string | null | undefined;
+  readonly set?: readonly string[] | undefined;
+  readonly setString?: readonly string[];
+}
+
 /** The replay writes to a folder of its own, because a run empties its report folder. */
 export function replayOf({ reportDir, seed, setup, faults }: Plan): Replay {
   const folder = reportDir.replace(/(?<=.)\/+$/, '').replace(/^-/, './-');
   const upgrade = { manifests: faults.toManifests, set: faults.toSet };
-  const sources = [setup, ...(setup.steps ?? []), upgrade];
+  const sources: readonly Source[] = [setup, ...(setup.steps ?? []), upgrade];
   const isPiped = sources.some(({ manifests }) => /^(-|\/dev\/stdin)$/m.test(manifests ?? ''));
-  const hasHidden = sources.some(({ set }) => set?.some((text) => text.includes('=***')));
+  const hasHidden = sources.some(({ set = [], setString = [] }) => [...set, ...setString].some((text) => text.includes('=***')));
   return {
     where: [
       'in the folder where this run was started',

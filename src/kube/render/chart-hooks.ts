@@ -1,13 +1,32 @@
+import { valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 
-const hookKey = 'helm.sh/hook';
-const weightKey = 'helm.sh/hook-weight';
+/** The events at which Helm runs this object as a hook; none for an ordinary object. */
+export function hookEvents(object: KubeObject): readonly string[] {
+  const hook = valueAt(object, ['metadata', 'annotations', 'helm.sh/hook']);
+  return typeof hook === 'string' ? hook.split(',').map((event) => event.trim()) : [];
+}
 
-/** A hook in a chart with the moments at which it runs: `pre-install`, `post-install`, `test`, … */
-interface Hook {
-  readonly object: KubeObject;
-  readonly moments: readonly string[];
-  readonly weight: number;
+/** The hooks for one event, in the order in which Helm runs them: by weight, then by name. */
+export function hooksFor(event: string, objects: readonly KubeObject[]): readonly KubeObject[] {
+  const weight = (object: KubeObject) =>
+    Number(valueAt(object, ['metadata', 'annotations', 'helm.sh/hook-weight'])) || 0;
+  const byName = ({ metadata: a }: KubeObject, { metadata: b }: KubeObject) =>
+    Number(a.name > b.name) - Number(a.name < b.name);
+  return objects
+    .filter((object) => hookEvents(object).includes(event))
+    .sort((a, b) => weight(a) - weight(b) || byName(a, b));
+}
+
+/** Whether the object is a hook only for a test, an upgrade, a rollback or a deletion. */
+export function isLaterHook(object: KubeObject): boolean {
+  const events = hookEvents(object);
+  // crd-install is Helm 2's name for what is now in crds/.
+  return events.length > 0 && !events.some((event) => /^(pre|post|crd)-install$/.test(event));
+}
+
+export function skippedHookRemark(hook: KubeObject): string {
+  return `${hook.kind} ${hook.metadata.name} of the chart is a hook for ${hookEvents(hook).join(', ')}: not applied`;
 }
 
 /**
@@ -18,46 +37,27 @@ interface Hook {
  */
 export function byHooks(rendered: readonly KubeObject[]): {
   readonly objects: readonly KubeObject[];
+  readonly laterHooks: readonly KubeObject[];
   readonly remarks: readonly string[];
 } {
-  const all = rendered.filter((object) => hookOf(object) === null);
+  const laterHooks = rendered.filter(isLaterHook);
+  const before = hooksFor('pre-install', rendered);
+  // A hook for both events is applied only once, before the objects.
+  const after = hooksFor('post-install', rendered).filter((hook) => !before.includes(hook));
+  const hooks = new Set([...laterHooks, ...before, ...after]);
+  const all = rendered.filter((object) => !hooks.has(object));
   const isDefinition = ({ kind }: KubeObject) => kind === 'CustomResourceDefinition';
   const plain = all.filter((object) => !isDefinition(object));
-  const hooks = rendered.flatMap((object) => hookOf(object) ?? []);
-  const of = (moment: string) =>
-    hooks
-      .filter(({ moments }) => moments.includes(moment))
-      .sort((a, b) => a.weight - b.weight)
-      .map(({ object }) => object);
-  const before = of('pre-install');
-  // A hook for both moments is applied only once, before the objects.
-  const after = of('post-install').filter((object) => !before.includes(object));
-  const left = hooks.filter(({ object }) => !before.includes(object) && !after.includes(object));
   const early = before.filter(({ kind }) => kind === 'Job' || kind === 'Pod');
   return {
     objects: [...all.filter(isDefinition), ...before, ...plain, ...after],
+    laterHooks,
     remarks: [
-      ...left.map(
-        ({ object: { kind, metadata }, moments }) =>
-          `${kind} ${metadata.name} of the chart is a hook for ${moments.join(', ')}: not applied`,
-      ),
+      ...laterHooks.map(skippedHookRemark),
       ...early.map(
         ({ kind, metadata }) =>
           `${kind} ${metadata.name} of the chart is a hook for pre-install: applied with the rest, which does not wait for its end`,
       ),
     ],
-  };
-}
-
-function hookOf(object: KubeObject): Hook | null {
-  const { annotations } = object.metadata as {
-    readonly annotations?: Readonly<Record<string, string>>;
-  };
-  const hook = annotations?.[hookKey];
-  if (hook === undefined) return null;
-  return {
-    object,
-    moments: hook.split(',').map((moment) => moment.trim()),
-    weight: Number(annotations?.[weightKey] ?? 0) || 0,
   };
 }

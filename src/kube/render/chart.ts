@@ -1,9 +1,17 @@
 import { basename } from 'node:path';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
-import { pathKind, readTextOrNull } from '../../platform/files.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
-import { runProcess } from '../../platform/process.ts';
+import {
+  type ChartSource,
+  chartPath,
+  type FetchedChart,
+  fetchChart,
+  isRemote,
+  withDependencies,
+} from '../helm/chart-source.ts';
+import { type ChartValues, checkValues, passwordsIn, valueArguments } from '../helm/chart-values.ts';
+import { type Helm, type HelmResult, privateFolder, runHelm } from '../helm/helm-program.ts';
 import { eachOnce, parseManifests } from '../manifest-text.ts';
 import { validateManifests } from '../validate.ts';
 import { byHooks } from './chart-hooks.ts';
@@ -18,112 +26,133 @@ export interface Capabilities {
   readonly apiVersions?: readonly string[];
 }
 
-/** A user's Helm chart, from the plan. */
-interface Chart {
-  /** A folder or a packed `.tgz`. */
+/** A user's Helm chart, from the plan or one of its steps. */
+interface Chart extends Omit<ChartSource, 'chart'>, ChartValues {
+  /** As in `--chart`. */
   readonly path: string;
-  readonly values: readonly string[];
-  /** `KEY=VALUE`, as for Helm's `--set`. */
-  readonly set: readonly string[];
   readonly namespace: string;
-  /** By default the name of the chart's folder or file. */
+  /** By default the last part of `path`. */
   readonly releaseName?: string | undefined;
   readonly capabilities?: Capabilities | undefined;
 }
 
-interface RenderedChart {
-  readonly objects: readonly KubeObject[];
-  /** How the result differs from an installation, one line each. */
-  readonly remarks: readonly string[];
+/** A chart with all that is needed to render it again. */
+export interface Release {
+  readonly name: string;
+  /** The chart as the user named it. */
+  readonly given: string;
+  readonly chart: FetchedChart;
+  readonly values: ChartValues;
+  /** The passwords among the values. */
+  readonly passwords: readonly string[];
 }
 
-const renderTimeoutMs = 180_000;
+export interface RenderedChart {
+  readonly release: Release;
+  /** What an installation creates. */
+  readonly objects: readonly KubeObject[];
+  /** The hooks for an upgrade, a deletion or a test. */
+  readonly laterHooks: readonly KubeObject[];
+  /** Which chart it is, and how the result differs from an installation; one line each. */
+  readonly remarks: readonly string[];
+}
 
 /**
  * Renders a chart with helm from PATH, as `helm install NAME CHART` would apply it: custom resource
  * definitions, hooks before the installation, the objects, and the hooks after it. The positions of
  * its objects refer to the rendered text, which the helm command shows.
  * @throws UsageError (exit 64) with helm's message and the values file that it names;
- * InfrastructureError when helm is not on PATH or does not end
+ * InfrastructureError when helm is not on PATH or does not end, or a repository cannot be reached
  */
 export async function renderChart(
   chart: Chart,
   search: Partial<ProgramSearch> = {},
 ): Promise<RenderedChart> {
   const { env = process.env, signal = new AbortController().signal } = search;
-  if (/^[a-z+]+:\/\//.test(chart.path)) {
-    throw new UsageError(
-      `chart ${chart.path}: URLs are not supported; fetch it with \`helm pull --untar\` and pass the folder`,
+  const { path: given, repo, chartVersion, values: files, set, setString, setFile } = chart;
+  const source = { chart: given, repo, chartVersion };
+  const values = { values: files, set, setString, setFile };
+  await isRemote(source); // a wrong path is reported before a missing helm
+  await checkValues(values);
+  const path = await findOnPath('helm', env);
+  const name = chart.releaseName ?? releaseName(given);
+  if (path === null) {
+    throw new InfrastructureError(
+      `chart ${given}: helm is not on PATH; install it (https://helm.sh/docs/intro/install), or render the chart elsewhere (helm template ${name} ${given} > all.yaml) and give --manifests all.yaml`,
     );
   }
-  await refuseMissing(chart);
-  const helm = await findOnPath('helm', env);
-  const name = chart.releaseName ?? releaseName(chart.path);
+  const helm = { path, env, signal };
   const { kubeVersion, unknown, apiVersions = [] } = chart.capabilities ?? {};
-  const args = [
-    ...['template', name, chart.path, '--namespace', chart.namespace, '--include-crds'],
+  const flags = [
+    ...['--namespace', chart.namespace, '--include-crds'],
     ...(kubeVersion ? ['--kube-version', kubeVersion] : []),
     ...apiVersions.flatMap((api) => ['--api-versions', api]),
-    ...chart.values.flatMap((file) => ['--values', file]),
-    ...chart.set.flatMap((pair) => ['--set', pair]),
   ];
-  if (helm === null) {
-    throw new InfrastructureError(
-      `chart ${chart.path}: helm is not on PATH; install it (https://helm.sh/docs/intro/install), or render the chart elsewhere (helm template ${name} ${chart.path} > all.yaml) and give --manifests all.yaml`,
-    );
+  const passwords = await passwordsIn(values);
+  let release: Release = { name, given, chart: await fetchChart(helm, source), values, passwords };
+  let result = await runOnChart(helm, 'template', release, flags);
+  if (result.error?.includes('missing in charts/ directory') && release.chart.content === given) {
+    release = { ...release, chart: await withDependencies(helm, release.chart, source) };
+    result = await runOnChart(helm, 'template', release, flags);
   }
-  const { exitCode, stdout, stderr } = await runProcess(helm, args, {
-    timeoutMs: renderTimeoutMs,
-    signal,
-    env,
-  });
-  // A value may be a password, so what was set is not repeated.
-  const shown = `helm template ${name} ${chart.path}`;
-  if (exitCode !== 0) throw await chartError(shown, stderr.toString('utf8'), chart);
-  const parsed = parseManifests(stdout.toString('utf8'), shown);
-  const { objects, remarks } = byHooks(parsed);
-  if (objects.length === 0) {
-    throw new UsageError(`chart ${chart.path}: there is no Kubernetes object in what it renders`);
+  if (result.error !== null) throw chartError('template', release, result.error);
+  const rendered = renderedChart(release, result.stdout);
+  const assumed = `chart ${given} is rendered for helm's default Kubernetes version: ${unknown}`;
+  return unknown === undefined
+    ? rendered
+    : { ...rendered, remarks: [...rendered.remarks, assumed] };
+}
+
+/** Runs `helm COMMAND RELEASE CHART` with the values. Its message has no password of theirs. */
+export async function runOnChart(
+  helm: Helm,
+  command: string,
+  { name, chart, values, passwords }: Release,
+  flags: readonly string[],
+): Promise<HelmResult> {
+  await using folder = await privateFolder();
+  const { stdout, error } = await runHelm(helm, [
+    ...[command, name, await chartPath(chart, folder.path), ...flags],
+    ...(await valueArguments(values, folder.path)),
+  ]);
+  const longestFirst = passwords.toSorted((a, b) => b.length - a.length);
+  const hide = (text: string, password: string) => text.replaceAll(password, '******');
+  return { stdout, error: error && longestFirst.reduce(hide, error) };
+}
+
+/** @throws UsageError for a text without objects, or with one that the API would refuse */
+export function renderedChart(release: Release, text: string): RenderedChart {
+  const { name, given, chart } = release;
+  const sorted = byHooks(parseManifests(text, `helm template ${name} ${given}`));
+  if (sorted.objects.length === 0) {
+    throw new UsageError(`chart ${given}: there is no Kubernetes object in what it renders`);
   }
-  const once = eachOnce(objects);
-  validateManifests(once);
-  const assumed = `chart ${chart.path} is rendered for helm's default Kubernetes version: ${unknown}`;
-  return { objects: once, remarks: unknown === undefined ? remarks : [...remarks, assumed] };
+  const objects = eachOnce(sorted.objects);
+  validateManifests(objects);
+  const app = chart.appVersion === null ? '' : ` (app version ${chart.appVersion})`;
+  const which = `chart ${chart.name} ${chart.version}${app}, as release ${name}`;
+  return { ...sorted, release, objects, remarks: [which, ...sorted.remarks] };
 }
 
 /**
- * The name of the chart's folder or file, which most people use for their release. It becomes part
- * of most objects' names.
+ * The name of the chart's folder, file or reference, which most people use for their release. It
+ * becomes part of most objects' names.
  */
 export function releaseName(path: string): string {
-  const base = basename(path.replace(/\/+$/, '')).replace(/(-\d+\.\d+\.\d+\S*)?\.tgz$/, '');
+  const last = basename(path.replace(/\/+$/, ''));
+  const base = (path.includes('://') ? last.replace(/[:@?].*/, '') : last).replace(
+    /(-v?\d+\.\d+\.\d+\S*)?\.tgz$/,
+    '',
+  );
   const name = base.toLowerCase().replaceAll(/[^a-z0-9-]+/g, '-');
-  return name.replaceAll(/^-+|-+$/g, '').slice(0, 40) || 'redis';
-}
-
-async function refuseMissing({ path, values }: Chart): Promise<void> {
-  if ((await pathKind(path)) === 'missing') {
-    throw new UsageError(`chart ${path}: there is no such folder or file`);
-  }
-  for (const file of values) {
-    if ((await pathKind(file)) !== 'file') {
-      throw new UsageError(`values ${file}: there is no such file`);
-    }
-  }
+  return name.slice(0, 40).replaceAll(/^-+|-+$/g, '') || 'redis';
 }
 
 /** An error with helm's message, and the values file if it is about one. */
-async function chartError(shown: string, stderr: string, { values }: Chart): Promise<UsageError> {
-  const words = stderr
-    .split('\n')
-    .filter((line) => line.trim() !== '' && !/^(WARNING|walk\.go|coalesce\.go)/.test(line))
-    .join(' ')
-    .replace(/^Error: /, '')
-    .replaceAll(/Use --debug flag to render out invalid YAML/g, '')
-    .trim();
-  const message = `${shown}: ${words || 'failed without a message'}`;
-  const file = values.find((one) => words.includes(one));
-  if (file === undefined || (await readTextOrNull(file)) === null) return new UsageError(message);
+export function chartError(command: string, release: Release, words: string): UsageError {
+  const message = `helm ${command} ${release.name} ${release.given}: ${words}`;
+  const file = release.values.values?.find((one) => words.includes(`parse ${one}`));
+  if (file === undefined) return new UsageError(message);
   const line = Number(/line (\d+)/.exec(words)?.[1] ?? 1);
   return new UsageError(message, { position: { file, line: Math.max(1, line), column: 1 } });
 }

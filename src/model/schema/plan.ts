@@ -65,12 +65,21 @@ const awaited = object('An object and its condition', {
   condition: text('Condition that is True'),
 });
 
+const chartOptions = {
+  repo: optional(text('URL of the chart’s repository')),
+  chartVersion: optional(text('Version of the chart that was asked for')),
+  set: optional(list(text('KEY=VALUE'), 'Single values of the chart')),
+  setString: optional(list(text('KEY=VALUE'), 'Single values that stay strings')),
+  setFile: optional(list(text('KEY=FILE'), 'Single values read from files')),
+  releaseName: optional(text('Name of the chart’s release')),
+};
+
 const setupStep = object('Something installed before the set-up', {
   manifests: optional(text('Path of manifests')),
   chart: optional(text('Helm chart')),
   command: optional(text('Command for a shell')),
   values: optional(list(text('File'), 'Values of the chart')),
-  set: optional(list(text('KEY=VALUE'), 'Single values of the chart')),
+  ...chartOptions,
   waitFor: optional(list(awaited, 'What had to be ready before the next step')),
 });
 
@@ -134,8 +143,7 @@ export const plan = object('The plan as carried out', {
       text('File'),
       'Values of the chart; a list, except in reports of the first release',
     ),
-    set: optional(list(text('KEY=VALUE'), 'Single values of the chart')),
-    releaseName: optional(text('Name of the chart’s release')),
+    ...chartOptions,
     images: list(image, 'Replaced images'),
     nodeTimeoutMs: orNull(number('Node timeout of the shipped manifests, ms')),
     storageClass: optional(text('StorageClass of the shipped manifests’ claims')),
@@ -185,6 +193,7 @@ export const plan = object('The plan as carried out', {
     toImages: optional(list(image, 'Images that an upgrade changes the servers to')),
     toManifests: optional(text('Path of the manifests that upgrade rolls out')),
     toChart: optional(text('Helm chart that upgrade rolls out')),
+    toChartVersion: optional(text('Version of the chart that upgrade rolls out')),
     toValues: optional(list(text('File'), 'Values of the chart after the upgrade')),
     toSet: optional(list(text('KEY=VALUE'), 'Single values that the upgrade adds')),
     operator: optional(orNull(text('Deployment of the operator; null: found'))),

@@ -1,6 +1,7 @@
-import type { AwaitedObject, SetupStep } from '../../model/plan.ts';
+import { type AwaitedObject, chartSettings, type SetupStep } from '../../model/plan.ts';
 import { type Codec, listOf, paths, text } from './codec.ts';
 import { stepList } from './maps.ts';
+import { chartReference, chartValues, chartVersion, dnsLabel, repositoryUrl } from './setup.ts';
 
 const stepKinds = ['manifests', 'chart', 'command'] as const;
 
@@ -16,7 +17,10 @@ export function setupSteps(): Codec<readonly SetupStep[]> {
         codec: paths(),
         description: 'Manifests to apply: files, folders, globs or kustomizations',
       },
-      chart: { key: 'chart', codec: text(), description: 'A Helm chart to apply' },
+      chart: { key: 'chart', codec: chartReference, description: 'A Helm chart to install' },
+      repo: { key: 'repo', codec: repositoryUrl, description: 'The repository that has the chart' },
+      chartVersion: { key: 'chartVersion', codec: chartVersion, description: "The chart's version" },
+      releaseName: { key: 'releaseName', codec: dnsLabel, description: 'The name of its release' },
       command: {
         key: 'command',
         codec: text(),
@@ -24,7 +28,9 @@ export function setupSteps(): Codec<readonly SetupStep[]> {
           'A command for a shell on this host, with KUBECONFIG and NAMESPACE set (kind only)',
       },
       values: { key: 'values', codec: listOf(text()), description: "The chart's values files" },
-      set: { key: 'set', codec: listOf(text()), description: 'Single values of the chart' },
+      set: { key: 'set', codec: chartValues(), description: 'Single values of the chart' },
+      setString: { key: 'setString', codec: chartValues(), description: 'Values that stay strings' },
+      setFile: { key: 'setFile', codec: chartValues(), description: 'Values read from files' },
       waitFor: {
         key: 'waitFor',
         codec: listOf(awaitedObject()),
@@ -32,7 +38,7 @@ export function setupSteps(): Codec<readonly SetupStep[]> {
           "What must be ready before the next step, besides the step's own CustomResourceDefinitions and Deployments",
       },
     },
-    { aliases: { run: 'command', wait: 'waitFor' }, conflict },
+    { aliases: { run: 'command', wait: 'waitFor', version: 'chartVersion', release: 'releaseName' }, conflict },
   );
 }
 
@@ -42,7 +48,7 @@ function conflict(step: Readonly<Record<string, unknown>>): string | null {
     const got = given.length === 0 ? 'none of them' : given.join(' and ');
     return `expected a step with one of ${stepKinds.join(', ')}, got ${got}`;
   }
-  const ofChart = ['values', 'set'].find((key) => (step[key] ?? null) !== null);
+  const ofChart = chartSettings.find((key) => (step[key] ?? null) !== null);
   return ofChart !== undefined && given[0] !== 'chart' ? `${ofChart} goes with a chart` : null;
 }
 

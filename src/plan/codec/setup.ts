@@ -68,12 +68,25 @@ export const dnsLabel = text({
   test: isDnsLabel,
 });
 
+/** A login in a URL would get into argument lists and the report. */
+function withoutLogin(expected: string, pattern: RegExp): Codec<string> {
+  const test = (value: string) => pattern.test(value) && !/:\/\/[^/]*@/.test(value);
+  const login = 'without a login (for that, use `helm repo add` or `helm registry login`)';
+  return { ...text({ expected: `${expected} ${login}`, test }), secret: true };
+}
+
+export const chartReference = withoutLogin('a path, a name or a URL', /./);
+export const repositoryUrl = withoutLogin('the URL of a chart repository', /^(?!oci:)\w+:\/\/\S+$/);
+
+export const chartVersion = text({ expected: 'a version as text, e.g. 1.2.3 or "1.2"' });
+
 /** Helm's `--set`: a comma separates values, unless it is escaped or inside a `{list}`. */
 export function chartValues(): Codec<readonly string[]> {
   const list = listOf(text());
   const items = (value: string) => value.match(/(?:\\.|\{[^{}\n]*\}|[^,\n])+/g) ?? [];
   return {
     ...list,
+    secret: true,
     fromText: (value) => list.fromYaml(items(value).flatMap((item) => item.trim() || [])),
   };
 }

@@ -1,23 +1,21 @@
+import { assignmentPattern, suggestsSecret, unescaped } from '../../kube/helm/chart-values.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Redact } from './redact.ts';
 import { redactionMark } from './secret-patterns.ts';
-
-/** One `KEY=VALUE` of Helm's `--set`. A comma ends it, unless it is escaped or in a `{list}`. */
-const assignment = /((?:\\.|[^\\,=])+)=((?:\\.|\{[^{}]*\}|[^,])*)|(?:\\.|[^,])+/gs;
-const secretKey =
-  /passw|passphrase|(pass|pwd|auth)$|secret|token|credential|(api|private|access)[_-]?key/i;
-/** Keys such as `auth.existingSecret` and `passwordFile` only say where a secret is. */
-const referenceKey = /(^|\.)existing[^.]*$|(name|ref|file|path)$/i;
 
 /**
  * The plan to show or store: single values of charts are hidden where their key suggests a secret,
  * and where `redact` knows them as one.
  */
 export function hideChartSecrets(plan: Plan, redact: Redact): Plan {
-  const hidden = <T extends { readonly set?: readonly string[] }>(chart: T): T =>
-    chart.set ? { ...chart, set: chart.set.map((text) => hideValues(text, redact)) } : chart;
+  const hide = (texts: readonly string[]) => texts.map((text) => hideValues(text, redact));
+  const hidden = <T extends Pick<Plan['setup'], 'set' | 'setString'>>(chart: T): T => ({
+    ...chart,
+    ...(chart.set && { set: hide(chart.set) }),
+    ...(chart.setString && { setString: hide(chart.setString) }),
+  });
   const { steps } = plan.setup;
-  const toSet = plan.faults.toSet?.map((text) => hideValues(text, redact));
+  const toSet = plan.faults.toSet && hide(plan.faults.toSet);
   return {
     ...plan,
     setup: { ...hidden(plan.setup), ...(steps && { steps: steps.map(hidden) }) },
@@ -26,11 +24,9 @@ export function hideChartSecrets(plan: Plan, redact: Redact): Plan {
 }
 
 function hideValues(text: string, redact: Redact): string {
-  return text.replaceAll(assignment, (whole, key: string | undefined, value: string) => {
+  return text.replaceAll(assignmentPattern, (whole, key: string | undefined, value: string) => {
     if (key === undefined || ['', 'true', 'false', 'null'].includes(value)) return whole;
-    const unescaped = value.replaceAll(/\\(.)/gs, '$1');
-    const isSecret =
-      (secretKey.test(key) && !referenceKey.test(key)) || redact(unescaped) !== unescaped;
+    const isSecret = suggestsSecret(key) || redact(unescaped(value)) !== unescaped(value);
     return isSecret ? `${key}=${redactionMark}` : whole;
   });
 }

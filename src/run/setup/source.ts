@@ -1,4 +1,7 @@
 import { crlfWarnings } from '../../kube/crlf-scripts.ts';
+import { namespaceOf } from '../../kube/labels.ts';
+import { eachOnce } from '../../kube/manifest-text.ts';
+import { isLaterHook, skippedHookRemark } from '../../kube/render/chart-hooks.ts';
 import { loadManifests } from '../../kube/manifests.ts';
 import { type Capabilities, renderChart } from '../../kube/render/chart.ts';
 import type { ProgramSearch } from '../../kube/render/kustomize-program.ts';
@@ -25,16 +28,18 @@ export async function objectsOf(
   search: Partial<ProgramSearch>,
 ): Promise<{ readonly objects: readonly KubeObject[]; readonly remarks: readonly string[] }> {
   if (where.existing !== undefined) return { objects: where.existing, remarks: [] };
-  if (setup.chart !== null) {
-    const { chart: path, values, set = [], releaseName } = setup;
-    const namespace = provider.namespace ?? where.namespace;
-    const chart = { path, values, set, namespace, releaseName, capabilities: where.capabilities };
-    const { objects, remarks } = await renderChart(chart, search);
+  if (setup.chart !== null || setup.manifests !== null) {
+    const { capabilities } = where;
+    const files = setup.manifests === null ? null : await manifestsOf(setup.manifests, search);
+    const beside = files?.objects ?? [];
+    const namespace = provider.namespace ?? namespaceOf(beside) ?? where.namespace;
+    const chart =
+      setup.chart === null
+        ? null
+        : await renderChart({ ...setup, path: setup.chart, namespace, capabilities }, search);
+    const objects = eachOnce([...beside, ...(chart?.objects ?? [])]);
+    const remarks = [...(chart?.remarks ?? []), ...(files?.remarks ?? [])];
     return { objects, remarks: [...remarks, ...crlfWarnings(objects)] };
-  }
-  if (setup.manifests !== null) {
-    const objects = await loadManifests(setup.manifests, search);
-    return { objects, remarks: crlfWarnings(objects) };
   }
   const objects = await shippedManifests(setup.topology ?? 'cluster', {
     nodeTimeoutMs: setup.nodeTimeoutMs ?? shippedNodeTimeoutMs,
@@ -44,4 +49,16 @@ export async function objectsOf(
     password: setup.auth?.kind === 'env' ? passwordOf(setup.auth, [], process.env) : null,
   });
   return { objects, remarks: [] };
+}
+
+/** The user's manifests, without the hooks that `helm template` prints but no installation runs. */
+export async function manifestsOf(
+  paths: string,
+  search: Partial<ProgramSearch>,
+): Promise<{ readonly objects: readonly KubeObject[]; readonly remarks: readonly string[] }> {
+  const all = await loadManifests(paths, search);
+  return {
+    objects: all.filter((object) => !isLaterHook(object)),
+    remarks: all.filter(isLaterHook).map(skippedHookRemark),
+  };
 }

@@ -35,8 +35,8 @@ describe('a chart', () => {
   test('is rendered by helm, hooks in order and definitions with it', async () => {
     const echo = `printf 'apiVersion: v1\\nkind: ConfigMap\\nmetadata: {name: x}\\ndata: {args: "%s"}\\n' "$*"`;
     const { objects } = await rendered(echo);
-    expect((objects[0] as unknown as { data: { args: string } }).data.args).toBe(
-      `template single ${chartFolder} --namespace ns --include-crds --set password=hunter2`,
+    expect((objects[0] as unknown as { data: { args: string } }).data.args).toMatch(
+      new RegExp(`^template single ${chartFolder} --namespace ns --include-crds --set-file password=\\S+/value-0$`),
     );
   });
   test('that does not render: exit 64 with helm’s words, and no value', async () => {
@@ -56,7 +56,7 @@ describe('a chart', () => {
     );
     expect(error?.position).toEqual({ file, line: 2, column: 1 });
   });
-  test('that is not there, values that are not there, a URL, nothing in it', async () => {
+  test('that is not there, values that are not there, nothing in it', async () => {
     const path = join(folder, 'nowhere');
     expect((await errorOf('exit 0', { path }))?.message).toContain(
       'there is no such folder or file',
@@ -64,7 +64,6 @@ describe('a chart', () => {
     expect((await errorOf('exit 0', { values: [path] }))?.message).toContain(
       'there is no such file',
     );
-    expect((await errorOf('exit 0', { path: 'oci://x/y' }))?.message).toContain('helm pull');
     expect((await errorOf('exit 0'))?.message).toContain('no Kubernetes object');
   });
   test('without helm: both ways on', async () => {

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { withoutReplaced } from '../../../kube/helm/chart-values.ts';
 import { addRunLabels } from '../../../kube/labels.ts';
 import { releaseName } from '../../../kube/render/chart.ts';
 import { UsageError } from '../../../model/errors.ts';
@@ -21,23 +22,35 @@ export interface PreparedSetup {
 
 /** Whether the plan names a set-up to roll out. */
 export function hasUpgrade({ faults }: Plan): boolean {
-  return (faults.toManifests ?? faults.toChart ?? faults.toValues ?? faults.toSet) !== undefined;
+  const { toManifests, toChart, toChartVersion, toValues, toSet } = faults;
+  return (toManifests ?? toChart ?? toChartVersion ?? toValues ?? toSet) !== undefined;
 }
 
 /** The plan that would install the new set-up, in the same namespace and as the same release. */
 export function upgradedPlan(plan: Plan, namespace: string): Plan {
   const { setup, faults } = plan;
-  const chart = faults.toManifests === undefined ? (faults.toChart ?? setup.chart) : null;
+  const { repo, chartVersion, setString = [], setFile = [], ...rest } = setup;
+  const { toSet = [] } = faults;
+  // Of a chart with manifests beside it, the part that the upgrade does not name stays.
+  const hasBoth = setup.chart !== null && setup.manifests !== null;
+  const chart = hasBoth || faults.toManifests === undefined ? (faults.toChart ?? setup.chart) : null;
+  const version = faults.toChartVersion ?? (chart === setup.chart ? chartVersion : undefined);
+  const isInRepo = repo !== undefined && /^\w[\w.-]*(?<!\.tgz)$/.test(chart ?? '');
   const release = setup.releaseName ?? (setup.chart === null ? null : releaseName(setup.chart));
   return {
     ...plan,
     provider: { ...plan.provider, namespace },
     setup: {
-      ...setup,
-      manifests: faults.toManifests ?? null,
+      ...rest,
+      manifests: faults.toManifests ?? (hasBoth ? setup.manifests : null),
       chart,
+      ...(isInRepo && { repo }),
+      ...(version !== undefined && { chartVersion: version }),
       values: faults.toValues ?? setup.values,
-      set: [...(setup.set ?? []), ...(faults.toSet ?? [])],
+      set: [...(setup.set ?? []), ...toSet],
+      // Helm reads these after --set, so they would win.
+      setString: withoutReplaced(setString, toSet),
+      setFile: withoutReplaced(setFile, toSet),
       ...(release !== null && { releaseName: release }),
     },
   };

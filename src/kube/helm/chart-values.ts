@@ -1,0 +1,149 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { parse } from 'yaml';
+import { UsageError } from '../../model/errors.ts';
+import { pathKind, readTextOrNull } from '../../platform/files.ts';
+
+/** A chart's values, as Helm's flags of the same names take them. */
+export interface ChartValues {
+  readonly values?: readonly string[] | undefined;
+  readonly set?: readonly string[] | undefined;
+  readonly setString?: readonly string[] | undefined;
+  readonly setFile?: readonly string[] | undefined;
+}
+
+/** One `KEY=VALUE` of Helm's `--set`. A comma ends it, unless it is escaped or in a `{list}`. */
+export const assignmentPattern = /((?:\\.|[^\\,=])+)=((?:\\.|\{[^{}]*\}|[^,])*)|(?:\\.|[^,])+/gs;
+const secretKey =
+  /passw|passphrase|(pass|pwd|auth)$|secret|token|credential|(api|private|access)[_-]?key/i;
+/** Keys such as `auth.existingSecret` and `passwordFile` only say where a secret is. */
+const referenceKey = /(^|\.)existing[^.]*$|(name|ref|file|path)$/i;
+/** Keys that hold the secret itself, unlike `tokenSeconds` or `existingSecretPasswordKey`. */
+const passwordKey = /(passwords?|passwd|passphrase|pass|pwd|token)(\[\d+\])?$/i;
+
+export function suggestsSecret(key: string): boolean {
+  return secretKey.test(key) && !referenceKey.test(key);
+}
+
+export function unescaped(value: string): string {
+  return value.replaceAll(/\\(.)/gs, '$1');
+}
+
+interface Assignment {
+  readonly key: string;
+  /** Still escaped. */
+  readonly value: string;
+}
+
+function assignments(texts: readonly string[] = [], flag = 'set'): readonly Assignment[] {
+  return texts.flatMap((text) =>
+    [...text.matchAll(assignmentPattern)].map(([, key, value = '']) => {
+      if (key !== undefined) return { key, value };
+      // What was given may be the rest of a password, so it is not repeated.
+      throw new UsageError(`${flag}: expected KEY=VALUE; write a comma in a value as \\,`);
+    }),
+  );
+}
+
+/** Whether setting `later` replaces what is at `key`. */
+function replaces(later: string, key: string): boolean {
+  return key === later || key.startsWith(`${later}.`) || key.startsWith(`${later}[`);
+}
+
+/** The assignments of `texts` that none of `later` replaces. */
+export function withoutReplaced(texts: readonly string[], later: readonly string[]): string[] {
+  const keys = assignments(later).map(({ key }) => key);
+  return assignments(texts)
+    .filter(({ key }) => !keys.some((other) => replaces(other, key)))
+    .map(({ key, value }) => `${key}=${value}`);
+}
+
+/** @throws UsageError for a file that does not exist and for a malformed assignment */
+export async function checkValues(chart: ChartValues): Promise<void> {
+  assignments(chart.set);
+  assignments(chart.setString, 'set-string');
+  const files = [
+    ...(chart.values ?? []).map((file) => [`values ${file}`, file]),
+    // The path is not repeated: it may be the value itself, given by mistake.
+    ...assignments(chart.setFile, 'set-file').map(({ key, value }) => [
+      `set-file ${key}`,
+      unescaped(value),
+    ]),
+  ];
+  for (const [what, file = ''] of files) {
+    if ((await pathKind(file)) !== 'file') throw new UsageError(`${what}: there is no such file`);
+  }
+}
+
+/**
+ * Helm's arguments for the values, with every text in a file in `folder`, because other users can
+ * read an argument list. Texts go by `--set-file`: in a values file, `a[0].b` would replace the
+ * list instead of changing it. Only booleans, null and whole numbers stay with `--set`, which keeps
+ * their type.
+ */
+export async function valueArguments(chart: ChartValues, folder: string): Promise<string[]> {
+  const given = [
+    ...assignments(chart.set).map((one) => ({ ...one, typed: true })),
+    ...assignments(chart.setString).map((one) => ({ ...one, typed: false })),
+  ];
+  const args = (chart.values ?? []).flatMap((file) => ['--values', file]);
+  for (const [index, { key, value, typed }] of given.entries()) {
+    // Helm reads --set-file last, so an earlier text would win over a later number.
+    if (given.slice(index + 1).some((later) => replaces(later.key, key))) continue;
+    const isPlain = (item: string) =>
+      item === '' ||
+      (typed && /^(true|false|null)$/i.test(item)) ||
+      (typed && /^(0|[-+]\d+|[1-9]\d*)$/.test(item) && !passwordKey.test(key));
+    const byFile = async (path: string, text: string) => {
+      const file = join(folder, `value-${args.length}`);
+      await writeFile(file, unescaped(text), { mode: 0o600 });
+      args.push('--set-file', `${path}=${file.replaceAll(/[\\,]/g, '\\$&')}`);
+    };
+    const items = listItems(value);
+    if (items === null) {
+      if (isPlain(value)) args.push('--set', `${key}=${value}`);
+      else await byFile(key, value);
+      continue;
+    }
+    args.push('--set', `${key}={${items.map((item) => (isPlain(item) ? item : '')).join(',')}}`);
+    for (const [at, item] of items.entries()) {
+      if (!isPlain(item)) await byFile(`${key}[${at}]`, item);
+    }
+  }
+  return [...args, ...(chart.setFile ?? []).flatMap((pair) => ['--set-file', pair])];
+}
+
+/** The items of `{a,b}`; null for another value. */
+function listItems(value: string): readonly string[] | null {
+  const inner = /^\{(.*)\}$/s.exec(value)?.[1];
+  if (inner === undefined) return null;
+  return [...`${inner},`.matchAll(/((?:\\.|[^,])*),/gs)].map(([, item = '']) => item);
+}
+
+/** The values whose keys say that they are passwords, wherever the chart may put them. */
+export async function passwordsIn(chart: ChartValues): Promise<readonly string[]> {
+  const isPassword = ({ key }: Assignment) => passwordKey.test(key) && suggestsSecret(key);
+  const single = assignments([...(chart.set ?? []), ...(chart.setString ?? [])])
+    .filter(isPassword)
+    .flatMap(({ value }) => (listItems(value) ?? [value]).map(unescaped));
+  const inFiles = assignments(chart.setFile)
+    .filter(isPassword)
+    .map(({ value }) => readTextOrNull(unescaped(value)));
+  const leaves = (value: unknown, key: string): Assignment[] =>
+    typeof value === 'object' && value !== null
+      ? Object.entries(value).flatMap(([name, inner]) =>
+          leaves(inner, Array.isArray(value) ? key : `${key}.${name}`),
+        )
+      : [{ key, value: String(value ?? '') }];
+  const inValues = (chart.values ?? []).map(async (file) => {
+    try {
+      const all = leaves(parse((await readTextOrNull(file)) ?? '', { logLevel: 'error' }), '');
+      return all.filter(isPassword).map(({ value }) => value);
+    } catch {
+      return []; // Helm reports the syntax error
+    }
+  });
+  return [...single, ...(await Promise.all([...inFiles, ...inValues])).flat()]
+    .map((value) => value?.trim() ?? '')
+    .filter((value) => !/^(|true|false|null)$/i.test(value));
+}

@@ -1,0 +1,53 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { runProcess } from '../../platform/process.ts';
+
+/** The helm program, and how it is run. */
+export interface Helm {
+  readonly path: string;
+  readonly env: NodeJS.ProcessEnv;
+  readonly signal: AbortSignal;
+}
+
+export interface HelmResult {
+  readonly stdout: string;
+  /** Helm's message on one line; null when it succeeded. */
+  readonly error: string | null;
+}
+
+/** @throws InfrastructureError when it does not end in time */
+export async function runHelm(
+  { path, env, signal }: Helm,
+  args: readonly string[],
+  timeoutMs = 180_000,
+): Promise<HelmResult> {
+  const { exitCode, stdout, stderr } = await runProcess(path, args, {
+    timeoutMs,
+    signal,
+    // With HELM_DEBUG, Helm prints the values and the rendered Secrets.
+    env: { ...env, HELM_DEBUG: 'false' },
+  });
+  const error = stderr
+    .toString('utf8')
+    .split('\n')
+    .filter((line) => !/^(WARNING|walk\.go|coalesce\.go|level=|[IW]\d{4} |\s*$)/.test(line))
+    .join(' ')
+    .replace(/^Error: /, '')
+    .replaceAll(/Use --debug flag to render out invalid YAML/g, '')
+    .trim();
+  return {
+    stdout: stdout.toString('utf8'),
+    error: exitCode === 0 ? null : error || 'failed without a message',
+  };
+}
+
+/** Messages that blame the network or a server, and not what the user gave. */
+export const networkTrouble =
+  /dial tcp|no such host|connection (refused|reset|timed out)|i\/o timeout|TLS handshake|deadline exceeded|cluster unreachable|(: |status code )(429|50[0234])\b/i;
+
+/** A folder that only this user can read, and that is deleted at the end of the scope. */
+export async function privateFolder(): Promise<{ readonly path: string } & AsyncDisposable> {
+  const path = await mkdtemp(join(tmpdir(), 'rkc-helm-'));
+  return { path, [Symbol.asyncDispose]: () => rm(path, { recursive: true, force: true }) };
+}
