@@ -61,7 +61,13 @@ inputs:
     description: 'your own manifests: a file, a folder, a glob, a kustomization or - for standard input, one a line (default: the shipped ones)'
     required: false
   chart:
-    description: 'your own Helm chart, instead of manifests (needs helm on PATH)'
+    description: 'a Helm chart: a folder, an archive, oci://…, REPO/NAME, or a name in --repo (needs helm on PATH)'
+    required: false
+  repo:
+    description: 'the repository that has the chart'
+    required: false
+  chart-version:
+    description: 'version of a remote chart, or a range (default: the latest)'
     required: false
   values:
     description: 'the chart''s values, one a line'
@@ -69,8 +75,14 @@ inputs:
   set:
     description: 'one value of the chart, one a line'
     required: false
+  set-string:
+    description: 'one value of the chart that stays a string, one a line'
+    required: false
+  set-file:
+    description: 'one value of the chart, read from a file, one a line'
+    required: false
   release-name:
-    description: 'name of the chart''s release (default: the name of the chart''s folder or file)'
+    description: 'name of the chart''s release (default: the last part of chart)'
     required: false
   images:
     description: 'run the same manifests on another image, one a line'
@@ -143,6 +155,9 @@ inputs:
     required: false
   to-chart:
     description: 'the Helm chart that the fault upgrade rolls out (default: the same chart)'
+    required: false
+  to-chart-version:
+    description: 'version of the remote chart that the fault upgrade rolls out (default: the same; of another chart, the latest)'
     required: false
   to-values:
     description: 'the values files after the upgrade, in place of the first ones, one a line (default: the same values)'

@@ -109,7 +109,11 @@ function flagOf(command: CommandName, spec: CommandSpec, label: string): FlagSpe
   if (flag) return flag;
   const names = spec.flags.map(({ name }) => name);
   // Helm's name for the chart's version is taken by ours.
-  const hint = didYouMean(label === '--version' ? 'chart-version' : label.replace(/^-+/, ''), names, '--');
+  const hint = didYouMean(
+    label === '--version' ? 'chart-version' : label.replace(/^-+/, ''),
+    names,
+    '--',
+  );
   throw new UsageError(`unknown flag ${label}${hint} (redis-k8s-chaos help ${command} lists them)`);
 }
 

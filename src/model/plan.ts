@@ -48,7 +48,15 @@ export function isShipped({
 }
 
 /** The settings that belong to a chart, in the set-up and in a step. */
-export const chartSettings = ['repo', 'chartVersion', 'releaseName', 'values', 'set', 'setString', 'setFile'] as const;
+export const chartSettings = [
+  'repo',
+  'chartVersion',
+  'releaseName',
+  'values',
+  'set',
+  'setString',
+  'setFile',
+] as const;
 
 /** Whether the set-up, or a step before it, is a Helm chart. */
 export function hasChart({ chart, steps = [] }: Pick<SetupPlan, 'chart' | 'steps'>): boolean {

@@ -1,6 +1,15 @@
 import { topologyNames } from '../model/plan.ts';
 import { choice, duration, flag, integer, listOf, paths, text } from './codec/codec.ts';
-import { authSource, chartReference, chartValues, chartVersion, dnsLabel, imagePair, isDnsLabel, repositoryUrl } from './codec/setup.ts';
+import {
+  authSource,
+  chartReference,
+  chartValues,
+  chartVersion,
+  dnsLabel,
+  imagePair,
+  isDnsLabel,
+  repositoryUrl,
+} from './codec/setup.ts';
 import { setupSteps } from './codec/setup-steps.ts';
 import { certificateSource, keyPairSource } from './codec/tls.ts';
 import type { PlanFieldId, PlanFieldsOf } from './plan-values.ts';
@@ -32,7 +41,8 @@ export const setupFields = {
     placeholder: 'CHART',
     codec: chartReference,
     defaultText: null,
-    description: 'a Helm chart: a folder, an archive, oci://…, REPO/NAME, or a name in --repo (needs helm on PATH)',
+    description:
+      'a Helm chart: a folder, an archive, oci://…, REPO/NAME, or a name in --repo (needs helm on PATH)',
     of: (plan) => plan.setup.chart,
   },
   repo: {

@@ -19,7 +19,9 @@ export function replayOf({ reportDir, seed, setup, faults }: Plan): Replay {
   const upgrade = { manifests: faults.toManifests, set: faults.toSet };
   const sources: readonly Source[] = [setup, ...(setup.steps ?? []), upgrade];
   const isPiped = sources.some(({ manifests }) => /^(-|\/dev\/stdin)$/m.test(manifests ?? ''));
-  const hasHidden = sources.some(({ set = [], setString = [] }) => [...set, ...setString].some((text) => text.includes('=***')));
+  const hasHidden = sources.some(({ set = [], setString = [] }) =>
+    [...set, ...setString].some((text) => text.includes('=***')),
+  );
   return {
     where: [
       'in the folder where this run was started',

@@ -10,7 +10,12 @@ import {
   isRemote,
   withDependencies,
 } from '../helm/chart-source.ts';
-import { type ChartValues, checkValues, passwordsIn, valueArguments } from '../helm/chart-values.ts';
+import {
+  type ChartValues,
+  checkValues,
+  passwordsIn,
+  valueArguments,
+} from '../helm/chart-values.ts';
 import { type Helm, type HelmResult, privateFolder, runHelm } from '../helm/helm-program.ts';
 import { eachOnce, parseManifests } from '../manifest-text.ts';
 import { validateManifests } from '../validate.ts';

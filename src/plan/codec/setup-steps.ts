@@ -19,7 +19,11 @@ export function setupSteps(): Codec<readonly SetupStep[]> {
       },
       chart: { key: 'chart', codec: chartReference, description: 'A Helm chart to install' },
       repo: { key: 'repo', codec: repositoryUrl, description: 'The repository that has the chart' },
-      chartVersion: { key: 'chartVersion', codec: chartVersion, description: "The chart's version" },
+      chartVersion: {
+        key: 'chartVersion',
+        codec: chartVersion,
+        description: "The chart's version",
+      },
       releaseName: { key: 'releaseName', codec: dnsLabel, description: 'The name of its release' },
       command: {
         key: 'command',
@@ -29,7 +33,11 @@ export function setupSteps(): Codec<readonly SetupStep[]> {
       },
       values: { key: 'values', codec: listOf(text()), description: "The chart's values files" },
       set: { key: 'set', codec: chartValues(), description: 'Single values of the chart' },
-      setString: { key: 'setString', codec: chartValues(), description: 'Values that stay strings' },
+      setString: {
+        key: 'setString',
+        codec: chartValues(),
+        description: 'Values that stay strings',
+      },
       setFile: { key: 'setFile', codec: chartValues(), description: 'Values read from files' },
       waitFor: {
         key: 'waitFor',
@@ -38,7 +46,10 @@ export function setupSteps(): Codec<readonly SetupStep[]> {
           "What must be ready before the next step, besides the step's own CustomResourceDefinitions and Deployments",
       },
     },
-    { aliases: { run: 'command', wait: 'waitFor', version: 'chartVersion', release: 'releaseName' }, conflict },
+    {
+      aliases: { run: 'command', wait: 'waitFor', version: 'chartVersion', release: 'releaseName' },
+      conflict,
+    },
   );
 }
 

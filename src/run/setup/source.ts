@@ -1,9 +1,9 @@
 import { crlfWarnings } from '../../kube/crlf-scripts.ts';
 import { namespaceOf } from '../../kube/labels.ts';
 import { eachOnce } from '../../kube/manifest-text.ts';
-import { isLaterHook, skippedHookRemark } from '../../kube/render/chart-hooks.ts';
 import { loadManifests } from '../../kube/manifests.ts';
 import { type Capabilities, renderChart } from '../../kube/render/chart.ts';
+import { isLaterHook, skippedHookRemark } from '../../kube/render/chart-hooks.ts';
 import type { ProgramSearch } from '../../kube/render/kustomize-program.ts';
 import { shippedManifests, shippedNodeTimeoutMs } from '../../kube/shipped.ts';
 import type { KubeObject } from '../../model/kube-object.ts';

@@ -36,7 +36,9 @@ describe('a chart', () => {
     const echo = `printf 'apiVersion: v1\\nkind: ConfigMap\\nmetadata: {name: x}\\ndata: {args: "%s"}\\n' "$*"`;
     const { objects } = await rendered(echo);
     expect((objects[0] as unknown as { data: { args: string } }).data.args).toMatch(
-      new RegExp(`^template single ${chartFolder} --namespace ns --include-crds --set-file password=\\S+/value-0$`),
+      new RegExp(
+        `^template single ${chartFolder} --namespace ns --include-crds --set-file password=\\S+/value-0$`,
+      ),
     );
   });
   test('that does not render: exit 64 with helm’s words, and no value', async () => {

@@ -129,7 +129,12 @@ describe('resolvePlan', () => {
   });
 
   it.each<[string, Partial<Record<PlanFieldId, string>>, string, string]>([
-    ['manifests and a chart', { manifests: 'a', chart: 'b' }, '', '--chart: manifests and a chart'],
+    [
+      'a repository without a chart',
+      { repo: 'https://example.com' },
+      '',
+      '--repo: it says which chart',
+    ],
     ['values without a chart', { values: 'v.yaml' }, '', '--values: values belong to a chart'],
     [
       'a node timeout for own manifests',

@@ -1,6 +1,5 @@
 import { mapImages } from '../../../kube/images.ts';
 import { addRunLabels, namespaceOf } from '../../../kube/labels.ts';
-import { loadManifests } from '../../../kube/manifests.ts';
 import { renderChart } from '../../../kube/render/chart.ts';
 import type { ProgramSearch } from '../../../kube/render/kustomize-program.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
@@ -8,7 +7,7 @@ import type { KubeObject } from '../../../model/kube-object.ts';
 import type { AwaitedObject, Plan, SetupStep } from '../../../model/plan.ts';
 import { usualCondition } from '../../../plan/codec/setup-steps.ts';
 import type { Setup } from '../setup.ts';
-import type { Where } from '../source.ts';
+import { manifestsOf, type Where } from '../source.ts';
 
 /** A step of the plan, ready to be carried out. */
 export interface PreparedStep {
@@ -26,8 +25,8 @@ export async function prepareSteps(
   where: Where,
   search: Partial<ProgramSearch>,
 ): Promise<{ readonly steps: readonly PreparedStep[]; readonly setup: Setup }> {
-  const { steps: given = [], manifests, chart, values, set = [], images } = plan.setup;
-  const own: SetupStep = chart === null ? { manifests: manifests ?? '' } : { chart, values, set };
+  const { steps: given = [], manifests, chart, images, ...settings } = plan.setup;
+  const own: SetupStep = { ...settings, ...(manifests && { manifests }), ...(chart && { chart }) };
   const loaded: (PreparedStep & { readonly remarks: readonly string[] })[] = [];
   for (const [index, step] of [...given, own].entries()) {
     const { objects, remarks } = await objectsOf(step, plan.provider.namespace ?? where.namespace);
@@ -52,17 +51,15 @@ export async function prepareSteps(
   return { steps, setup: pendingSetup(plan, { namespace, objects, remarks: [...remarks] }) };
 
   async function objectsOf(step: SetupStep, inNamespace: string) {
-    if (step.chart !== undefined) {
-      const { chart: path, values: files = [], set: single = [] } = step;
-      const chart = { path, values: files, set: single, namespace: inNamespace };
-      const releaseName = step === own ? plan.setup.releaseName : undefined;
-      const known = where.capabilities ?? { kubeVersion: null };
-      const defined = loaded.flatMap(({ objects }) => objects.flatMap(definedApis));
-      const capabilities = { ...known, apiVersions: [...(known.apiVersions ?? []), ...defined] };
-      return renderChart({ ...chart, releaseName, capabilities }, search);
-    }
-    if (step.manifests === undefined) return { objects: [], remarks: [] };
-    return { objects: await loadManifests(step.manifests, search), remarks: [] };
+    const none = { objects: [], remarks: [] };
+    const files = step.manifests === undefined ? none : await manifestsOf(step.manifests, search);
+    if (step.chart === undefined) return files;
+    const known = where.capabilities ?? { kubeVersion: null };
+    const defined = loaded.flatMap(({ objects }) => objects.flatMap(definedApis));
+    const capabilities = { ...known, apiVersions: [...(known.apiVersions ?? []), ...defined] };
+    const chart = { ...step, path: step.chart, namespace: inNamespace, capabilities };
+    const { objects, remarks } = await renderChart(chart, search);
+    return { objects: [...files.objects, ...objects], remarks: [...remarks, ...files.remarks] };
   }
 }
 

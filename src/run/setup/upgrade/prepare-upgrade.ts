@@ -33,7 +33,8 @@ export function upgradedPlan(plan: Plan, namespace: string): Plan {
   const { toSet = [] } = faults;
   // Of a chart with manifests beside it, the part that the upgrade does not name stays.
   const hasBoth = setup.chart !== null && setup.manifests !== null;
-  const chart = hasBoth || faults.toManifests === undefined ? (faults.toChart ?? setup.chart) : null;
+  const chart =
+    hasBoth || faults.toManifests === undefined ? (faults.toChart ?? setup.chart) : null;
   const version = faults.toChartVersion ?? (chart === setup.chart ? chartVersion : undefined);
   const isInRepo = repo !== undefined && /^\w[\w.-]*(?<!\.tgz)$/.test(chart ?? '');
   const release = setup.releaseName ?? (setup.chart === null ? null : releaseName(setup.chart));

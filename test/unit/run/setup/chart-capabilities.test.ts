@@ -38,13 +38,13 @@ test.each([
 ])('a chart for %j is rendered for %s', async (provider, version) => {
   const { args, remarks } = await rendered(provider);
   expect(args).toContain(`--kube-version ${version}`);
-  expect(remarks).toEqual([]);
+  expect(remarks).toEqual([expect.stringContaining('as release chart')]);
 });
 
 test('an unknown version is not guessed, and the run says so', async () => {
   const { args, remarks } = await rendered({ name: 'kind', nodeImage: 'node:mine' });
   expect(args).not.toContain('--kube-version');
-  expect(remarks).toEqual([expect.stringContaining('--node-image')]);
+  expect(remarks.slice(1)).toEqual([expect.stringContaining('--node-image')]);
 });
 
 test('the release has the name that the plan gives, or else that of the chart', async () => {
@@ -96,7 +96,10 @@ test('a kubeconfig cluster is asked, but only if its context is allowed', async 
   const provider = { name: 'kubeconfig', kubeconfig: join(await folderOf({ config }), 'config') };
 
   const refused = await rendered({ ...provider, allowContext: 'other' });
-  expect([requests, refused.remarks]).toEqual([0, [expect.stringContaining('is not allowed')]]);
+  expect([requests, refused.remarks.slice(1)]).toEqual([
+    0,
+    [expect.stringContaining('is not allowed')],
+  ]);
 
   const { args } = await rendered({ ...provider, allowContext: 'c' });
   expect(args.split(' --api-versions ')).toEqual([
