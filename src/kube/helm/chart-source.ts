@@ -120,10 +120,11 @@ async function entriesFor(helm: Helm, repositories: readonly string[]): Promise<
   const file = (await runHelm(helm, ['env', 'HELM_REPOSITORY_CONFIG'])).stdout.trim();
   const known = asList((await readMap(file)).repositories).map(asMap);
   const bare = (url: unknown) => String(url).replace(/\/+$/, '');
-  return [...new Set(repositories)].flatMap((url, index) => {
+  return [...new Set(repositories)].flatMap((url, index): JsonMap[] => {
     const alias = /^(?:@|alias:)(.+)/.exec(url)?.[1];
     const entry = known.find((one) => one.name === alias || bare(one.url) === bare(url));
-    return entry ?? (/^https?:/.test(url) ? { name: `dependency-${index}`, url } : []);
+    if (entry !== undefined) return [entry];
+    return /^https?:/.test(url) ? [{ name: `dependency-${index}`, url }] : [];
   });
 }
 
