@@ -254,7 +254,8 @@ function jobsLost(report: Report, { unprocessed }: Jobs): Answered {
 function consumerPause({ operations: { jobs }, checks }: Report): readonly Answer[] {
   if (!jobs) return [];
   const verdicts = checks.filter(({ id }) => id === 'consumers-resume').map((one) => one.verdict);
-  const { longestPauseMs, redelivered } = jobs;
+  const { redelivered } = jobs;
+  const longestPauseMs = outageDecided(checks) ? jobs.longestPauseMs : null;
   return [
     {
       topic: 'consumers',
