@@ -1,4 +1,4 @@
-import { type ClientFix, type ClientLibrary, type Tuning, untried } from './library.ts';
+import type { ClientFix, ClientLibrary, Tuning } from './library.ts';
 
 const proven = (...fixes: readonly ClientFix[]): Tuning => ({ kind: 'proven', fixes });
 
@@ -54,7 +54,16 @@ const ioredis: ClientLibrary = {
       { options: { slotsRefreshInterval: 1000 }, removes: ['stale-slot-map', 'dead-socket'] },
       { options: { 'redisOptions.connectTimeout': 1000 }, removes: ['dead-socket'] },
     ),
-    sentinel: untried,
+    sentinel: proven({
+      options: {
+        failoverDetector: true,
+        disconnectTimeout: 100,
+        connectTimeout: 500,
+        sentinelCommandTimeout: 500,
+        retryStrategy: 100,
+      },
+      removes: ['dead-socket'],
+    }),
     single: proven({ options: { connectTimeout: 1000 }, removes: ['dead-socket'] }),
   },
 };
@@ -116,7 +125,14 @@ const nodeRedis: ClientLibrary = {
         removes: ['stale-slot-map'],
       },
     ),
-    sentinel: untried,
+    sentinel: proven({
+      options: {
+        scanInterval: 1000,
+        'nodeClientOptions.socket.connectTimeout': 500,
+        'sentinelClientOptions.socket.connectTimeout': 500,
+      },
+      removes: ['dead-socket'],
+    }),
     single: proven({
       options: { 'socket.connectTimeout': 1000, 'socket.reconnectStrategy': 250 },
       removes: ['dead-socket'],
@@ -160,7 +176,14 @@ const redisPy: ClientLibrary = {
   },
   tuned: {
     cluster: proven(noRetry, shortTimeouts),
-    sentinel: untried,
+    sentinel: proven(noRetry, shortTimeouts, {
+      options: {
+        'sentinel_kwargs.socket_timeout': 0.5,
+        'sentinel_kwargs.socket_connect_timeout': 0.5,
+        'sentinel_kwargs.retry.retries': 0,
+      },
+      removes: ['dead-socket'],
+    }),
     single: proven(noRetry, shortTimeouts),
   },
 };
