@@ -34,6 +34,11 @@
       <artifactId>lettuce-core</artifactId>
       <version>${library.version}</version>
     </dependency>
+    <!-- For addressResolverGroup. Lettuce 7 brings it along; earlier versions use it when it is there. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-resolver-dns</artifactId>
+    </dependency>
     <!-- Only for tcpUserTimeout. -->
     <dependency>
       <groupId>io.netty</groupId>
