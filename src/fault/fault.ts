@@ -17,6 +17,8 @@ export interface Rollout {
   /** The servers' and Sentinels' workloads among them whose pods are replaced. */
   readonly rolled: readonly KubeObject[];
   readonly resize: Resize;
+  /** Rolls out the objects; left out when they are simply applied. */
+  readonly rollOut?: (objects: readonly KubeObject[]) => Promise<void>;
 }
 
 /** What a fault may look at when it chooses its victims. */

@@ -67,6 +67,18 @@ export interface ProviderEnvironment {
   readonly fidelity: readonly string[];
 }
 
+/** What Helm needs to install charts on a real API server. */
+export interface Releases {
+  readonly target: { readonly kubeconfig: string | null; readonly context: string };
+  /** The rights that Helm lacks for a release of these objects, as `VERB RESOURCE`. */
+  missingRights(objects: readonly KubeObject[], signal: AbortSignal): Promise<readonly string[]>;
+  /**
+   * To be called before Helm changes anything. Refuses what `apply` would refuse to touch, and
+   * records the release's undo.
+   */
+  admit(release: string, objects: readonly KubeObject[], signal: AbortSignal): Promise<void>;
+}
+
 /** What every provider is opened with. */
 export interface ProviderOptions {
   /** The only namespace that the run works in. */
@@ -76,6 +88,8 @@ export interface ProviderOptions {
   readonly signal: AbortSignal;
   /** What will be applied, so that our rights can be checked before anything is created. */
   readonly applied?: readonly KubeObject[];
+  /** What Helm would install, hooks included; left out without a chart. */
+  readonly released?: readonly KubeObject[];
   /** Only for an existing set-up: which pods belong to it, and whether they may be broken. */
   readonly adopted?: {
     readonly has: (pod: KubeObject) => boolean;
@@ -97,6 +111,8 @@ export interface Provider {
    * cannot.
    */
   readonly kubeconfig?: string | null;
+  /** Left out where Helm cannot reach an API server. */
+  readonly releases?: Releases;
   environment(): ProviderEnvironment;
   /**
    * Server-side apply in order. Resolves when every object is accepted, which is before it is

@@ -15,7 +15,7 @@ export class UpgradeRefused extends Error {
 }
 
 /**
- * Applies another set-up over the running one, as `kubectl apply` does. It is not undone, because
+ * Applies another set-up over the running one, as `kubectl apply` or Helm does. It is not undone, because
  * the old release may not be able to read what the new one wrote; so it runs only on a set-up that
  * the run created.
  */
@@ -30,9 +30,11 @@ export const upgrade: Fault = {
   choose: replacedServers,
   async inject({ provider, rollout, workloads, faultId, signal }) {
     const objects = rolledOut(required(rollout), workloads, faultId);
-    await provider.apply(objects, signal).catch((error: unknown) => {
-      throw isRefusal(error) ? new UpgradeRefused(error.message, { cause: error }) : error;
-    });
+    await (rollout?.rollOut?.(objects) ?? provider.apply(objects, signal)).catch(
+      (error: unknown) => {
+        throw isRefusal(error) ? new UpgradeRefused(error.message, { cause: error }) : error;
+      },
+    );
     return [];
   },
 };

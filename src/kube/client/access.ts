@@ -25,7 +25,7 @@ export function rights(
 /**
  * The rights that we lack according to the API server (SelfSubjectAccessReview). Changes nothing.
  */
-async function missingRights(
+export async function missingRights(
   connection: KubeConnection,
   namespace: string,
   wanted: readonly Right[],

@@ -48,16 +48,9 @@ export function byHooks(rendered: readonly KubeObject[]): {
   const all = rendered.filter((object) => !hooks.has(object));
   const isDefinition = ({ kind }: KubeObject) => kind === 'CustomResourceDefinition';
   const plain = all.filter((object) => !isDefinition(object));
-  const early = before.filter(({ kind }) => kind === 'Job' || kind === 'Pod');
   return {
     objects: [...all.filter(isDefinition), ...before, ...plain, ...after],
     laterHooks,
-    remarks: [
-      ...laterHooks.map(skippedHookRemark),
-      ...early.map(
-        ({ kind, metadata }) =>
-          `${kind} ${metadata.name} of the chart is a hook for pre-install: applied with the rest, which does not wait for its end`,
-      ),
-    ],
+    remarks: laterHooks.map(skippedHookRemark),
   };
 }

@@ -19,7 +19,7 @@ import {
 import { type Helm, type HelmResult, privateFolder, runHelm } from '../helm/helm-program.ts';
 import { eachOnce, parseManifests } from '../manifest-text.ts';
 import { validateManifests } from '../validate.ts';
-import { byHooks } from './chart-hooks.ts';
+import { byHooks, hookEvents, skippedHookRemark } from './chart-hooks.ts';
 import type { ProgramSearch } from './kustomize-program.ts';
 
 /** What a chart sees as `.Capabilities`. Without it, helm assumes the version it was built with. */
@@ -56,6 +56,11 @@ export interface RenderedChart {
   readonly release: Release;
   /** What an installation creates. */
   readonly objects: readonly KubeObject[];
+  /** Those of them that are in `crds/`, and their text. */
+  readonly crds: readonly KubeObject[];
+  readonly definitions: string;
+  /** Whether Helm rendered it on the cluster, in order to install or upgrade it. */
+  readonly isLive: boolean;
   /** The hooks for an upgrade, a deletion or a test. */
   readonly laterHooks: readonly KubeObject[];
   /** Which chart it is, and how the result differs from an installation; one line each. */
@@ -125,8 +130,15 @@ export async function runOnChart(
   return { stdout, error: error && longestFirst.reduce(hide, error) };
 }
 
-/** @throws UsageError for a text without objects, or with one that the API would refuse */
-export function renderedChart(release: Release, text: string): RenderedChart {
+/**
+ * @param installer the Helm that rendered the text on the cluster
+ * @throws UsageError for a text without objects, or with one that the API would refuse
+ */
+export function renderedChart(
+  release: Release,
+  text: string,
+  installer?: { readonly version: string },
+): RenderedChart {
   const { name, given, chart } = release;
   const sorted = byHooks(parseManifests(text, `helm template ${name} ${given}`));
   if (sorted.objects.length === 0) {
@@ -136,7 +148,20 @@ export function renderedChart(release: Release, text: string): RenderedChart {
   validateManifests(objects);
   const app = chart.appVersion === null ? '' : ` (app version ${chart.appVersion})`;
   const which = `chart ${chart.name} ${chart.version}${app}, as release ${name}`;
-  return { ...sorted, release, objects, remarks: [which, ...sorted.remarks] };
+  const definitions = text
+    .split(/^(?=# Source: )/m)
+    .filter((part) => /^# Source: [^/]+(\/charts\/[^/]+)*\/crds\//.test(part))
+    .join('');
+  const tests = sorted.laterHooks.filter((hook) =>
+    hookEvents(hook).every((event) => event.startsWith('test')),
+  );
+  return {
+    ...{ release, objects, laterHooks: sorted.laterHooks, isLive: installer !== undefined },
+    ...{ definitions, crds: parseManifests(definitions, given) },
+    remarks: installer
+      ? [`${which}, installed by Helm ${installer.version}`, ...tests.map(skippedHookRemark)]
+      : [which, ...sorted.remarks],
+  };
 }
 
 /**

@@ -1,5 +1,5 @@
 import { applyObjects } from '../../kube/client/apply.ts';
-import type { KubeConnection, KubeTarget } from '../../kube/client/connection.ts';
+import type { KubeConnection } from '../../kube/client/connection.ts';
 import { deleteObject } from '../../kube/client/delete.ts';
 import { KubeApiError } from '../../kube/client/errors.ts';
 import { evictPod } from '../../kube/client/evict.ts';
@@ -10,7 +10,7 @@ import { UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { capabilitiesOf } from '../capabilities.ts';
 import type { PodRef } from '../disturbance.ts';
-import type { HoldRef, Provider, ProviderEnvironment, UndoLog } from '../provider.ts';
+import type { HoldRef, Provider, ProviderEnvironment, Releases, UndoLog } from '../provider.ts';
 import { deleteClaimsOf } from './claims.ts';
 import { createHolds } from './hold.ts';
 import type { Endpoint } from './load-balancer.ts';
@@ -32,11 +32,13 @@ export interface ApiProvider extends Provider {
 interface ApiProviderOptions extends PodOwnership {
   readonly environment: ProviderEnvironment;
   readonly connection: KubeConnection;
-  readonly target: KubeTarget;
+  readonly target: Releases['target'];
   readonly namespace: string;
   readonly undo: UndoLog;
   /** Throws when objects must not be applied, before anything is. */
   readonly admit: (objects: readonly KubeObject[], signal: AbortSignal) => Promise<void>;
+  /** Left out when the cluster is ours and ends with us. */
+  readonly releases?: Releases;
   /** Restricts the selector that `remove` uses. */
   readonly narrow: (selector: string) => string;
   readonly endpoint: (
@@ -121,6 +123,7 @@ export function createApiProvider(options: ApiProviderOptions): ApiProvider {
     name: environment.provider,
     namespace,
     kubeconfig: target.kubeconfig,
+    releases: options.releases ?? { target, missingRights: async () => [], admit: async () => {} },
     capabilities,
     environment: () => ({
       ...environment,

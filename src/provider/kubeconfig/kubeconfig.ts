@@ -20,8 +20,9 @@ import { deleteOwnNamespace, ensureNamespace } from './namespace.ts';
 import { ownershipOf } from './ownership.ts';
 import { podRuns } from './pod-runs.ts';
 import { createReaper } from './reaper.ts';
+import { openReleases } from './releases.ts';
 import { type ObjectType, otherTypesOf, removeSelected } from './removal.ts';
-import { optionalRights, runRights } from './run-rights.ts';
+import { helmRights, optionalRights, runRights } from './run-rights.ts';
 import { serviceForwards } from './service-forward.ts';
 
 export interface KubeconfigOptions extends ProviderOptions {
@@ -67,13 +68,16 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
   const connection = await connectKube(target);
   try {
     const kubernetes = await serverVersion(connection, signal);
-    const { applied, adopted } = options;
+    const { applied, adopted, released } = options;
     if (!adopted && applied) {
       const wanted = await runRights(connection, applied, signal);
-      const optional = optionalRights({ holds: options.holds ?? false });
+      const optional = [
+        ...optionalRights({ holds: options.holds ?? false }),
+        ...(released ? await helmRights(connection, released, signal) : []),
+      ];
       await demandRights(connection, namespace, wanted, signal, optional);
     }
-    const otherTypes = otherTypesOf(applied ?? []);
+    const otherTypes = otherTypesOf([...(applied ?? []), ...(released ?? [])]);
     const record: RunUndo = { kind: 'kubeconfig-run', ...target, namespace, runId, otherTypes };
     const undoId = await options.undo.record(record);
     if (!adopted) await ensureNamespace(connection, namespace, runId, signal);
@@ -85,6 +89,10 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
     const reaper = createReaper(connection, { namespace, runId, image });
     // The reaper starts while the set-up does. If it fails, the first hold reports that.
     if (options.holds) reaper.start(signal).catch(() => {});
+    const admit = (objects: readonly KubeObject[], during: AbortSignal) =>
+      refuseForeign(connection, namespace, runId, objects, during);
+    const { undo, log } = options;
+    const releases = openReleases(connection, { ...target, namespace, runId, undo, log, admit });
     options.log(`using context ${context} (${kubernetes}), namespace ${namespace}`);
     return createApiProvider({
       environment: {
@@ -106,7 +114,8 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
             options.log(text);
           }),
       },
-      admit: (objects, during) => refuseForeign(connection, namespace, runId, objects, during),
+      admit,
+      releases,
       owns: async (pod, during) => (adopted?.breakable && adopted.has(pod)) || ofRun(pod, during),
       ...(adopted && { sees: adopted.has }),
       async forward(pod, port, during) {
@@ -135,6 +144,7 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
       end: async (kept, during) => {
         await Promise.all([...forwards, internal].map((forward) => forward[Symbol.asyncDispose]()));
         if (kept) return; // its undo stays in the journal
+        await releases.uninstall(during);
         await removeRun(connection, record, during);
         await options.undo.done(undoId);
       },

@@ -1,6 +1,7 @@
 import { type Right, rights } from '../../kube/client/access.ts';
 import type { KubeConnection } from '../../kube/client/connection.ts';
 import { findResource } from '../../kube/client/resource.ts';
+import { hookEvents } from '../../kube/render/chart-hooks.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
@@ -17,21 +18,8 @@ export async function runRights(
   objects: readonly KubeObject[],
   signal: AbortSignal,
 ): Promise<readonly Right[]> {
-  const kinds = new Map(objects.map((object) => [`${object.apiVersion} ${object.kind}`, object]));
-  const made = await Promise.all(
-    [...kinds.values()].map(async (object) => {
-      const found = await findResource(connection, object, signal).catch((error: unknown) => {
-        if (error instanceof UsageError) return null; // told with its object, when it is applied
-        throw error;
-      });
-      const [group, version] = object.apiVersion.split('/');
-      return found === null
-        ? []
-        : rights(version === undefined ? '' : (group ?? ''), found.plural, ...own);
-    }),
-  );
   const all = [
-    ...made.flat(),
+    ...(await rightsTo(connection, objects, own, signal)),
     // A StatefulSet leaves its claims behind, so we delete them.
     ...(objects.some(hasClaimTemplates)
       ? rights('', 'persistentvolumeclaims', 'list', 'delete')
@@ -45,6 +33,41 @@ export async function runRights(
   ];
   const text = ({ group, resource, verb }: Right) => `${group} ${resource} ${verb}`;
   return [...new Map(all.map((right) => [text(right), right])).values()];
+}
+
+/** What Helm needs for a release: it keeps its record in Secrets, and watches its hooks. */
+export async function helmRights(
+  connection: KubeConnection,
+  objects: readonly KubeObject[],
+  signal: AbortSignal,
+): Promise<readonly Right[]> {
+  const hooks = objects.filter((object) => hookEvents(object).length > 0);
+  return [
+    ...rights('', 'secrets', ...own, 'update'),
+    ...(await rightsTo(connection, hooks, [...own, 'watch'], signal)),
+  ];
+}
+
+async function rightsTo(
+  connection: KubeConnection,
+  objects: readonly KubeObject[],
+  verbs: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly Right[]> {
+  const kinds = new Map(objects.map((object) => [`${object.apiVersion} ${object.kind}`, object]));
+  const made = await Promise.all(
+    [...kinds.values()].map(async (object) => {
+      const found = await findResource(connection, object, signal).catch((error: unknown) => {
+        if (error instanceof UsageError) return null; // told with its object, when it is applied
+        throw error;
+      });
+      const [group, version] = object.apiVersion.split('/');
+      return found === null
+        ? []
+        : rights(version === undefined ? '' : (group ?? ''), found.plural, ...verbs);
+    }),
+  );
+  return made.flat();
 }
 
 function hasClaimTemplates({ spec }: KubeObject): boolean {

@@ -2,7 +2,7 @@ import { crlfWarnings } from '../../kube/crlf-scripts.ts';
 import { namespaceOf } from '../../kube/labels.ts';
 import { eachOnce } from '../../kube/manifest-text.ts';
 import { loadManifests } from '../../kube/manifests.ts';
-import { type Capabilities, renderChart } from '../../kube/render/chart.ts';
+import { type Capabilities, type RenderedChart, renderChart } from '../../kube/render/chart.ts';
 import { isLaterHook, skippedHookRemark } from '../../kube/render/chart-hooks.ts';
 import type { ProgramSearch } from '../../kube/render/kustomize-program.ts';
 import { shippedManifests, shippedNodeTimeoutMs } from '../../kube/shipped.ts';
@@ -19,6 +19,22 @@ export interface Where {
   readonly existing?: readonly KubeObject[];
   /** What charts are told about the cluster; left out when the plan has none. */
   readonly capabilities?: Capabilities;
+  /** The plan's chart, if it is rendered already. */
+  readonly chart?: RenderedChart | undefined;
+  /** The same for the chart of the upgrade. */
+  readonly nextChart?: RenderedChart;
+  /** The manifests that were read already, by their paths: standard input can be read only once. */
+  readonly read?: ReadonlyMap<string, Manifests>;
+}
+
+interface Manifests {
+  readonly objects: readonly KubeObject[];
+  readonly remarks: readonly string[];
+}
+
+/** The set-up's chart, with the manifests beside it. */
+export interface SetupChart extends RenderedChart {
+  readonly beside: Manifests & { readonly paths: string | null };
 }
 
 /** The objects under test, from files, a chart or the cluster. */
@@ -26,20 +42,29 @@ export async function objectsOf(
   { setup, provider }: Plan,
   where: Where,
   search: Partial<ProgramSearch>,
-): Promise<{ readonly objects: readonly KubeObject[]; readonly remarks: readonly string[] }> {
+): Promise<Manifests & { readonly chart?: SetupChart }> {
   if (where.existing !== undefined) return { objects: where.existing, remarks: [] };
   if (setup.chart !== null || setup.manifests !== null) {
     const { capabilities } = where;
-    const files = setup.manifests === null ? null : await manifestsOf(setup.manifests, search);
-    const beside = files?.objects ?? [];
+    const { manifests: paths } = setup;
+    const files =
+      paths === null
+        ? { objects: [], remarks: [] }
+        : (where.read?.get(paths) ?? (await manifestsOf(paths, search)));
+    const beside = files.objects;
     const namespace = provider.namespace ?? namespaceOf(beside) ?? where.namespace;
     const chart =
       setup.chart === null
         ? null
-        : await renderChart({ ...setup, path: setup.chart, namespace, capabilities }, search);
+        : (where.chart ??
+          (await renderChart({ ...setup, path: setup.chart, namespace, capabilities }, search)));
     const objects = eachOnce([...beside, ...(chart?.objects ?? [])]);
-    const remarks = [...(chart?.remarks ?? []), ...(files?.remarks ?? [])];
-    return { objects, remarks: [...remarks, ...crlfWarnings(objects)] };
+    const remarks = [...(chart?.remarks ?? []), ...files.remarks];
+    return {
+      objects,
+      remarks: [...remarks, ...crlfWarnings(objects)],
+      ...(chart && { chart: { ...chart, beside: { ...files, paths } } }),
+    };
   }
   const objects = await shippedManifests(setup.topology ?? 'cluster', {
     nodeTimeoutMs: setup.nodeTimeoutMs ?? shippedNodeTimeoutMs,
@@ -55,7 +80,7 @@ export async function objectsOf(
 export async function manifestsOf(
   paths: string,
   search: Partial<ProgramSearch>,
-): Promise<{ readonly objects: readonly KubeObject[]; readonly remarks: readonly string[] }> {
+): Promise<Manifests> {
   const all = await loadManifests(paths, search);
   return {
     objects: all.filter((object) => !isLaterHook(object)),

@@ -15,6 +15,7 @@ const handlers: Readonly<Record<string, () => Promise<UndoHandler>>> = {
   hold: async () => (await import('../../provider/kubeconfig/hold.ts')).undoHold,
   'kubeconfig-run': async () =>
     (await import('../../provider/kubeconfig/kubeconfig.ts')).undoKubeconfigRun,
+  'helm-release': async () => (await import('../../provider/kubeconfig/releases.ts')).undoRelease,
   'embedded-node': async () =>
     (await import('../../provider/embedded/node-process.ts')).undoEmbeddedNode,
 };

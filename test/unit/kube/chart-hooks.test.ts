@@ -37,10 +37,8 @@ describe('a chart', () => {
   test('has one that is for both moments once', () => {
     expect(order(object('both', 'pre-install, post-install'), object('a'))).toEqual(['both', 'a']);
   });
-  test('says that nothing waits for a Job that comes before', () => {
-    expect(byHooks([object('j', 'pre-install', undefined, 'Job')]).remarks[0]).toContain(
-      'does not wait for its end',
-    );
+  test('has hooks of the same weight by name', () => {
+    expect(order(object('b', 'pre-install'), object('a', 'pre-install'))).toEqual(['a', 'b']);
   });
   test('names what is for another moment', () => {
     const { objects, remarks } = byHooks([

@@ -21,14 +21,14 @@ export async function afterSteps(
   search: Partial<ProgramSearch>,
 ): Promise<RunContext> {
   const { runId, recorder, progress } = context;
-  await runSteps(context, steps);
-  const existing = await awaitOperatorPods(context);
+  const made = await runSteps(context, steps);
+  const existing = await awaitOperatorPods({ ...context, setup: made });
   const setup = await prepareSetup(context.plan, runId, { ...where, existing }, search);
   const { plan, remark } = withoutUnsupportedHolds(context.plan, serversIn(setup.objects));
   if (remark !== null) {
     recorder.record({ kind: 'note', text: remark });
     progress.say(remark);
   }
-  const remarks = [...context.setup.remarks, ...setup.remarks];
-  return { ...context, plan, setup: { ...setup, remarks, before: context.setup.applied } };
+  const remarks = [...made.remarks, ...setup.remarks];
+  return { ...context, plan, setup: { ...setup, remarks, before: made.applied } };
 }

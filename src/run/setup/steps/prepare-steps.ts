@@ -1,11 +1,12 @@
 import { mapImages } from '../../../kube/images.ts';
 import { addRunLabels, namespaceOf } from '../../../kube/labels.ts';
-import { renderChart } from '../../../kube/render/chart.ts';
+import { type RenderedChart, renderChart } from '../../../kube/render/chart.ts';
 import type { ProgramSearch } from '../../../kube/render/kustomize-program.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { AwaitedObject, Plan, SetupStep } from '../../../model/plan.ts';
 import { usualCondition } from '../../../plan/codec/setup-steps.ts';
+import type { StepChart } from '../chart/release-steps.ts';
 import type { Setup } from '../setup.ts';
 import { manifestsOf, type Where } from '../source.ts';
 
@@ -14,8 +15,16 @@ export interface PreparedStep {
   /** The name in messages: `step 1 (operator.yaml)`. */
   readonly called: string;
   readonly objects: readonly KubeObject[];
+  /** The chart that some or all of the objects are from. */
+  readonly chart?: StepChart;
   readonly command: string | null;
   readonly waitFor: readonly AwaitedObject[];
+}
+
+interface Loaded {
+  readonly objects: readonly KubeObject[];
+  readonly remarks: readonly string[];
+  readonly rendered?: RenderedChart;
 }
 
 /** Loads and renders the plan's steps, with the set-up itself as the last; touches nothing. */
@@ -27,13 +36,13 @@ export async function prepareSteps(
 ): Promise<{ readonly steps: readonly PreparedStep[]; readonly setup: Setup }> {
   const { steps: given = [], manifests, chart, images, ...settings } = plan.setup;
   const own: SetupStep = { ...settings, ...(manifests && { manifests }), ...(chart && { chart }) };
-  const loaded: (PreparedStep & { readonly remarks: readonly string[] })[] = [];
+  const loaded: (PreparedStep & Loaded)[] = [];
   for (const [index, step] of [...given, own].entries()) {
-    const { objects, remarks } = await objectsOf(step, plan.provider.namespace ?? where.namespace);
+    const { objects, ...rest } = await objectsOf(step, plan.provider.namespace ?? where.namespace);
     const what = step.manifests?.replaceAll('\n', ', ') ?? step.chart ?? step.command;
     loaded.push({
       called: step === own ? 'the set-up' : `step ${index + 1} (${what})`,
-      ...{ objects, remarks, command: step.command ?? null },
+      ...{ objects, ...rest, command: step.command ?? null },
       // The set-up itself needs no wait here, because its servers are awaited later.
       waitFor: step === own ? [] : [...objects.flatMap(readinessWaits), ...(step.waitFor ?? [])],
     });
@@ -42,15 +51,19 @@ export async function prepareSteps(
   const namespace = plan.provider.namespace ?? namespaceOf(all) ?? where.namespace;
   const { clusterScoped } = where;
   const remarks = new Set(loaded.flatMap((step) => step.remarks));
-  const steps = loaded.map(({ remarks: _, ...step }): PreparedStep => {
+  const steps = loaded.map(({ remarks: _, rendered, ...step }): PreparedStep => {
     const { objects, used } = mapImages(step.objects, images);
     for (const { image, to } of used) remarks.add(`image ${image} runs as ${to}`);
-    return { ...step, objects: addRunLabels(objects, { runId, namespace, clusterScoped }) };
+    const labels = { runId, namespace, clusterScoped };
+    const finish = (live: readonly KubeObject[]) =>
+      addRunLabels(mapImages(live, images, { allowUnused: true }).objects, labels);
+    const chart = rendered && { chart: { rendered, namespace, finish } };
+    return { ...step, ...chart, objects: addRunLabels(objects, labels) };
   });
   const objects = steps.flatMap((step) => step.objects);
   return { steps, setup: pendingSetup(plan, { namespace, objects, remarks: [...remarks] }) };
 
-  async function objectsOf(step: SetupStep, inNamespace: string) {
+  async function objectsOf(step: SetupStep, inNamespace: string): Promise<Loaded> {
     const none = { objects: [], remarks: [] };
     const files = step.manifests === undefined ? none : await manifestsOf(step.manifests, search);
     if (step.chart === undefined) return files;
@@ -58,8 +71,9 @@ export async function prepareSteps(
     const defined = loaded.flatMap(({ objects }) => objects.flatMap(definedApis));
     const capabilities = { ...known, apiVersions: [...(known.apiVersions ?? []), ...defined] };
     const chart = { ...step, path: step.chart, namespace: inNamespace, capabilities };
-    const { objects, remarks } = await renderChart(chart, search);
-    return { objects: [...files.objects, ...objects], remarks: [...remarks, ...files.remarks] };
+    const rendered = await renderChart(chart, search);
+    const remarks = [...rendered.remarks, ...files.remarks];
+    return { objects: [...files.objects, ...rendered.objects], remarks, rendered };
   }
 }
 

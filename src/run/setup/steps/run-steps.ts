@@ -5,6 +5,8 @@ import type { AwaitedObject } from '../../../model/plan.ts';
 import { runProcess } from '../../../platform/process.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
+import { installStepChart } from '../chart/release-steps.ts';
+import type { Setup } from '../setup.ts';
 import type { PreparedStep } from './prepare-steps.ts';
 import { throwIfStepBlocked, watchStuckPods } from './stuck-pods.ts';
 
@@ -14,24 +16,40 @@ const commandTimeoutMs = 600_000;
 
 type StepContext = Pick<
   RunContext,
-  'provider' | 'recorder' | 'progress' | 'clock' | 'signal' | 'setup' | 'redact'
+  'provider' | 'recorder' | 'progress' | 'clock' | 'signal' | 'setup' | 'redact' | 'runId'
 >;
 
 /**
  * Carries out the steps one after the other and waits for each before the next.
+ * @param onChange is told the set-up whenever Helm has rendered a chart on the cluster
+ * @returns the set-up with those charts
  * @throws SetupBroken when something that a step created does not come up; InfrastructureError when
  * a command fails
  */
 export async function runSteps(
   context: StepContext,
   steps: readonly PreparedStep[],
-): Promise<void> {
+  onChange: (setup: Setup) => void = () => {},
+): Promise<Setup> {
+  let { setup } = context;
   for (const step of steps) {
     context.progress.status(step.called);
     if (step.command !== null) await runCommand(context, step, step.command);
-    if (step.objects.length > 0) await context.provider.apply(step.objects, context.signal);
+    if (step.chart !== undefined) {
+      const said = await installStepChart(context, step.chart, step.objects, (old, live) => {
+        const objects = [...setup.objects.filter((object) => !old.includes(object)), ...live];
+        setup = { ...setup, objects, applied: objects };
+        onChange(setup);
+      });
+      const { remarks } = step.chart.rendered;
+      setup = {
+        ...setup,
+        remarks: [...said, ...setup.remarks.filter((one) => !remarks.includes(one))],
+      };
+    } else if (step.objects.length > 0) await context.provider.apply(step.objects, context.signal);
     for (const object of step.waitFor) await awaitCondition(context, step, object);
   }
+  return setup;
 }
 
 /** Runs the user's command in a shell, for which it was written. */

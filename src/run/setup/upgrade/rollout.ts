@@ -1,12 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Rollout } from '../../../fault/fault.ts';
 import { rolloutObstacle } from '../../../fault/pods/rolling-restart.ts';
+import { hookEvents } from '../../../kube/render/chart-hooks.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { Resize } from '../../../model/event/fault.ts';
 import { asMap, isMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { partLabel } from '../servers/part.ts';
 import { sentinelContainer } from '../servers/server-container.ts';
+import type { SetupChart } from '../source.ts';
 
 /** A rollout with what the report says about it. */
 export interface DescribedRollout extends Rollout {
@@ -14,15 +16,21 @@ export interface DescribedRollout extends Rollout {
   readonly changes: readonly string[];
   /** The workloads that are restarted because no server's pod template changed. */
   readonly restarted: readonly string[];
+  /** The objects that Helm deletes, by `nameOf`. */
+  readonly deleted?: readonly string[];
+  /** The new chart; left out for manifests. */
+  readonly chart?: SetupChart;
 }
 
 /**
  * Compares two set-ups whose pods are labelled with their part, and decides which workloads roll.
+ * @param ofHelm the release's objects by `nameOf`, if Helm upgrades it
  * @throws UsageError when the servers' pods would not be replaced by a rolling update
  */
 export function rolloutBetween(
   before: readonly KubeObject[],
   after: readonly KubeObject[],
+  ofHelm: readonly string[] | null = null,
 ): DescribedRollout {
   const old = new Map(before.map((object) => [nameOf(object), object]));
   const dropped = before.filter((object) => !after.some((next) => nameOf(next) === nameOf(object)));
@@ -33,7 +41,18 @@ export function rolloutBetween(
     );
   }
   // Helm does not repeat the hooks of an installation, and a Job's template cannot be changed.
-  const objects = after.filter((object) => !(isHook(object) && old.has(nameOf(object))));
+  const objects = after.filter((object) => {
+    if (!isHook(object)) return true;
+    if (ofHelm === null) return !old.has(nameOf(object));
+    return hookEvents(object).some((event) => event.endsWith('-upgrade'));
+  });
+  const isKept = (object: KubeObject) =>
+    isHook(object) ||
+    valueAt(object, ['metadata', 'annotations', 'helm.sh/resource-policy']) === 'keep';
+  const deleted = dropped
+    .filter((object) => !isKept(object))
+    .map(nameOf)
+    .filter((name) => ofHelm?.includes(name));
   const differs = (object: KubeObject, path: readonly string[] = []) =>
     !isDeepStrictEqual(valueAt(old.get(nameOf(object)), path), valueAt(object, path));
   const changed = objects.filter((object) => differs(object));
@@ -50,7 +69,12 @@ export function rolloutBetween(
   }
   const changes = [
     ...changed.map((object) => changeText(old.get(nameOf(object)), object)),
-    ...dropped.map((object) => `${nameOf(object)} is not in the new set-up, and is left in place`),
+    ...dropped
+      .map(nameOf)
+      .map(
+        (name) =>
+          `${name} is not in the new set-up, and is ${deleted.includes(name) ? 'deleted' : 'left in place'}`,
+      ),
     ...reconfigured
       .filter((workload) => !rolled.includes(workload))
       .map(
@@ -59,7 +83,7 @@ export function rolloutBetween(
       ),
   ];
   const resize = resizeOf(old, objects.filter(isServerWorkload));
-  return { objects, rolled, resize, changes, restarted: restarted.map(nameOf) };
+  return { objects, rolled, resize, changes, restarted: restarted.map(nameOf), deleted };
 }
 
 export function nameOf({ kind, metadata }: KubeObject): string {
@@ -79,7 +103,7 @@ function isServerWorkload(object: KubeObject): boolean {
 }
 
 function isHook(object: KubeObject): boolean {
-  return valueAt(object, ['metadata', 'annotations', 'helm.sh/hook']) !== undefined;
+  return hookEvents(object).length > 0;
 }
 
 function replicasOf(workload: KubeObject): number {

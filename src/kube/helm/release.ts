@@ -1,0 +1,105 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { InfrastructureError } from '../../model/errors.ts';
+import type { KubeObject } from '../../model/kube-object.ts';
+import { findOnPath } from '../../platform/find-on-path.ts';
+import type { KubeTarget } from '../client/connection.ts';
+import { runLabel } from '../labels.ts';
+import { type Release, runOnChart } from '../render/chart.ts';
+import { withoutRepeatedVariables } from '../repeated-variables.ts';
+import { type Helm, type HelmResult, privateFolder, runHelm } from './helm-program.ts';
+
+/** Helm, bound to one namespace of one cluster. */
+export interface ClusterHelm extends Helm {
+  /** As `3.22`. */
+  readonly version: string;
+  readonly flags: readonly string[];
+}
+
+/** Helm's own default for each hook, s. */
+const hookTimeoutSeconds = 300;
+const releaseTimeoutMs = 900_000;
+
+/** Null when helm is not on PATH. */
+export async function helmFor(
+  { kubeconfig, context }: KubeTarget,
+  namespace: string,
+  signal: AbortSignal,
+): Promise<ClusterHelm | null> {
+  const path = await findOnPath('helm', process.env);
+  if (path === null) return null;
+  // HELM_KUBEAPISERVER and its like would lead past the context that the user allowed.
+  const kept = Object.entries(process.env).filter(([name]) => !name.startsWith('HELM_KUBE'));
+  const helm = { path, signal, env: { ...Object.fromEntries(kept), HELM_DRIVER: 'secret' } };
+  const { stdout } = await runHelm(helm, ['version', '--short']);
+  const flags = [
+    `--namespace=${namespace}`,
+    ...(kubeconfig === null ? [] : [`--kubeconfig=${kubeconfig}`]),
+    ...(context === null ? [] : [`--kube-context=${context}`]),
+  ];
+  return { ...helm, version: /\d+\.\d+/.exec(stdout)?.[0] ?? '0.0', flags };
+}
+
+/** Whether it has `--dry-run=server` and `--labels`, which came with 3.13. */
+export function canInstall({ version }: ClusterHelm): boolean {
+  return version.localeCompare('3.13', 'en', { numeric: true }) >= 0;
+}
+
+/**
+ * What `helm install` or `helm upgrade` would create now, hooks included: `lookup`, `.Capabilities`
+ * and `.Release` are the cluster's. Changes nothing.
+ */
+export async function renderOnCluster(
+  helm: ClusterHelm,
+  command: 'install' | 'upgrade',
+  release: Release,
+): Promise<HelmResult> {
+  const flags = [...helm.flags, '--dry-run=server', '--output=json'];
+  const { stdout, error } = await runOnChart(helm, command, release, flags);
+  if (error !== null) return { stdout: '', error };
+  try {
+    const { manifest = '', hooks } = JSON.parse(stdout) as {
+      readonly manifest?: string;
+      readonly hooks?: readonly { readonly manifest: string }[] | null;
+    };
+    const texts = [manifest, ...(hooks ?? []).map((hook) => hook.manifest)];
+    return { stdout: texts.join('\n---\n'), error: null };
+  } catch {
+    // The parser's message would quote the output, which has Secrets.
+    throw new InfrastructureError(`helm ${command} --output=json did not print JSON`);
+  }
+}
+
+/**
+ * Has Helm install or upgrade the release with exactly these objects, and run the hooks among them.
+ * They travel as a chart of the same name and version. A post-renderer would not do: Helm 3 gives
+ * it no hooks, so they would lack the run's label and images, and a second rendering would generate
+ * other passwords.
+ * @returns Helm's message when it fails, otherwise null
+ */
+export async function runRelease(
+  helm: ClusterHelm,
+  command: 'install' | 'upgrade',
+  { name, chart }: Release,
+  { objects, runId }: { readonly objects: readonly KubeObject[]; readonly runId: string },
+): Promise<string | null> {
+  await using folder = await privateFolder();
+  const write = (file: string, text: string) => writeFile(join(folder.path, file), text);
+  for (const part of ['templates', 'objects']) await mkdir(join(folder.path, part));
+  const metadata = { apiVersion: 'v2', name: chart.name, version: chart.version };
+  await write('Chart.yaml', JSON.stringify({ ...metadata, appVersion: chart.appVersion ?? '' }));
+  for (const [index, object] of objects.entries()) {
+    const file = `${String(index).padStart(5, '0')}.yaml`;
+    // As a file, its text is not taken for a template again.
+    await write(`objects/${file}`, JSON.stringify(withoutRepeatedVariables(object)));
+    await write(`templates/${file}`, `{{ .Files.Get "objects/${file}" }}\n`);
+  }
+  const args = [
+    ...[command, name, folder.path, ...helm.flags, `--timeout=${hookTimeoutSeconds}s`],
+    // With the label, the release's own Secrets are removed like everything else of the run.
+    `--labels=${runLabel}=${runId}`,
+    // Helm 4 applies on the server, where an earlier fault of ours may own a field.
+    ...(command === 'upgrade' && !helm.version.startsWith('3.') ? ['--force-conflicts'] : []),
+  ];
+  return (await runHelm(helm, args, releaseTimeoutMs)).error;
+}

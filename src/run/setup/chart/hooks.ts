@@ -1,0 +1,103 @@
+import { podState } from '../../../kube/pod-state.ts';
+import { hookEvents, hooksFor } from '../../../kube/render/chart-hooks.ts';
+import { DeadlineError } from '../../../model/errors.ts';
+import { asList, asMap } from '../../../model/json-value.ts';
+import type { KubeObject } from '../../../model/kube-object.ts';
+import { type RunContext, SetupBroken } from '../../context.ts';
+import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
+import { throwIfStepBlocked, watchStuckPods } from '../steps/stuck-pods.ts';
+
+export type ChartContext = Pick<
+  RunContext,
+  'provider' | 'recorder' | 'progress' | 'clock' | 'signal' | 'redact' | 'runId'
+>;
+
+/** As in Helm. */
+const hookTimeoutMs = 300_000;
+
+/** Whether Helm waits for the end of this hook. */
+export function isAwaited(object: KubeObject): boolean {
+  return hookEvents(object).length > 0 && (object.kind === 'Job' || object.kind === 'Pod');
+}
+
+/**
+ * Where Helm does not install: applies the `pre-install` hooks among the objects in Helm's order,
+ * and waits for the end of each Job and Pod.
+ * @returns the hooks
+ * @throws SetupBroken when one fails or does not end
+ */
+export async function runPreInstallHooks(
+  context: ChartContext,
+  objects: readonly KubeObject[],
+): Promise<readonly KubeObject[]> {
+  const { provider, signal } = context;
+  const hooks = hooksFor('pre-install', objects);
+  for (const hook of hooks) {
+    await provider.apply([hook], signal);
+    if (!isAwaited(hook)) continue;
+    const name = `pre-install hook ${hook.kind} ${hook.metadata.name}`;
+    const throwIfBlocked = watchBlockedPods(context);
+    const wait = { what: `the ${name} to end`, timeoutMs: hookTimeoutMs, everyMs: 200 };
+    const failure = await waitExcludingStalls<string | null>(context, wait, async () => {
+      const found = await provider.list(hook.kind, null, signal);
+      const end = endOf(found.find(({ metadata }) => metadata.name === hook.metadata.name));
+      if (end !== null) return { done: true, value: end === 'failed' ? `${name} failed` : null };
+      await throwIfBlocked();
+      return { done: false, seen: 'it has not ended' };
+    }).catch((error: unknown) => {
+      if (error instanceof DeadlineError) return error.message;
+      throw error;
+    });
+    if (failure !== null) throw new SetupBroken(await hookFailure(context, failure, [hook]));
+  }
+  return hooks;
+}
+
+function endOf(hook: KubeObject | undefined): 'succeeded' | 'failed' | null {
+  const { phase, conditions } = asMap(hook?.status);
+  const holds = (type: string) =>
+    asList(conditions).some((one) => asMap(one).type === type && asMap(one).status === 'True');
+  if (phase === 'Succeeded' || holds('Complete')) return 'succeeded';
+  return phase === 'Failed' || holds('Failed') ? 'failed' : null;
+}
+
+/**
+ * A poll that throws when the cluster cannot run a pod, for example for want of its image. A crash
+ * is no reason, because hooks often crash until what they need is there.
+ */
+export function watchBlockedPods(context: ChartContext): () => Promise<void> {
+  const poll = watchStuckPods(context);
+  return () =>
+    poll().catch((error: unknown) => {
+      if (!(error instanceof SetupBroken)) throw error;
+    });
+}
+
+/**
+ * The message about a failed hook, with the last line that one of these hooks logged.
+ * @throws InfrastructureError when it is the cluster that kept a pod from starting
+ */
+export async function hookFailure(
+  context: ChartContext,
+  message: string,
+  hooks: readonly KubeObject[],
+): Promise<string> {
+  const { provider, signal, redact } = context;
+  const names = hooks.filter(isAwaited).map(({ metadata }) => metadata.name);
+  const pods = (await provider.list('Pod', null, signal)).filter(
+    (pod) => asMap(pod.status).phase !== 'Succeeded',
+  );
+  const ofHook = pods
+    .map(podState)
+    .findLast(({ name, owner }) => names.includes(owner?.name ?? name));
+  // A hook that ran to its failure is to blame, whatever else is still starting.
+  const hasFailed = pods.some(
+    ({ metadata, status }) => metadata.name === ofHook?.name && asMap(status).phase === 'Failed',
+  );
+  if (!hasFailed) await throwIfStepBlocked(context);
+  if (ofHook === undefined) return redact(message);
+  const container = ofHook.containers.at(-1)?.name ?? '';
+  const log = await provider.logs(ofHook.name, container, {}, signal).catch(() => '');
+  const line = log.trim().split('\n').at(-1);
+  return redact(line ? `${message}; log of ${ofHook.name}: ${line}` : message);
+}

@@ -1,0 +1,139 @@
+import { networkTrouble } from '../../../kube/helm/helm-program.ts';
+import { canInstall, helmFor, renderOnCluster, runRelease } from '../../../kube/helm/release.ts';
+import { chartError, type RenderedChart, renderedChart } from '../../../kube/render/chart.ts';
+import { hookEvents } from '../../../kube/render/chart-hooks.ts';
+import { InfrastructureError, UsageError } from '../../../model/errors.ts';
+import { asList, asMap } from '../../../model/json-value.ts';
+import type { KubeObject } from '../../../model/kube-object.ts';
+import { waitFor } from '../../../platform/wait.ts';
+import { SetupBroken } from '../../context.ts';
+import { type ChartContext, hookFailure, watchBlockedPods } from './hooks.ts';
+
+type Command = 'install' | 'upgrade';
+
+/** Helm on the run's cluster. */
+export interface Installer {
+  /**
+   * The chart as Helm renders it on the cluster now; or why Helm cannot do that here.
+   * @throws UsageError for an error of the chart
+   */
+  render(command: Command, chart: RenderedChart): Promise<RenderedChart | string>;
+  /** Starts Helm with the finished objects. Disposing of the result stops it. */
+  start(command: Command, chart: RenderedChart, objects: readonly KubeObject[]): Promise<HelmRun>;
+}
+
+export interface HelmRun extends AsyncDisposable {
+  /**
+   * Waits until Helm has ended, or until `isEnough`.
+   * @throws SetupBroken for a failed hook; UsageError for an object that the API server refuses;
+   * InfrastructureError
+   */
+  wait(isEnough?: () => Promise<boolean>): Promise<void>;
+}
+
+/**
+ * @param objects all that Helm would create, hooks included
+ * @returns why Helm cannot install, instead; null where there is no API server for it
+ */
+export async function openInstaller(
+  context: ChartContext,
+  namespace: string,
+  objects: readonly KubeObject[],
+): Promise<Installer | string | null> {
+  const { provider, signal, runId, redact } = context;
+  const { releases } = provider;
+  const helm = releases && (await helmFor(releases.target, namespace, signal));
+  if (!releases || !helm) return null;
+  if (!canInstall(helm)) return `that needs Helm 3.13 or later, and this is ${helm.version}`;
+  const missing = await releases.missingRights(objects, signal);
+  if (missing.length > 0) return `that needs more rights (${missing.join(', ')})`;
+  return {
+    async render(command, { release, definitions }) {
+      const { stdout, error } = await renderOnCluster(helm, command, release);
+      if (error === null) return renderedChart(release, `${stdout}\n---\n${definitions}`, helm);
+      if (/no matches for kind "\w+" in version "monitoring\.coreos\.com/.test(error)) {
+        return 'this cluster does not serve monitoring.coreos.com, which the chart uses';
+      }
+      if (isForbidden(error)) return `that needs more rights (${error})`;
+      if (networkTrouble.test(error)) throw new InfrastructureError(`helm ${command}: ${error}`);
+      throw chartError(command, release, error);
+    },
+    async start(command, { release }, finished) {
+      await releases.admit(release.name, finished, signal);
+      const shown = `helm ${command} ${release.name}`;
+      context.progress.status(shown);
+      const stop = new AbortController();
+      const stoppable = { ...helm, signal: AbortSignal.any([signal, stop.signal]) };
+      const running = runRelease(stoppable, command, release, { objects: finished, runId });
+      let hasEnded = false;
+      const ended = Promise.allSettled([running]).then(() => {
+        hasEnded = true;
+      });
+      const throwIfBlocked = watchBlockedPods(context);
+      return {
+        async wait(isEnough) {
+          // Helm's own deadline ends this.
+          while (!hasEnded) {
+            if (await isEnough?.()) return;
+            // The servers of an upgrade are the checker's business.
+            if (command === 'install') await throwIfBlocked();
+            await Promise.race([ended, context.clock.sleep(250, signal)]);
+          }
+          const error = await running;
+          if (error === null) return;
+          const message = redact(`${shown}: ${error}`);
+          if (
+            isForbidden(error) ||
+            networkTrouble.test(error.replace(/context deadline exceeded/g, ''))
+          ) {
+            throw new InfrastructureError(message);
+          }
+          if (!/(pre|post)-(install|upgrade)/.test(error)) throw new UsageError(message);
+          const hooks = finished.filter((object) => hookEvents(object).length > 0);
+          throw new SetupBroken(await hookFailure(context, message, hooks));
+        },
+        async [Symbol.asyncDispose]() {
+          stop.abort();
+          await ended;
+        },
+      };
+    },
+  };
+}
+
+/** RBAC's wording; a quota or an immutable field is "forbidden" too. */
+function isForbidden(error: string): boolean {
+  return /is forbidden: User /.test(error);
+}
+
+/** As Helm does with `crds/`: the definitions exist before the templates are rendered. */
+export async function awaitDefinitions(
+  { provider, signal }: ChartContext,
+  applied: readonly KubeObject[],
+): Promise<void> {
+  const kind = 'CustomResourceDefinition';
+  const names = applied.filter((one) => one.kind === kind).map(({ metadata }) => metadata.name);
+  if (names.length === 0) return;
+  const isEstablished = ({ status }: KubeObject) =>
+    asList(asMap(status).conditions)
+      .map(asMap)
+      .some(({ type, status: is }) => type === 'Established' && is === 'True');
+  const wait = { what: "the chart's definitions to be established", timeoutMs: 60_000, signal };
+  await waitFor({ ...wait, everyMs: 100 }, async () => {
+    const ready = (await provider.list(kind, null, signal)).filter(isEstablished);
+    const left = names.filter((name) => !ready.some(({ metadata }) => metadata.name === name));
+    return left.length === 0 ? { done: true, value: null } : { done: false, seen: left.join(', ') };
+  });
+}
+
+/** Says why Helm does not install or upgrade the chart, and adds that to its remarks. */
+export function renderedInstead(
+  { progress, redact }: ChartContext,
+  command: Command,
+  chart: RenderedChart,
+  why: string,
+): RenderedChart {
+  const text = `Helm does not ${command} release ${chart.release.name} itself, because ${why}; it is rendered with helm template and applied, so lookup finds nothing and only install hooks run`;
+  progress.say(text);
+  return { ...chart, remarks: [...chart.remarks, redact(text)] };
+}
