@@ -22,7 +22,7 @@ export async function afterSteps(
 ): Promise<RunContext> {
   const { runId, recorder, progress } = context;
   const made = await runSteps(context, steps);
-  const existing = await awaitOperatorPods({ ...context, setup: made });
+  const existing = await awaitOperatorPods(context);
   const setup = await prepareSetup(context.plan, runId, { ...where, existing }, search);
   const { plan, remark } = withoutUnsupportedHolds(context.plan, serversIn(setup.objects));
   if (remark !== null) {
