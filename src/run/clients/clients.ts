@@ -63,7 +63,12 @@ export function startClients(
     if (member.out.signal.aborted || signal.aborted) return;
     member.out.abort(new Error(why));
     tell(member, why);
-    void member.client.drain();
+    // A pod that waits for room would take the place of the Redis pod that a fault deletes.
+    member.step = Promise.all([member.step, member.client.drain()])
+      .then(() => member.client.removePod(signal))
+      .catch((error: unknown) => {
+        if (!signal.aborted) tell(member, `could not remove its pod: ${describeError(error)}`);
+      });
   };
   /** Runs a step of a client after its previous one. */
   const enqueue = (member: Member, what: string, action: () => Promise<unknown>) => {
@@ -121,8 +126,8 @@ export function startClients(
     },
     acknowledged: () =>
       named.filter(({ out }) => !out.signal.aborted).map(({ client }) => client.acknowledged()),
-    beforeFault: () =>
-      each('get ready for the fault', async (member) => {
+    async beforeFault() {
+      await each('get ready for the fault', async (member) => {
         const { client, stuckSinceUs } = member;
         if (stuckSinceUs !== null && !client.isSteady(stuckSinceUs)) {
           tell(member, 'it has not recovered, so its pod is restarted before the next fault');
@@ -130,7 +135,9 @@ export function startClients(
         }
         if (await awaitSteady(member, stuckSinceUs ?? 0, baselineMs)) return;
         tell(member, `its requests still failed after ${formatMs(baselineMs)} without a fault`);
-      }),
+      });
+      await each('leave', async () => {}); // until the pods of those that dropped out are gone
+    },
     afterFault: ({ injectedUs, healedUs }) =>
       each('be watched', async (member) => {
         const leftMs = watchMs - (recorder.nowUs() - injectedUs) / 1000;

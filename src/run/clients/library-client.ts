@@ -33,6 +33,8 @@ export interface LibraryClient {
   /** Replaces its pod while the load goes on. */
   restart(): Promise<void>;
   drain(): Promise<void>;
+  /** For a client that has dropped out, so `signal` is the run's. */
+  removePod(signal: AbortSignal): Promise<void>;
   /** Stops its pod, so that no queued write arrives later, and reads its final state. */
   readFinal(): Promise<void>;
   note(text: string): void;
@@ -162,6 +164,7 @@ export function openLibraryClient(
       await pod.start();
     },
     drain: async () => load?.drain(),
+    removePod: pod.stop,
     async readFinal() {
       // A queue's consumers must live to finish their jobs and to report them.
       if (!hasJobs(plan.load.workload)) await pod.stop();

@@ -67,6 +67,7 @@ function runOf(behaviours: Readonly<Record<string, Behaviour>>) {
           awayUntilUs.delete(id);
         },
         drain: async () => {},
+        removePod: () => clock.sleep(1000).then(logged('remove')),
         readFinal: logged('read'),
         note: (text) => log.push(text),
         close: logged('close'),
@@ -114,7 +115,7 @@ test('a client that does not start drops out with the reason, and the others go 
   expect(clients.acknowledged()).toEqual([new Map([['b', 1]])]);
   await clients[Symbol.asyncDispose]();
   expect(calls).toEqual({
-    a: ['could not start: no such image', 'close'],
+    a: ['could not start: no such image', 'remove', 'close'],
     b: ['load', 'read', 'close'],
   });
 });
@@ -122,8 +123,15 @@ test('a client that does not start drops out with the reason, and the others go 
 test('an informational client that hangs delays only the first fault, and little', async () => {
   const { clients, calls, fault } = runOf({ a: { informational: true, start: 'hangs' } });
   await clients.startLoad();
-  expect([await fault(), await fault()]).toEqual([20, 10]);
-  expect(calls.a).toEqual([expect.stringContaining('could not get ready')]);
+  expect([await fault(), await fault()]).toEqual([21, 10]);
+  expect(calls.a).toEqual([expect.stringContaining('could not get ready'), 'remove']);
+});
+
+test('the pod of a client that did not start is gone before the fault frees its room', async () => {
+  const { clients, calls } = runOf({ a: { informational: true, start: 'hangs' } });
+  await clients.startLoad();
+  await clients.beforeFault();
+  expect(calls.a?.at(-1)).toBe('remove');
 });
 
 test('an informational client that fails is not watched and extends no hold', async () => {
