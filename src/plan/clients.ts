@@ -3,21 +3,17 @@ import { clientNames } from '../model/client/library.ts';
 import { type ClientPlan, clientText } from '../model/plan.ts';
 import { didYouMean } from '../model/suggestion.ts';
 import type { Origins } from './consistency.ts';
-import { itemError, originError } from './plan-source.ts';
+import { itemError } from './plan-source.ts';
 import type { PlanValues } from './plan-values.ts';
-import { checkWorkload } from './workload.ts';
 
 /** Twelve fit two cores; this leaves room for versions, and bounds what a plan can deploy. */
 const maxClients = 24;
 
 /**
- * Checks the workload and the libraries that run it.
+ * Checks the client libraries of a plan.
  * @throws UsageError for an unknown library or option, and for settings that contradict each other
  */
 export function checkClients(values: PlanValues, origins: Origins): void {
-  checkWorkload(values, (id, message) => {
-    throw originError(origins[id], message);
-  });
   const { clients = [] } = values;
   let count = 0;
   for (const [index, client] of clients.entries()) {

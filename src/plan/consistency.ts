@@ -1,3 +1,4 @@
+import { hasJobs } from '../model/schema/workloads.ts';
 import { itemError, type Origin, originError } from './plan-source.ts';
 import type { PlanFieldId, PlanValues } from './plan-values.ts';
 import { checkUpgrade } from './upgrade.ts';
@@ -45,6 +46,7 @@ export function checkConsistency(values: PlanValues, origins: Origins): void {
     refuse('tlsClient', 'a client certificate needs TLS; name the CA with --tls SOURCE');
   }
   checkFault(values, refuse);
+  checkWorkload(values, refuse);
   checkUpgrade(values, refuse);
   checkExisting(values, own, refuse);
   checkSetupSteps(values, own, origins, refuse);
@@ -82,6 +84,26 @@ function checkFault(values: PlanValues, refuse: Refuse): void {
     if (assertOnly && values[id] !== undefined) {
       refuse(id, 'assert-only changes nothing, so a fault has no target');
     }
+  }
+}
+
+/** Refuses settings that the chosen workload would ignore. */
+function checkWorkload(values: PlanValues, refuse: Refuse): void {
+  const { workload = 'counter' } = values;
+  if (workload === 'counter') return;
+  if (values.assertOnly) refuse('workload', 'assert-only changes nothing, so it has no load');
+  for (const id of ['service', 'pattern', 'port', 'path', 'key'] as const) {
+    if (values[id] === undefined) continue;
+    refuse(
+      id,
+      `it describes your app's counter, and the ${workload} workload uses the built-in app`,
+    );
+  }
+  if (values.waitReplicas !== undefined && workload === 'bullmq') {
+    refuse('waitReplicas', 'BullMQ does not wait for replicas; use --workload queue');
+  }
+  if ((values.loadPods ?? 1) > 1 && hasJobs(workload)) {
+    refuse('loadPods', `the ${workload} workload runs in one pod`);
   }
 }
 
