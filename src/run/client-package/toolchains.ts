@@ -161,7 +161,8 @@ async function runStep(
   const output = stripVTControlCharacters(`${result.stdout}${result.stderr}`).trim();
   const mistake = explain(output);
   if (mistake instanceof UsageError) throw mistake;
-  const shown = output.slice(0, 800);
+  // The URL of a Go proxy or a Maven mirror may hold a login.
+  const shown = output.replaceAll(/:\/\/[^\s/]*@/g, '://***@').slice(0, 800);
   if (mistake !== null) throw new UsageError(`${mistake}:\n${shown}`);
   throw new InfrastructureError(
     `${[program, ...args].join(' ')} exited ${result.exitCode}: ${shown}`,

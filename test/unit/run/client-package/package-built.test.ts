@@ -145,6 +145,15 @@ describe('packageBuilt', () => {
     await expect(pack('jedis')).rejects.toThrow(InfrastructureError);
   });
 
+  it("hides the login in a registry's URL", async () => {
+    await installJdk('21.0.1');
+    await install(
+      'bin/mvn',
+      failWith('Could not transfer from (https://ci:s3@cret@mirror.test/m2)'),
+    );
+    await expect(pack('jedis')).rejects.toThrow('from (https://***@mirror.test/m2)');
+  });
+
   it('accepts a mapping of the JRE image, which no manifest names', () => {
     expect(mapImages([], [{ from: 'eclipse-temurin', to: 'mirror/jre:21' }]).used).toEqual([]);
     expect(() => mapImages([], [{ from: 'eclipse-temurin:8', to: 'a' }])).toThrow(
