@@ -1,4 +1,5 @@
 import { request } from 'undici';
+import { formatMs } from '../../model/duration.ts';
 import { describeError } from '../../model/errors.ts';
 import type { DeliveryReport } from '../../pod/hit-counter/queue.ts';
 import { tokenHeader } from '../../pod/token.ts';
@@ -8,6 +9,8 @@ const pollEveryMs = 500;
 const pollTimeoutMs = 3000;
 /** After the load, consumers that process none of the waiting jobs for this long have stopped, ms. */
 const idleLimitMs = 15_000;
+/** The deadline for consumers that go on, but slowly, ms. */
+const finishLimitMs = 120_000;
 
 /** Collects from the app what its consumers processed, and records it. */
 export function watchDeliveries(context: DriverContext, origin: string, keys: readonly string[]) {
@@ -58,6 +61,7 @@ export function watchDeliveries(context: DriverContext, origin: string, keys: re
       await polling;
       let waiting = queued;
       let progressUs = clock.nowUs();
+      const untilUs = progressUs + finishLimitMs * 1000;
       let idleMs = 0;
       for (;;) {
         await poll(keys);
@@ -66,6 +70,13 @@ export function watchDeliveries(context: DriverContext, origin: string, keys: re
         waiting = left;
         idleMs = Math.round((clock.nowUs() - progressUs) / 1000);
         if (waiting.length === 0 || idleMs >= idleLimitMs) break;
+        if (clock.nowUs() >= untilUs) {
+          // Without `idleMs`, the jobs that are left count as unknown and not as stuck.
+          await poll([]);
+          const text = `the consumers were still ${waiting.length} jobs behind ${formatMs(finishLimitMs)} after the load`;
+          recorder.record({ kind: 'note', text });
+          return;
+        }
         await clock.sleep(pollEveryMs / 2, signal);
       }
       if (await poll([], { idleMs })) return;

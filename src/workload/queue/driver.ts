@@ -14,6 +14,14 @@ interface Layout {
   /** The operation id in an entry of that stream; undefined for other entries. */
   opIdOf(fields: ReadonlyMap<string, string>): string | undefined;
   ownKeys(key: string): readonly string[];
+  /** For a queue with a key for each job: that of the job that an entry adds. */
+  jobKeyOf?(key: string, fields: ReadonlyMap<string, string>): string;
+}
+
+/** A job that was added to a queue; `ownKey` is null if it has no key of its own. */
+interface Job {
+  readonly opId: string;
+  readonly ownKey: string | null;
 }
 
 /** Drives producers and consumers on one stream for each shard. */
@@ -30,6 +38,7 @@ export const openBullmq = driverOf({
   stream: (key) => `${streamKey(key)}:events`,
   opIdOf: (fields) => (fields.get('event') === 'added' ? fields.get('name') : undefined),
   ownKeys: (key) => bullmqKeys.map((name) => `${streamKey(key)}:${name}`),
+  jobKeyOf: (key, fields) => `${streamKey(key)}:${fields.get('jobId')}`,
 });
 
 function driverOf(layout: Layout): Driver {
@@ -59,13 +68,14 @@ function driverOf(layout: Layout): Driver {
       },
       async readFinal() {
         const untilUs = services.readDeadlineUs();
-        const queued: (readonly string[])[] = [];
+        const queued = new Map<string, readonly Job[]>();
         for (const key of keys) {
-          queued.push(await readQueued(context, services, layout, key, untilUs));
+          queued.set(key, await readQueued(context, services, layout, key, untilUs));
           // The key only names the queue and has no value, but it shows the queue's owner.
           await services.readThroughEveryPod(key, null, untilUs);
         }
-        await deliveries.finish(queued.flat());
+        await deliveries.finish([...queued.values()].flat().map(({ opId }) => opId));
+        if (!setup.shipped) await removeJobs(context, services, queued);
       },
       observe() {
         deliveries.tick();
@@ -86,8 +96,8 @@ async function readQueued(
   layout: Layout,
   key: string,
   untilUs: number,
-): Promise<readonly string[]> {
-  const queued: string[] = [];
+): Promise<readonly Job[]> {
+  const queued: Job[] = [];
   for (let from = '-'; ; ) {
     const argv = ['XRANGE', layout.stream(key), from, '+', 'COUNT', String(sliceLength + 1)];
     const { owner, answer } = await services.askOwner(key, argv, untilUs);
@@ -98,13 +108,38 @@ async function readQueued(
     }
     const slice = streamEntries(answer.reply);
     const next = slice[sliceLength];
-    const entries = slice
-      .slice(0, sliceLength)
-      .flatMap(({ fields }) => layout.opIdOf(fields) ?? []);
+    const jobs = slice.slice(0, sliceLength).flatMap(({ fields }) => {
+      const opId = layout.opIdOf(fields);
+      return opId === undefined ? [] : { opId, ownKey: layout.jobKeyOf?.(key, fields) ?? null };
+    });
+    const entries = jobs.map(({ opId }) => opId);
     const offset = queued.length;
     recorder.record({ kind: 'ledger', key, owner: owner.node, offset, entries, last: !next });
-    queued.push(...entries);
+    queued.push(...jobs);
     if (!next) return queued;
     from = next.id;
+  }
+}
+
+/** Keys per UNLINK; few enough for one request to the observer. */
+const batchLength = 200;
+
+/** Deletes the jobs' own keys. A job that was processed but not completed still has its key too. */
+async function removeJobs(
+  { recorder }: DriverContext,
+  services: RunServices,
+  queued: ReadonlyMap<string, readonly Job[]>,
+): Promise<void> {
+  const untilUs = services.readDeadlineUs();
+  for (const [key, jobs] of queued) {
+    const names = jobs.flatMap(({ ownKey }) => ownKey ?? []);
+    for (let at = 0; at < names.length; at += batchLength) {
+      const argv = ['UNLINK', ...names.slice(at, at + batchLength)];
+      const { answer } = await services.askOwner(key, argv, untilUs);
+      if (answer?.ok) continue;
+      const why = answer?.error.message ?? 'the key has no owner';
+      recorder.record({ kind: 'note', text: `not all jobs of ${key} could be deleted: ${why}` });
+      break;
+    }
   }
 }
