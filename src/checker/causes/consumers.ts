@@ -20,6 +20,15 @@ export const consumerCauses: readonly Cause[] = [
     matches: stopped('group'),
   },
   {
+    id: 'queue-consumers-stuck',
+    checks: ['consumers-resume', 'jobs-processed'],
+    evidence: 'Redis accepted jobs, and the consumers did not take them',
+    explanation: 'Redis accepted jobs, but the consumers of that queue did not take them',
+    remedy:
+      'A blocking read waits for ever on a silent server or a demoted master: give it a client-side timeout, reconnect to the current master and read the pending entries first',
+    matches: stopped('group'),
+  },
+  {
     id: 'subscriber-not-resubscribed',
     checks: ['app-consumers-resume'],
     evidence: 'A channel had a subscriber throughout before the fault, and lacks it afterwards',

@@ -2,6 +2,7 @@ import { clientLibraries, tunedOptions } from '../../model/client/catalogue.ts';
 import { type ClientMode, clientModes, clientNames } from '../../model/client/library.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { ClientLibraryEvent } from '../../model/event/client.ts';
+import type { Finding } from '../../model/finding.ts';
 import { canonicalJson } from '../../model/json-value.ts';
 import { isTimeout, notHeard, notSent } from '../../model/operation.ts';
 import { escapeControls } from '../../model/printable.ts';
@@ -57,6 +58,16 @@ export function retrySymptom({ history }: RunIndex, duplicates: readonly OpIndex
   );
   const evidence = `${slow.length} of the ${duplicates.length} writes that were applied twice had waited for an answer`;
   return slow.length === 0 ? [] : [{ id: 'retry-after-timeout', evidence } as const];
+}
+
+/** `findings` are those of the client's workload. */
+export function consumerSymptom(findings: readonly Finding[]): readonly ClientSymptom[] {
+  const stuck = findings.find(
+    ({ verdict, symptoms = [] }) =>
+      verdict === 'fail' &&
+      symptoms.some((one) => one.kind === 'consumer-stopped' && one.consumer === 'group'),
+  );
+  return stuck ? [{ id: 'consumer-stuck', evidence: stuck.observed }] : [];
 }
 
 /** What an outage that failed the client shows. `applied` are its failed requests in a ledger. */
@@ -166,6 +177,7 @@ const symptomNames: Readonly<Record<ClientSymptom['id'], string>> = {
   'retry-after-timeout': 'A retry after a timeout',
   'offline-queue': 'An offline queue',
   'subscriber-not-listening': 'A subscriber that is not listening',
+  'consumer-stuck': 'A consumer that does not take its jobs',
 };
 
 /** The proven options for a failed client, and a text with its symptoms and those options. */

@@ -6,6 +6,7 @@ import type { ClientFaultResult, ClientResult } from '../../model/report.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
 import type { CheckVerdict } from '../../model/verdict.ts';
 import { workloadOf } from '../../workload/catalogue.ts';
+import { missedMessages } from '../../workload/pubsub/checks/workload.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
 import { accountsOf } from '../counter/accounting.ts';
 import type { LossWindow } from '../data/loss-window.ts';
@@ -14,12 +15,19 @@ import { withClaims } from '../expectations.ts';
 import { requireCoverage } from '../guards/require-coverage.ts';
 import { type OpIndex, outcomeCodes } from '../history.ts';
 import { responsibleFault } from '../responsible-fault.ts';
-import { type ClientEvidence, faultOfOperation, ofKind, type RunIndex } from '../run-index.ts';
+import {
+  type ClientEvidence,
+  faultOfOperation,
+  isOwnApp,
+  ofKind,
+  type RunIndex,
+} from '../run-index.ts';
 import { weighed } from '../verdict/evidence-steps.ts';
 import { indexClient } from './client-index.ts';
 import { type ClientOutage, clientOutage } from './client-outage.ts';
 import {
   adviceFor,
+  consumerSymptom,
   errorOf,
   oneLine,
   outageSymptoms,
@@ -86,6 +94,7 @@ export function judgeClient(reference: Reference, evidence: ClientEvidence): Jud
   const found = [
     ...failed.flatMap((outage) => outageSymptoms(run, outage, writes?.appliedLate ?? [])),
     ...retrySymptom(run, writes?.duplicates ?? []),
+    ...consumerSymptom(data),
   ];
   const symptoms = found.filter((one, at) => found.findIndex(({ id }) => id === one.id) === at);
   const passed = hasJobs(run.plan.load.workload) ? processedAll : survived;
@@ -94,6 +103,7 @@ export function judgeClient(reference: Reference, evidence: ClientEvidence): Jud
     reason: unjudged ?? (verdict === 'pass' ? passed : (deciding[0]?.observed ?? '')),
     ...overall(faults),
     ...countsOf(writes, () => true),
+    ...(run.plan.load.workload === 'pubsub' && { missedMessages: missedMessages(run) }),
     faults,
     topError: topError(run),
     symptoms: verdict === 'fail' ? symptoms : [],
@@ -179,8 +189,10 @@ function outageText({ account: { fault }, finding, figures }: ClientOutage): str
 }
 
 /** What went wrong for the reference client too, or took other keys too, was done by Redis. */
-function withoutRedisLoss({ findings }: Reference, finding: Finding): Finding {
+function withoutRedisLoss({ run, findings }: Reference, finding: Finding): Finding {
   if (finding.verdict !== 'fail') return finding;
+  // A user's app may resend too, so its duplicates say nothing about Redis.
+  if (finding.id === 'no-duplicates' && !isOwnApp(run)) return finding;
   const isShared = ({ id, faultId }: Finding) =>
     (id === finding.id && faultId === finding.faultId) ||
     (id === 'data-kept' && finding.id !== 'no-duplicates');

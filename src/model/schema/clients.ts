@@ -20,6 +20,7 @@ const symptoms = [
   'retry-after-timeout',
   'offline-queue',
   'subscriber-not-listening',
+  'consumer-stuck',
 ] as const;
 
 const figures = {
@@ -50,6 +51,9 @@ export const client = object('What one client library did in the run', {
   verdict: closedSet(verdicts, 'Result of the client'),
   reason: text('What decided the result'),
   ...figures,
+  missedMessages: optional(
+    count('With the pubsub workload: published and not heard by its subscriber, number'),
+  ),
   faults: list(
     object('One fault', {
       id: text('Id of the fault'),

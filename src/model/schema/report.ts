@@ -50,6 +50,9 @@ const operations = object('The results of the requests', {
       longestPauseMs: orNull(number('Longest time without a processed job of any one queue, ms')),
     }),
   ),
+  missedMessages: optional(
+    count('With the pubsub workload: published and not heard by the subscriber, number'),
+  ),
 });
 
 const environment = object('What it ran on', {

@@ -64,7 +64,7 @@ export function withPersistentErrors(
   const observed = `${sum((half) => failures(half, counts))} of ${sum(({ asked }) => asked)} requests were ${what} (${errors.join(', ')}) in the ${formatMs(forMs)} after recovery`;
   const common = {
     id: 'outage-within-budget',
-    expected: finding?.expected ?? 'visitors are served again once everything is green',
+    expected: finding?.expected ?? 'requests are served again once Redis has recovered',
     evidence: halves.map(
       (half, place) =>
         `${place === 0 ? 'first' : 'second'} half of it: ${failures(half, counts)} of ${half.asked} ${what}`,

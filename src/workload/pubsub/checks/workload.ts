@@ -22,6 +22,7 @@ export function pubsubOver(counter: Workload): Workload {
       const analysis = counter.analyse(run);
       return {
         ...analysis,
+        totals: () => ({ ...analysis.totals(), missedMessages: missedMessages(run) }),
         check(windows, dataKept) {
           const result = analysis.check(windows, dataKept);
           const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
@@ -31,6 +32,12 @@ export function pubsubOver(counter: Workload): Workload {
       };
     },
   };
+}
+
+/** How many published messages the subscriber did not hear, in the whole run. */
+export function missedMessages({ history }: RunIndex): number {
+  const code = history.errors.indexOf(notHeard);
+  return history.error.subarray(0, history.size).filter((error) => error === code).length;
 }
 
 /** A period in which a channel's subscriber heard nothing. */

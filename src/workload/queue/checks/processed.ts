@@ -113,6 +113,7 @@ export function processedFinding(
         `${stuck.length} acknowledged jobs are in Redis, but no consumer took them${waited}`,
         stuck.slice(0, 12).map((index) => `${describe(history, index)} and was never processed`),
       ),
+      symptoms: [{ kind: 'consumer-stopped', consumer: 'group' }],
       ...(idle && {
         dependsOnHost: [{ kind: 'share', period: idle, share: 0.5, name: 'the wait' }],
       }),

@@ -101,6 +101,7 @@ export function resumeFinding(run: RunIndex, fault: IndexedFault, deliveries: De
     const stalls = withClientStalls(run, fault, span);
     return {
       ...finding('fail', pauseText(late[0]), late),
+      symptoms: [{ kind: 'consumer-stopped', consumer: 'group' }],
       dependsOnHost: [{ kind: 'outage', gaps: late, budgetMs: budgetMs ?? fedLimitMs, stalls }],
       ...(missingEvidence !== null && { missingEvidence }),
     };

@@ -68,6 +68,15 @@ describe('fails a client', () => {
     expect(symptoms).toEqual(['retry-after-timeout']);
   });
 
+  test("that applies a write twice beside a user's app that does too", () => {
+    const { evaluation, result } = run(doubled, {
+      history: ({ ledgers }) => ledgers.get('k0')?.push(ledgers.get('k0')?.[400] ?? ''),
+      events: (all) => [{ atUs: 1, kind: 'app', own: false, service: 'web' }, ...all],
+    });
+    expect(check(evaluation, 'no-duplicates').verdict).toBe('fail');
+    expect(result).toMatchObject({ verdict: 'fail', reason: expect.stringContaining('twice') });
+  });
+
   test('that loses an acknowledged write outside the loss window', () => {
     const { result, symptoms } = run(lost);
     expect(result).toMatchObject({ verdict: 'fail', lost: 1 });
@@ -208,6 +217,14 @@ describe('symptoms', () => {
     const { result, symptoms } = run({ ...late, error: 'not-heard', applied: () => 1 });
     expect(symptoms).toEqual(['subscriber-not-listening']);
     expect(result).toMatchObject({ verdict: 'fail', appliedLate: 0, fix: null });
+  });
+
+  test('counts the messages that its subscriber missed', () => {
+    const plan: ScriptOptions['plan'] = (one) => ({
+      ...one,
+      load: { ...one.load, workload: 'pubsub' },
+    });
+    expect(run({ error: 'not-heard', applied: () => 1 }, { plan }).result.missedMessages).toBe(38);
   });
 
   test('counts late writes and notices stalled healthy shards', () => {

@@ -25,6 +25,8 @@ const missing = (fromS: number, toS: number, options: ScriptOptions = {}) =>
 test('messages missed around the failover are counted and fail nothing', () => {
   const evaluation = missing(28, 28.5);
   expect(evaluation.verdict).toBe('pass');
+  expect(evaluation.operations.missedMessages).toBe(5);
+  expect(missing(0, 0).operations.missedMessages).toBe(0);
   expect(check(evaluation, id)).toMatchObject({
     verdict: 'pass',
     observed: expect.stringMatching(/^5 of \d+ published messages were missed; longest silence/),
@@ -62,4 +64,5 @@ test('is inconclusive when a stalled host explains the silence', () => {
 
 test('the counter workload has no such check', () => {
   expect(judge().findings.map((one) => one.id)).not.toContain(id);
+  expect(judge().operations).not.toHaveProperty('missedMessages');
 });

@@ -133,6 +133,9 @@ describe('consumers-resume', () => {
       key === 'k0' && ms >= times.stopped ? [] : [ms + 5];
     const evaluation = judge({ processed, idleMs: 15_000 });
     expect(failedChecks(evaluation)).toEqual(['jobs-processed', 'consumers-resume']);
+    for (const id of ['jobs-processed', 'consumers-resume'] as const) {
+      expect(check(evaluation, id).cause?.id).toBe('queue-consumers-stuck');
+    }
   });
 
   test('judges only what was seen before a restart of the app', () => {

@@ -56,4 +56,6 @@ test.each([
   expect(judged.clients).toMatchObject([
     { verdict, reason: expect.stringContaining(reason), lost: 0 },
   ]);
+  const symptoms = judged.clients?.[0]?.symptoms.map(({ id }) => id);
+  expect(symptoms).toEqual(verdict === 'fail' ? ['consumer-stuck'] : []);
 });
