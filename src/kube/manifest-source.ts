@@ -24,11 +24,15 @@ export function withSourceOf<T extends KubeObject>(copy: T, original: KubeObject
 
 /**
  * The position of `path` in the user's files, or of its nearest existing parent; null for an object
- * that was not loaded from a file.
+ * that was not loaded from a file. `textLine`, from 0, names a line within a `|` block.
  */
-export function positionOf(object: KubeObject, path: YamlPath = []): Position | null {
+export function positionOf(
+  object: KubeObject,
+  path: YamlPath = [],
+  textLine?: number,
+): Position | null {
   const source = sources.get(object);
-  return source ? source.document.positionOf([...source.prefix, ...path]) : null;
+  return source ? source.document.positionOf([...source.prefix, ...path], textLine) : null;
 }
 
 /** Like positionOf, for the last key itself. */

@@ -21,8 +21,11 @@ export type YamlPath = readonly (string | number)[];
 /** One document of a YAML file: its plain value, and the position of each part in the file. */
 export interface YamlDocument {
   readonly value: unknown;
-  /** The position of the value at `path`, or of its nearest existing parent. */
-  positionOf(path: YamlPath): Position;
+  /**
+   * The position of the value at `path`, or of its nearest existing parent. `textLine`, from 0,
+   * names a line within the value; only a `|` block has its lines in the file.
+   */
+  positionOf(path: YamlPath, textLine?: number): Position;
   /** The position of the last key in `path` itself, for "this field is unknown". */
   positionOfKey(path: YamlPath): Position;
 }
@@ -77,7 +80,13 @@ export function parseYaml(text: string, file: string, dialect: YamlDialect): Yam
     }
     documents.push({
       value,
-      positionOf: (path) => at(locate(root, path).valueOffset),
+      positionOf: (path, textLine) => {
+        const { valueOffset, node } = locate(root, path);
+        const start = at(valueOffset);
+        if (textLine === undefined || !isScalar(node) || node.type !== 'BLOCK_LITERAL')
+          return start;
+        return { file, line: start.line + 1 + textLine, column: 1 };
+      },
       positionOfKey: (path) => at(locate(root, path).keyOffset),
     });
   }
@@ -127,7 +136,7 @@ function isMergeKey(value: unknown): boolean {
 }
 
 /** Follows the path from the root as far as it exists, through merge keys. */
-function locate(root: ParsedNode, path: YamlPath): { valueOffset: number; keyOffset: number } {
+function locate(root: ParsedNode, path: YamlPath) {
   let node: Node | null = root;
   let keyOffset = root.range[0];
   let valueOffset = keyOffset;
@@ -141,7 +150,7 @@ function locate(root: ParsedNode, path: YamlPath): { valueOffset: number; keyOff
       next.node?.range && !(inMap && isCollection(next.node)) ? next.node.range[0] : keyOffset;
     node = next.node;
   }
-  return { valueOffset, keyOffset };
+  return { valueOffset, keyOffset, node };
 }
 
 function child(
