@@ -58,13 +58,16 @@ export async function attemptScenario(
     const provider = await phase(records, 'provision', () => options.openProvider(providerContext));
     attempt.provider = provider;
     const services = { recorder, progress, folder, history, redact, onWriteFailure, clock, signal };
-    let context: RunContext = { plan, runId, setup, clients, provider, ...services };
+    const onSetupChange = (now: Pick<RunContext, 'plan' | 'setup'>) => {
+      Object.assign(attempt, { plan: now.plan, setup: now.setup });
+      records.hideSecretsOf(now.setup);
+    };
+    let context: RunContext = { plan, runId, setup, clients, provider, onSetupChange, ...services };
     try {
       if (steps !== null) {
         const search = { signal: options.signal };
         context = await phase(context, 'steps', () => afterSteps(context, steps, where, search));
-        Object.assign(attempt, { plan: context.plan, setup: context.setup });
-        records.hideSecretsOf(context.setup);
+        onSetupChange(context);
       }
       await runScenario(context);
     } catch (error) {

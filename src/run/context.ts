@@ -30,6 +30,8 @@ export interface RunContext {
   readonly redact: Redact;
   /** Ends the run because a file of the report can no longer be written. */
   readonly onWriteFailure: (error: WriteError) => void;
+  /** Told when the run has learnt more about the set-up, for the redaction and the report. */
+  readonly onSetupChange?: (now: Pick<RunContext, 'plan' | 'setup'>) => void;
   /** The requests so far, in the order in which they ended. */
   readonly history: Pick<HistoryBuilder, 'add'>;
 }

@@ -2,6 +2,7 @@ import { describeError } from '../model/errors.ts';
 import type { Violation } from '../model/violation.ts';
 import { NoCounterFound } from '../workload/driver.ts';
 import { InsufficientLoad, type RunContext, SetupBroken } from './context.ts';
+import { missingSecretError } from './setup/login/secret-references.ts';
 import { withScriptCause } from './setup/start/script-cause.ts';
 
 /** Whether the scenario ended early for a reason that is itself a result. */
@@ -25,8 +26,14 @@ export async function rootCauseOfEnd(
 ): Promise<unknown> {
   if (!isRunOutcome(error)) return error;
   const pods = [...recorder.world.pods.values()].map(({ pod }) => pod);
+  // Of an existing set-up we read only the Secrets that we are told to.
+  const isOurs = !setup.existing || setup.before !== undefined;
   return provider.list('Pod', null, signal).then(
-    () => (error instanceof SetupBroken ? withScriptCause(error, setup.objects, pods) : error),
+    async (live) =>
+      error instanceof SetupBroken
+        ? ((await missingSecretError({ provider, signal }, isOurs ? live : [], error)) ??
+          withScriptCause(error, setup.objects, pods))
+        : error,
     (apiError: unknown) => (signal.aborted ? error : apiError),
   );
 }

@@ -6,6 +6,7 @@ import {
 } from './clients/prepare-clients.ts';
 import { withoutUnsupportedHolds } from './fault/fault-needs.ts';
 import type { RunOptions } from './run-options.ts';
+import { requireSecrets } from './setup/login/secret-references.ts';
 import { chooseProvider } from './setup/open-provider.ts';
 import { prepareSetup } from './setup/prepare.ts';
 import { serversIn } from './setup/servers/redis-service.ts';
@@ -28,6 +29,7 @@ export async function prepareRun(options: RunOptions): Promise<PreparedRun> {
   const { steps, setup } = plan.setup.steps
     ? await prepareSteps(plan, runId, where, { signal })
     : { steps: null, setup: await prepareSetup(plan, runId, where, { signal }) };
+  if (steps !== null) requireSecrets(plan, setup.objects, { namespace: setup.namespace, where });
   const adjusted = withoutUnsupportedHolds(plan, serversIn(setup.objects));
   const { name } = plan.provider;
   const isKnown = name !== 'auto' || !packingNeedsProvider(plan);

@@ -76,6 +76,14 @@ export class ObservedServers {
     }
   }
 
+  /** Watches the same servers on new connections, after the login has changed. */
+  reconnect(): void {
+    const watches = [...this.#watches.values()];
+    for (const watch of watches) watch.stop();
+    this.#watches.clear();
+    this.watch(watches.map(({ target }) => target));
+  }
+
   /** Replaces the probes. Those that stay go on without a break. */
   probe(probes: Probes['probes']): void {
     const wanted = new Set(probes.map(({ key }) => key));

@@ -1,4 +1,5 @@
 import { UsageError } from '../../model/errors.ts';
+import { isMap } from '../../model/json-value.ts';
 import { parseAddress } from '../../redis/address.ts';
 import { keySlot } from '../../redis/slot.ts';
 import type {
@@ -51,6 +52,15 @@ export function checkKeys(body: unknown): readonly string[] {
       `keys[${index}]: expected a key of a run (rkc:…), got ${JSON.stringify(key)}`,
     );
   });
+}
+
+/** `PUT /login`: variables as in logins.ts. The error repeats no value, because they are secret. */
+export function checkLogin(body: unknown): Readonly<Record<string, string>> {
+  const variables = field(body, 'variables');
+  if (isMap(variables) && Object.values(variables).every((value) => typeof value === 'string')) {
+    return variables as Readonly<Record<string, string>>;
+  }
+  throw new UsageError('expected an object of texts as variables');
 }
 
 export function checkClients(body: unknown): Clients {

@@ -23,6 +23,7 @@ import {
   checkClients,
   checkGreet,
   checkKeys,
+  checkLogin,
   checkProbes,
   checkRead,
   checkScrape,
@@ -58,7 +59,7 @@ export async function startObserver(env: Environment, host?: string): Promise<Ht
   const log = new EventLog(clock);
   const pollMs = integer(env, 'POLL_MS', 100, { low: 10, high: 60_000 });
   const servers = new ObservedServers({ logins, pollMs, clock }, log, allowed);
-  const data = new DataWorker(logins.data);
+  let data = new DataWorker(logins.data);
   let keys: readonly string[] = [];
   // Each master is told of every key: one that does not own it refuses, or has nothing to delete.
   const removeKeys = async () => {
@@ -88,6 +89,12 @@ export async function startObserver(env: Environment, host?: string): Promise<Ht
     'PUT /keys': async (request, response) => {
       keys = checkKeys(await readJson(request));
       sendJson(response, { keys: keys.length });
+    },
+    'PUT /login': async (request, response) => {
+      Object.assign(logins, loginsOf(checkLogin(await readJson(request))));
+      data = new DataWorker(logins.data);
+      servers.reconnect();
+      sendJson(response, {});
     },
     'PUT /targets': async (request, response) => {
       const { targets } = checkTargets(await readJson(request));

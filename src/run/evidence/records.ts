@@ -83,7 +83,7 @@ export function openRecords({ plan, setup, clock, ...options }: RecordsOptions):
 }
 
 function hidingSecretsOf(setup: Setup): Redact {
-  const { before = [], objects, password, sentinelPassword, upgrade } = setup;
-  const all = [...before, ...objects, ...(upgrade?.objects ?? [])];
+  const { before = [], liveSecrets = [], objects, password, sentinelPassword, upgrade } = setup;
+  const all = [...before, ...objects, ...liveSecrets, ...(upgrade?.objects ?? [])];
   return redactor(secretsOf(all, [password, sentinelPassword]));
 }

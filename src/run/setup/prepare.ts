@@ -12,13 +12,15 @@ import { operatorsIn } from '../find/operators.ts';
 import { newAccess } from './harness/access.ts';
 import { withBullmq } from './harness/bullmq-app.ts';
 import { awayFromLostNodes } from './harness/control-plane.ts';
-import { credentialsOf } from './harness/credentials.ts';
+import { type Credentials, credentialsOf, type OpenQuestions } from './harness/credentials.ts';
 import { renamedForExisting } from './harness/existing-names.ts';
 import { mayExpose, shippedExposure, withLoadBalancerSettings } from './harness/exposure.ts';
 import { loadEntry, userAppService } from './harness/load-entry.ts';
 import { harnessNetworkPolicies } from './harness/network-policies.ts';
 import { harnessObjects } from './harness/objects.ts';
 import { connectionSettings, ownAppObjects } from './harness/own-app.ts';
+import { openQuestions, upgradedCredentials } from './login/pending-login.ts';
+import { requireSecrets } from './login/secret-references.ts';
 import { withMountedCa } from './servers/mounted-tls.ts';
 import { marked } from './servers/part.ts';
 import { requireAccess } from './servers/server-access.ts';
@@ -46,15 +48,35 @@ export async function prepareSetup(
   where: Where,
   search: Partial<ProgramSearch> = {},
 ): Promise<Setup> {
-  const first = await prepareOne(plan, runId, where, search);
-  if (!hasUpgrade(plan)) return first.setup;
+  const first = await prepareOne(plan, runId, where, search, 'first');
+  if (!hasUpgrade(plan)) {
+    return withLogin(first.setup, first, async (found) => (await first.assemble(found)).setup);
+  }
   const nextPlan = upgradedPlan(plan, first.setup.namespace);
-  const next = await prepareOne(nextPlan, runId, where, search).catch((error: unknown) => {
+  const next = await prepareOne(nextPlan, runId, where, search, 'next').catch((error: unknown) => {
     if (!(error instanceof UsageError)) throw error;
     error.message += ' (in the set-up to upgrade to)';
     throw error;
   });
-  return withUpgrade(plan, runId, first, next);
+  return withLogin(withUpgrade(plan, runId, first, next), first, async (found) => {
+    const after = upgradedCredentials(plan, found, first.setup.objects, next.setup.objects);
+    const [from, to] = [await first.assemble(found), await next.assemble(after.credentials)];
+    return withUpgrade(after.plan, runId, from, to);
+  });
+}
+
+/** A set-up with the credentials that the flags give. */
+interface Provisional extends PreparedSetup {
+  readonly open: OpenQuestions | null;
+  assemble(credentials: Credentials): Promise<PreparedSetup>;
+}
+
+function withLogin(
+  setup: Setup,
+  { open }: Provisional,
+  complete: (credentials: Credentials) => Promise<Setup>,
+): Setup {
+  return open === null ? setup : { ...setup, login: { open, complete } };
 }
 
 async function prepareOne(
@@ -62,7 +84,8 @@ async function prepareOne(
   runId: string,
   where: Where,
   search: Partial<ProgramSearch>,
-): Promise<PreparedSetup> {
+  which: 'first' | 'next',
+): Promise<Provisional> {
   const { setup } = plan;
   const shipped = isShipped(setup);
   const existing = where.existing !== undefined;
@@ -77,8 +100,11 @@ async function prepareOne(
   const { redis, sentinels, partIn } = servers;
   if (redis.length === 0) throw noServersError(setup, existing ? namespace : null);
   withoutUnsupportedHolds(plan, redis); // rejects an impossible plan before anything is created
-  if (!shipped) requireAccess(userObjects, redis, setup);
-  const credentials = await credentialsOf(withMountedCa(setup, userObjects, redis), userObjects);
+  // An upgrade may rely on a Secret of the first set-up.
+  if (!existing && which === 'first') requireSecrets(plan, userObjects, { namespace, where });
+  const open = openQuestions(setup, userObjects, [...redis, ...sentinels]);
+  if (!shipped) requireAccess(userObjects, redis, setup, open);
+  const given = await credentialsOf(withMountedCa(setup, userObjects, redis), userObjects);
   const appInput = {
     ...plan.load,
     theirs: userObjects,
@@ -94,73 +120,82 @@ async function prepareOne(
       : app.entry;
   const forwarded = plan.provider.name === 'kubeconfig';
   const access = newAccess(runId, shipped, userObjects);
-  const harness = withLoadBalancerSettings(
-    await harnessObjects(appObjects, credentials, access, {
-      alone: forwarded,
-      withData: (plan.load.dataBytes ?? 0) > 0,
-    }),
-    plan.provider,
-  );
-  // From here on labels tell the parts apart, because a replaced image no longer shows what it is.
-  const labelled = userObjects.flatMap((object) => {
-    const part = partIn(object);
-    return part === null ? object : marked([object], part);
-  });
-  const policies = existing && forwarded ? [] : harnessNetworkPolicies(userObjects, app.admitted);
-  const { clients = [] } = plan.load;
-  const hasNamedClient = clients.some(({ informational }) => !informational);
-  // An existing set-up stays as it is, and its objects may have the same names as ours.
-  const { objects, used } = mapImages(
-    existing
-      ? [...renamedForExisting(harness, app.entry[0] ?? null, runId), ...policies]
-      : [...labelled, ...harness, ...policies],
-    setup.images,
-    // An image may be in only one of the two set-ups, or be a client's.
-    { allowUnused: hasUpgrade(plan) || hasNamedClient },
-  );
-  const unusedImages = hasUpgrade(plan)
-    ? []
-    : setup.images.filter(({ from }) => !used.some((use) => use.from === from));
-  refuseUnsuitableFault(plan, asMapped(redis, objects), operators);
-  const applied = addRunLabels(shipped ? objects.map(withServerProgram) : objects, {
-    runId,
-    namespace,
-    clusterScoped: where.clusterScoped,
-  });
-  const runName = (name: string) => (existing ? `${name}-${runId}` : name);
-  const { user, password, sentinelPassword, tls } = credentials;
-  const prepared: Setup = {
-    topology: setup.topology,
-    shipped,
-    namespace,
-    objects: existing ? [...labelled, ...applied] : applied,
-    applied,
-    existing: existing ? partsByName(userObjects, partIn) : null,
-    app: {
-      service: app.own ? runName(defaultAppService) : app.service,
-      own: app.own,
-    },
-    token: access.token,
-    observerService: runName(observerService),
-    observerPod: forwarded ? runName(observerService) : null,
-    redisPorts: servers.redisPorts,
-    sentinelPorts: servers.sentinelPorts,
-    selector: servers.selector,
-    password,
-    user,
-    tls: tls !== null,
-    sentinelPassword: sentinelPassword ?? (shipped && sentinels.length > 0 ? password : null),
-    ...(clients.length > 0 && {
-      clientAccess: { connection: connectionSettings(appInput), credentials, access, unusedImages },
-    }),
-    remarks: [
-      ...remarks,
-      ...used.map(({ image, to }) => `image ${image} runs as ${to}`),
-      ...app.remarks,
-      ...cronJobRemarks(userObjects),
-    ],
-  };
-  return { setup: prepared, credentials, harness, mappedImages: used.map(({ from }) => from) };
+  return { ...(await assemble(given)), open, assemble };
+
+  async function assemble(credentials: Credentials): Promise<PreparedSetup> {
+    const harness = withLoadBalancerSettings(
+      await harnessObjects(appObjects, credentials, access, {
+        alone: forwarded,
+        withData: (plan.load.dataBytes ?? 0) > 0,
+      }),
+      plan.provider,
+    );
+    // From here on labels tell the parts apart, because a replaced image no longer shows what it is.
+    const labelled = userObjects.flatMap((object) => {
+      const part = partIn(object);
+      return part === null ? object : marked([object], part);
+    });
+    const policies = existing && forwarded ? [] : harnessNetworkPolicies(userObjects, app.admitted);
+    const { clients = [] } = plan.load;
+    const hasNamedClient = clients.some(({ informational }) => !informational);
+    // An existing set-up stays as it is, and its objects may have the same names as ours.
+    const { objects, used } = mapImages(
+      existing
+        ? [...renamedForExisting(harness, app.entry[0] ?? null, runId), ...policies]
+        : [...labelled, ...harness, ...policies],
+      setup.images,
+      // An image may be in only one of the two set-ups, or be a client's.
+      { allowUnused: hasUpgrade(plan) || hasNamedClient },
+    );
+    const unusedImages = hasUpgrade(plan)
+      ? []
+      : setup.images.filter(({ from }) => !used.some((use) => use.from === from));
+    refuseUnsuitableFault(plan, asMapped(redis, objects), operators);
+    const applied = addRunLabels(shipped ? objects.map(withServerProgram) : objects, {
+      runId,
+      namespace,
+      clusterScoped: where.clusterScoped,
+    });
+    const runName = (name: string) => (existing ? `${name}-${runId}` : name);
+    const { user, password, sentinelPassword, tls } = credentials;
+    const prepared: Setup = {
+      topology: setup.topology,
+      shipped,
+      namespace,
+      objects: existing ? [...labelled, ...applied] : applied,
+      applied,
+      existing: existing ? partsByName(userObjects, partIn) : null,
+      app: {
+        service: app.own ? runName(defaultAppService) : app.service,
+        own: app.own,
+      },
+      token: access.token,
+      observerService: runName(observerService),
+      observerPod: forwarded ? runName(observerService) : null,
+      redisPorts: servers.redisPorts,
+      sentinelPorts: servers.sentinelPorts,
+      selector: servers.selector,
+      password,
+      user,
+      tls: tls !== null,
+      sentinelPassword: sentinelPassword ?? (shipped && sentinels.length > 0 ? password : null),
+      ...(clients.length > 0 && {
+        clientAccess: {
+          connection: connectionSettings(appInput),
+          credentials,
+          access,
+          unusedImages,
+        },
+      }),
+      remarks: [
+        ...remarks,
+        ...used.map(({ image, to }) => `image ${image} runs as ${to}`),
+        ...app.remarks,
+        ...cronJobRemarks(userObjects),
+      ],
+    };
+    return { setup: prepared, credentials, harness, mappedImages: used.map(({ from }) => from) };
+  }
 }
 
 /** A CronJob may break the set-up outside the minute that a run observes. */

@@ -2,7 +2,7 @@ import type { PodEvent } from '../../model/event/kube.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import type { SetupPlan, TopologyName } from '../../model/plan.ts';
 import type { Access } from './harness/access.ts';
-import type { Credentials } from './harness/credentials.ts';
+import type { Credentials, OpenQuestions } from './harness/credentials.ts';
 import type { ServerChoice } from './servers/part.ts';
 import type { DescribedRollout } from './upgrade/rollout.ts';
 
@@ -53,6 +53,14 @@ export interface Setup {
   readonly tls: boolean;
   /** The Sentinels' password, where they are known to need one; otherwise null. */
   readonly sentinelPassword: string | null;
+  /** Only until the running set-up has answered what the credentials above leave open. */
+  readonly login?: {
+    readonly open: OpenQuestions;
+    /** The same set-up with other credentials. */
+    complete(credentials: Credentials): Promise<Setup>;
+  };
+  /** The set-up's Secrets as they are in the cluster; left out when they were not read. */
+  readonly liveSecrets?: readonly KubeObject[];
   /** What the fault `upgrade` rolls out, with its passwords; left out without that fault. */
   readonly upgrade?: DescribedRollout & Pick<Setup, 'password' | 'sentinelPassword'>;
   /** What the pods of client libraries need; left out when the plan has none. */

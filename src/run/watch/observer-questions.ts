@@ -21,7 +21,11 @@ export interface ObserverQuestions {
     options?: { auth?: boolean; tls?: boolean; timeoutMs?: number },
   ): Promise<AskReply>;
   /** Sends several commands together on a new connection and returns a reply for each. */
-  askAll(address: string, argvs: readonly (readonly string[])[]): Promise<readonly AskReply[]>;
+  askAll(
+    address: string,
+    argvs: readonly (readonly string[])[],
+    options?: { auth?: boolean },
+  ): Promise<readonly AskReply[]>;
   /** Writes, verifies or removes some blocks of the data set. */
   data(request: DataRequest): Promise<DataReply>;
   /** Whether a server speaks TLS. */
@@ -53,9 +57,9 @@ export function observerQuestions(http: ObserverHttp, signal: AbortSignal): Obse
           error: { ...observerError(error), outcome: 'indeterminate' },
         }),
       ),
-    async askAll(address, argvs) {
+    async askAll(address, argvs, options) {
       if (argvs.length === 0) return [];
-      const answer = await http.post('/ask', { address, argvs, timeoutMs: 5000 }, 8000);
+      const answer = await http.post('/ask', { address, argvs, ...options, timeoutMs: 5000 }, 8000);
       return (answer as AskBatchReply).replies;
     },
     data: (request) =>

@@ -11,6 +11,8 @@ export interface ObserverSettings {
   setUndos(undos: Undos['undos']): Promise<void>;
   /** Keys that the observer deletes when its pod is deleted. */
   setKeys(keys: readonly string[]): Promise<void>;
+  /** Credentials that became known after its start, named like the variables in pod/logins.ts. */
+  setLogin(variables: Readonly<Record<string, string>>): Promise<void>;
   setTargets(targets: readonly Target[]): Promise<void>;
   setProbes(keys: readonly string[]): Promise<void>;
   /** The plain clients that the observer runs, each writing to one address. */
@@ -29,6 +31,7 @@ export function observerSettings(
   clock: Clock,
   signal: AbortSignal,
 ): ObserverSettings & { resendAll(same: () => boolean): Promise<void> } {
+  let login: Readonly<Record<string, string>> | null = null;
   let targets: readonly Target[] = [];
   let probes: Probes['probes'] = [];
   let clients: readonly ClientRequest[] = [];
@@ -46,6 +49,10 @@ export function observerSettings(
   return {
     setUndos: (undos) => putWithRetry('/undos', { undos }),
     setKeys: (keys) => putWithRetry('/keys', { keys }),
+    setLogin(variables) {
+      login = variables;
+      return putWithRetry('/login', { variables });
+    },
     setTargets(next) {
       targets = next;
       return http.put('/targets', { targets });
@@ -64,6 +71,7 @@ export function observerSettings(
     async resendAll(same) {
       for (;;) {
         try {
+          if (login !== null) await http.put('/login', { variables: login });
           await http.put('/targets', { targets });
           await http.put('/probes', { probes });
           await http.put('/clients', { clients });

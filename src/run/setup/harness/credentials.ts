@@ -11,6 +11,13 @@ export interface Credentials extends Passwords {
   readonly tls: TlsFiles | null;
 }
 
+/** What no flag says and the running set-up may. */
+export interface OpenQuestions {
+  readonly password: boolean;
+  readonly user: boolean;
+  readonly ca: boolean;
+}
+
 /**
  * The credentials from where the plan says; those of the shipped manifests are known.
  * @throws UsageError when they are not there

@@ -14,17 +14,37 @@ export function secretValueOf(
 ): string {
   const where = `${flag} secret:${name}/${key}`;
   const secret = objects.find(({ kind, metadata }) => kind === 'Secret' && metadata.name === name);
-  if (!secret) throw new UsageError(`${where}: the manifests contain no Secret ${name}`);
-  const plain = asMap(secret.stringData)[key];
-  const encoded = asMap(secret.data)[key];
-  const value =
-    typeof plain === 'string'
-      ? plain
-      : typeof encoded === 'string'
-        ? Buffer.from(encoded, 'base64').toString('utf8')
-        : '';
-  if (value !== '') return value;
-  throw new UsageError(`${where}: the Secret has no such key, or it is empty`);
+  if (!secret) {
+    throw new UsageError(
+      `${where}: the manifests contain no Secret ${name}; ${secretsText(objects)}`,
+    );
+  }
+  const value = secretEntries(secret).get(key);
+  if (value) return value;
+  throw new UsageError(
+    `${where}: the Secret has no such key, or it is empty; it has ${keysText(secret)}`,
+  );
+}
+
+/** A Secret's values as text, by key. */
+export function secretEntries({ data, stringData }: KubeObject): ReadonlyMap<string, string> {
+  const texts = (map: unknown, encoding: BufferEncoding) =>
+    Object.entries(asMap(map)).flatMap(([key, value]) =>
+      typeof value === 'string' ? [[key, Buffer.from(value, encoding).toString()] as const] : [],
+    );
+  return new Map([...texts(data, 'base64'), ...texts(stringData, 'utf8')]);
+}
+
+/** The Secrets that there are, with their keys, for a message about one that is not. */
+export function secretsText(objects: readonly KubeObject[]): string {
+  const secrets = objects
+    .filter(({ kind }) => kind === 'Secret')
+    .map((secret) => `${secret.metadata.name} (${keysText(secret)})`);
+  return secrets.length === 0 ? 'they have no Secret at all' : `they have ${secrets.join(', ')}`;
+}
+
+function keysText(secret: KubeObject): string {
+  return [...secretEntries(secret).keys()].join(', ') || 'no keys';
 }
 
 /** A variable for our own pods, and its key in our Secret. */

@@ -9,6 +9,7 @@ import {
   isSentinelConfig,
   mountedConfigTexts,
 } from '../../find/config-texts.ts';
+import type { OpenQuestions } from '../harness/credentials.ts';
 import { mountedCa } from './mounted-tls.ts';
 
 /** A directive of redis.conf or an argument of the server, with its place in the manifests. */
@@ -29,7 +30,7 @@ const argument = /--(port|tls-port|tls-auth-clients|requirepass)[ =]+("[^"]*"|'[
 /**
  * Refuses servers that we could not talk to without a flag that is missing, where the manifests
  * show it: only a TLS port, a required client certificate, a password that the plan does not give,
- * or a disabled default user.
+ * or a disabled default user. What is `open` is left to the running servers.
  * @throws UsageError with file, line and column, naming the flag
  */
 export function requireAccess(
@@ -41,6 +42,7 @@ export function requireAccess(
     tls: ca = null,
     tlsClient = null,
   }: Pick<SetupPlan, 'auth' | 'authUser' | 'tls' | 'tlsClient'>,
+  open: OpenQuestions | null = null,
 ): void {
   for (const server of servers) {
     const directives = directivesOf(objects, server);
@@ -48,7 +50,7 @@ export function requireAccess(
     const tls = last('tls-port');
     const plain = last('port');
     const tlsOnly = tls && isPort(tls.value) && plain?.value === '0' ? tls : null;
-    if (tlsOnly && ca === null) {
+    if (tlsOnly && ca === null && !open?.ca) {
       throw refusal(
         tlsOnly,
         `the Redis servers only accept TLS (port 0, tls-port ${tlsOnly.value}); pass their CA certificate with ${tlsFlag(objects, server)}`,
@@ -64,17 +66,17 @@ export function requireAccess(
     const off = directives.find(
       ({ name, value }) => name === 'user' && /^default\b.*\boff\b/.test(value),
     );
-    if (off && authUser === null) {
+    if (off && authUser === null && !open?.user) {
       throw refusal(
         off,
         'the ACL disables the default user; pass a user with --auth-user NAME, and its password with --auth env:VARIABLE or --auth secret:NAME/KEY',
       );
     }
     const password = directives.filter((one) => !isReplaced(one, directives)).find(isPassword);
-    if (password && auth === null) {
+    if (password && auth === null && !open?.password) {
       throw refusal(
         password,
-        `the Redis servers ask for a password (${password.name}); pass it with ${authFlag(objects, server)}`,
+        `the Redis servers ask for a password (${password.name}); pass it with ${authFlag(server)}`,
       );
     }
   }
@@ -131,16 +133,13 @@ function hasString(object: KubeObject, file: string): boolean {
  * The `--auth secret:NAME/KEY` to suggest, where the server's own environment takes the password
  * from a Secret.
  */
-function authFlag(objects: readonly KubeObject[], server: KubeObject): string {
+export function authFlag(server: KubeObject): string {
   const words = 'pass|auth|secret';
   for (const container of containersOf(server)) {
     for (const entry of asList(container.env)) {
       const { name, valueFrom } = asMap(entry);
       const { name: secret, key } = asMap(asMap(valueFrom).secretKeyRef);
-      const exists = objects.some(
-        ({ kind, metadata }) => kind === 'Secret' && metadata.name === secret,
-      );
-      if (exists && new RegExp(words, 'i').test(String(name)))
+      if (secret !== undefined && new RegExp(words, 'i').test(String(name)))
         return `--auth secret:${secret}/${key}`;
     }
   }

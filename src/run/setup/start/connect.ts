@@ -2,13 +2,14 @@ import type { TopologyContext } from '../../context.ts';
 import { refuseProxies } from '../../find/ask-servers.ts';
 import { discoveredServersText } from '../../find/found-text.ts';
 import { refuseMultipleSetups } from '../../find/multiple-setups.ts';
+import { logIn } from '../login/log-in.ts';
 import type { Watching } from './deploy.ts';
 import { detectTopology } from './detect-topology.ts';
 import { awaitFirstPolls } from './form.ts';
 
 /** Connects to the observer and detects the topology from the servers' replies. */
 export async function connect(watching: Watching): Promise<TopologyContext> {
-  const observed = await watching.connectObserver();
+  const observed = await logIn(await watching.connectObserver());
   await awaitFirstPolls(observed);
   await refuseProxies(observed);
   await refuseMultipleSetups(observed);

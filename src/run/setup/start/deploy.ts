@@ -7,6 +7,7 @@ import type { ObservedContext, RunContext } from '../../context.ts';
 import { type ObserverClient, openObserver } from '../../watch/observer-client.ts';
 import { type PodWatch, startPodWatch } from '../../watch/pod-watch.ts';
 import { type RedisServer, sentinelOf, serverOf } from '../../watch/world.ts';
+import { awaitsLogin, withLiveSecrets } from '../login/log-in.ts';
 import { preStopHooks } from '../servers/pre-stop-hooks.ts';
 import { recoveringWorkloads, workloadsOf } from '../servers/wanted-pods.ts';
 import { observerStarted } from './ready.ts';
@@ -29,7 +30,10 @@ export async function deploy(context: RunContext): Promise<void> {
   context.recorder.record({ kind: 'allowance', ...startAllowance(recoveringWorkloads(setup)) });
   const containers = preStopHooks(workloadsOf(setup));
   if (containers.length > 0) context.recorder.record({ kind: 'pre-stop', containers });
-  await provider.apply(setup.applied, signal);
+  const now = setup.applied.filter((object) => !(setup.login && awaitsLogin(object)));
+  await provider.apply(now, signal);
+  // A pod that fails to start may print a generated password.
+  await withLiveSecrets(context);
 }
 
 /** The port of the observer's container (manifests/observer.yaml). */

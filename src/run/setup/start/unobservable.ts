@@ -6,7 +6,9 @@ import { unseenViolation } from '../../../topology/presence.ts';
 import { livePods } from '../../../topology/state.ts';
 import { type ObservedContext, type RunContext, SetupBroken } from '../../context.ts';
 import { type RedisServer, serverOf } from '../../watch/world.ts';
+import { secretReferences } from '../login/secret-references.ts';
 import { leadsToServers, serversIn } from '../servers/redis-service.ts';
+import { authFlag } from '../servers/server-access.ts';
 import { sentinelPort } from '../servers/server-container.ts';
 import { listeningPorts } from './listening.ts';
 
@@ -63,12 +65,21 @@ function loginError(context: RunContext, refusal: string): InfrastructureError {
   }
   if (context.setup.password === null) {
     return new InfrastructureError(
-      `the Redis servers ask for a password, and the run has none (${refusal}); pass it with ${where}`,
+      `the Redis servers ask for a password, and the run has none (${refusal}); ${flagText(context.setup, where)}`,
     );
   }
   return new InfrastructureError(
     `the Redis servers refuse the login of --auth (${refusal}) as the ${context.setup.user === null ? 'default user' : `user ${context.setup.user}`}: check the password, and that the ACL enables this user with all commands and keys (--auth-user NAME logs in as another)`,
   );
+}
+
+/** Says what was tried or, for an existing set-up, whose Secrets are not read, what could be. */
+function flagText({ objects, liveSecrets }: RunContext['setup'], flags: string): string {
+  const [server] = serversIn(objects);
+  if (server === undefined) return `pass it with ${flags}`;
+  if (liveSecrets === undefined) return `pass it with ${authFlag(server)}`;
+  const names = [...new Set(secretReferences(server).map(({ name }) => name))].join(', ');
+  return `they accept no value that could be read from the Secrets of their pods (${names}); pass it with ${flags}, and an ACL user with --auth-user NAME`;
 }
 
 /**

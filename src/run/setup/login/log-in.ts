@@ -1,0 +1,242 @@
+import { DeadlineError } from '../../../model/errors.ts';
+import type { KubeObject } from '../../../model/kube-object.ts';
+import type { AskReply } from '../../../pod/observer/observer-protocol.ts';
+import { isServerWord } from '../../../redis/outcome.ts';
+import { tlsProblemOf } from '../../../redis/tls.ts';
+import { startAllowance } from '../../../rules/start-allowance.ts';
+import type { ObservedContext, RunContext } from '../../context.ts';
+import { probeOtherPorts } from '../../find/ask-servers.ts';
+import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
+import { type RedisServer, redisServers, sentinelServers } from '../../watch/world.ts';
+import { type Credentials, credentialsOf, type OpenQuestions } from '../harness/credentials.ts';
+import { tlsFilesOf } from '../harness/tls-files.ts';
+import { mountedCa, withMountedCa } from '../servers/mounted-tls.ts';
+import { markedPart, serversIn } from '../servers/redis-service.ts';
+import { workloadsOf } from '../servers/wanted-pods.ts';
+import type { Setup } from '../setup.ts';
+import { watchStarts } from '../start/ready.ts';
+import { type Candidates, candidatesOf } from './candidates.ts';
+import { secretReferences } from './secret-references.ts';
+import { type Ask, acceptedLogin, chooseLogin, isDenied, neededCommands } from './try-logins.ts';
+
+/** How long a running server may take to listen. */
+const answerTimeoutMs = 30_000;
+/** A starting server may refuse every login until its users exist. */
+const usersTimeoutMs = 5000;
+
+/** Our app reads its login when it starts, so it is applied only once that is known. */
+export function awaitsLogin(object: KubeObject): boolean {
+  return markedPart(object) === 'app';
+}
+
+/**
+ * Reads the set-up's Secrets as they are in the cluster, and has their values redacted from now on.
+ * Without the right to list Secrets, only those of the manifests are known.
+ */
+export async function withLiveSecrets<T extends RunContext>(context: T): Promise<T> {
+  const { plan, setup, provider, signal } = context;
+  if (setup.login === undefined) return context;
+  const names = new Set([
+    ...setup.objects.flatMap(secretReferences).map(({ name }) => name),
+    ...setup.objects.filter(({ kind }) => kind === 'Secret').map(({ metadata }) => metadata.name),
+  ]);
+  const all = await provider.list('Secret', null, signal).catch(() => []);
+  const liveSecrets = all.filter(({ metadata }) => names.has(metadata.name));
+  context.onSetupChange?.({ plan, setup: { ...setup, liveSecrets } });
+  return { ...context, setup: { ...setup, liveSecrets } };
+}
+
+/**
+ * Completes the credentials from what the servers' pods are given and the servers accept, passes
+ * them to the observer, and starts our app. What stays unknown is left to the wait for the first
+ * polls, which names the flag.
+ * @throws UsageError when several users would do
+ */
+export async function logIn(given: ObservedContext): Promise<ObservedContext> {
+  const { login } = given.setup;
+  if (login === undefined) return given;
+  const context = await withLiveSecrets(given);
+  const { observer, provider, signal } = context;
+  const objects = currentObjects(context.setup);
+  const servers = serversIn(objects);
+  const sentinels = objects.filter((object) => markedPart(object) === 'sentinel');
+  const candidates = candidatesOf(objects, [...servers, ...sentinels]);
+  const remarks: string[] = [];
+  let { plan } = context;
+  let credentials = await credentialsOf(withMountedCa(plan.setup, objects, servers), objects);
+  await observer.setLogin(variablesOf(credentials));
+
+  const [ca] = login.open.ca ? servers.flatMap((server) => mountedCa(objects, server) ?? []) : [];
+  if (ca && (await speaksTls(context))) {
+    plan = { ...plan, setup: { ...plan.setup, tls: { kind: 'secret', ...ca } } };
+    credentials = { ...credentials, tls: await tlsFilesOf(plan.setup, objects) };
+    await observer.setLogin(variablesOf(credentials));
+    remarks.push(`the servers use TLS; their CA is from Secret ${ca.name}, key ${ca.key}`);
+  }
+  const found = await findPasswords(context, login.open, credentials, candidates);
+  remarks.push(...remarksOn(credentials, found, candidates));
+
+  const { objects: all, applied, upgrade, ...completed } = await login.complete(found);
+  const { password, user, sentinelPassword, tls, clientAccess } = completed;
+  const { login: _, ...before } = context.setup;
+  const setup: Setup = {
+    ...{ ...before, objects: all, applied, password, user, sentinelPassword, tls },
+    ...(upgrade && { upgrade }),
+    ...(clientAccess && { clientAccess }),
+    remarks: [...before.remarks, ...remarks],
+  };
+  context.onSetupChange?.({ plan, setup });
+  for (const remark of remarks) context.progress.say(remark);
+  await observer.setLogin(variablesOf(found, upgrade));
+  const isOurSecret = ({ kind, metadata }: KubeObject) =>
+    kind === 'Secret' && metadata.name.startsWith('rkc-redis-');
+  await provider.apply([...applied.filter(isOurSecret), ...applied.filter(awaitsLogin)], signal);
+  return { ...context, plan, setup };
+}
+
+/** The set-up's objects, with the live Secrets in place of the rendered ones. */
+function currentObjects({ objects, liveSecrets = [] }: Setup): readonly KubeObject[] {
+  const live = new Set(liveSecrets.map(({ metadata }) => metadata.name));
+  const others = objects.filter(
+    ({ kind, metadata }) => kind !== 'Secret' || !live.has(metadata.name),
+  );
+  return [...liveSecrets, ...others];
+}
+
+/** The credentials as our pods read them from their environment (pod/logins.ts). */
+function variablesOf(
+  { user, password, sentinelPassword, tls }: Credentials,
+  upgrade?: Pick<Credentials, 'password' | 'sentinelPassword'>,
+): Readonly<Record<string, string>> {
+  const changed = (next: string | null | undefined, now: string | null) =>
+    next === now ? null : next;
+  const variables = {
+    REDIS_USERNAME: user,
+    REDIS_PASSWORD: password,
+    REDIS_NEXT_PASSWORD: changed(upgrade?.password, password),
+    SENTINEL_PASSWORD: sentinelPassword,
+    SENTINEL_NEXT_PASSWORD: changed(upgrade?.sentinelPassword, sentinelPassword),
+    REDIS_TLS_CA: tls?.ca,
+    REDIS_TLS_CERT: tls?.client?.certificate,
+    REDIS_TLS_KEY: tls?.client?.key,
+  };
+  return Object.fromEntries(
+    Object.entries(variables).flatMap(([name, value]) => (value ? [[name, value]] : [])),
+  );
+}
+
+async function findPasswords(
+  context: ObservedContext,
+  open: OpenQuestions,
+  known: Credentials,
+  candidates: Candidates,
+): Promise<Credentials> {
+  if (!open.password && !open.user) return known;
+  const values = candidates.passwords.map(({ value }) => value);
+  const passwords = known.password === null ? values : [known.password];
+  if (passwords.length === 0) return known;
+  const users = known.user === null ? [null, ...candidates.users] : [known.user];
+  const server = await closedServer(context, () => redisServers(context), neededCommands);
+  const login =
+    server &&
+    (await poll(context, 'a login to be accepted', usersTimeoutMs, async () => {
+      return (await chooseLogin(askOf(context, server), users, passwords)) ?? undefined;
+    }));
+  const found = { ...known, ...login };
+
+  // The Sentinels get the servers' login unless they have their own.
+  const mayDiffer = found.user !== null || values.some((value) => value !== found.password);
+  if (known.sentinelPassword !== null || context.setup.sentinelPorts.size === 0 || !mayDiffer) {
+    return found;
+  }
+  const question = [['SENTINEL', 'MASTERS']];
+  const sentinel = await closedServer(context, () => sentinelServers(context), question);
+  if (sentinel === null) return found;
+  const ask = askOf(context, sentinel);
+  if (found.password !== null && (await acceptedLogin(ask, found.user, [found.password]))) {
+    return found;
+  }
+  return { ...found, sentinelPassword: (await acceptedLogin(ask, null, values))?.password ?? null };
+}
+
+function remarksOn(known: Credentials, found: Credentials, { passwords }: Candidates): string[] {
+  const from = (password: string | null) => {
+    const place = passwords.find(({ value }) => value === password);
+    return `Secret ${place?.name}, key ${place?.key}`;
+  };
+  const isNew = (field: keyof Credentials) => found[field] !== known[field];
+  return [
+    isNew('password') ? `the servers accept the password from ${from(found.password)}` : [],
+    isNew('user') ? `the run logs in as ACL user ${found.user}, which the set-up names` : [],
+    isNew('sentinelPassword')
+      ? `the Sentinels accept the password from ${from(found.sentinelPassword)}`
+      : [],
+  ].flat();
+}
+
+function askOf({ observer }: ObservedContext, { address }: RedisServer): Ask {
+  return (argvs) => observer.askAll(address, argvs, { auth: false });
+}
+
+/** A server that denies these commands without a login; null when all allow them or stay silent. */
+async function closedServer(
+  context: ObservedContext,
+  serversNow: () => readonly RedisServer[],
+  argvs: Parameters<Ask>[0],
+): Promise<RedisServer | null> {
+  const isFinal = (reply: AskReply) =>
+    reply.ok || isServerWord(reply.error.class) || tlsProblemOf(reply.error.class) !== null;
+  return untilListening(context, async () => {
+    const servers = serversNow();
+    const replies = await Promise.all(servers.map((one) => repliesOf(context, one, argvs)));
+    const closed = servers[replies.findIndex((list) => list.some(isDenied))];
+    const isOpen = servers.length > 0 && replies.every((list) => list.some(isFinal));
+    return closed ?? (isOpen ? null : undefined);
+  });
+}
+
+/** Empty while the observer has not been told of the server's pod. */
+function repliesOf(context: ObservedContext, server: RedisServer, argvs: Parameters<Ask>[0]) {
+  return askOf(context, server)(argvs).catch((): readonly AskReply[] => []);
+}
+
+/** Whether the port that the run uses takes TLS. A mounted CA may be for another port. */
+async function speaksTls(context: ObservedContext): Promise<boolean> {
+  const answer = await untilListening(context, async () => {
+    for (const server of redisServers(context)) {
+      const [plain] = await repliesOf(context, server, [['PING']]);
+      if (plain === undefined) continue;
+      if (plain.ok || isServerWord(plain.error.class)) return false;
+      if ((await context.observer.greet(server.address)).tls) return true;
+    }
+    return undefined;
+  });
+  return answer === true;
+}
+
+function untilListening<T>(context: ObservedContext, look: () => Promise<T | undefined>) {
+  const starting = watchStarts(context, 'redis');
+  const tryOtherPorts = probeOtherPorts(context);
+  const timeoutMs = answerTimeoutMs + startAllowance(workloadsOf(context.setup)).podMs;
+  return poll(context, 'the servers to say which login they need', timeoutMs, async () => {
+    await starting.throwIfFailed();
+    await tryOtherPorts();
+    return look();
+  });
+}
+
+/** The first value that `look` gives; null at the deadline. */
+function poll<T>(
+  context: ObservedContext,
+  what: string,
+  timeoutMs: number,
+  look: () => Promise<T | undefined>,
+): Promise<T | null> {
+  return waitExcludingStalls<T>(context, { what, timeoutMs, everyMs: 300 }, async () => {
+    const value = await look();
+    return value === undefined ? { done: false, seen: 'not yet' } : { done: true, value };
+  }).catch((error: unknown) => {
+    if (error instanceof DeadlineError) return null;
+    throw error;
+  });
+}
