@@ -14,6 +14,21 @@ export function parseClusterNodes(text: string): ClusterNode[] {
 }
 
 /**
+ * The nodes in CLUSTER NODES without a link, or whose ping is unanswered for longer than `forMs`. The
+ * newest time in the reply stands for the server's clock.
+ * @throws InfrastructureError naming the first line of another form
+ */
+export function unansweredNodes(text: string, forMs: number): ClusterNode[] {
+  const times = numberedLines(text).map(({ line }) => line.split(/\s+/).slice(4, 6).map(Number));
+  const nowMs = Math.max(...times.flat());
+  return parseClusterNodes(text).filter(({ flags, linkState }, index) => {
+    const pingSentMs = times[index]?.[0] ?? 0;
+    const isLate = pingSentMs > 0 && nowMs - pingSentMs > forMs;
+    return !flags.includes('myself') && (isLate || linkState === 'disconnected');
+  });
+}
+
+/**
  * The nodes of a nodes.conf, which only Redis itself should write (cluster_legacy.c,
  * clusterLoadConfig): the same lines, and one with `vars` that is not read.
  * @throws InfrastructureError naming the first line of another form

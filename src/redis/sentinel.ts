@@ -40,6 +40,20 @@ export function masterNames(masters: unknown): string[] {
 }
 
 /**
+ * The longest time for which an entry of SENTINEL MASTERS or SENTINEL SENTINELS has not given a valid
+ * answer to a ping; infinite when the reply does not tell.
+ */
+export function longestSilenceMs(reply: unknown): number {
+  if (!Array.isArray(reply)) return Number.POSITIVE_INFINITY;
+  const silences = reply.map((entry: unknown) => {
+    const fields: unknown[] = Array.isArray(entry) ? entry : [];
+    const at = fields.findIndex((name, index) => index % 2 === 0 && name === 'last-ok-ping-reply');
+    return at < 0 ? Number.POSITIVE_INFINITY : Number(fields[at + 1]);
+  });
+  return Math.max(0, ...silences);
+}
+
+/**
  * Parses what a Sentinel of Redis 5..8 or Valkey says about its masters: lists of flat lists
  * `[NAME, VALUE, …]` in RESP2 (redis.io, "Sentinel API"). All lists are sorted, because the
  * Sentinel's own order comes from a hash table.

@@ -9,9 +9,10 @@ const transientPullMs = 90_000;
 /** Waiting reasons that no retry changes (kubelet, images/types.go). */
 const permanentReasons = ['InvalidImageName', 'ErrImageNeverPull'];
 const retriedReasons = ['ErrImagePull', 'ImagePullBackOff', 'RegistryUnavailable'];
-/** The registry answered that it has no such image for us. */
-const registryRefusal =
-  /code = NotFound|: not found|(manifest|name) unknown|access denied|denied:|unauthorized|403 Forbidden|no match for platform/i;
+/** The registry answered that it has no such image. */
+const noSuchImage = /code = NotFound|: not found|(manifest|name) unknown|no match for platform/i;
+/** It refused access, which a pull secret that was created along with the pod may still grant. */
+const accessDenied = /access denied|denied:|unauthorized|403 Forbidden/i;
 
 /** A failed image pull. */
 export interface PullFailure {
@@ -28,11 +29,10 @@ export function pullFailure(
 ): PullFailure | null {
   if (reason === null || ![...permanentReasons, ...retriedReasons].includes(reason)) return null;
   // Embedded maps images to local programs, which do not change during a run.
-  const transient =
-    provider !== 'embedded' &&
-    retriedReasons.includes(reason) &&
-    !registryRefusal.test(message ?? '');
-  return { transient, lastsMs: transient ? transientPullMs : kubeletRetryMs };
+  const never = { transient: false, lastsMs: 0 };
+  if (provider === 'embedded' || permanentReasons.includes(reason)) return never;
+  if (accessDenied.test(message ?? '')) return { transient: false, lastsMs: kubeletRetryMs };
+  return noSuchImage.test(message ?? '') ? never : { transient: true, lastsMs: transientPullMs };
 }
 
 /**

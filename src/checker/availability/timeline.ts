@@ -9,6 +9,7 @@ import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.t
 import type { ViolationSpan } from '../structure/violation-spans.ts';
 import { eachGap } from './outage/gaps.ts';
 import { endpointFollows, podReady, redundant } from './recovery-moments.ts';
+import { isGraceful } from './stop-modes.ts';
 
 /**
  * The moments of one fault, µs since run start; null for those that did not happen or were not
@@ -54,6 +55,28 @@ export function isHandedOver({ promotedUs, stoppedUs }: Moments): boolean {
   return promotedUs !== null && stoppedUs !== null && stoppedUs - promotedUs > lookUs;
 }
 
+/** The part of the index that the servers' own moments need. */
+type ServerEvidence = Pick<RunIndex, 'events' | 'topology' | 'timing'>;
+
+/**
+ * Whether the master was replaced on purpose when it was told to stop: a replica was promoted before
+ * its exit, or with it and too soon for any failure detection, and no peer had suspected it.
+ */
+export function isHandoverOf(
+  run: ServerEvidence,
+  fault: IndexedFault,
+  target: FaultTarget,
+): boolean {
+  const promotedUs = isGraceful(fault) ? (promotionOf(run, fault, target)?.atUs ?? null) : null;
+  const stoppedUs = promotedUs === null ? null : stopped(run, fault, target);
+  if (promotedUs === null || stoppedUs === null) return false;
+  const { promotion, spreadMs = 0 } = run.timing;
+  const earliestUs = Math.max(0, (promotion?.lowMs ?? 0) - spreadMs) * 1000;
+  if (promotedUs - stoppedUs >= Math.min(lookUs, earliestUs)) return false;
+  const { suspectedUs } = detection(run, fault, target, promotedUs);
+  return suspectedUs === null || suspectedUs > promotedUs;
+}
+
 /**
  * Whether a replica took over from the lost master itself, and not from what came back in its place
  * and already took writes again: by then the replicas had copied that one.
@@ -97,7 +120,7 @@ export function timelineOf(moments: Moments): FaultTimeline {
  * broke while the same process answered again later was no exit: a Sentinel closes all connections of
  * a master that it demotes.
  */
-function stopped(run: RunIndex, fault: IndexedFault, target: FaultTarget): number | null {
+function stopped(run: ServerEvidence, fault: IndexedFault, target: FaultTarget): number | null {
   const { ends } = traitsOf(fault.name);
   if (ends === 'never') return null;
   // A server that loses its power cannot tell, so an observer notices only when its question times
@@ -121,7 +144,11 @@ function stopped(run: RunIndex, fault: IndexedFault, target: FaultTarget): numbe
 }
 
 /** The time of the last view from the process that the fault aimed at. */
-function lastAnswerUs({ events }: RunIndex, fault: IndexedFault, { uid }: FaultTarget): number {
+function lastAnswerUs(
+  { events }: ServerEvidence,
+  fault: IndexedFault,
+  { uid }: FaultTarget,
+): number {
   const runId = fault.before.views.get(uid)?.server?.runId;
   const last = during(ofKind(events, 'view'), fault).findLast(
     ({ view }) => view.uid === uid && view.server !== null && view.server.runId === runId,
@@ -137,7 +164,7 @@ const undetected = { suspectedUs: null, failedUs: null };
  * it fails, and a failure that shows within one poll of the promotion is what led to it.
  */
 function detection(
-  run: RunIndex,
+  run: ServerEvidence,
   fault: IndexedFault,
   target: FaultTarget,
   promotedUs: number | null,
@@ -152,7 +179,7 @@ function detection(
 
 /** When another server first said so about the victim. */
 function flagged(
-  run: RunIndex,
+  run: ServerEvidence,
   fault: IndexedFault,
   target: FaultTarget,
   moment: 'suspected' | 'failed',
@@ -169,7 +196,7 @@ function flagged(
  * none did.
  */
 export function promotionOf(
-  { events, topology, timing }: Pick<RunIndex, 'events' | 'topology' | 'timing'>,
+  { events, topology, timing }: ServerEvidence,
   fault: IndexedFault,
   target: FaultTarget,
 ): { readonly atUs: number; readonly uid: string } | null {

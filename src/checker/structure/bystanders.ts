@@ -14,6 +14,7 @@ import {
   ofKind,
   type RunIndex,
 } from '../run-index.ts';
+import { stabilityWindowMs } from './convergence.ts';
 import { type Incident, restartOf, wasKilledAt } from './restart.ts';
 
 /**
@@ -204,7 +205,7 @@ function recoveredVictimIncidents(
   const untouched = new Set(
     livePods(fault.before).flatMap(({ uid }) => (targeted.has(uid) ? [] : [uid])),
   );
-  const stableAtUs = healthyFromUs + run.timing.stableMs * 1000;
+  const stableAtUs = healthyFromUs + stabilityWindowMs(run, fault) * 1000;
   const runIds = new Map<string, string>();
   const span = { fromUs: healthyFromUs, toUs: fault.endUs };
   const pods = new Map<string, PodState>();

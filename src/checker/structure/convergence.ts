@@ -1,6 +1,7 @@
 import { formatMs } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
 import { recoveredWithinMs } from '../../rules/green-within.ts';
+import { shortenedToMs } from '../../rules/handover.ts';
 import { deadlineAfterStallsUs } from '../../rules/host-stall.ts';
 import { transferMs } from '../../rules/transfer.ts';
 import { livePods } from '../../topology/state.ts';
@@ -27,13 +28,21 @@ export interface Recovery {
   readonly recoveredUs: number | null;
 }
 
+/** How long the set-up must stay healthy after this fault. */
+export function stabilityWindowMs(
+  { events, timing }: Pick<RunIndex, 'events' | 'timing'>,
+  { id }: Pick<IndexedFault, 'id'>,
+): number {
+  return shortenedToMs(events, id, 'window') ?? timing.stableMs;
+}
+
 /** Replays the span of one fault. */
 export function recoveryOf(run: RunIndex, fault: IndexedFault): Recovery {
   const span = { fromUs: fault.beginUs, toUs: fault.endUs };
   const parts = violationSpans(run, span, fault.before, fault.expectation);
   const baseUs = lastEndUs(concurrentFaults(run, fault));
   if (baseUs === null) return { parts, baseUs, recoveredUs: null };
-  const neededUs = run.timing.stableMs * 1000;
+  const neededUs = stabilityWindowMs(run, fault) * 1000;
   const periods = runsOf(
     afterLastTarget(run, fault, parts, baseUs),
     (part) => part.violations.length === 0,
@@ -75,7 +84,7 @@ export function convergenceFindings(
   fault: IndexedFault,
   recovery: Recovery,
 ): readonly Finding[] {
-  const neededMs = run.timing.stableMs;
+  const neededMs = stabilityWindowMs(run, fault);
   const deadlineMs = recoveryMs(run, fault);
   const { expectation } = fault;
   const checks = run.topology.checks.filter(({ applies }) => applies?.(expectation) ?? true);

@@ -7,6 +7,7 @@ export type AroundFaultEvent =
   | UpgradeEvent
   | LoginEvent
   | FaultEvent
+  | ShortenedEvent
   | SnapshotEvent
   | RefusalEvent
   | ConsumersEvent
@@ -30,6 +31,15 @@ export interface FaultEvent {
   /** With `inject`: the choices that the seed made; left out when there were none. */
   readonly draws?: readonly Draw[];
   readonly detail: string;
+}
+
+/** A wait ended early, because its fault was a completed handover (rules/handover.ts). */
+interface ShortenedEvent {
+  readonly kind: 'shortened';
+  readonly faultId: string;
+  /** The hold after the promotion, or the stability window. */
+  readonly wait: 'hold' | 'window';
+  readonly toMs: number;
 }
 
 /** The pods that an upgrade adds and removes by changing replica counts, by name. */

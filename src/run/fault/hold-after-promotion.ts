@@ -19,11 +19,13 @@ interface HoldContext extends Pick<TopologyContext, 'clock' | 'progress' | 'sign
  * would otherwise look healthy a moment later. If no request succeeds in that time, the hold is
  * extended beyond `--away`: an app that recovers only when the victim returns would otherwise pass
  * as one that was slow to find the new master.
+ * @param heldMs how much of that time has passed already
  */
 export async function holdAfterPromotion(
   context: HoldContext,
   { timing, step, targets }: Pick<InjectedFault, 'timing' | 'step' | 'targets'>,
   { acknowledged, ofClients }: Pick<Load, 'acknowledged' | 'ofClients'>,
+  heldMs = 0,
 ): Promise<void> {
   const { clock, progress, signal, topology, plan } = context;
   const forMs = holdAfterPromotionMs(step, timing.silenceMs);
@@ -37,8 +39,9 @@ export async function holdAfterPromotion(
     const before = total();
     return keys.length === 0 ? [] : [() => total() > before];
   });
-  progress.status(`holding the target down for ${formatMs(forMs)} more`);
-  await clock.sleep(forMs, signal);
+  const leftMs = Math.max(0, forMs - heldMs);
+  progress.status(`holding the target down for ${formatMs(leftMs)} more`);
+  await clock.sleep(leftMs, signal);
   const minDowntimeMs = minimumDowntimeMs(timing.promotion, plan.assert.outageBudgetMs);
   if (minDowntimeMs === null) return;
   const untilUs = clock.nowUs() + (minDowntimeMs - forMs) * 1000;

@@ -6,6 +6,7 @@ import { minimumDowntimeMs } from '../../rules/outage-budget.ts';
 import type { TopologyContext } from '../context.ts';
 import type { Load } from '../load/recorded-load.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
+import { holdAfterHandover } from './after-handover.ts';
 import { probeUnauthenticated } from './auth-probe.ts';
 import { promotionTimeoutMs } from './fault-timing.ts';
 import { holdAfterPromotion } from './hold-after-promotion.ts';
@@ -41,7 +42,9 @@ export async function awaitLandingAndPromotion(
   else if (await awaitPromotions(context, injected)) {
     injected.progress.promoted = true;
     const promotedUs = context.clock.nowUs();
-    await holdAfterPromotion(context, injected, load);
+    if (await holdAfterHandover(context, injected, load)) return;
+    const heldMs = (context.clock.nowUs() - promotedUs) / 1000;
+    await holdAfterPromotion(context, injected, load, heldMs);
     await outlastBudget(context, injected, promotedUs);
   }
 }

@@ -1,6 +1,7 @@
 import { formatMs, type Span } from '../../../model/duration.ts';
 import { masteredShards } from '../../../model/fault.ts';
 import { stepOfFault } from '../../../model/fault-step.ts';
+import { shortenedToMs } from '../../../rules/handover.ts';
 import { holdAfterPromotionMs } from '../../../rules/hold-after-promotion.ts';
 import { firstFrom } from '../../ascending.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
@@ -69,14 +70,13 @@ function isOfPod(server: string, pod: string): boolean {
  * the plan says (an old report, an interrupted run). Null when it was away long enough.
  */
 export function downtimeTooShort(
-  { plan, timing }: Pick<RunIndex, 'plan' | 'timing'>,
+  { plan, timing, events }: Pick<RunIndex, 'plan' | 'timing' | 'events'>,
   { id }: Pick<IndexedFault, 'id'>,
   away: Away,
 ): string | null {
-  const neededMs = holdAfterPromotionMs(
-    stepOfFault(plan.faults, id) ?? plan.faults,
-    timing.silenceMs,
-  );
+  const neededMs =
+    shortenedToMs(events, id, 'hold') ??
+    holdAfterPromotionMs(stepOfFault(plan.faults, id) ?? plan.faults, timing.silenceMs);
   const wasMs = (away.toUs - away.fromUs) / 1000;
   return wasMs >= neededMs - slackMs
     ? null

@@ -94,12 +94,12 @@ describe('a failed pull', () => {
   });
 
   test.each([
-    ['ErrImagePull', 'failed to resolve reference "example:1": example:1: not found'],
-    ['ErrImagePull', 'pull access denied, repository does not exist'],
-    ['InvalidImageName', null],
-  ])('is final after %s %s', async (reason, message) => {
+    ['ErrImagePull', 'failed to resolve reference "example:1": example:1: not found', 0],
+    ['ErrImagePull', 'pull access denied, repository does not exist', 10],
+    ['InvalidImageName', null, 0],
+  ])('is final after %s %s', async (reason, message, second) => {
     const ended = await outcome(awaitRedisPods, { pod: { 0: waiting(reason, message) } });
-    expect(ended).toEqual({ second: 10, end: error('example:1 cannot be pulled') });
+    expect(ended).toEqual({ second, end: error('example:1 cannot be pulled') });
   });
 
   test('is an error when every retry fails, and on embedded without retries', async () => {
@@ -108,7 +108,7 @@ describe('a failed pull', () => {
     const pod = { 0: failing };
     expect(await outcome(awaitRedisPods, { pod, events })).toEqual({ second: 90, end });
     expect(await outcome(awaitRedisPods, { pod, provider: 'embedded' })).toEqual({
-      second: 10,
+      second: 0,
       end,
     });
   });
