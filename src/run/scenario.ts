@@ -14,6 +14,7 @@ import { verifyDataSet } from './data/verify.ts';
 import { recordServers } from './evidence/around-fault.ts';
 import { audit } from './evidence/audit.ts';
 import { keepLogsBeforeFault } from './evidence/collect-logs.ts';
+import { awaitStable } from './fault/after-handover.ts';
 import { campaign } from './fault/campaign.ts';
 import { recoveryTimeoutMs } from './fault/fault-timing.ts';
 import { followFault } from './fault/follow-fault.ts';
@@ -37,12 +38,17 @@ import { recordPlacement } from './setup/start/placement.ts';
 import { awaitRedisPods } from './setup/start/ready.ts';
 import { awaitHealthy, awaitSettled, awaitSteadyPods } from './setup/start/settle.ts';
 import { dialAnnounced } from './watch/announced.ts';
+import { endingOnUnpullableImage } from './watch/unpullable-images.ts';
 
 /**
  * The whole job, from an empty cluster to the evidence. Each step is recorded as a phase. A step
  * that finds the set-up broken ends the scenario early, and what was seen until then is judged.
  */
-export async function runScenario(context: RunContext): Promise<void> {
+export function runScenario(context: RunContext): Promise<void> {
+  return endingOnUnpullableImage(context, runPhases);
+}
+
+async function runPhases(context: RunContext): Promise<void> {
   await phase(context, 'deploy', () => deploy(context));
   await using watching = await watchAndObserve(context);
   if (context.plan.setup.existing && context.plan.faults.assertOnly) {
@@ -161,7 +167,7 @@ async function failover(
   if (await step('recover', () => awaitHealthy(context, expected, 0, deadlineMs))) {
     const [stayed] = await step('window', async () => {
       const results = await Promise.all([
-        awaitHealthy(context, expected, timing.stableMs, deadlineMs),
+        awaitStable(context, faults[0], expected, deadlineMs),
         awaitAcknowledgedLoad(context, load),
       ]);
       // Their time counts from the injection, so it has run during the waits above.
