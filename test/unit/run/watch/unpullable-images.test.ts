@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { PodEvent } from '../../../../src/model/event/kube.ts';
-import type { PodState } from '../../../../src/model/pod.ts';
+import type { ContainerState, PodState } from '../../../../src/model/pod.ts';
 import type { NdjsonWriter } from '../../../../src/platform/ndjson/writer.ts';
 import type { RunContext } from '../../../../src/run/context.ts';
 import { openRecorder } from '../../../../src/run/watch/recorder.ts';
@@ -23,10 +23,10 @@ async function endsAt(message: string, { part = 'other', pod, underLoad, existin
     ...{ recorder, signal: new AbortController().signal, provider: { name: 'kind' } },
     plan: { setup: { existing }, faults: { assertOnly: false } },
   } as unknown as RunContext;
-  const container = {
+  const container: ContainerState = {
     ...{ name: 'main', image: 'example:1', state: 'waiting', reason: 'ErrImagePull', message },
     ...{ exitCode: null, restarts: 0, ready: false, lastExit: null },
-  } as const;
+  };
   try {
     await endingOnUnpullableImage(context, async ({ signal }) => {
       if (underLoad) recorder.record({ kind: 'phase', name: 'load-before', edge: 'begin' });
