@@ -1,15 +1,15 @@
 import { clientLabel } from '../../model/client/label.ts';
 import { formatMs } from '../../model/duration.ts';
+import { acknowledgesAs } from '../../model/fault.ts';
 import type { Finding } from '../../model/finding.ts';
 import { notHeard } from '../../model/operation.ts';
 import type { ClientFaultResult, ClientResult } from '../../model/report.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
 import type { CheckVerdict } from '../../model/verdict.ts';
 import { workloadOf } from '../../workload/catalogue.ts';
-import { missedMessages } from '../../workload/pubsub/checks/workload.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
 import { accountsOf } from '../counter/accounting.ts';
-import type { LossWindow } from '../data/loss-window.ts';
+import { acknowledgedBy, type LossWindow } from '../data/loss-window.ts';
 import { shortened } from '../evidence.ts';
 import { withClaims } from '../expectations.ts';
 import { requireCoverage } from '../guards/require-coverage.ts';
@@ -98,16 +98,20 @@ export function judgeClient(reference: Reference, evidence: ClientEvidence): Jud
   ];
   const symptoms = found.filter((one, at) => found.findIndex(({ id }) => id === one.id) === at);
   const passed = hasJobs(run.plan.load.workload) ? processedAll : survived;
+  const { missedMessages } = analysis.totals();
+  const advice = isOnlyRedisLoss(run, reference, deciding, writes)
+    ? { fix: null, advice: redisLostThem }
+    : adviceFor(run, evidence.client, symptoms);
   const result: ClientResult = {
     ...{ id, name, version, preset, options, informational, verdict },
     reason: unjudged ?? (verdict === 'pass' ? passed : (deciding[0]?.observed ?? '')),
     ...overall(faults),
     ...countsOf(writes, () => true),
-    ...(run.plan.load.workload === 'pubsub' && { missedMessages: missedMessages(run) }),
+    ...(missedMessages !== undefined && { missedMessages }),
     faults,
     topError: topError(run),
     symptoms: verdict === 'fail' ? symptoms : [],
-    ...(verdict === 'fail' && adviceFor(run, evidence.client, symptoms)),
+    ...(verdict === 'fail' && advice),
   };
   const faultOf = responsibleFault(run, reference.perFault, analysis.rollbacks);
   const { name: planned, claims } = run.plan.faults;
@@ -117,6 +121,8 @@ export function judgeClient(reference: Reference, evidence: ClientEvidence): Jud
   return { result, finding: informational ? null : findingOf(result, unjudged ? [] : claimed) };
 }
 
+const redisLostThem =
+  "Redis acknowledged these writes as the shard's master and then lost them, so no option of the library is a fix";
 const survived = 'it resumed within the budget, and applied each acknowledged write once';
 const processedAll =
   'its producers and consumers resumed within the budget, and left no job behind';
@@ -201,6 +207,29 @@ function withoutRedisLoss({ run, findings }: Reference, finding: Finding): Findi
   const { contradiction: _, ...rest } = finding;
   const observed = `${finding.observed}; but Redis itself failed ${shared.id}`;
   return { ...rest, verdict: 'inconclusive', observed, unanswered: true };
+}
+
+/**
+ * Whether all that failed is a loss which the reference client happened to miss. The library has a
+ * share in a loss only if it went on writing to a master that had been replaced.
+ */
+function isOnlyRedisLoss(
+  { history }: RunIndex,
+  { perFault }: Reference,
+  failed: readonly Finding[],
+  writes: Writes | null,
+): boolean {
+  const ofLoss: readonly Finding['id'][] = ['counter-continuity', 'linearizable'];
+  if (!writes?.lost.length || !failed.every(({ id }) => ofLoss.includes(id))) return false;
+  const victims = perFault.flatMap((account) => account.victims);
+  const wasReplaced = (index: OpIndex) =>
+    victims.some(
+      ({ target, moments: { promotedUs } }) =>
+        promotedUs !== null &&
+        (history.endUs[index] ?? 0) > promotedUs &&
+        [null, acknowledgesAs(target)].includes(acknowledgedBy(history, index) || null),
+    );
+  return !writes.lost.some(wasReplaced);
 }
 
 type Writes = Readonly<Record<'lost' | 'duplicates' | 'appliedLate', readonly OpIndex[]>>;

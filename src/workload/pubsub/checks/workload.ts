@@ -35,7 +35,7 @@ export function pubsubOver(counter: Workload): Workload {
 }
 
 /** How many published messages the subscriber did not hear, in the whole run. */
-export function missedMessages({ history }: RunIndex): number {
+function missedMessages({ history }: RunIndex): number {
   const code = history.errors.indexOf(notHeard);
   return history.error.subarray(0, history.size).filter((error) => error === code).length;
 }

@@ -5,6 +5,7 @@ import { clientLibraries, tunedOptions } from '../../../../src/model/client/cata
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { check, failedChecks, judge } from '../judging.ts';
 import { type ScriptOptions, scriptRun } from '../script.ts';
+import { idOf } from '../script-plan.ts';
 import { type ClientScript, says, scriptClient } from './script-client.ts';
 
 function judged(client: ClientEvidence, options: ScriptOptions = {}) {
@@ -82,6 +83,15 @@ describe('fails a client', () => {
     expect(result).toMatchObject({ verdict: 'fail', lost: 1 });
     expect(result.reason).toContain('1 acknowledged increments lost');
     expect(symptoms).toEqual([]);
+    expect(result).toMatchObject({ fix: null, advice: expect.stringMatching(/^Redis ack/) });
+  });
+
+  test('that loses a write on the replaced master, which its options may prevent', () => {
+    const client = scriptClient(lost);
+    const operations = client.operations.map((one) =>
+      one.id === 'c0:50000' ? { ...one, node: idOf(0) } : one,
+    );
+    expect(judged({ ...client, operations }).result.advice).toContain('--client ioredis:tuned');
   });
 
   test('as the plan expects with mustFail', () => {
