@@ -1,0 +1,234 @@
+import { type Container, linesBelow, mountAt, type Origin } from './pod.ts';
+import { computed, podAddress } from './shell.ts';
+import { baseName, fileAt, type Step, type Trace } from './trace.ts';
+
+/** A line of redis.conf or sentinel.conf, or a flag of the server. */
+export interface Directive {
+  /** In lower case, with `replica` and `master` for their synonyms: `sentinel monitor`. */
+  readonly name: string;
+  /** Null for a word that is only known at run time. */
+  readonly words: readonly (string | null)[];
+  readonly origin: Origin;
+  /** The server reads the line from a mounted file, and no script has a chance to change it. */
+  readonly isVerbatim: boolean;
+}
+
+/** What the manifests tell of one setting. */
+export type Setting =
+  | ({ readonly state: 'set' } & Directive)
+  | { readonly state: 'default' }
+  /** A script, or a file that is not among the manifests, may set it; `origin` names it. */
+  | { readonly state: 'hidden'; readonly origin: Origin | null };
+
+export interface Settings {
+  /** The directives that the server surely gets, in order. */
+  readonly directives: readonly Directive[];
+  /** The path of its configuration file. */
+  readonly file: string | null;
+  /** The first mounted file that the configuration comes from: where to add a setting. */
+  readonly fileOrigin: Origin | null;
+  get(name: string): Setting;
+}
+
+export interface SettingSources {
+  readonly container: Container;
+  /** The command that starts the server; null when there is none or several. */
+  readonly launch: Step | null;
+  /** The init containers that share a writable volume with the server, and then its own start. */
+  readonly traces: readonly { readonly container: Container; readonly trace: Trace }[];
+  /** Hooks and sidecars, which may use CONFIG SET. */
+  readonly later: readonly Step[];
+}
+
+const maxFiles = 32;
+const copiers = ['cp', 'mv', 'install', 'ln'];
+const filters = ['cat', 'sed', 'awk', 'envsubst', 'grep'];
+/** Programs that add no setting to a file without naming the setting. */
+const harmless = [
+  '',
+  '[',
+  '[[',
+  'test',
+  ':',
+  'touch',
+  'rm',
+  'chmod',
+  'chown',
+  'ls',
+  'echo',
+  'printf',
+  'for',
+  'case',
+  'sed',
+  'grep',
+  'awk',
+  'cat',
+  'mkdir',
+];
+
+export function settingsOf({ container, launch, traces, later }: SettingSources): Settings {
+  const directives: Directive[] = [];
+  const mentions = new Map<string, Origin>();
+  const understood = new Set<Step>();
+  const seen = new Set<string>();
+  let fileOrigin: Origin | null = null;
+  /** Directives before this index may be overridden by something that we cannot read. */
+  let blindUntil = -1;
+  const blind = () => {
+    blindUntil = directives.length;
+  };
+  const mention = (text: string, origin: Origin) => {
+    for (const word of canonical(text).match(/[a-z][a-z-]+/g) ?? []) mentions.set(word, origin);
+  };
+
+  function add(words: readonly string[], origin: Origin, isSure: boolean, isVerbatim = false) {
+    const length = words[0]?.toLowerCase() === 'sentinel' ? 2 : 1;
+    const name = canonical(words.slice(0, length).join(' '));
+    if (name === 'include') read(words[1] ?? '', isSure);
+    else if (isComputed(name)) blind();
+    else if (!isSure) mention(name, origin);
+    else {
+      const values = words.slice(length).map((word) => (isComputed(word) ? null : word));
+      directives.push({ name, words: values, origin, isVerbatim });
+    }
+  }
+
+  function addLines(
+    text: string,
+    at: (line: number) => Origin,
+    isSure: boolean,
+    isVerbatim = false,
+  ) {
+    for (const [index, line] of text.split('\n').entries()) {
+      if (!/^\s*(#|$)/.test(line)) add(wordsOf(line), at(index), isSure, isVerbatim);
+    }
+  }
+
+  function read(path: string, isSure: boolean, reader = container, isCopy = false): void {
+    const file = fileAt(reader, path);
+    if (seen.has(path)) return;
+    seen.add(path);
+    if (seen.size > maxFiles) blind();
+    else if (file) {
+      fileOrigin ??= file.origin;
+      // In a template, a variable that is a whole line may become any directive.
+      const text = isCopy ? file.text.replaceAll(/^\s*[$%{].*$/gm, computed) : file.text;
+      addLines(text, (line) => linesBelow(file.origin, line), isSure, !isCopy);
+    } else readWritten(path, isSure);
+  }
+
+  /** A file that the scripts write. */
+  function readWritten(path: string, isSure: boolean): void {
+    let isWritten = false;
+    for (const { container: writer, trace } of traces) {
+      for (const [index, step] of trace.steps.entries()) {
+        const { program, words, output, input, origin } = step;
+        const sure = isSure && !step.isConditional;
+        const operands = words.slice(1).filter((word) => !word.startsWith('-'));
+        const sources = copiers.includes(program) ? copiedTo(path, operands) : [];
+        if (output !== path && sources.length === 0) {
+          const mayChange =
+            !harmless.includes(program) && !copiers.includes(program) && words.includes(path);
+          const isAdded = output?.includes(computed) && !output.startsWith('/proc/');
+          if (step !== launch && (mayChange || isAdded)) blind();
+          continue;
+        }
+        isWritten = true;
+        if (program === 'echo' || program === 'printf') {
+          addLines(printed(step), () => origin, sure);
+          understood.add(step);
+        } else if (program === 'cat' && input !== null) {
+          addLines(input, (line) => linesBelow(origin, line + 1), sure);
+          understood.add(step);
+        } else if (sources.length > 0 || filters.includes(program)) {
+          const named =
+            program === 'cat' ? operands : operands.filter((one) => /^\/[\w./-]+$/.test(one));
+          const files = sources.length > 0 ? sources : named;
+          if (files.length === 0 || trace.steps[index - 1]?.end === '|') blind();
+          for (const file of files) read(file, sure, writer, true);
+        } else if (!harmless.includes(program)) blind();
+      }
+    }
+    if (!isWritten || isComputed(path) || mountAt(container, path)?.source === 'configMap') blind();
+    if (traces.some(({ trace }) => !trace.isComplete)) blind();
+  }
+
+  const [first, ...rest] = launch?.words.slice(1) ?? [];
+  const file = first !== undefined && !first.startsWith('--') ? first : null;
+  if (launch === null) blind();
+  else {
+    understood.add(launch);
+    if (file !== null) read(file, true);
+    const flags: { words: string[]; origin: Origin }[] = [];
+    for (const [index, word] of [first ?? '', ...rest].entries()) {
+      const origin = launch.wordOrigins?.[index + 1] ?? launch.origin;
+      const last = flags.at(-1)?.words;
+      if (word.startsWith('--')) flags.push({ words: wordsOf(word.slice(2)), origin });
+      // A variable that is not a flag's first value may hold further flags.
+      else if (word === computed && index > 0 && last?.length !== 1)
+        flags.push({ words: [word], origin });
+      else last?.push(word);
+    }
+    for (const { words, origin } of flags)
+      if (words.join() !== 'sentinel') add(words, origin, true);
+    if (traces.at(-1)?.trace.isComplete === false) blind();
+  }
+  for (const { trace } of traces) {
+    for (const step of trace.steps) {
+      // The first step is the container's command, which the later ones spell out.
+      const isCommand = step === trace.steps[0] && trace.steps.length > 1;
+      if (!understood.has(step) && !isCommand) mention(step.text, step.origin);
+    }
+  }
+  for (const { text, origin } of later)
+    if (/\b(config|sentinel)\s+set\b/i.test(text)) mention(text, origin);
+
+  return {
+    directives,
+    file,
+    fileOrigin,
+    get(name) {
+      const index = directives.findLastIndex((one) => one.name === name);
+      const directive = directives[index];
+      const origin = mentions.get(name.replace('sentinel ', ''));
+      if (origin || (blindUntil >= 0 && index < blindUntil)) {
+        return { state: 'hidden', origin: origin ?? directive?.origin ?? null };
+      }
+      return directive ? { state: 'set', ...directive } : { state: 'default' };
+    },
+  };
+}
+
+function canonical(name: string): string {
+  return name.toLowerCase().replaceAll('slave', 'replica').replaceAll('primary', 'master');
+}
+
+function isComputed(word: string): boolean {
+  return word.includes(computed) || word.includes(podAddress);
+}
+
+/** A line's words as Redis splits them (sds.c, sdssplitargs). */
+function wordsOf(line: string): string[] {
+  const words = line.match(/"(?:[^"\\]|\\.)*"|'[^']*'|\S+/g) ?? [];
+  return words.map((word) => (/^(["']).*\1$/.test(word) ? word.slice(1, -1) : word));
+}
+
+/** The files that `cp` with these operands copies to `path`. */
+function copiedTo(path: string, operands: readonly string[]): readonly string[] {
+  const target = operands.at(-1)?.replace(/\/$/, '');
+  const sources = operands.slice(0, -1);
+  if (target === path) return sources.slice(-1);
+  return sources.filter((source) => `${target}/${baseName(source)}` === path);
+}
+
+/** What `echo` or `printf` prints. */
+function printed({ program, words }: Step): string {
+  const [format = '', ...values] = words.slice(1);
+  const text =
+    program === 'echo'
+      ? words.slice(/^-[en]+$/.test(format) ? 2 : 1).join(' ')
+      : format.replaceAll(/%[sdb]/g, () => values.shift() ?? '');
+  // printf uses its format again for the values that are left.
+  const rest = program === 'printf' ? values : [];
+  return [text, ...rest].join('\n').replaceAll('\\n', '\n');
+}

@@ -1,0 +1,288 @@
+import { posix } from 'node:path';
+import { asList, asMap } from '../../model/json-value.ts';
+import { below, type Container, linesBelow, type MountedFile, type Origin } from './pod.ts';
+import { computed, parseShell, podAddress, type ShellCommand, variableMark } from './shell.ts';
+
+/** A command that a container may run, with the variables replaced that the manifests decide. */
+export interface Step extends Omit<ShellCommand, 'line'> {
+  /** Without `exec` and wrappers such as `tini`. */
+  readonly words: readonly string[];
+  /** The program's name, without its folder. */
+  readonly program: string;
+  readonly origin: Origin;
+  /** Where each word is, if they are the entries of a YAML list. */
+  readonly wordOrigins?: readonly Origin[];
+  /** The shell surely stays as its parent. */
+  readonly isChild: boolean;
+  /** `set -e` is in force. */
+  readonly stopsOnError: boolean;
+}
+
+/** What a command, a probe or a hook runs, followed through the mounted scripts. */
+export interface Trace {
+  /** In the order of the scripts, without functions that nothing calls. */
+  readonly steps: readonly Step[];
+  /** The text of the steps, without comments. */
+  readonly text: string;
+  /** False when a script is run that the manifests do not contain. */
+  readonly isComplete: boolean;
+}
+
+const shells = /^(ba|da|a|z|k)?sh$/;
+const wrappers = /^(exec|env|nohup|tini|dumb-init|gosu|su-exec|setpriv|docker-entrypoint\.sh)$/;
+export const serverProgram = /^(redis|valkey|keydb)-(server|sentinel)$/;
+const systemFolder = /^(\/usr(\/local)?)?\/s?bin\/[^/.]+$/;
+const assignment = /^([A-Za-z_]\w*)(\+?)=(.*)$/s;
+/** Bounds the work for scripts that call themselves or each other. */
+const maxScripts = 64;
+/** Bounds a variable that a script doubles again and again. */
+const maxValueLength = 4096;
+
+/** The value of each of a container's variables. */
+export function environmentOf({ spec }: Container): Map<string, string> {
+  const values = new Map<string, string>();
+  for (const { name, value = '', valueFrom } of asList(spec.env).map(asMap)) {
+    const isAddress = asMap(asMap(valueFrom).fieldRef).fieldPath === 'status.podIP';
+    const given = isAddress ? podAddress : valueFrom ? computed : String(value);
+    values.set(
+      String(name),
+      bounded(given.replaceAll(reference, (_, one) => values.get(one) ?? computed)),
+    );
+  }
+  return values;
+}
+
+/** `$(NAME)`, which the kubelet replaces in a container's command. */
+const reference = /(?<!\$)\$\(([A-Za-z_]\w*)\)/g;
+
+function bounded(value: string): string {
+  return value.length > maxValueLength ? computed : value;
+}
+
+/** Follows a container's command and arguments. `entrypoint` stands for a missing command. */
+export function traceStart(container: Container, entrypoint: readonly string[] = []): Trace {
+  const { spec, origin } = container;
+  const env = environmentOf(container);
+  const given = ['command', 'args'].flatMap((field) =>
+    asList(spec[field]).map((word, index) => ({
+      word: String(word).replaceAll(
+        reference,
+        (whole, name) => env.get(name) ?? (spec.envFrom ? computed : whole),
+      ),
+      origin: { ...below(origin, field, index), line: 0 },
+    })),
+  );
+  const all = [...entrypoint.map((word) => ({ word, origin })), ...given];
+  return trace(
+    container,
+    all.map(({ word }) => word),
+    all.map((one) => one.origin),
+  );
+}
+
+/** Follows a probe or a hook, such as `['lifecycle', 'preStop']`; null when it runs no command. */
+export function traceHandler(container: Container, ...path: readonly string[]): Trace | null {
+  const handler = path.reduce((value, key) => asMap(value[key]), container.spec);
+  const words = asList(asMap(handler.exec).command).map(String);
+  if (words.length === 0) return null;
+  const list = below(container.origin, ...path, 'exec', 'command');
+  return trace(
+    container,
+    words,
+    words.map((_, index) => ({ ...below(list, index), line: 0 })),
+  );
+}
+
+/** The mounted file at a path as a command names it. */
+export function fileAt(container: Container, path: string): MountedFile | undefined {
+  if (path.startsWith('/'))
+    return container.files.get(path) ?? container.files.get(posix.normalize(path));
+  const { workingDir } = container.spec;
+  return typeof workingDir === 'string'
+    ? container.files.get(posix.join(workingDir, path))
+    : undefined;
+}
+
+interface Scope {
+  readonly variables: Map<string, string>;
+  /** Variables that a branch or a function may change at any time. */
+  readonly unsettled: Set<string>;
+  /** `$1` and so on. */
+  operands: readonly string[];
+  stopsOnError: boolean;
+}
+
+function trace(container: Container, argv: readonly string[], origins: readonly Origin[]): Trace {
+  const steps: Step[] = [];
+  const env = environmentOf(container);
+  let isComplete = argv.length > 0;
+  let scripts = 0;
+
+  const isProgram = (word: string) =>
+    [shells, serverProgram].some((one) => one.test(baseName(word))) || fileAt(container, word);
+
+  function run(given: Omit<Step, 'program'>, scope: Scope | null): void {
+    const isWrapped = wrappers.test(baseName(given.words[0] ?? ''));
+    const inner = isWrapped ? given.words.findIndex(isProgram) : 0;
+    const skip = inner >= 0 ? inner : Number(given.words[0] === 'exec');
+    const words = given.words.slice(skip);
+    const [first = '', ...rest] = words;
+    const wordOrigins = given.wordOrigins?.slice(skip);
+    const step = { ...given, words, program: baseName(first), ...(wordOrigins && { wordOrigins }) };
+    steps.push(step);
+    const fresh = (operands: readonly string[], stopsOnError = false): Scope => ({
+      // What a calling script has exported is not followed.
+      variables: new Map(
+        [...env].map(([name, value]) => [
+          name,
+          scope && scope.variables.get(name) !== value ? computed : value,
+        ]),
+      ),
+      unsettled: new Set(
+        scope
+          ? [...scope.unsettled, ...scope.variables.keys()].filter((name) => !env.has(name))
+          : [],
+      ),
+      operands,
+      stopsOnError,
+    });
+    if (scope && (first === '.' || first === 'source')) {
+      runFile(rest[0] ?? '', step, scope);
+    } else if (shells.test(step.program)) {
+      const at = rest.findIndex(
+        (word, index) => !/^[-+]/.test(word) && !/^-\w*o$/.test(rest[index - 1] ?? ''),
+      );
+      const has = (option: string) =>
+        rest.slice(0, at).some((word) => /^-\w+$/.test(word) && word.includes(option));
+      const text = rest[at] ?? '';
+      if (!has('c')) runFile(text, step, fresh(rest.slice(at + 1), has('e')));
+      else
+        runScript(
+          text,
+          wordOrigins?.[at + 1] ?? step.origin,
+          step,
+          fresh(rest.slice(at + 2), has('e')),
+          true,
+        );
+    } else if (fileAt(container, first) || (/\/|\.sh$/.test(first) && !systemFolder.test(first))) {
+      if (!serverProgram.test(step.program)) runFile(first, step, fresh(rest));
+    }
+  }
+
+  function runFile(path: string, caller: Step, scope: Scope): void {
+    const file = fileAt(container, path);
+    const isShell =
+      file && (!file.text.startsWith('#!') || /^#!.*\b(ba|da|a|z|k)?sh\b/.test(file.text));
+    if (file && isShell) runScript(file.text, file.origin, caller, scope, false);
+    else isComplete = false;
+  }
+
+  function runScript(text: string, origin: Origin, caller: Step, scope: Scope, isInline: boolean) {
+    if (++scripts > maxScripts) {
+      isComplete = false;
+      return;
+    }
+    const commands = parseShell(text);
+    for (const command of commands) {
+      const isConditional = caller.isConditional || command.isConditional;
+      const within = caller.within ?? command.within;
+      const expand = (word: string) => expanded(word, scope, within !== null, container);
+      const words = command.words.flatMap((word) =>
+        word === '\ue002@\ue003' && within === null ? scope.operands : expand(word),
+      );
+      const called = applied(words, command.text, isConditional, scope);
+      // Most shells replace themselves with the last command of `-c`.
+      const mayReplace = words[0] === 'exec' || (isInline && command === commands.at(-1));
+      run(
+        {
+          words: called,
+          text: command.text,
+          end: command.end,
+          isConditional,
+          within,
+          output: command.output === null ? caller.output : expand(command.output),
+          input: command.input === null ? null : expand(command.input),
+          origin: linesBelow(origin, command.line),
+          isChild: !mayReplace,
+          stopsOnError: scope.stopsOnError,
+        },
+        scope,
+      );
+    }
+  }
+
+  const [origin = container.origin] = origins;
+  // A script after `-c` is followed, and its comments are no part of the text.
+  const text = argv.filter((word) => !word.includes('\n')).join(' ');
+  const fixed = { end: ';', isConditional: false, within: null, output: null, input: null };
+  run(
+    {
+      ...fixed,
+      words: argv,
+      text,
+      origin,
+      wordOrigins: origins,
+      isChild: false,
+      stopsOnError: false,
+    },
+    null,
+  );
+  const reached = withoutUncalled(steps);
+  return { steps: reached, text: reached.map((step) => step.text).join('\n'), isComplete };
+}
+
+export function baseName(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1);
+}
+
+function expanded(word: string, scope: Scope, inFunction: boolean, { spec }: Container): string {
+  if (!word.includes('\ue002')) return word;
+  return word.replaceAll(variableMark, (_, name: string, fallback?: string) => {
+    if (inFunction || scope.unsettled.has(name)) return computed;
+    if (/^\d+$/.test(name)) return scope.operands[Number(name) - 1] ?? computed;
+    const value = scope.variables.get(name);
+    if (value === undefined) return spec.envFrom ? computed : (fallback ?? computed);
+    return value || (fallback ?? '');
+  });
+}
+
+/** Applies what a command does to the shell's state, and returns the words after its assignments. */
+function applied(words: readonly string[], text: string, isConditional: boolean, scope: Scope) {
+  const [first = '', ...rest] = words;
+  const isDeclaration = ['export', 'local', 'readonly', 'declare'].includes(first);
+  const end = isDeclaration ? -1 : words.findIndex((word) => !assignment.test(word));
+  for (const word of end < 0 ? words : words.slice(0, end)) {
+    const [, name, appends, value = ''] = assignment.exec(word) ?? [];
+    if (name === undefined) continue;
+    if (isConditional || appends || end >= 0) scope.unsettled.add(name);
+    else scope.variables.set(name, bounded(value));
+  }
+  if (['for', 'read', 'unset'].includes(first)) for (const name of rest) scope.unsettled.add(name);
+  if (first === ':')
+    for (const [, name = ''] of text.matchAll(/\$\{(\w+):?=/g)) scope.unsettled.add(name);
+  if (first === 'shift')
+    scope.operands = isConditional || rest[0] ? [computed] : scope.operands.slice(1);
+  if (first === 'set' && rest[0] === '--') {
+    // Flags that a branch appends stay in the text, which hides those settings.
+    const added = rest.slice(1 + scope.operands.length);
+    const appends = scope.operands.every((word, index) => rest[index + 1] === word);
+    const isPlain = appends && (added[0]?.startsWith('--') ?? true);
+    if (!isConditional) scope.operands = rest.slice(1, 256);
+    else if (!isPlain) scope.operands = [...scope.operands.slice(0, 1), computed];
+  } else if (first === 'set' && /^[-+]\w*e/.test(rest[0] ?? '')) {
+    scope.stopsOnError = !isConditional && rest[0]?.[0] === '-';
+  }
+  return end < 0 ? [] : words.slice(end);
+}
+
+function withoutUncalled(steps: readonly Step[]): readonly Step[] {
+  const bodies = Map.groupBy(steps, ({ within }) => within);
+  if (bodies.size === 1) return steps;
+  const called = new Set<string | null>([null]);
+  for (const name of called) {
+    for (const { text } of bodies.get(name) ?? []) {
+      for (const word of text.match(/[\w-]+/g) ?? []) if (bodies.has(word)) called.add(word);
+    }
+  }
+  return steps.filter(({ within }) => called.has(within));
+}
