@@ -89,7 +89,48 @@ test('a Service with an address answers with it; an unknown name does not exist'
   expect(a(name('t'))).toBeNull();
   expect(a('s.other.svc.cluster.local')).toBeNull();
   expect(a('example.com')).toBeNull();
-  expect(a(name('s-0.s')), 'pods are only named by headless Services').toBeNull();
+  expect(a(name('s-1.s')), 'not ready').toBeNull();
+});
+
+const reverse = (ip = '') => `${ip.split('.').reverse().join('.')}.in-addr.arpa`;
+
+test('the address of a Service or of a ready endpoint has a name, which leads back to it', () => {
+  const { cluster, ips } = served({});
+  const ptr = (ip?: string) => lookUp(cluster.store, reverse(ip), recordTypes.PTR);
+  expect(ptr('10.96.0.20')).toEqual([{ type: 'PTR', target: name('s') }]);
+  expect(ptr(ips[0])).toEqual([{ type: 'PTR', target: name('s-0.s') }]);
+  expect(lookUp(cluster.store, name('s-0.s'), recordTypes.A)).toEqual([{ type: 'A', ip: ips[0] }]);
+  expect(ptr(ips[1]), 'not ready').toBeNull();
+  expect(ptr('10.244.9.9')).toBeNull();
+  expect(lookUp(cluster.store, reverse(ips[0]), recordTypes.A)).toEqual([]);
+});
+
+test('an endpoint has a name in each Service, its hostname first, until its pod is deleted', () => {
+  const { cluster, ips } = served({ clusterIP: 'None' });
+  cluster.store.create({
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name: 'a' },
+    spec: { selector: { app: 'a' }, clusterIP: '10.96.0.21', ports: [{ name: 'tcp', port: 6379 }] },
+    status: { loadBalancer: {} },
+  });
+  cluster.settle();
+  const ptr = () => lookUp(cluster.store, reverse(ips[0]), recordTypes.PTR);
+  expect(ptr()).toEqual([
+    { type: 'PTR', target: name('s-0.s') },
+    { type: 'PTR', target: name(`${ips[0]?.replaceAll('.', '-')}.a`) },
+  ]);
+  deleteObject(cluster.store, cluster.pod('s-0'));
+  cluster.settle();
+  expect(ptr()).toBeNull();
+});
+
+test('a PTR record is written as a name', () => {
+  const question = parseQuestion(query(reverse('10.0.0.1'), recordTypes.PTR));
+  const answer = question && buildAnswer(question, [{ type: 'PTR', target: 'a.bc' }]);
+  expect([...(answer?.subarray(-16) ?? [])]).toEqual([
+    0, 12, 0, 1, 0, 0, 0, 30, 0, 6, 1, 97, 2, 98, 99, 0,
+  ]);
 });
 
 test('a headless Service answers with its ready pods, together and by name', () => {

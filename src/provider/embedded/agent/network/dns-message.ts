@@ -14,10 +14,11 @@ interface Question {
   readonly section: Buffer;
 }
 
-export const recordTypes = { A: 1, AAAA: 28, SRV: 33 } as const;
+export const recordTypes = { A: 1, PTR: 12, AAAA: 28, SRV: 33 } as const;
 
 export type DnsRecord =
   | { readonly type: 'A'; readonly ip: string }
+  | { readonly type: 'PTR'; readonly target: string }
   | { readonly type: 'SRV'; readonly port: number; readonly target: string };
 
 /** Null when the message is not a query with one question. */
@@ -62,14 +63,7 @@ export function buildAnswer(question: Question, records: readonly DnsRecord[] | 
 }
 
 function encodeRecord(record: DnsRecord): Buffer {
-  const data =
-    record.type === 'A'
-      ? Buffer.from(record.ip.split('.').map(Number))
-      : Buffer.concat([
-          Buffer.from([0, 0, 0, 100]),
-          uint16(record.port),
-          encodeName(record.target),
-        ]);
+  const data = dataOf(record);
   const fixed = Buffer.alloc(10);
   fixed.writeUInt16BE(recordTypes[record.type], 0);
   fixed.writeUInt16BE(1, 2);
@@ -77,6 +71,13 @@ function encodeRecord(record: DnsRecord): Buffer {
   fixed.writeUInt16BE(data.length, 8);
   // 0xc00c points to the name in the question.
   return Buffer.concat([Buffer.from([0xc0, 0x0c]), fixed, data]);
+}
+
+function dataOf(record: DnsRecord): Buffer {
+  if (record.type === 'A') return Buffer.from(record.ip.split('.').map(Number));
+  const name = encodeName(record.target);
+  if (record.type === 'PTR') return name;
+  return Buffer.concat([Buffer.from([0, 0, 0, 100]), uint16(record.port), name]);
 }
 
 function uint16(value: number): Buffer {

@@ -8,11 +8,17 @@ const domain = 'cluster.local';
 
 /**
  * The records of a name according to the Kubernetes DNS specification 1.1, as CoreDNS serves them:
- * Services, ready endpoints of headless ones by hostname or dashed address, SRV for named ports,
- * and pod addresses.
+ * Services, their ready endpoints by hostname or dashed address, SRV for named ports, pod
+ * addresses, and PTR for the addresses of Services and endpoints.
  * @returns null when the name does not exist; an empty list when it exists without this type
  */
 export function lookUp(store: ObjectStore, name: string, type: number): DnsRecord[] | null {
+  const reversed = /^((?:\d+\.){4})in-addr\.arpa$/.exec(name)?.[1];
+  if (reversed !== undefined) {
+    const names = namesOf(store, reversed.split('.').slice(0, 4).reverse().join('.'));
+    if (names.length === 0) return null;
+    return type === recordTypes.PTR ? names.map((target) => ({ type: 'PTR', target })) : [];
+  }
   if (!name.endsWith(`.${domain}`)) return null;
   const labels = name.slice(0, -domain.length - 1).split('.');
   const zone = labels.pop();
@@ -33,11 +39,7 @@ function serviceRecords(
   type: number,
 ): DnsRecord[] | null {
   const headless = service.spec.clusterIP === 'None';
-  const endpoints = slicesOf(store, service.metadata.name).flatMap((slice) =>
-    slice.endpoints
-      .filter((endpoint) => endpoint.conditions?.ready !== false)
-      .map((endpoint) => ({ endpoint, slice })),
-  );
+  const endpoints = readyEndpoints(store, service);
   const [first = '', second = ''] = labels;
   if (labels.length === 0) {
     if (!headless) return onlyA(type, [service.spec.clusterIP ?? '']);
@@ -48,7 +50,7 @@ function serviceRecords(
     );
   }
   if (labels.length === 2 && first.startsWith('_') && second.startsWith('_')) {
-    const target = `${service.metadata.name}.${service.metadata.namespace}.svc.${domain}`;
+    const target = serviceName(service);
     const wanted = (port: { name?: string; protocol?: string }) =>
       port.name === first.slice(1) && (port.protocol ?? 'TCP').toLowerCase() === second.slice(1);
     const records: DnsRecord[] = headless
@@ -65,13 +67,42 @@ function serviceRecords(
     if (records.length === 0) return null;
     return type === recordTypes.SRV ? records : [];
   }
-  if (labels.length !== 1 || !headless) return null;
+  if (labels.length !== 1) return null;
   const named = endpoints.filter(({ endpoint }) => endpointName(endpoint) === first);
   if (named.length === 0) return null;
   return onlyA(
     type,
     named.flatMap(({ endpoint }) => endpoint.addresses),
   );
+}
+
+/**
+ * The names of an address: its Service's, or one for each Service of which it is a ready endpoint.
+ * CoreDNS gives them in no fixed order; here a hostname comes before a dashed address.
+ */
+function namesOf(store: ObjectStore, ip: string): readonly string[] {
+  if (ip === apiServiceIp) return [`kubernetes.default.svc.${domain}`];
+  const services = store.list('Service');
+  const owner = services.find(({ spec }) => spec.clusterIP === ip);
+  if (owner) return [serviceName(owner)];
+  const names = services
+    .flatMap((service) => readyEndpoints(store, service).map((found) => ({ ...found, service })))
+    .filter(({ endpoint }) => endpoint.addresses.includes(ip))
+    .sort((a, b) => Number(!a.endpoint.hostname) - Number(!b.endpoint.hostname))
+    .map(({ endpoint, service }) => `${endpointName(endpoint)}.${serviceName(service)}`);
+  return [...new Set(names)];
+}
+
+function readyEndpoints(store: ObjectStore, service: Service) {
+  return slicesOf(store, service.metadata.name).flatMap((slice) =>
+    slice.endpoints
+      .filter((endpoint) => endpoint.conditions?.ready !== false)
+      .map((endpoint) => ({ endpoint, slice })),
+  );
+}
+
+function serviceName({ metadata }: Service): string {
+  return `${metadata.name}.${metadata.namespace}.svc.${domain}`;
 }
 
 function endpointName(endpoint: Endpoint): string {
