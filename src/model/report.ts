@@ -29,3 +29,24 @@ export type OutageQuantile = NonNullable<FailoverStatistics['outageMs']['p50']>;
 export type StopModeComparison = NonNullable<Report['beside']>;
 /** The mean write outage of masters that stopped in one way. */
 export type Silence = StopModeComparison['graceful'];
+
+/** Begins a line of `environment.fidelity` that says which version ran in place of an image. */
+export const standInPrefix = 'stand-in: ';
+
+/** `Redis 7.0.15 runs in place of redis:8.0`, for each such image. */
+export function standInsOf({
+  fidelity,
+}: Pick<Report['environment'], 'fidelity'>): readonly string[] {
+  return fidelity
+    .filter((line) => line.startsWith(standInPrefix))
+    .map((line) => line.slice(standInPrefix.length));
+}
+
+/** What a reader of a failure must know when another version ran; empty when none did. */
+export function standInCaveat({ environment }: Pick<Report, 'environment'>): readonly string[] {
+  const standIns = standInsOf(environment);
+  if (standIns.length === 0) return [];
+  return [
+    `${standIns.join('; ')}. The run does not show whether the image's own version fails too; confirm with --provider kind, or name that version's server with --image NAME=/PATH/redis-server`,
+  ];
+}

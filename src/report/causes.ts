@@ -1,7 +1,7 @@
 import { unknownCause } from '../checker/causes/catalogue.ts';
 import { reasonsOf } from '../checker/compose.ts';
 import type { Finding } from '../model/finding.ts';
-import type { Report } from '../model/report.ts';
+import { type Report, standInCaveat } from '../model/report.ts';
 
 /** One cause with all the checks that failed because of it. */
 interface Cause {
@@ -15,9 +15,9 @@ interface Cause {
 /**
  * The reasons for the verdict, each cause only once: one defect fails several checks, and each of
  * them names it. Reasons that come from no check (trouble with the machine, objects left behind)
- * follow unchanged.
+ * follow unchanged, and so does the caveat of a failure on another version than the image's.
  */
-export function causesOf({ checks, reasons, verdict }: Report): readonly Cause[] {
+export function causesOf({ checks, reasons, verdict, environment }: Report): readonly Cause[] {
   const deciding = checks.filter(({ verdict, expectedRed }) => verdict !== 'pass' && !expectedRed);
   const failed = deciding.filter(({ verdict }) => verdict === 'fail');
   const shown = failed.length > 0 ? failed : deciding;
@@ -31,6 +31,7 @@ export function causesOf({ checks, reasons, verdict }: Report): readonly Cause[]
   const fromChecks = new Set(reasonsOf(checks));
   const others = reasons
     .filter((line) => !fromChecks.has(line))
+    .concat(verdict === 'fail' ? standInCaveat({ environment }) : [])
     .map((text) => ({ text, checks: [] }));
   return verdict === 'error'
     ? [...others, ...causes]

@@ -1,5 +1,5 @@
 import type { Finding } from '../model/finding.ts';
-import type { Report } from '../model/report.ts';
+import { type Report, standInCaveat } from '../model/report.ts';
 import { injectedFaults } from './answers.ts';
 
 /**
@@ -62,6 +62,7 @@ function casesOf(findings: readonly Finding[], report?: Report): readonly TestCa
       `expected: ${expected}`,
       `observed: ${observed}`,
       ...(why ? [`why: ${why}`] : []),
+      ...(report && result === 'failure' ? standInCaveat(report) : []),
       ...evidence,
     ];
     const name = finding.client === undefined ? id : `${id} (${finding.client})`;

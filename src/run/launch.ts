@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { Plan } from '../model/plan.ts';
 import { systemClock } from '../platform/clock.ts';
 import { keepYoungGenerationSmall } from '../platform/memory.ts';
+import { withStandInNotices } from '../provider/embedded/stand-in-notices.ts';
 import { refuseUnsupportedFault } from './fault/fault-needs.ts';
 import { runPlan } from './run.ts';
 import type { RunResult } from './run-options.ts';
@@ -55,7 +56,9 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<RunRes
       context.chose(name);
       progress.say(`provider ${name}`);
       refuseUnsupportedFault(plan, name);
-      return openProvider(name, plan, { runId, stateDir }, context);
+      const provider = await openProvider(name, plan, { runId, stateDir }, context);
+      if (name !== 'embedded') return provider;
+      return withStandInNotices(provider, plan.setup.images, (line) => progress.say(line));
     },
   });
   progress.end();

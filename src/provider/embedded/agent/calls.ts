@@ -1,6 +1,7 @@
 import type { Server } from 'node:net';
 import { imagesOf } from '../../../kube/pod-template.ts';
 import { DeadlineError, InfrastructureError } from '../../../model/errors.ts';
+import { standInPrefix } from '../../../model/report.ts';
 import type { PodRef } from '../../disturbance.ts';
 import type { AgentCalls, CallName } from '../protocol.ts';
 import { type AddressSource, applyObjects } from './apply.ts';
@@ -61,6 +62,7 @@ export function callHandlers(
         const image = await node.images.get(reference);
         if (typeof image === 'string') continue;
         images.add(image.description);
+        if (image.standIn) images.add(`${standInPrefix}${image.standIn.text}`);
         if (image.younger === null) continue;
         for (const name of youngerOptionsIn(objects, image.younger, image.description)) {
           ignored.add(`${name}, for which the local server is too old`);

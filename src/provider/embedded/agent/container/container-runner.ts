@@ -145,6 +145,8 @@ export class ContainerRunner {
       const exitCode = await instance.process.exited;
       this.#instance = null;
       this.#probes?.stop();
+      if (exitCode > 0 && exitCode < 128)
+        image.standIn?.inspect(this.#log?.text().slice(-4000) ?? '');
       this.#record.terminated(exitCode, startedAt, node.store.now());
       return exitCode;
     } catch (error) {

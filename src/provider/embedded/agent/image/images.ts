@@ -1,12 +1,14 @@
 import { existsSync, mkdirSync, openSync, realpathSync, writeFileSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { dirname, join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { runCommand } from '../container/command.ts';
 import { folders, mountAll } from '../kubelet/node-files.ts';
 import { failurePipe, toolFailures } from './busybox.ts';
 import { type ImageBase, imageName, type Match, matchImage, publicNames } from './image-match.ts';
 import { launcherScript } from './launcher.ts';
 import { type Programs, programsFor } from './programs.ts';
+import { type Refusal, refusalInLog, refusalMessage } from './refusals.ts';
 import type { Tools } from './tools.ts';
 import type { YoungerOptions } from './younger-options.ts';
 
@@ -31,12 +33,19 @@ export interface Image {
    */
   readonly younger: YoungerOptions | null;
   readonly base: ImageBase | null;
+  /** Set for a server that is not, or may not be, of the image's version. */
+  readonly standIn?: {
+    /** `Redis 7.0.15 runs in place of redis:8.0`. */
+    readonly text: string;
+    /** Takes the last output of a container that failed, and ends the run if the stand-in is why. */
+    readonly inspect: (log: string) => void;
+  };
 }
 
 interface ImageOptions {
   readonly tools: Tools;
   readonly rootless: boolean;
-  /** Called when a pod uses a tool that this machine cannot provide. */
+  /** Called when a pod uses a tool, an option or a command that this machine cannot provide. */
   readonly onToolFailure: (message: string) => void;
 }
 
@@ -62,6 +71,9 @@ export class ImageStore {
   async #prepare(reference: string, serial: number): Promise<Image | string> {
     const match = matchImage(reference);
     if (!match) {
+      if (/(^|\/)bitnami\w*\/(redis|valkey)(-cluster|-sentinel)?$/.test(imageName(reference))) {
+        return `failed to pull image "${reference}": the embedded provider has no registry, and no local program can stand in, because this image needs scripts of its own; run with --provider kind`;
+      }
       return `failed to pull image "${reference}": the embedded provider has no registry; it knows ${Object.keys(publicNames).join(', ')} (local programs): map it with --image ${imageName(reference)}=NAME, or run with --provider kind`;
     }
     const programs = await programsFor(match, this.#options.rootless);
@@ -80,12 +92,18 @@ export class ImageStore {
       writeFileSync(target, '');
       binds.push(`${fstabPath(realpathSync(file))} ${target} none bind,ro 0 0`);
     }
-    if (match.busybox) await this.#watchToolFailures(join(own, failurePipe));
+    const { standIn, version } = programs;
+    const description = `${reference} is the local ${version}`;
+    const refused = (refusal: Refusal | null) => {
+      const message = standIn && refusal && refusalMessage(standIn, refusal, description);
+      if (message) this.#options.onToolFailure(message);
+    };
+    if (match.busybox || standIn) await this.#watchToolFailures(join(own, failurePipe), refused);
     const launcher = launcherScript(programs.entrypoint, !this.#options.rootless);
     writeFileSync(join(bin, 'docker-entrypoint.sh'), launcher, { mode: 0o755 });
     await mountAll(this.#options.tools, binds);
     return {
-      description: `${reference} is the local ${programs.version}`,
+      description,
       entrypoint: ['docker-entrypoint.sh'],
       command: programs.command,
       workingDir: programs.workingDir,
@@ -95,16 +113,25 @@ export class ImageStore {
       ownFolder: match.program === null ? null : folderOf(match.program),
       younger: programs.younger,
       base: baseOf(match),
+      ...(standIn && {
+        standIn: {
+          text: `${version} runs in place of ${standIn.chosen ? `the image that is mapped to ${reference}` : reference}`,
+          inspect: (log) => refused(refusalInLog(standIn, log)),
+        },
+      }),
     };
   }
 
   /** A named pipe can be written on a read-only mount, and by any user of the container. */
-  async #watchToolFailures(pipe: string): Promise<void> {
+  async #watchToolFailures(pipe: string, refused: (refusal: Refusal) => void): Promise<void> {
     await runCommand(this.#options.tools.mkfifo, ['-m', '622', pipe]);
     // Opened for writing too, so that it does not end when a writer closes it.
-    new Socket({ fd: openSync(pipe, 'r+'), writable: false }).on('data', (chunk) => {
-      const failure = Object.entries(toolFailures).find(([key]) => chunk.includes(key));
+    const input = new Socket({ fd: openSync(pipe, 'r+'), writable: false });
+    createInterface({ input }).on('line', (line) => {
+      const failure = Object.entries(toolFailures).find(([key]) => line === key);
       if (failure) this.#options.onToolFailure(failure[1]);
+      const [, kind, name = ''] = /^(flag|command) ([\w *-]+)$/.exec(line) ?? [];
+      if (kind === 'flag' || kind === 'command') refused({ kind, name });
     });
   }
 }

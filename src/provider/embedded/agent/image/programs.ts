@@ -1,11 +1,12 @@
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { projectFolder } from '../../../../kube/shipped-files.ts';
 import { busyboxPrograms } from './busybox.ts';
 import { type Entrypoint, entrypoints, onlyProgram } from './entrypoints.ts';
 import type { Match } from './image-match.ts';
-import { localServer, redisExporter, stepDown } from './stand-ins.ts';
+import { isAnotherVersion, type StandIn, youngerCommands } from './refusals.ts';
+import { localCli, localServer, redisExporter, stepDown } from './stand-ins.ts';
 import { findProgram } from './tools.ts';
 import { type YoungerOptions, youngerOptions } from './younger-options.ts';
 
@@ -22,6 +23,8 @@ export interface Programs {
   readonly user: { readonly name: string; readonly uid: number } | null;
   readonly stopSignal: NodeJS.Signals;
   readonly younger: YoungerOptions | null;
+  /** Set for a server that is not, or may not be, of the image's version. */
+  readonly standIn?: StandIn;
 }
 
 /**
@@ -153,13 +156,13 @@ async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Pro
   const isValkey = basename(server).includes('valkey');
   const version = await programVersion(server, isValkey ? 'valkey-server' : 'redis-server');
   const [, family, number] = /^(Redis|Valkey) (\S+)$/.exec(version) ?? [];
-  const younger = youngerOptions(
-    { family: match.family === 'valkey' ? 'valkey' : 'redis', version: match.version },
-    {
-      family: family === 'Valkey' ? 'valkey' : 'redis',
-      version: number ?? null,
-    },
-  );
+  const standIn: StandIn = {
+    named: { family: valkeyFirst ? 'valkey' : 'redis', version: match.version },
+    local: { family: family === 'Valkey' ? 'valkey' : 'redis', version: number ?? null },
+    chosen: match.program !== null,
+  };
+  const younger = youngerOptions(standIn.named, standIn.local);
+  const help = cli && isAnotherVersion(standIn) ? await helpOf(cli) : null;
   const files: Record<string, { file: string; script?: string }> = {};
   // The Valkey image has the redis-* names too.
   for (const name of valkeyFirst ? ['valkey', 'redis'] : ['redis']) {
@@ -171,7 +174,10 @@ async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Pro
         name === 'redis'
           ? { file: server }
           : { file: server, script: `#!/bin/sh\nexec /usr/local/bin/redis-${tool} "$@"\n` };
-    if (cli) files[`${name}-cli`] = { file: cli };
+    if (!cli) continue;
+    const watched =
+      help && localCli('/usr/local/libexec/image', `${name}-cli`, help, youngerCommands(standIn));
+    files[`${name}-cli`] = { file: cli, ...(watched && { script: watched }) };
   }
   const isBefore8 = !valkeyFirst && Number.parseInt(match.version ?? '8', 10) < 8;
   const setpriv = isBefore8 ? findProgram('setpriv') : null;
@@ -189,7 +195,15 @@ async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Pro
     user: null,
     stopSignal: 'SIGTERM',
     younger,
+    ...(isAnotherVersion(standIn) && { standIn }),
   };
+}
+
+/** Older versions of redis-cli print their help to stderr and exit with 1. */
+function helpOf(cli: string): Promise<string> {
+  return new Promise((resolve) => {
+    execFile(cli, ['--help'], { timeout: 5000 }, (_error, out, err) => resolve(out + err));
+  });
 }
 
 /** The first line of `--version`, shortened: `Redis 7.0.15`, `Node v24.21.0`. */

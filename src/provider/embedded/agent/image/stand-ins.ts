@@ -1,3 +1,4 @@
+import { failurePipe } from './busybox.ts';
 import type { YoungerOptions } from './younger-options.ts';
 
 /** Wrappers that let a local program take the place of one in a public image. */
@@ -51,6 +52,52 @@ $text
 CONFIGURATION
   fi
 fi
+`;
+}
+
+/**
+ * Lets a local redis-cli play that of another version. Scripts often discard its errors, so what it
+ * or the local server does not know is reported to the node. The program then runs as it would have.
+ * @param folder holds the program under `name`, and the failure pipe
+ * @param help the program's `--help`, which says which flags take a value
+ * @param commands beginnings of commands to report, in which `*` stands for any text
+ */
+export function localCli(
+  folder: string,
+  name: string,
+  help: string,
+  commands: readonly string[],
+): string {
+  const program = `${folder}/${name}`;
+  const flags = [...help.matchAll(/^ {2}(-[\w-]+)( <)?/gm)];
+  const listed = (withValue: boolean) =>
+    flags.flatMap(([, flag, value]) => (Boolean(value) === withValue ? [flag] : [])).join('|') ||
+    '-';
+  const report = (what: string) => `echo "${what}" >${folder}/${failurePipe}`;
+  const anyCase = (command: string) =>
+    command
+      .replace(/[a-z]/g, (letter) => `[${letter}${letter.toUpperCase()}]`)
+      .replaceAll(' ', '\\ ');
+  return `#!/bin/sh
+inspect() {
+  while [ $# -gt 0 ]; do
+    case $1 in
+      --cluster*) return ;;
+      ${listed(true)}) [ $# -gt 1 ] || return; shift ;;
+      ${listed(false)}) ;;
+      -*) case $(${program} "$1" --version --version 2>&1 </dev/null) in
+            Unrecognized*) ${report(`flag \${1%%=*}`)} ;;
+          esac
+          return ;;
+      *) break ;;
+    esac
+    shift
+  done
+  case "$* " in
+${commands.map((command) => `    ${anyCase(`${command} *`)}) ${report(`command ${command}`)} ;;\n`).join('')}  esac
+}
+inspect "$@"
+exec ${program} "$@"
 `;
 }
 

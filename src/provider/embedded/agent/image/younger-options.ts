@@ -3,7 +3,7 @@ import { InfrastructureError } from '../../../../model/errors.ts';
 /**
  * A server's family and version; the newest version when the tag does not say (`latest`, `alpine`).
  */
-interface ServerVersion {
+export interface ServerVersion {
   readonly family: 'redis' | 'valkey';
   readonly version: string | null;
 }
@@ -106,13 +106,16 @@ export function youngerOptions(asked: ServerVersion, local: ServerVersion): Youn
   };
 }
 
-function knows({ family, version }: ServerVersion, release: Release): boolean {
+export function knows(
+  { family, version }: ServerVersion,
+  release: Pick<Release, 'redis' | 'valkey'>,
+): boolean {
   const since = release[family];
   return since !== undefined && (version === null || !isBefore(version, since));
 }
 
 /** `8` stands for any 8.x, so it is not before 8.1. */
-function isBefore(version: string, since: string): boolean {
+export function isBefore(version: string, since: string): boolean {
   const [major = 0, minor = Number.POSITIVE_INFINITY] = version.split('.').map(Number);
   const [sinceMajor = 0, sinceMinor = 0] = since.split('.').map(Number);
   return major === sinceMajor ? minor < sinceMinor : major < sinceMajor;

@@ -1,0 +1,213 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { InfrastructureError } from '../../../../src/model/errors.ts';
+import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import { failurePipe } from '../../../../src/provider/embedded/agent/image/busybox.ts';
+import {
+  isAnotherVersion,
+  type Refusal,
+  refusalInLog,
+  refusalMessage,
+  type StandIn,
+  youngerCommands,
+} from '../../../../src/provider/embedded/agent/image/refusals.ts';
+import { localCli } from '../../../../src/provider/embedded/agent/image/stand-ins.ts';
+import { refuseImageScripts } from '../../../../src/provider/embedded/image-scripts.ts';
+import { withStandInNotices } from '../../../../src/provider/embedded/stand-in-notices.ts';
+import type { Provider } from '../../../../src/provider/provider.ts';
+
+/** Goal: what only the stand-in lacks ends the run, and a mistake of the set-up does not. */
+
+function standIn(image: string, local = '7.0.15'): StandIn {
+  const [family, version = null] = image.split(':');
+  return {
+    named: { family: family === 'valkey' ? 'valkey' : 'redis', version },
+    local: { family: 'redis', version: local },
+    chosen: false,
+  };
+}
+
+function outcome(of: StandIn, refusal: Refusal | null): string {
+  const message = refusal && refusalMessage(of, refusal, 'IMAGE is the local SERVER');
+  if (message === null) return 'judged';
+  expect(message).toContain('--provider kind');
+  return message.includes('cannot tell') ? 'undecided' : 'gap';
+}
+
+test.each([
+  ['redis:7.0.4', false],
+  ['redis:7.2', true],
+  ['redis:6.2', true],
+  ['redis:7', true],
+  ['redis', true],
+  ['valkey:7.0', true],
+])('Redis 7.0.15 is another version than %s: %s', (image, expected) => {
+  expect(isAnotherVersion(standIn(image))).toBe(expected);
+});
+
+test.each([
+  ['redis:8.0', '-t', 'gap'],
+  ['valkey:8.1', '-t', 'gap'],
+  ['redis', '-t', 'gap'],
+  ['redis:7.2', '-t', 'judged'],
+  ['redis:8.0', '--timeout', 'judged'],
+  ['valkey:9.1', '--keystats', 'judged'],
+  ['redis:8.8', '--name', 'gap'],
+  ['redis:8.2', '--name', 'undecided'],
+  ['redis:6.2', '--name', 'judged'],
+  ['redis:9.0', '--timeout', 'undecided'],
+  ['redis:8', '--timeout', 'undecided'],
+  ['redis', '--timeout', 'undecided'],
+])('for %s, a refused redis-cli %s is: %s', (image, name, expected) => {
+  expect(outcome(standIn(image), { kind: 'flag', name })).toBe(expected);
+});
+
+describe('a server that does not start', () => {
+  const bad = 'Bad directive or wrong number of arguments';
+  const log = (line: string, reason = bad) =>
+    `\n*** FATAL CONFIG FILE ERROR (Redis 7.0.15) ***\nReading the configuration file, at line 3\n>>> '${line}'\n${reason}\n`;
+  const acl = (rule: string) =>
+    log(
+      `user a on ${rule}`,
+      `Error in user declaration '${rule}': Unknown command or category name in ACL`,
+    );
+  const module = "# Can't load module from /usr/local/lib/redis/modules/rejson.so: server aborting";
+  test.each([
+    ['valkey:9.1', log('hash-seed "x"'), 'gap'],
+    ['redis:8.0', log('hash-seed "x"'), 'judged'],
+    ['redis:8.0', log('apendonly yes'), 'judged'],
+    ['redis', log('apendonly yes'), 'undecided'],
+    ['redis', log('maxmemory lots', 'argument must be a memory value'), 'judged'],
+    ['redis:8.6', log('maxmemory-policy "allkeys-lrm"', 'argument(s) must be one of'), 'gap'],
+    ['redis:8.0', log('maxmemory-policy allkeys-lrm', 'argument(s) must be one of'), 'judged'],
+    ['redis:7.2', acl('+client|setinfo'), 'gap'],
+    ['redis:7.2', acl('+client|setinf'), 'judged'],
+    ['redis:8.0', module, 'gap'],
+    ['redis:7.4', module, 'judged'],
+    ['redis', 'no pod is behind 10.244.0.5', 'judged'],
+  ])('for %s, %j is: %s', (image, text, expected) => {
+    expect(outcome(standIn(image), refusalInLog(standIn(image), text))).toBe(expected);
+  });
+
+  test('is quoted without its value', () => {
+    expect(refusalInLog(standIn('redis'), log('requirepas hunter2'))).toEqual({
+      kind: 'option',
+      name: 'requirepas',
+    });
+  });
+});
+
+describe('the local redis-cli', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'rkc-cli-'));
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  const program = `#!/bin/sh
+case $1 in -t|--pass=*) echo "Unrecognized option or bad number of args for: '$1'" >&2; exit 1 ;; esac
+printf '[%s]' "$@"
+`;
+  writeFileSync(join(folder, 'cli'), program, { mode: 0o755 });
+  const help = '  -h <hostname>  Host\n  -a <password>  Password\n  --raw  Raw\n';
+  const script = localCli(folder, 'cli', help, youngerCommands(standIn('valkey:9.0')));
+  const run = (...args: string[]) => {
+    writeFileSync(join(folder, failurePipe), '');
+    const { stdout, status } = spawnSync('sh', ['-c', script, 'cli', ...args], {
+      encoding: 'utf8',
+    });
+    return { stdout, status, reported: readFileSync(join(folder, failurePipe), 'utf8').trim() };
+  };
+
+  test.each([
+    ['-h a --raw -t 2 ping', 'flag -t'],
+    ['--pass=hunter2 ping', 'flag --pass'],
+    ['-a -t ping', ''],
+    ['--undocumented ping', ''],
+    ['set key -t', ''],
+    ['-h a SENTINEL failover main Coordinated', 'command sentinel failover * coordinated'],
+    ['sentinel failover main', ''],
+    ['WAITAOF 1 0 0', 'command waitaof'],
+    ['get waitaof', ''],
+    ['config set primaryauth hunter2', 'command config set primaryauth'],
+    ['client pause 100 write', ''],
+  ])('with %s reports %j', (args, expected) => {
+    expect(run(...args.split(' ')).reported).toBe(expected);
+  });
+
+  test('keeps the arguments, the output and the exit code', () => {
+    expect(run('-h', 'a b', '', '*')).toMatchObject({ stdout: '[-h][a b][][*]', status: 0 });
+    expect(run('-t', '2').status).toBe(1);
+  });
+
+  test('reports no command that the named version lacks too', () => {
+    expect(youngerCommands(standIn('redis:8.0'))).toContain('waitaof');
+    expect(youngerCommands(standIn('redis:8.0'))).not.toContain('sentinel primaries');
+    expect(youngerCommands(standIn('redis:6.2'))).toEqual([]);
+  });
+});
+
+describe('scripts of an image', () => {
+  const objects = (script: string, mountPath = '/scripts'): KubeObject[] => [
+    {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: 'start' },
+      data: { 'start.sh': script },
+    },
+    {
+      ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'store' } },
+      spec: {
+        containers: [
+          {
+            name: 'server',
+            image: 'redis:8.0',
+            command: [`${mountPath}/start.sh`],
+            volumeMounts: [{ name: 'start', mountPath }],
+          },
+        ],
+        volumes: [{ name: 'start', configMap: { name: 'start' } }],
+      },
+    },
+  ];
+  const mapped = [{ from: 'vendor/redis', to: 'redis' }];
+  const library = '. /opt/vendor/scripts/log.sh';
+
+  test('end the run when the image was replaced', () => {
+    const refuse = () => refuseImageScripts(objects(library), mapped);
+    expect(refuse).toThrow(InfrastructureError);
+    expect(refuse).toThrow(
+      /calls \/opt\/vendor\/scripts\/log\.sh.*vendor\/redis needs scripts of its own.*--provider kind/,
+    );
+  });
+
+  test.each([
+    ['the manifests name an image without them', objects(library), []],
+    [
+      'the replaced image has none either',
+      objects(library),
+      [{ from: 'redis:7.4', to: 'redis:8.0' }],
+    ],
+    ['a volume has them', objects(library, '/opt/vendor/scripts'), mapped],
+    ['they are optional', objects(`[ -f /opt/vendor/scripts/log.sh ] && ${library}`), mapped],
+    ['a comment names them', objects(`# ${library}`), mapped],
+    [
+      'the path is relative to another',
+      objects('. "$HERE"/log.sh; . $HERE/log.sh; . /tmp/log.sh'),
+      mapped,
+    ],
+  ])('do not when %s', (_, applied, pairs) => {
+    expect(() => refuseImageScripts(applied, pairs)).not.toThrow();
+  });
+});
+
+test('a stand-in is named once, when its image is applied', async () => {
+  const fidelity = ['there is one node', 'stand-in: Redis 7.0.15 runs in place of redis:8.0'];
+  const inner = { apply: async () => {}, environment: () => ({ fidelity }) } as unknown as Provider;
+  const said: string[] = [];
+  const provider = withStandInNotices(inner, [], (line) => said.push(line));
+  await provider.apply([], new AbortController().signal);
+  await provider.apply([], new AbortController().signal);
+  expect(said).toEqual([
+    'Redis 7.0.15 runs in place of redis:8.0; --provider kind runs the image itself',
+  ]);
+});
