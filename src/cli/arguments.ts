@@ -31,6 +31,7 @@ type Invocation =
       readonly head: string;
       readonly thresholdPercent: number;
       readonly markdown: boolean;
+      readonly sideBySide: boolean;
     } & Output)
   | ({
       readonly command: 'merge';
@@ -174,6 +175,7 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
         head: second,
         thresholdPercent: thresholdOf(flags),
         markdown: switchOf(flags, 'markdown'),
+        sideBySide: switchOf(flags, 'side-by-side'),
         ...output,
       };
     case 'merge':

@@ -74,6 +74,10 @@ const own = (name: string, description: string): FlagSpec => ({
 const json = own('json', 'print the result as JSON on standard output');
 const quiet = own('quiet', 'print nothing but the result and errors');
 const markdown = own('markdown', 'print the result as Markdown, for a comment on a pull request');
+const sideBySide = own(
+  'side-by-side',
+  'put two set-ups next to each other, without a regression verdict',
+);
 const mergedDir: FlagSpec = {
   name: 'report-dir',
   placeholder: 'DIR',
@@ -121,7 +125,7 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
     summary:
       'compare a report with another one, or with a folder of several; exit 1 when it got worse',
     operands: [operand('BASE'), operand('HEAD')],
-    flags: [threshold, markdown, json, quiet],
+    flags: [threshold, sideBySide, markdown, json, quiet],
   },
   merge: {
     summary: 'combine the reports of a matrix into one verdict and one set of statistics',

@@ -87,6 +87,17 @@ export function compareReports(
 
 /** Why two reports cannot be compared; null when they can. */
 export function incomparable(base: Report, head: Report): string | null {
+  const other = planDifferences(base, head);
+  return other.length === 0
+    ? null
+    : other.map(([name, was, is]) => `${name} is ${was} there and ${is} here`).join(', ');
+}
+
+/** Something in which two runs differ, with its value in each. */
+export type Difference = readonly [name: string, was: string | number, is: string | number];
+
+/** How the questions that two runs asked differ. */
+export function planDifferences(base: Report, head: Report): readonly Difference[] {
   const isSameCount = base.plan.faults.failovers === head.plan.faults.failovers;
   const said = (report: Report) => {
     const { faults, load } = report.plan;
@@ -102,9 +113,7 @@ export function incomparable(base: Report, head: Report): string | null {
   };
   const [was, is] = [said(base), said(head)];
   const other = (Object.keys(was) as (keyof typeof was)[]).filter((name) => was[name] !== is[name]);
-  return other.length === 0
-    ? null
-    : other.map((name) => `${name} is ${was[name]} there and ${is[name]} here`).join(', ');
+  return other.map((name) => [name, was[name], is[name]]);
 }
 
 /** The number of failovers that the plan asks for, with its default resolved. */
@@ -175,7 +184,7 @@ function checkChanges(base: readonly Report[], head: Report): readonly CheckChan
 }
 
 /** The worst finding of one check over all faults. Expected failures count as passed. */
-function verdictOf(
+export function verdictOf(
   { checks }: Report,
   id: Finding['id'],
 ): { readonly verdict: CheckVerdict; readonly observed: string } | null {
@@ -187,7 +196,8 @@ function verdictOf(
   return { verdict: failed ? 'fail' : open ? 'inconclusive' : 'pass', observed: shown.observed };
 }
 
-function differencesOf(base: Report, head: Report): readonly string[] {
+/** How the conditions of two runs differ. */
+export function conditionDifferences(base: Report, head: Report): readonly Difference[] {
   const pairs = [
     ['provider', base.environment.provider, head.environment.provider],
     ['Redis', base.environment.redis, head.environment.redis],
@@ -197,14 +207,18 @@ function differencesOf(base: Report, head: Report): readonly string[] {
     ['--away', awayText(base), awayText(head)],
     ['test data', dataText(base), dataText(head)],
   ] as const;
+  return pairs.filter(([, was, is]) => was !== is);
+}
+
+function differencesOf(base: Report, head: Report): readonly string[] {
   const lacking = (report: Report, other: Report, where: string) => {
     const ids = (report.notApplicable ?? []).filter((id) => verdictOf(other, id) !== null);
     return ids.length > 0 ? [`not applicable ${where}, added later: ${ids.join(', ')}`] : [];
   };
   return [
-    ...pairs
-      .filter(([, was, is]) => was !== is)
-      .map(([name, was, is]) => `${name}: ${was} there, ${is} here`),
+    ...conditionDifferences(base, head).map(
+      ([name, was, is]) => `${name}: ${was} there, ${is} here`,
+    ),
     ...lacking(base, head, 'there'),
     ...lacking(head, base, 'here'),
   ];

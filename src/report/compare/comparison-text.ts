@@ -1,7 +1,9 @@
 import { formatMs } from '../../model/duration.ts';
+import { escapedCell } from '../markdown.ts';
 import { tallyText } from '../tally.ts';
 import type { CheckChange, Comparison, FigureChange } from './compare.ts';
 import { figureNames } from './figures.ts';
+import type { SideBySide } from './side-by-side.ts';
 
 /** For a terminal: one line for each figure, then the checks that changed. */
 export function comparisonText(comparison: Comparison): string {
@@ -41,6 +43,32 @@ export function comparisonMarkdown(comparison: Comparison): string {
     '|---|---|---|---|---|',
     ...rows,
     ...(differences.length > 0 ? ['', ...differences.map((line) => `- ${plain(line)}`)] : []),
+    '',
+  ].join('\n');
+}
+
+/** Two set-ups for a terminal. A figure is that of the worst fault. */
+export function sideBySideText({ names, rows, caveats }: SideBySide): string {
+  const grid = [['', ...names], ...rows.map(({ label, cells }) => [label, ...cells])];
+  const width = (column: number) => Math.max(...grid.map((row) => row[column]?.length ?? 0));
+  const lines = grid.map((row) =>
+    `  ${row.map((text, at) => text.padEnd(width(at))).join('  ')}`.trimEnd(),
+  );
+  const notes = caveats.length > 0 ? ['', 'Not alike', ...caveats.map((line) => `  ${line}`)] : [];
+  return ['Side by side', '', ...lines, ...notes, ''].join('\n');
+}
+
+export function sideBySideMarkdown({ names, rows, caveats }: SideBySide): string {
+  const row = (cells: readonly string[]) => `| ${cells.map(escapedCell).join(' | ')} |`;
+  return [
+    '### Side by side',
+    '',
+    row(['', ...names]),
+    '|---|---|---|',
+    ...rows.map(({ label, cells }) => row([label, ...cells])),
+    ...(caveats.length > 0
+      ? ['', 'Not alike:', '', ...caveats.map((line) => `- ${escapedCell(line)}`)]
+      : []),
     '',
   ].join('\n');
 }

@@ -1,0 +1,56 @@
+# Copy to .github/workflows/. Two charts under the same faults, side by side in the job summary, for a team
+# that is choosing or leaving one. For an operator, give each side a `plan` with its steps instead.
+name: redis-chaos-two-charts
+on:
+  workflow_dispatch:
+permissions:
+  contents: read
+concurrency:
+  group: redis-chaos-two-charts
+  cancel-in-progress: true
+jobs:
+  chaos:
+    runs-on: ubuntu-latest
+    timeout-minutes: 40
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { name: current, chart: charts/current, values: deploy/current.yaml }
+          - { name: candidate, chart: charts/candidate, values: deploy/candidate.yaml }
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - id: chaos
+        # A set-up that fails is a result of the comparison.
+        continue-on-error: true
+        uses: org/redis-k8s-chaos@0123456789abcdef0123456789abcdef01234567 # v1
+        with:
+          chart: ${{ matrix.chart }}
+          values: ${{ matrix.values }}
+          failovers: 3
+          seed: 1
+      - if: always()
+        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        with:
+          name: redis-chaos-${{ matrix.name }}
+          path: ${{ steps.chaos.outputs.report-dir }}
+          if-no-files-found: ignore
+  compare:
+    needs: chaos
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          repository: org/redis-k8s-chaos
+          ref: 0123456789abcdef0123456789abcdef01234567
+          persist-credentials: false
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          pattern: redis-chaos-*
+          path: reports
+      - run: >-
+          node dist/cli.cjs compare reports/redis-chaos-current reports/redis-chaos-candidate
+          --side-by-side --markdown >> "$GITHUB_STEP_SUMMARY"
