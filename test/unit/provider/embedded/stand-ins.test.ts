@@ -70,10 +70,7 @@ describe('a server that does not start', () => {
   const log = (line: string, reason = bad) =>
     `\n*** FATAL CONFIG FILE ERROR (Redis 7.0.15) ***\nReading the configuration file, at line 3\n>>> '${line}'\n${reason}\n`;
   const acl = (rule: string) =>
-    log(
-      `user a on ${rule}`,
-      `Error in user declaration '${rule}': Unknown command or category name in ACL`,
-    );
+    `# Error loading ACL rule '${rule}' for the user named 'a': Unknown command or category name in ACL`;
   const module = "# Can't load module from /usr/local/lib/redis/modules/rejson.so: server aborting";
   test.each([
     ['valkey:9.1', log('hash-seed "x"'), 'gap'],

@@ -143,7 +143,10 @@ const imageModules: Refusal = { kind: 'option', name: 'loadmodule' };
 /** What a server refused at its start, by its last output; null when it ended for another reason. */
 export function refusalInLog(standIn: StandIn, log: string): Refusal | null {
   if (log.includes("Can't load module from /usr/local/lib/redis/modules/")) return imageModules;
-  const rule = /'[+-]([\w|-]+)': Unknown command/.exec(log)?.[1]?.toLowerCase().replace('|', ' ');
+  const rule = /'[+-]([\w|-]+)'(?: for the user named '.*')?: Unknown command/
+    .exec(log)?.[1]
+    ?.toLowerCase()
+    .replace('|', ' ');
   if (rule !== undefined) return { kind: 'command', name: rule };
   const [, line, reason = ''] = /FATAL CONFIG FILE ERROR[^>]*>>> '(.*)'\r?\n(.*)/.exec(log) ?? [];
   if (line === undefined) return null;
