@@ -1,9 +1,10 @@
 import { UsageError } from '../model/errors.ts';
-import { asList, asMap, valueAt } from '../model/json-value.ts';
+import { asList, asMap, isMap, valueAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube-object.ts';
 import { type ImageName, isProgramPath, parseImageName } from './image-name.ts';
 import { withSourceOf } from './manifest-source.ts';
-import { imagesOf, podTemplatePath, withImages } from './pod-template.ts';
+import { podTemplatePath, withImages } from './pod-template.ts';
+import { isCustomResource } from './scope.ts';
 
 /** The image of our own pods. */
 export const ownImage = 'node:24-slim';
@@ -44,23 +45,49 @@ export function mapImages(
     }
   }
   const used = new Map<string, ImageUse>();
+  const present = new Set<string>();
   const mapped = objects.map((object) => {
     const change = (image: string): string => {
+      present.add(image);
       const use = useOf(pairs, image, image === ownImage && runsOwnProgram(object));
       if (use !== null) used.set(`${use.from} ${image}`, use);
       return use?.to ?? image;
     };
-    return withSourceOf(withImages(object, change), object);
+    return withSourceOf(withAllImages(object, change), object);
   });
   for (const { pair } of rules) {
     if (useOf([pair], jreImage, false) !== null) continue;
     if (allowUnused || [...used.values()].some((use) => use.from === pair.from)) continue;
-    const present = [...new Set(objects.flatMap(imagesOf))].sort();
     throw new UsageError(
-      `image ${pair.from}=${pair.to} matches nothing; the manifests use ${present.join(', ') || 'no image at all'}`,
+      `image ${pair.from}=${pair.to} matches nothing; the manifests use ${[...present].sort().join(', ') || 'no image at all'}`,
     );
   }
   return { objects: mapped, used: [...used.values()] };
+}
+
+function withAllImages(object: KubeObject, change: (image: string) => string): KubeObject {
+  if (!isCustomResource(object) || object.spec === undefined) return withImages(object, change);
+  return { ...object, spec: withImageFields(object.spec, '', change) } as KubeObject;
+}
+
+/**
+ * A custom resource has no fixed place for images. They are its fields `image` and `…Image`, as a
+ * text or as `repository` and `tag`.
+ */
+function withImageFields(value: unknown, key: string, change: (image: string) => string): unknown {
+  const isImage = /^image$|Image$/.test(key);
+  if (typeof value === 'string') return isImage && value !== '' ? change(value) : value;
+  if (Array.isArray(value)) return value.map((item) => withImageFields(item, '', change));
+  if (!isMap(value)) return value;
+  const { registry, repository, tag } = value;
+  if (isImage && typeof repository === 'string' && typeof tag === 'string' && !registry) {
+    const [, name, nextTag = 'latest'] =
+      /^(.*?)(?::([^:/@]+(?:@.*)?))?$/.exec(change(`${repository}:${tag}`)) ?? [];
+    return { ...value, repository: name, tag: nextTag };
+  }
+  return Object.fromEntries(
+    Object.entries(value).map(([name, inner]) => [name, withImageFields(inner, name, change)]),
+  );
 }
 
 /** The image for a pod of ours that is in no manifest. */

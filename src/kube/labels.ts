@@ -3,7 +3,7 @@ import { asList, asMap, changeAt, isMap, type JsonMap } from '../model/json-valu
 import type { KubeObject } from '../model/kube-object.ts';
 import { formatPosition, objectError, positionOf, withSourceOf } from './manifest-source.ts';
 import { podTemplatePath } from './pod-template.ts';
-import { isClusterScoped } from './scope.ts';
+import { isClusterScoped, isCustomResource } from './scope.ts';
 
 /** The label of everything that a run creates, by which it is found and deleted at the end. */
 export const runLabel = 'redis-k8s-chaos/run';
@@ -23,7 +23,8 @@ interface RunLabelOptions {
 /**
  * Copies of the objects in the run's namespace, with the run's label on the object, its pod
  * template and its claim templates. Selectors are never changed, because that would change what is
- * tested. A managed-by label of the user stays. A StorageClass is passed on without a label. A
+ * tested. A managed-by label of the user stays, and a custom resource gets none, because its
+ * operator would copy it over its own. A StorageClass is passed on without a label. A
  * Namespace with the run's own name is left out, because the provider creates it.
  * @throws UsageError for an object in another namespace, and for a cluster-scoped one that is
  * refused
@@ -92,7 +93,7 @@ function withRunLabels(object: KubeObject, { runId }: RunLabelOptions): KubeObje
   const label = (metadata: unknown): JsonMap => ({
     ...asMap(metadata),
     labels: {
-      [managedByLabel]: 'redis-k8s-chaos',
+      ...(!isCustomResource(object) && { [managedByLabel]: 'redis-k8s-chaos' }),
       ...asMap(asMap(metadata).labels),
       [runLabel]: runId,
     },

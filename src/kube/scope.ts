@@ -33,3 +33,9 @@ const clusterScopedKinds: ReadonlySet<string> = new Set([
 export function isClusterScoped(kind: string): boolean {
   return clusterScopedKinds.has(kind);
 }
+
+/** Whether its API group is not one of Kubernetes' own, which have no dot or end in `.k8s.io`. */
+export function isCustomResource({ apiVersion }: { readonly apiVersion: string }): boolean {
+  const group = /^(.*)\//.exec(apiVersion)?.[1] ?? '';
+  return group.includes('.') && !group.endsWith('.k8s.io');
+}

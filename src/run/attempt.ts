@@ -14,6 +14,7 @@ import { runScenario } from './scenario.ts';
 import { partOfPod } from './setup/servers/part.ts';
 import type { Setup } from './setup/setup.ts';
 import { afterSteps } from './setup/steps/after-steps.ts';
+import { unwatchedPods } from './setup/steps/operator-logs.ts';
 import { type Journal, openJournal } from './undo/journal.ts';
 
 /** How far a run got, whatever ended it. */
@@ -66,6 +67,8 @@ export async function attemptScenario(
     try {
       if (steps !== null) {
         const search = { signal: options.signal };
+        const first = context;
+        context = { ...first, unwatchedPods: (until) => unwatchedPods(first, until) };
         context = await phase(context, 'steps', () => afterSteps(context, steps, where, search));
         onSetupChange(context);
       }

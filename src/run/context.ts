@@ -1,6 +1,7 @@
 import type { HistoryBuilder } from '../checker/history.ts';
 import type { WriteError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
+import type { PodState } from '../model/pod.ts';
 import type { Violation } from '../model/violation.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Provider } from '../provider/provider.ts';
@@ -12,6 +13,12 @@ import type { Setup } from './setup/setup.ts';
 import type { ObserverClient } from './watch/observer-client.ts';
 import type { Progress } from './watch/progress.ts';
 import type { Recorder } from './watch/recorder.ts';
+
+/** A pod, and the provider for its namespace. */
+export interface PlacedPod {
+  readonly pod: PodState;
+  readonly provider: Pick<Provider, 'logs'>;
+}
 
 /** What every step of the scenario shares. */
 export interface RunContext {
@@ -32,6 +39,8 @@ export interface RunContext {
   readonly onWriteFailure: (error: WriteError) => void;
   /** Told when the run has learnt more about the set-up, for the redaction and the report. */
   readonly onSetupChange?: (now: Pick<RunContext, 'plan' | 'setup'>) => void;
+  /** Lists the pods of the plan's steps that the recorder does not watch, for their logs. */
+  readonly unwatchedPods?: (signal: AbortSignal) => Promise<readonly PlacedPod[]>;
   /** The requests so far, in the order in which they ended. */
   readonly history: Pick<HistoryBuilder, 'add'>;
 }

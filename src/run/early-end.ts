@@ -4,6 +4,7 @@ import { NoCounterFound } from '../workload/driver.ts';
 import { InsufficientLoad, type RunContext, SetupBroken } from './context.ts';
 import { missingSecretError } from './setup/login/secret-references.ts';
 import { withScriptCause } from './setup/start/script-cause.ts';
+import { withOperatorLog } from './setup/steps/operator-logs.ts';
 
 /** Whether the scenario ended early for a reason that is itself a result. */
 export function isRunOutcome(error: unknown): boolean {
@@ -17,13 +18,9 @@ export function isRunOutcome(error: unknown): boolean {
  */
 export async function rootCauseOfEnd(
   error: unknown,
-  {
-    provider,
-    signal,
-    setup,
-    recorder,
-  }: Pick<RunContext, 'provider' | 'signal' | 'setup' | 'recorder'>,
+  context: Pick<RunContext, 'provider' | 'signal' | 'setup' | 'recorder' | 'plan' | 'redact'>,
 ): Promise<unknown> {
+  const { provider, signal, setup, recorder } = context;
   if (!isRunOutcome(error)) return error;
   const pods = [...recorder.world.pods.values()].map(({ pod }) => pod);
   // Of an existing set-up we read only the Secrets that we are told to.
@@ -32,7 +29,7 @@ export async function rootCauseOfEnd(
     async (live) =>
       error instanceof SetupBroken
         ? ((await missingSecretError({ provider, signal }, isOurs ? live : [], error)) ??
-          withScriptCause(error, setup.objects, pods))
+          (await withOperatorLog(withScriptCause(error, setup.objects, pods), context)))
         : error,
     (apiError: unknown) => (signal.aborted ? error : apiError),
   );

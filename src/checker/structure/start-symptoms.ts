@@ -46,7 +46,9 @@ const messagePatterns: readonly (readonly [pattern: RegExp, symptom: StartSympto
 
 /** The symptoms in the message that a run wrote when it gave up on a start. */
 export function symptomsInMessage(message: string): readonly StartSymptom[] {
-  const found = messagePatterns.find(([pattern]) => pattern.test(message));
+  // An operator's own words would match by chance.
+  const [own = ''] = message.split(/; operator \S+ logs: /);
+  const found = messagePatterns.find(([pattern]) => pattern.test(own));
   const symptoms = found ? [found[1]] : [];
   const script = /; (\S+ in \w+ \S+) has CRLF line ends/.exec(message)?.[1];
   return script === undefined ? symptoms : [{ kind: 'crlf-script', script }, ...symptoms];

@@ -2,6 +2,7 @@ import { InfrastructureError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { waitFor } from '../../platform/wait.ts';
+import { inNamespace } from '../../provider/in-namespace.ts';
 import type { Fault, Hold, Injection } from '../fault.ts';
 import { aimedMaster } from '../targets.ts';
 import { deletePods } from './delete-pods.ts';
@@ -46,7 +47,7 @@ function unmetRequirement(
 ): string | null {
   const [first, ...others] = operators;
   if (!first) {
-    return 'scales an operator down, and there is none: no Deployment beside the servers has a service account that may create pods or StatefulSets';
+    return 'scales an operator down, and there is none: no Deployment beside the servers or in the namespace of a step has a service account that may create pods or StatefulSets';
   }
   if (others.length > 0) {
     const names = operators.map(({ metadata }) => metadata.name).join(', ');
@@ -58,8 +59,9 @@ function unmetRequirement(
     : null;
 }
 
-async function scaleToZero({ provider, operators, signal }: Injection): Promise<Hold> {
+async function scaleToZero({ provider: run, operators, signal }: Injection): Promise<Hold> {
   const [operator] = operators;
+  const provider = inNamespace(run, operator?.metadata.namespace ?? run.namespace) ?? run;
   if (!operator || !provider.scale) {
     throw new InfrastructureError(`operator-away: ${provider.name} has no operator to scale`);
   }

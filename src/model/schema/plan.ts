@@ -78,6 +78,7 @@ const setupStep = object('Something installed before the set-up', {
   manifests: optional(text('Path of manifests')),
   chart: optional(text('Helm chart')),
   command: optional(text('Command for a shell')),
+  namespace: optional(text('Namespace of the step')),
   values: optional(list(text('File'), 'Values of the chart')),
   ...chartOptions,
   waitFor: optional(list(awaited, 'What had to be ready before the next step')),

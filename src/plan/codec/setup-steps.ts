@@ -31,6 +31,12 @@ export function setupSteps(): Codec<readonly SetupStep[]> {
         description:
           'A command for a shell on this host, with KUBECONFIG and NAMESPACE set (kind only)',
       },
+      namespace: {
+        key: 'namespace',
+        codec: dnsLabel,
+        description:
+          "The step's own namespace; by default the one that its manifests name, or the run's",
+      },
       values: { key: 'values', codec: listOf(text()), description: "The chart's values files" },
       set: { key: 'set', codec: chartValues(), description: 'Single values of the chart' },
       setString: {

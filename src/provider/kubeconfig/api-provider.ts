@@ -10,6 +10,7 @@ import { UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { capabilitiesOf } from '../capabilities.ts';
 import type { PodRef } from '../disturbance.ts';
+import type { ClusterProvider } from '../in-namespace.ts';
 import type { HoldRef, Provider, ProviderEnvironment, Releases, UndoLog } from '../provider.ts';
 import { deleteClaimsOf } from './claims.ts';
 import { createHolds } from './hold.ts';
@@ -81,6 +82,7 @@ export function createApiProvider(options: ApiProviderOptions): ApiProvider {
     ...{ namespace, target, undo },
   });
   const leftOut: string[] = [];
+  const others = new Map<string, ApiProvider>();
   let kept = false;
   let disposing: Promise<void> | null = null;
 
@@ -113,13 +115,23 @@ export function createApiProvider(options: ApiProviderOptions): ApiProvider {
     try {
       await holds.releaseAll(signal);
       await scaling.restoreAll(signal);
+      for (const other of others.values()) await other.dispose();
     } finally {
       options.reaper?.close();
       await options.end(kept, signal).finally(() => connection.close());
     }
   }
 
-  return {
+  function inNamespace(name: string): ApiProvider {
+    if (name === namespace) return provider;
+    // The connection and the cluster end with this provider.
+    const shared = { connection: { ...connection, close: async () => {} }, end: async () => {} };
+    const other = others.get(name) ?? createApiProvider({ ...options, ...shared, namespace: name });
+    others.set(name, other);
+    return other;
+  }
+
+  const provider: ApiProvider = {
     name: environment.provider,
     namespace,
     kubeconfig: target.kubeconfig,
@@ -129,6 +141,7 @@ export function createApiProvider(options: ApiProviderOptions): ApiProvider {
       ...environment,
       fidelity: [...environment.fidelity, ...leftOut],
     }),
+    ...(environment.provider === 'kind' && ({ inNamespace } satisfies Partial<ClusterProvider>)),
     async apply(objects, signal) {
       for (const { kind, metadata } of objects) {
         if (metadata.namespace === undefined || metadata.namespace === namespace) continue;
@@ -186,4 +199,5 @@ export function createApiProvider(options: ApiProviderOptions): ApiProvider {
       return disposing;
     },
   };
+  return provider;
 }

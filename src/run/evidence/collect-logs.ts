@@ -1,13 +1,13 @@
 import { describeError } from '../../model/errors.ts';
 import { type PodState, restartedContainer } from '../../model/pod.ts';
-import type { RunContext } from '../context.ts';
+import type { PlacedPod, RunContext } from '../context.ts';
 
 /** A cancelled job is killed 10 s after its SIGINT, and must still clean up and write its report. */
 export const afterInterruptionMs = 2000;
 /** The load is running and the fault is due, so a slow API server is not waited for. */
 export const beforeFaultMs = 5000;
 
-export interface LogContext extends Pick<RunContext, 'redact' | 'signal'> {
+export interface LogContext extends Pick<RunContext, 'redact' | 'signal' | 'unwatchedPods'> {
   readonly provider: Pick<RunContext['provider'], 'logs'>;
   readonly recorder: Pick<RunContext['recorder'], 'world' | 'record'>;
   readonly folder: Pick<RunContext['folder'], 'write'>;
@@ -62,20 +62,26 @@ function isReplaced({ recorder }: LogContext, before: PodState): boolean {
   return now === undefined || now.terminating || restartedContainer(before, now) !== undefined;
 }
 
-function readLogs(
-  { provider, recorder }: LogContext,
-  signal: AbortSignal,
-): Promise<ContainerLog[]> {
-  const read = (pod: PodState, container: string, previous: boolean): Promise<ContainerLog> =>
+async function readLogs(context: LogContext, signal: AbortSignal): Promise<ContainerLog[]> {
+  const watched = [...context.recorder.world.pods.values()].map(({ pod }) => ({
+    pod,
+    provider: context.provider,
+  }));
+  const read = (
+    { pod, provider }: PlacedPod,
+    container: string,
+    previous: boolean,
+  ): Promise<ContainerLog> =>
     provider.logs(pod.name, container, { previous }, signal).then(
       (text) => ({ pod, container, previous, text }),
       (error: unknown) => ({ pod, container, previous, error: signal.reason ?? error }),
     );
+  const others = context.unwatchedPods ? await context.unwatchedPods(signal) : [];
   return Promise.all(
-    [...recorder.world.pods.values()].flatMap(({ pod }) =>
-      pod.containers.flatMap(({ name, restarts }) => [
-        read(pod, name, false),
-        ...(restarts > 0 ? [read(pod, name, true)] : []),
+    [...watched, ...others].flatMap((placed) =>
+      placed.pod.containers.flatMap(({ name, restarts }) => [
+        read(placed, name, false),
+        ...(restarts > 0 ? [read(placed, name, true)] : []),
       ]),
     ),
   );

@@ -40,7 +40,10 @@ export function injectionOf(
     observerPod: () => observerPodOf(context),
     ...workloadsBeforeFault(number, plan.faults, workloadsOf(setup), setup.upgrade),
     rollout: setup.upgrade,
-    operators: operatorsIn(setup.objects, plan.faults.operator ?? null),
+    operators: [
+      ...operatorsIn(setup.objects, plan.faults.operator ?? null),
+      ...(setup.operators ?? []),
+    ],
     faultId: id,
     healAfterMs,
     signal,

@@ -95,7 +95,10 @@ async function prepareOne(
     : source;
   const namespace = plan.provider.namespace ?? namespaceOf(userObjects) ?? where.namespace;
   const app = appUnderLoad(plan, userObjects);
-  const operators = operatorsIn(userObjects, plan.faults.operator ?? null);
+  const operators = [
+    ...operatorsIn(userObjects, plan.faults.operator ?? null),
+    ...(where.operators ?? []),
+  ];
   const servers = serverWorkloads(userObjects, setup.selector, operators, setup);
   const { redis, sentinels, partIn } = servers;
   if (redis.length === 0) throw noServersError(setup, existing ? namespace : null);
@@ -144,8 +147,8 @@ async function prepareOne(
         ? [...renamedForExisting(harness, app.entry[0] ?? null, runId), ...policies]
         : [...labelled, ...harness, ...policies],
       setup.images,
-      // An image may be in only one of the two set-ups, or be a client's.
-      { allowUnused: hasUpgrade(plan) || hasNamedClient },
+      // An image may be in only one of the two set-ups, or be a client's or a step's.
+      { allowUnused: hasUpgrade(plan) || hasNamedClient || setup.steps !== undefined },
     );
     const unusedImages = hasUpgrade(plan)
       ? []

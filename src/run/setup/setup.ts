@@ -28,6 +28,8 @@ export interface Setup {
    * there were no steps.
    */
   readonly before?: readonly KubeObject[];
+  /** The operators that the steps installed in other namespaces. */
+  readonly operators?: readonly KubeObject[];
   /** The Service that the load goes to, and whether we deploy the app behind it. */
   readonly app: { readonly service: string; readonly own: boolean };
   /** Required on every request to the observer and the built-in app; never sent to a user's app. */

@@ -17,6 +17,8 @@ export interface Where {
   readonly clusterScoped: 'allow' | 'refuse';
   /** The objects that already run there, if the plan is about an existing set-up. */
   readonly existing?: readonly KubeObject[];
+  /** The operators that the plan's steps installed in other namespaces. */
+  readonly operators?: readonly KubeObject[];
   /** What charts are told about the cluster; left out when the plan has none. */
   readonly capabilities?: Capabilities;
   /** The plan's chart, if it is rendered already. */

@@ -1,5 +1,6 @@
 import { objectError, objectName } from '../../../kube/manifest-source.ts';
 import { podTemplatePath } from '../../../kube/pod-template.ts';
+import { isCustomResource } from '../../../kube/scope.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
@@ -89,12 +90,10 @@ function startsPods({ kind, spec }: KubeObject): boolean {
   );
 }
 
-/** Kubernetes' own API groups, and the Prometheus operator's, whose resources charts often add. */
-const groupsWithoutSecrets = /^([a-z]+\/)?v\w+$|(\.k8s\.io|^monitoring\.coreos\.com)\//;
-
 /** A custom resource, such as an ExternalSecret or a Certificate, or a role that allows it. */
 function mayCreateSecrets({ apiVersion, kind, rules, roleRef }: KubeObject): boolean {
-  if (!groupsWithoutSecrets.test(apiVersion)) return true;
+  // Charts often add resources for the Prometheus operator, which creates no Secret of theirs.
+  if (isCustomResource({ apiVersion })) return !apiVersion.startsWith('monitoring.coreos.com/');
   if (kind.endsWith('RoleBinding')) {
     return ['edit', 'admin', 'cluster-admin'].includes(String(asMap(roleRef).name));
   }

@@ -10,6 +10,7 @@ import {
   mountedConfigTexts,
 } from '../../find/config-texts.ts';
 import type { OpenQuestions } from '../harness/credentials.ts';
+import { secretReferences } from '../login/secret-references.ts';
 import { mountedCa } from './mounted-tls.ts';
 
 /** A directive of redis.conf or an argument of the server, with its place in the manifests. */
@@ -143,6 +144,10 @@ export function authFlag(server: KubeObject): string {
         return `--auth secret:${secret}/${key}`;
     }
   }
+  const [only, ...more] = secretReferences(server).flatMap(({ name, keys }) =>
+    (keys ?? []).map((key) => `${name}/${key}`),
+  );
+  if (only !== undefined && more.every((one) => one === only)) return `--auth secret:${only}`;
   return '--auth env:VARIABLE or --auth secret:NAME/KEY';
 }
 

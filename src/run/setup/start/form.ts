@@ -13,6 +13,7 @@ import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { untilAnswered } from '../../watch/until-answered.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../../watch/world.ts';
 import { formsItself, workloadsOf } from '../servers/wanted-pods.ts';
+import { operatorErrorText } from '../steps/operator-logs.ts';
 import { throwIfInfrastructureFailed } from './infrastructure-failure.ts';
 import { readLayout } from './placement.ts';
 import { recordLogs, throwIfSentinelFailed, watchStarts } from './ready.ts';
@@ -61,7 +62,7 @@ export async function form(context: TopologyContext): Promise<FormedBy> {
         kind: 'formed',
         ok: false,
         by,
-        detail: error.message,
+        detail: error.message + (owner === null ? '' : await operatorErrorText(context)),
         ...ownerField,
       });
       const violations = context.topology.violations(world, context.topology.expect(world));

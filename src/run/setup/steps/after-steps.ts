@@ -4,6 +4,7 @@ import { withoutUnsupportedHolds } from '../../fault/fault-needs.ts';
 import { prepareSetup } from '../prepare.ts';
 import { serversIn } from '../servers/redis-service.ts';
 import type { Where } from '../source.ts';
+import { operatorsElsewhere } from './operator-logs.ts';
 import { awaitOperatorPods } from './operator-pods.ts';
 import type { PreparedStep } from './prepare-steps.ts';
 import { runSteps } from './run-steps.ts';
@@ -21,14 +22,17 @@ export async function afterSteps(
   search: Partial<ProgramSearch>,
 ): Promise<RunContext> {
   const { runId, recorder, progress } = context;
-  const made = await runSteps(context, steps);
+  const made = await runSteps(context, steps, (setup) =>
+    context.onSetupChange?.({ plan: context.plan, setup }),
+  );
   const existing = await awaitOperatorPods(context);
-  const setup = await prepareSetup(context.plan, runId, { ...where, existing }, search);
+  const operators = await operatorsElsewhere(context);
+  const setup = await prepareSetup(context.plan, runId, { ...where, existing, operators }, search);
   const { plan, remark } = withoutUnsupportedHolds(context.plan, serversIn(setup.objects));
   if (remark !== null) {
     recorder.record({ kind: 'note', text: remark });
     progress.say(remark);
   }
   const remarks = [...made.remarks, ...setup.remarks];
-  return { ...context, plan, setup: { ...setup, remarks, before: made.applied } };
+  return { ...context, plan, setup: { ...setup, remarks, operators, before: made.applied } };
 }

@@ -2,6 +2,7 @@ import { mapImages } from '../../../kube/images.ts';
 import { addRunLabels, namespaceOf } from '../../../kube/labels.ts';
 import { type RenderedChart, renderChart } from '../../../kube/render/chart.ts';
 import type { ProgramSearch } from '../../../kube/render/kustomize-program.ts';
+import { observerManifests } from '../../../kube/shipped.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { AwaitedObject, Plan, SetupStep } from '../../../model/plan.ts';
@@ -14,6 +15,8 @@ import { manifestsOf, type Where } from '../source.ts';
 export interface PreparedStep {
   /** The name in messages: `step 1 (operator.yaml)`. */
   readonly called: string;
+  /** The step's own, or the run's. */
+  readonly namespace: string;
   readonly objects: readonly KubeObject[];
   /** The chart that some or all of the objects are from. */
   readonly chart?: StepChart;
@@ -36,32 +39,49 @@ export async function prepareSteps(
 ): Promise<{ readonly steps: readonly PreparedStep[]; readonly setup: Setup }> {
   const { steps: given = [], manifests, chart, images, ...settings } = plan.setup;
   const own: SetupStep = { ...settings, ...(manifests && { manifests }), ...(chart && { chart }) };
-  const loaded: (PreparedStep & Loaded)[] = [];
+  const loaded: (Omit<PreparedStep, 'namespace'> &
+    Loaded & { readonly wanted?: string | undefined })[] = [];
   for (const [index, step] of [...given, own].entries()) {
-    const { objects, ...rest } = await objectsOf(step, plan.provider.namespace ?? where.namespace);
+    const wanted = step.namespace;
+    const { objects, ...rest } = await objectsOf(
+      step,
+      wanted ?? plan.provider.namespace ?? where.namespace,
+    );
     const what = step.manifests?.replaceAll('\n', ', ') ?? step.chart ?? step.command;
     loaded.push({
       called: step === own ? 'the set-up' : `step ${index + 1} (${what})`,
-      ...{ objects, ...rest, command: step.command ?? null },
+      ...{ objects, ...rest, wanted, command: step.command ?? null },
       // The set-up itself needs no wait here, because its servers are awaited later.
       waitFor: step === own ? [] : [...objects.flatMap(readinessWaits), ...(step.waitFor ?? [])],
     });
   }
   const all = loaded.flatMap(({ objects }) => objects);
-  const namespace = plan.provider.namespace ?? namespaceOf(all) ?? where.namespace;
+  // An image may be in any step, or be that of our own pods or of a client.
+  const hasNamedClient = plan.load.clients?.some(({ informational }) => !informational) ?? false;
+  mapImages([...all, ...(await observerManifests())], images, { allowUnused: hasNamedClient });
+  const named = loaded.map(({ wanted, objects }) => (wanted ? null : namespaceOf(objects)));
+  const runNamespace =
+    plan.provider.namespace ??
+    named.at(-1) ??
+    named.find((name) => name !== null) ??
+    where.namespace;
   const { clusterScoped } = where;
   const remarks = new Set(loaded.flatMap((step) => step.remarks));
-  const steps = loaded.map(({ remarks: _, rendered, ...step }): PreparedStep => {
-    const { objects, used } = mapImages(step.objects, images);
+  const steps = loaded.map(({ remarks: _, rendered, wanted, ...step }, index): PreparedStep => {
+    const namespace = wanted ?? (index < given.length ? named[index] : null) ?? runNamespace;
+    const { objects, used } = mapImages(step.objects, images, { allowUnused: true });
     for (const { image, to } of used) remarks.add(`image ${image} runs as ${to}`);
     const labels = { runId, namespace, clusterScoped };
     const finish = (live: readonly KubeObject[]) =>
       addRunLabels(mapImages(live, images, { allowUnused: true }).objects, labels);
     const chart = rendered && { chart: { rendered, namespace, finish } };
-    return { ...step, ...chart, objects: addRunLabels(objects, labels) };
+    return { ...step, ...chart, namespace, objects: addRunLabels(objects, labels) };
   });
   const objects = steps.flatMap((step) => step.objects);
-  return { steps, setup: pendingSetup(plan, { namespace, objects, remarks: [...remarks] }) };
+  return {
+    steps,
+    setup: pendingSetup(plan, { namespace: runNamespace, objects, remarks: [...remarks] }),
+  };
 
   async function objectsOf(step: SetupStep, inNamespace: string): Promise<Loaded> {
     const none = { objects: [], remarks: [] };

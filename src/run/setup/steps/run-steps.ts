@@ -1,8 +1,10 @@
+import { runLabel } from '../../../kube/labels.ts';
 import { DeadlineError, InfrastructureError } from '../../../model/errors.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { AwaitedObject } from '../../../model/plan.ts';
 import { runProcess } from '../../../platform/process.ts';
+import { inNamespace } from '../../../provider/in-namespace.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { installStepChart } from '../chart/release-steps.ts';
@@ -27,13 +29,15 @@ type StepContext = Pick<
  * a command fails
  */
 export async function runSteps(
-  context: StepContext,
+  run: StepContext,
   steps: readonly PreparedStep[],
   onChange: (setup: Setup) => void = () => {},
 ): Promise<Setup> {
-  let { setup } = context;
-  for (const step of steps) {
-    context.progress.status(step.called);
+  let { setup } = run;
+  for (const given of steps) {
+    run.progress.status(given.called);
+    const { provider, step } = await placed(run, given);
+    const context = { ...run, provider };
     if (step.command !== null) await runCommand(context, step, step.command);
     if (step.chart !== undefined) {
       const said = await installStepChart(context, step.chart, step.objects, (old, live) => {
@@ -52,10 +56,39 @@ export async function runSteps(
   return setup;
 }
 
+/**
+ * The provider for a step's namespace, which is created. It ends with the cluster, which is ours.
+ * Where there is only one namespace, the step is moved there.
+ */
+async function placed(
+  { provider, setup, runId, recorder, progress, signal }: StepContext,
+  step: PreparedStep,
+): Promise<{ readonly provider: StepContext['provider']; readonly step: PreparedStep }> {
+  const { namespace } = setup;
+  if (step.namespace === namespace) return { provider, step };
+  const other = inNamespace(provider, step.namespace);
+  if (other !== null) {
+    const metadata = { name: step.namespace, labels: { [runLabel]: runId } };
+    await provider.apply([{ apiVersion: 'v1', kind: 'Namespace', metadata }], signal);
+    return { provider: other, step };
+  }
+  const text = `${step.called} runs in namespace ${namespace} and not in ${step.namespace}, because the ${provider.name} provider has only one`;
+  recorder.record({ kind: 'note', text });
+  progress.say(text);
+  const moved = <T>(holder: T): T =>
+    asMap(holder).namespace === step.namespace ? { ...holder, namespace } : holder;
+  const objects = step.objects.map((object) => ({
+    ...object,
+    metadata: moved(object.metadata),
+    ...(Array.isArray(object.subjects) && { subjects: object.subjects.map(moved) }),
+  }));
+  return { provider, step: { ...step, namespace, objects } };
+}
+
 /** Runs the user's command in a shell, for which it was written. */
 async function runCommand(
-  { provider, setup, signal, progress, redact }: StepContext,
-  { called }: PreparedStep,
+  { provider, signal, progress, redact }: StepContext,
+  { called, namespace }: PreparedStep,
   command: string,
 ): Promise<void> {
   const { kubeconfig } = provider;
@@ -67,7 +100,7 @@ async function runCommand(
   const { exitCode, stdout, stderr } = await runProcess('sh', ['-ec', command], {
     timeoutMs: commandTimeoutMs,
     signal,
-    env: { ...process.env, KUBECONFIG: kubeconfig, NAMESPACE: setup.namespace },
+    env: { ...process.env, KUBECONFIG: kubeconfig, NAMESPACE: namespace },
   });
   if (exitCode === 0) return progress.status(`${called}: done`);
   const output = redact((stderr.length > 0 ? stderr : stdout).toString('utf8').trim().slice(-500));

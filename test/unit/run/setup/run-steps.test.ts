@@ -13,6 +13,7 @@ const object = (kind: string, name: string, status?: object): KubeObject => ({
 const step = (name: string, change: Partial<PreparedStep> = {}): PreparedStep => ({
   called: `step (${name})`,
   objects: [object('Deployment', name)],
+  namespace: 'default',
   command: null,
   waitFor: [{ kind: 'Deployment', name, condition: 'Available' }],
   ...change,

@@ -1,0 +1,106 @@
+import { podState } from '../../../kube/pod-state.ts';
+import type { KubeObject } from '../../../model/kube-object.ts';
+import { workloadOf } from '../../../model/pod.ts';
+import { inNamespace } from '../../../provider/in-namespace.ts';
+import { type PlacedPod, type RunContext, SetupBroken } from '../../context.ts';
+import { operatorsIn } from '../../find/operators.ts';
+
+type Context = Pick<RunContext, 'provider' | 'plan' | 'setup' | 'signal'>;
+
+/** The providers for the namespaces of the plan's steps, without the run's own. */
+function elsewhere({ provider, plan, setup }: Context): readonly Context['provider'][] {
+  const names = new Set([
+    ...(plan.setup.steps ?? []).map(({ namespace }) => namespace),
+    ...(setup.before ?? setup.applied).map(({ metadata }) => metadata.namespace),
+  ]);
+  return [...names].flatMap((name) =>
+    name === undefined || name === setup.namespace ? [] : (inNamespace(provider, name) ?? []),
+  );
+}
+
+/**
+ * The operators in the steps' own namespaces. They are read from the cluster, because a command may
+ * have installed them.
+ */
+export async function operatorsElsewhere(context: Context): Promise<readonly KubeObject[]> {
+  const kinds = ['Deployment', 'Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding'];
+  const { provider: run, plan, signal } = context;
+  const found = elsewhere(context).map(async (provider) => {
+    const lists = await Promise.all([
+      ...kinds.map((kind) => provider.list(kind, null, signal)),
+      // Its rights may be limited to the namespace that it watches.
+      ...['Role', 'RoleBinding'].map((kind) => run.list(kind, null, signal)),
+    ]);
+    return operatorsIn(lists.flat(), plan.faults.operator ?? null);
+  });
+  return (await Promise.all(found)).flat();
+}
+
+/** The pods in the steps' namespaces and, until the pod watch has started, in the run's. */
+export async function unwatchedPods(
+  context: Context & Pick<RunContext, 'recorder'>,
+  signal: AbortSignal,
+): Promise<readonly PlacedPod[]> {
+  const own = context.recorder.world.pods.size === 0 ? [context.provider] : [];
+  return podsIn([...own, ...elsewhere(context)], signal);
+}
+
+async function podsIn(providers: readonly Context['provider'][], signal: AbortSignal) {
+  const lists = providers.map(async (provider) => {
+    const pods = await provider.list('Pod', null, signal).catch(() => []);
+    return pods.map((pod) => ({ pod: podState(pod), provider }));
+  });
+  return (await Promise.all(lists)).flat();
+}
+
+/** What the operator last logged as an error, to append to a message; empty when there is none. */
+export async function operatorErrorText(
+  context: Context & Pick<RunContext, 'redact'>,
+): Promise<string> {
+  const { plan, setup, signal, redact } = context;
+  const names = [
+    ...operatorsIn(setup.objects, plan.faults.operator ?? null),
+    ...(setup.operators ?? []),
+  ].map(({ metadata }) => metadata.name);
+  if (names.length === 0) return '';
+  for (const { pod, provider } of await podsIn([context.provider, ...elsewhere(context)], signal)) {
+    if (!names.includes(workloadOf(pod))) continue;
+    for (const { name } of pod.containers) {
+      const line = lastError(
+        redact(await provider.logs(pod.name, name, {}, signal).catch(() => '')),
+      );
+      if (line !== null) return `; operator ${workloadOf(pod)} logs: ${line}`;
+    }
+  }
+  return '';
+}
+
+/** A failed start with the operator's last error, which usually says why. */
+export async function withOperatorLog(
+  error: SetupBroken,
+  context: Context & Pick<RunContext, 'redact'>,
+): Promise<SetupBroken> {
+  const text = await operatorErrorText(context);
+  const { message, cause, violations } = error;
+  return text === '' ? error : new SetupBroken(message + text, { cause, violations });
+}
+
+/** How much of a line is shown before and after the word that marks it, characters. */
+const shownBefore = 200;
+const shownAfter = 300;
+
+/**
+ * The last line about a refusal by the API server, because the errors that follow one are usually
+ * its consequences; else the last about any error. Indented lines belong to a stack trace.
+ */
+function lastError(log: string): string | null {
+  const lines = log.split('\n').filter((line) => /^\S/.test(line));
+  for (const word of [/\bforbidden\b/i, /\b(error|fatal|panic)\b/i]) {
+    const line = lines.findLast((one) => word.test(one));
+    if (line === undefined) continue;
+    const at = line.search(word);
+    const [from, to] = [Math.max(0, at - shownBefore), at + shownAfter];
+    return `${from > 0 ? '…' : ''}${line.slice(from, to).trim()}${to < line.length ? '…' : ''}`;
+  }
+  return null;
+}
