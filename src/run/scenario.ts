@@ -56,7 +56,10 @@ async function runPhases(context: RunContext): Promise<void> {
     return;
   }
 
-  await phase(context, 'ready', () => awaitRedisPods(context));
+  await phase(context, 'ready', async () => {
+    await awaitRedisPods(context);
+    await context.installation?.finished();
+  });
   const observed = await phase(context, 'connect', () => connect(watching));
   using _dialling = dialAnnounced(observed);
   const blameSelector = (error: unknown): never => {

@@ -1,4 +1,4 @@
-import type { ChildProcess } from 'node:child_process';
+import { type ChildProcess, spawnSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
@@ -36,6 +36,7 @@ import { writeAccountKubeconfig } from './service-account.ts';
  * types it, once with a kind cluster of its own, then on one cluster through its kubeconfig.
  */
 const lab = findLab();
+const hasHelm = spawnSync('helm', ['version', '--short'], { stdio: 'ignore' }).status === 0;
 if (lab.missing !== null) console.log(`skipped: runs on kind: ${lab.missing}`);
 
 /** A running process's peak of resident memory, MB; null once it is gone. */
@@ -243,6 +244,22 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
       'ServiceAccount default',
     ]);
   });
+
+  test.skipIf(!hasHelm)(
+    'Helm installs a chart with its hooks, lookup and generated password',
+    async () => {
+      using workspace = openWorkspace();
+      const chart = join(import.meta.dirname, '..', 'fixtures', 'chart', 'hooked');
+      const { exitCode, output, report } = await runIn(workspace, [
+        ...['--chart', chart, '--image', 'example.invalid/hook=redis:8.0'],
+        '--assert-only',
+      ]);
+      expect(exitCode, output).toBe(0);
+      expect(report.environment.fidelity.join()).toContain('as release hooked, installed by Helm');
+      const manifests = readFileSync(join(workspace.reportDir, 'manifests.yaml'), 'utf8');
+      expect(manifests).toContain('account: default');
+    },
+  );
 
   test('Sentinels: one is promoted, and the Service of the master leads to it', async () => {
     using workspace = openWorkspace();

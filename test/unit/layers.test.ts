@@ -158,6 +158,8 @@ test('what is true of one fault stays in its file: nobody else asks for its name
           .filter((name) => !(name === 'scale' && file.includes('/kube-api/')))
           // Redis has a setting maxmemory
           .filter((name) => !(name === 'maxmemory' && readsMaxmemory.test(file)))
+          // Helm has a command upgrade
+          .filter((name) => !(name === 'upgrade' && /^(kube\/helm|run\/setup\/chart)\//.test(file)))
           // ip-route has a route type blackhole
           .filter((name) => !(name === 'blackhole' && file.endsWith('/sandbox.ts')))
           .filter((name) => new RegExp(`['"]${name}['"]`).test(text))

@@ -26,7 +26,8 @@ export function upgradeFinding(
     faultId: fault.id,
   });
   if (refusal !== null) {
-    const refused = result('fail', `the API server refused the change: ${refusal}`);
+    const who = refusal.startsWith('helm upgrade') ? 'Helm' : 'the API server';
+    const refused = result('fail', `${who} refused the change: ${refusal}`);
     return { ...refused, symptoms: [{ kind: 'change-refused' }] };
   }
   const logins = ofKind(events, 'login').filter(({ faultId }) => faultId === fault.id);

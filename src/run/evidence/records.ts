@@ -85,5 +85,6 @@ export function openRecords({ plan, setup, clock, ...options }: RecordsOptions):
 function hidingSecretsOf(setup: Setup): Redact {
   const { before = [], liveSecrets = [], objects, password, sentinelPassword, upgrade } = setup;
   const all = [...before, ...objects, ...liveSecrets, ...(upgrade?.objects ?? [])];
-  return redactor(secretsOf(all, [password, sentinelPassword]));
+  const given = [setup.chart, upgrade?.chart].flatMap((chart) => chart?.release.passwords ?? []);
+  return redactor(secretsOf(all, [password, sentinelPassword, ...given]));
 }

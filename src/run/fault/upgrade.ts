@@ -5,7 +5,7 @@ import type { KubeObject } from '../../model/kube-object.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { resized } from '../../topology/resize.ts';
 import type { Expectation } from '../../topology/topology.ts';
-import { NoFaultTarget, type TopologyContext } from '../context.ts';
+import { NoFaultTarget, SetupBroken, type TopologyContext } from '../context.ts';
 import { nameOf } from '../setup/upgrade/rollout.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../watch/world.ts';
 
@@ -14,7 +14,7 @@ import { type RedisServer, redisServers, sentinelServers } from '../watch/world.
  * @throws NoFaultTarget after a refusal, which ends the faults; the checker fails the run for it
  */
 export async function injectAndRecordUpgrade(
-  { setup, recorder, progress }: TopologyContext,
+  { setup, recorder, progress, installation }: TopologyContext,
   fault: Fault,
   injection: Injection,
 ): Promise<readonly Hold[]> {
@@ -27,16 +27,22 @@ export async function injectAndRecordUpgrade(
   const event = { kind: 'rollout', faultId, changes, restarted, resize, newPassword } as const;
   for (const change of changes) progress.say(change);
   try {
-    const holds = await fault.inject(injection);
+    const rollOut = installation?.upgrade;
+    const holds = await fault.inject(
+      rollOut ? { ...injection, rollout: { ...upgrade, rollOut } } : injection,
+    );
     recorder.record({ ...event, refusal: null });
     if (restarted.length > 0) {
       progress.say(`no server's pod template changed: restarting ${restarted.join(', ')}`);
     }
     return holds;
   } catch (error) {
-    if (!(error instanceof UpgradeRefused)) throw error;
+    // A hook that fails is Helm's refusal.
+    if (!(error instanceof UpgradeRefused || error instanceof SetupBroken)) throw error;
     recorder.record({ ...event, refusal: error.message });
-    throw new NoFaultTarget(`the API server refused the upgrade: ${error.message}`);
+    throw new NoFaultTarget(
+      `${installation?.upgrade ? 'Helm' : 'the API server'} refused the upgrade: ${error.message}`,
+    );
   }
 }
 
@@ -50,11 +56,11 @@ export function currentExpectation(context: TopologyContext, initial: Expectatio
   return resized(context.topology, initial, appliedUpgrade(context)?.resize);
 }
 
-/** The objects that are deployed now. Those that an upgrade dropped stay in place. */
+/** The objects that are deployed now. Those that an upgrade dropped stay, unless Helm deleted them. */
 export function currentObjects(context: TopologyContext): readonly KubeObject[] {
   const { objects, upgrade } = context.setup;
   if (!upgrade || !appliedUpgrade(context)) return objects;
-  const replaced = new Set(upgrade.objects.map(nameOf));
+  const replaced = new Set([...upgrade.objects.map(nameOf), ...(upgrade.deleted ?? [])]);
   return [...objects.filter((object) => !replaced.has(nameOf(object))), ...upgrade.objects];
 }
 

@@ -10,6 +10,7 @@ import { type RedisServer, sentinelOf, serverOf } from '../../watch/world.ts';
 import { awaitsLogin, withLiveSecrets } from '../login/log-in.ts';
 import { preStopHooks } from '../servers/pre-stop-hooks.ts';
 import { recoveringWorkloads, workloadsOf } from '../servers/wanted-pods.ts';
+import { nameOf } from '../upgrade/rollout.ts';
 import { observerStarted } from './ready.ts';
 
 /** Applies all objects and saves them in the report, without the values of secrets. */
@@ -30,7 +31,10 @@ export async function deploy(context: RunContext): Promise<void> {
   context.recorder.record({ kind: 'allowance', ...startAllowance(recoveringWorkloads(setup)) });
   const containers = preStopHooks(workloadsOf(setup));
   if (containers.length > 0) context.recorder.record({ kind: 'pre-stop', containers });
-  const now = setup.applied.filter((object) => !(setup.login && awaitsLogin(object)));
+  const now = setup.applied.filter(
+    (object) =>
+      !(setup.login && awaitsLogin(object)) && !context.installation?.created.has(nameOf(object)),
+  );
   await provider.apply(now, signal);
   // A pod that fails to start may print a generated password.
   await withLiveSecrets(context);

@@ -75,7 +75,9 @@ export function withUpgrade(
     throw new UsageError(`image ${unused.from}=${unused.to} matches nothing in either set-up`);
   }
   const { setup } = first;
-  const rollout = rolloutBetween(withoutHarness(first), withoutHarness(next));
+  const { chart } = next.setup;
+  const ofHelm = chart?.isLive ? (setup.chart?.objects.map(nameOf) ?? []) : null;
+  const rollout = rolloutBetween(withoutHarness(first), withoutHarness(next), ofHelm);
   // The Secret of an installation hook is not applied again, so the servers keep its password.
   const holderOf = (source: Plan['setup']['auth'] | undefined) =>
     source?.kind === 'secret' &&
@@ -101,7 +103,7 @@ export function withUpgrade(
     redisPorts: new Map([...next.setup.redisPorts, ...setup.redisPorts]),
     sentinelPorts: new Map([...next.setup.sentinelPorts, ...setup.sentinelPorts]),
     remarks: [...new Set([...setup.remarks, ...next.setup.remarks])],
-    upgrade: { ...rollout, password, sentinelPassword },
+    upgrade: { ...rollout, password, sentinelPassword, ...(chart && { chart }) },
   };
 }
 

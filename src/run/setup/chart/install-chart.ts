@@ -1,0 +1,130 @@
+import { mapImages } from '../../../kube/images.ts';
+import { addRunLabels } from '../../../kube/labels.ts';
+import type { RenderedChart } from '../../../kube/render/chart.ts';
+import { hookEvents } from '../../../kube/render/chart-hooks.ts';
+import type { KubeObject } from '../../../model/kube-object.ts';
+import type { RunContext } from '../../context.ts';
+import { prepareSetup } from '../prepare.ts';
+import type { Where } from '../source.ts';
+import { nameOf } from '../upgrade/rollout.ts';
+import { type ChartContext, isAwaited, runPreInstallHooks } from './hooks.ts';
+import { renderedInstead } from './installer.ts';
+import {
+  among,
+  applyFirst,
+  helmObjects,
+  releaseObjects,
+  renderForInstall,
+} from './release-steps.ts';
+
+/** What was done for the set-up's chart before the rest is deployed. */
+export interface Installation extends AsyncDisposable {
+  /** The objects that exist now, by `nameOf`. They must not be applied again. */
+  readonly created: ReadonlySet<string>;
+  /** Waits for the `post-install` hooks, which may need running servers. */
+  finished(): Promise<void>;
+  /** Rolls out the objects of the upgrade with Helm; left out when they are applied. */
+  readonly upgrade?: (objects: readonly KubeObject[]) => Promise<void>;
+}
+
+/** Whether the chart needs more than to be applied with the rest. */
+export function needsInstallation({ provider, setup: { chart } }: RunContext): boolean {
+  return chart !== undefined && (provider.releases !== undefined || chart.objects.some(isAwaited));
+}
+
+/**
+ * Installs the set-up's chart: with Helm on a real API server, elsewhere up to its `pre-install`
+ * hooks. The set-up is prepared again from what Helm renders on the cluster, so its passwords are
+ * the real ones.
+ * @returns the context to continue with; its installation must be disposed of
+ */
+export async function installChart(context: RunContext, where: Where): Promise<RunContext> {
+  const { plan, runId, provider, signal } = context;
+  let { setup } = context;
+  const { chart: offline, namespace } = setup;
+  if (offline === undefined) throw new Error('the set-up has no chart');
+  const nextOffline = setup.upgrade?.chart;
+  const read = new Map(
+    [offline, nextOffline ?? []].flat().map(({ beside }) => [beside.paths ?? '', beside]),
+  );
+  const prepare = async (
+    chart: RenderedChart,
+    nextChart: RenderedChart | undefined = nextOffline,
+  ) => {
+    const rendered = { chart, read, ...(nextChart && { nextChart }) };
+    setup = await prepareSetup(plan, runId, { ...where, ...rendered }, { signal });
+    context.onSetupChange?.({ plan, setup });
+  };
+  const finish = (objects: readonly KubeObject[]) =>
+    addRunLabels(mapImages(objects, plan.setup.images, { allowUnused: true }).objects, {
+      ...{ runId, namespace, clusterScoped: where.clusterScoped },
+    });
+  const all = [offline, nextOffline ?? []].flat().flatMap(helmObjects);
+  const first = await applyFirst(
+    context,
+    offline,
+    among(setup.applied, offline.beside.objects),
+    setup.applied,
+  );
+  const { installer, chart } = await renderForInstall(context, offline, namespace, all, first);
+  if (chart !== offline) await prepare(chart);
+  if (installer === null) {
+    const hooks = await runPreInstallHooks(context, among(setup.applied, offline.objects));
+    const created = new Set([...first, ...hooks].map(nameOf));
+    const installation = { created, async finished() {}, async [Symbol.asyncDispose]() {} };
+    return { ...context, setup, installation };
+  }
+  const objects = releaseObjects(chart, setup.applied, finish);
+  const run = await installer.start('install', chart, objects);
+  try {
+    // An upgrade is rendered against the finished release, and our pods need its passwords.
+    await run.wait(nextOffline ? undefined : () => workloadsExist(context, objects));
+    const next = nextOffline && (await installer.render('upgrade', nextOffline));
+    if (nextOffline && next) {
+      await prepare(
+        chart,
+        typeof next === 'string' ? renderedInstead(context, 'upgrade', nextOffline, next) : next,
+      );
+    }
+    const upgrade = async (to: RenderedChart, rolledOut: readonly KubeObject[]) => {
+      const ofRelease = releaseObjects(to, rolledOut, finish);
+      const names = new Set(ofRelease.map(nameOf));
+      await provider.apply(
+        rolledOut.filter((object) => !names.has(nameOf(object))),
+        signal,
+      );
+      await using upgrading = await installer.start('upgrade', to, ofRelease);
+      await upgrading.wait();
+    };
+    return {
+      ...context,
+      setup,
+      installation: {
+        created: new Set([...first, ...objects].map(nameOf)),
+        finished: () => run.wait(),
+        ...(typeof next === 'object' && { upgrade: (rolledOut) => upgrade(next, rolledOut) }),
+        [Symbol.asyncDispose]: () => run[Symbol.asyncDispose](),
+      },
+    };
+  } catch (error) {
+    await run[Symbol.asyncDispose]();
+    throw error;
+  }
+}
+
+/** From then on the pods are watched, and explain a failure better than a hook that waits for them. */
+async function workloadsExist(
+  { provider, signal }: ChartContext,
+  objects: readonly KubeObject[],
+): Promise<boolean> {
+  const workloads = objects.filter(
+    (object) => /^(StatefulSet|Deployment)$/.test(object.kind) && hookEvents(object).length === 0,
+  );
+  const kinds = [...new Set(workloads.map(({ kind }) => kind))];
+  const found = await Promise.all(
+    kinds.map(async (kind) =>
+      (await provider.list(kind, null, signal)).map((object) => ({ ...object, kind })),
+    ),
+  );
+  return workloads.length > 0 && among(workloads, found.flat()).length === workloads.length;
+}
