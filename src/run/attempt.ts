@@ -11,6 +11,8 @@ import { phase } from './phase.ts';
 import type { PreparedRun } from './prepare-run.ts';
 import type { ProviderContext, RunOptions } from './run-options.ts';
 import { runScenario } from './scenario.ts';
+import { installChart, needsInstallation } from './setup/chart/install-chart.ts';
+import { helmObjects } from './setup/chart/release-steps.ts';
 import { partOfPod } from './setup/servers/part.ts';
 import type { Setup } from './setup/setup.ts';
 import { afterSteps } from './setup/steps/after-steps.ts';
@@ -72,6 +74,10 @@ export async function attemptScenario(
         context = await phase(context, 'steps', () => afterSteps(context, steps, where, search));
         onSetupChange(context);
       }
+      if (needsInstallation(context)) {
+        context = await phase(context, 'steps', () => installChart(context, where));
+      }
+      await using _installation = context.installation;
       await runScenario(context);
     } catch (error) {
       throw await rootCauseOfEnd(error, context);
@@ -92,7 +98,7 @@ function contextOf(
   setup: Setup,
   clients: readonly PackedClient[],
   runId: string,
-): Pick<ProviderContext, 'namespace' | 'applied' | 'adopted'> {
+): Pick<ProviderContext, 'namespace' | 'applied' | 'released' | 'adopted'> {
   const { namespace, existing, upgrade, clientAccess: access } = setup;
   // Only the user's cluster asks for the rights to these.
   const ofClients = clients.flatMap((client) =>
@@ -101,5 +107,6 @@ function contextOf(
   const applied = [...setup.applied, ...(upgrade?.objects ?? []), ...ofClients];
   const isServerPod = (pod: KubeObject) => ['redis', 'sentinel'].includes(partOfPod(pod, setup));
   const adopted = { has: isServerPod, breakable: !plan.faults.assertOnly };
-  return { namespace, applied, ...(existing && { adopted }) };
+  const released = setup.chart && [setup.chart, upgrade?.chart ?? []].flat().flatMap(helmObjects);
+  return { namespace, applied, ...(released && { released }), ...(existing && { adopted }) };
 }

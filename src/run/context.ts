@@ -9,6 +9,7 @@ import type { Topology } from '../topology/topology.ts';
 import type { PackedClient } from './clients/client-objects.ts';
 import type { Redact } from './evidence/redact.ts';
 import type { ReportFolder } from './evidence/report-folder.ts';
+import type { Installation } from './setup/chart/install-chart.ts';
 import type { Setup } from './setup/setup.ts';
 import type { ObserverClient } from './watch/observer-client.ts';
 import type { Progress } from './watch/progress.ts';
@@ -27,6 +28,8 @@ export interface RunContext {
   readonly setup: Setup;
   /** The client libraries that get load beside the app. */
   readonly clients?: readonly PackedClient[];
+  /** What was done for the set-up's chart; left out when it is applied with the rest. */
+  readonly installation?: Installation;
   readonly provider: Provider;
   readonly recorder: Recorder;
   readonly folder: ReportFolder;

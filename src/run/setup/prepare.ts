@@ -53,11 +53,14 @@ export async function prepareSetup(
     return withLogin(first.setup, first, async (found) => (await first.assemble(found)).setup);
   }
   const nextPlan = upgradedPlan(plan, first.setup.namespace);
-  const next = await prepareOne(nextPlan, runId, where, search, 'next').catch((error: unknown) => {
-    if (!(error instanceof UsageError)) throw error;
-    error.message += ' (in the set-up to upgrade to)';
-    throw error;
-  });
+  const nextWhere = { ...where, chart: where.nextChart };
+  const next = await prepareOne(nextPlan, runId, nextWhere, search, 'next').catch(
+    (error: unknown) => {
+      if (!(error instanceof UsageError)) throw error;
+      error.message += ' (in the set-up to upgrade to)';
+      throw error;
+    },
+  );
   return withLogin(withUpgrade(plan, runId, first, next), first, async (found) => {
     const after = upgradedCredentials(plan, found, first.setup.objects, next.setup.objects);
     const [from, to] = [await first.assemble(found), await next.assemble(after.credentials)];
@@ -172,6 +175,7 @@ async function prepareOne(
         service: app.own ? runName(defaultAppService) : app.service,
         own: app.own,
       },
+      ...(source.chart && { chart: source.chart }),
       token: access.token,
       observerService: runName(observerService),
       observerPod: forwarded ? runName(observerService) : null,

@@ -4,6 +4,7 @@ import type { SetupPlan, TopologyName } from '../../model/plan.ts';
 import type { Access } from './harness/access.ts';
 import type { Credentials, OpenQuestions } from './harness/credentials.ts';
 import type { ServerChoice } from './servers/part.ts';
+import type { SetupChart } from './source.ts';
 import type { DescribedRollout } from './upgrade/rollout.ts';
 
 /** What is deployed, and how its parts are told apart. Prepared before anything is touched. */
@@ -30,6 +31,8 @@ export interface Setup {
   readonly before?: readonly KubeObject[];
   /** The operators that the steps installed in other namespaces. */
   readonly operators?: readonly KubeObject[];
+  /** The chart that its objects are from; left out without one, and when steps precede it. */
+  readonly chart?: SetupChart;
   /** The Service that the load goes to, and whether we deploy the app behind it. */
   readonly app: { readonly service: string; readonly own: boolean };
   /** Required on every request to the observer and the built-in app; never sent to a user's app. */
