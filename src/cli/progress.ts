@@ -33,18 +33,40 @@ export function openProgress(options: ProgressOptions): Progress {
 /** Most waits end at once, and would only lengthen a log. */
 const logWaitAfterMs = 2000;
 
+/** After this long without a line, a log repeats what the run is doing. */
+const maxSilenceMs = 20_000;
+
 function plainProgress({ stream, elapsedMs }: ProgressOptions): Progress {
-  const say = (text: string) => stream.write(`${progressTime(elapsedMs())}    ${text}\n`);
+  let now = { phase: '', status: '', pulse: '' };
+  let silence: NodeJS.Timeout | undefined;
+  const write = (text: string) => {
+    stream.write(`${progressTime(elapsedMs())}  ${text}\n`);
+    clearTimeout(silence);
+    if (now.phase !== '') silence = setTimeout(repeat, maxSilenceMs).unref();
+  };
+  const say = (text: string) => write(`  ${text}`);
+  const repeat = () => say([now.status || now.phase, now.pulse].filter(Boolean).join('; '));
   return {
-    phase: (label) => stream.write(`${progressTime(elapsedMs())}  ${label}\n`),
+    phase(label) {
+      now = { phase: label, status: '', pulse: '' };
+      write(label);
+    },
     say,
-    status() {},
+    status(text) {
+      now.status = text;
+    },
+    pulse(text) {
+      now.pulse = text;
+    },
     waiting({ what, timeoutMs }) {
       const text = `waiting for ${what} (up to ${formatMs(timeoutMs)})`;
       const timer = setTimeout(() => say(text), logWaitAfterMs).unref();
       return { [Symbol.dispose]: () => clearTimeout(timer) };
     },
-    end() {},
+    end() {
+      now.phase = '';
+      clearTimeout(silence);
+    },
   };
 }
 

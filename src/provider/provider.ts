@@ -211,6 +211,8 @@ export interface Provider {
     options: { readonly healAfterMs: number },
     signal: AbortSignal,
   ): Promise<void>;
+  /** The latest lines of the kubelet's own log on a node; left out without access to nodes. */
+  kubeletLog?(node: string, signal: AbortSignal): Promise<string>;
   /** Brings the node back. Idempotent. */
   healNode?(node: string, signal: AbortSignal): Promise<void>;
   /**

@@ -5,7 +5,14 @@ import { masteredShard, silentFromMs } from '../model/fault.ts';
 import type { Report } from '../model/report.ts';
 import type { Comparison, FigureChange } from './compare/compare.ts';
 import { type FigureId, lostWrites, outageDecided } from './compare/figures.ts';
-import { countedText, faultsText, faultText, outcomes, targetText } from './fault-text.ts';
+import {
+  countedText,
+  endedByHandover,
+  faultsText,
+  faultText,
+  outcomeName,
+  targetText,
+} from './fault-text.ts';
 import { escapedCell } from './markdown.ts';
 import { plural } from './plural.ts';
 import { duplicateTally, lostTally, tallyText } from './tally.ts';
@@ -155,14 +162,19 @@ function writeOutage({ operations, faults, checks }: Report): Answered {
   };
 }
 
+const untested = ', so failure detection was not tested';
+
 function outcomesText(faults: readonly FaultRecord[]): string {
+  if (faults.every(endedByHandover)) return `a planned handover each time${untested}`;
   const [mode, ...others] = new Set(faults.map((fault) => fault.mode));
-  return mode !== undefined && others.length === 0
+  return mode !== undefined && others.length === 0 && !faults.some(endedByHandover)
     ? `${modeTexts[mode]} each time`
-    : countedText(faults.map((fault) => outcomes[fault.mode]));
+    : countedText(faults.map(outcomeName));
 }
 
-function outcomeText({ mode, target, timeline }: FaultRecord): string {
+function outcomeText(fault: FaultRecord): string {
+  if (endedByHandover(fault)) return `a planned handover${untested}`;
+  const { mode, target, timeline } = fault;
   const zeroMs = silentFromMs(timeline);
   if (mode === 'promoted' && timeline.promotedMs !== null && zeroMs !== null) {
     const afterMs = timeline.promotedMs - zeroMs;

@@ -3,13 +3,37 @@ import type { FaultRecord, FaultTarget, RecoveryMode } from '../model/fault.ts';
 import { masteredShard } from '../model/fault.ts';
 
 /** The outcome of a fault, in a word or two. */
-export const outcomes: Readonly<Record<RecoveryMode, string>> = {
+const outcomes: Readonly<Record<RecoveryMode, string>> = {
   promoted: 'replica took over',
   restarted: 'came back as it was',
   wiped: 'came back empty',
   drifted: 'roles changed',
   unrecovered: 'not recovered',
 };
+
+type Outcome = Pick<FaultRecord, 'mode' | 'handover'>;
+
+/** Whether a planned handover is how the fault ended. */
+export function endedByHandover({ mode, handover }: Outcome): boolean {
+  return handover === true && mode === 'promoted';
+}
+
+export function outcomeName(fault: Outcome): string {
+  return endedByHandover(fault) ? 'planned handover' : outcomes[fault.mode];
+}
+
+/** The recovery mode for a heading. */
+export function modeName(fault: Outcome): string {
+  return endedByHandover(fault) ? 'handover' : fault.mode;
+}
+
+/** The predicted promotion, which is for a master that is lost and not for one that hands over. */
+export function shownPrediction({
+  handover,
+  predictedMs,
+}: FaultRecord): FaultRecord['predictedMs'] {
+  return handover ? null : predictedMs;
+}
 
 const roles = {
   master: 'Master',

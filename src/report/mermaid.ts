@@ -1,5 +1,6 @@
 import type { FaultRecord } from '../model/fault.ts';
 import { silentFromMs } from '../model/fault.ts';
+import { modeName } from './fault-text.ts';
 import type { RateSlices } from './rate-slices.ts';
 
 /**
@@ -22,7 +23,7 @@ export function faultGantt(fault: FaultRecord): string {
   if (bars.length === 0) return '';
   return fenced([
     'gantt',
-    `    title ${label(`${fault.id} ${fault.name} of ${target.pod}, ${fault.mode}`)}`,
+    `    title ${label(`${fault.id} ${fault.name} of ${target.pod}, ${modeName(fault)}`)}`,
     '    dateFormat x',
     `    axisFormat ${spanMs(fault) < shortMs ? '%M:%S.%L' : '%M:%S'}`,
     `    section ${label(target.pod)}`,

@@ -7,7 +7,7 @@ import { causesOf } from './causes.ts';
 import { clientsMarkdown } from './client-table.ts';
 import type { Comparison } from './compare/compare.ts';
 import { environmentText } from './environment-text.ts';
-import { outcomes } from './fault-text.ts';
+import { modeName, outcomeName, shownPrediction } from './fault-text.ts';
 import { escapedCell as cell, folded, withinLimit } from './markdown.ts';
 import { faultGantt, rateChart } from './mermaid.ts';
 import { mostRelevant } from './most-relevant.ts';
@@ -99,7 +99,7 @@ function timeline(fault: FaultRecord): string {
       `| ${what} | ${atMs === null ? '–' : formatMs(atMs)} | ${signedText(sinceStopMs)} |`,
   );
   return [
-    `### ${fault.id}: ${fault.name} of ${cell(fault.target.pod)} (${fault.mode})`,
+    `### ${fault.id}: ${fault.name} of ${cell(fault.target.pod)} (${modeName(fault)})`,
     '',
     `${cell(fault.target.pod)} was ${fault.target.role}${masteredShard(fault.target) === null ? '' : ` of ${cell(masteredShard(fault.target) ?? '')}`} at ${cell(fault.oldIp ?? 'an unknown address')}, and is now at ${cell(fault.newIp ?? 'no address')}.${low === null ? '' : ` Predicted promotion if it stays down: ${low} to ${high} after the exit.`}`,
     '',
@@ -110,7 +110,8 @@ function timeline(fault: FaultRecord): string {
   ].join('\n');
 }
 
-function predicted({ predictedMs }: FaultRecord) {
+function predicted(fault: FaultRecord) {
+  const predictedMs = shownPrediction(fault);
   return predictedMs
     ? { low: formatMs(predictedMs.lowMs), high: formatMs(predictedMs.highMs) }
     : { low: null, high: null };
@@ -132,13 +133,14 @@ function failoverRows(faults: Report['faults']): readonly string[] {
   return [
     '| | fault | target | outcome | promoted after | writes resumed after | verdict |',
     '|---|---|---|---|---|---|---|',
-    ...faults.map(({ id, name, target, mode, timeline, verdict, draws = [] }) => {
+    ...faults.map((fault) => {
+      const { id, name, target, timeline, verdict, draws = [] } = fault;
       const drawn = draws.map(({ of, among }) => `, chosen out of ${among.length} ${of}`).join('');
       const targetText = `${target.pod}, ${targetRoleText(target)}${drawn}`;
       const goneMs = silentFromMs(timeline);
       const promoted = between(goneMs, timeline.promotedMs);
       const served = between(goneMs, timeline.firstOkMs);
-      return `| ${id} | ${name} | ${cell(targetText)} | ${outcomes[mode]} | ${promoted} | ${served} | ${verdict ? marks[verdict] : '–'} |`;
+      return `| ${id} | ${name} | ${cell(targetText)} | ${outcomeName(fault)} | ${promoted} | ${served} | ${verdict ? marks[verdict] : '–'} |`;
     }),
   ];
 }

@@ -8,6 +8,7 @@ import { causesOf } from './causes.ts';
 import { clientLines, clientsTitle } from './client-table.ts';
 import type { Comparison } from './compare/compare.ts';
 import { environmentText } from './environment-text.ts';
+import { modeName, shownPrediction } from './fault-text.ts';
 import { beyondTheRun } from './projection-text.ts';
 import { replayOf } from './replay.ts';
 import { statisticsLines } from './statistics-lines.ts';
@@ -180,14 +181,14 @@ function faultLines(fault: FaultRecord): Line[] {
   const { podReadyMs, redundantMs } = timeline;
   // The prediction is for a master that is gone, not for one that hands over before it exits.
   const isHandover = promotedMs !== null && zeroMs !== null && promotedMs < zeroMs;
-  const predicted = isHandover ? null : fault.predictedMs;
+  const predicted = isHandover ? null : shownPrediction(fault);
   const expected = predicted
     ? ` (predicted +${formatMs(predicted.lowMs)} to +${formatMs(predicted.highMs)})`
     : '';
   const id = target.nodeId === null ? '' : `, node id ${target.nodeId.slice(0, 12)}…`;
   return [
     heading(
-      `${fault.id}: ${fault.name} of ${target.pod}, ${target.role === 'master' ? '' : 'a '}${targetRoleText(target)}: ${fault.mode}${fault.verdict && fault.verdict !== 'pass' ? `, ${fault.verdict}` : ''}`,
+      `${fault.id}: ${fault.name} of ${target.pod}, ${target.role === 'master' ? '' : 'a '}${targetRoleText(target)}: ${modeName(fault)}${fault.verdict && fault.verdict !== 'pass' ? `, ${fault.verdict}` : ''}`,
     ),
     ...(fault.draws ?? []).map(
       ({ of, among }) => `  chosen      by the seed, out of ${among.length} ${of}`,

@@ -18,7 +18,7 @@ import { withPersistentErrors } from './outage/persistent-errors.ts';
 import { neverServedAgain } from './outage/served-again.ts';
 import { predictionOf, promotionFinding } from './promotion.ts';
 import { modeOf } from './recovery-mode.ts';
-import { type Moments, momentsOf, timelineOf } from './timeline.ts';
+import { isHandoverOf, type Moments, momentsOf, timelineOf } from './timeline.ts';
 
 /** Everything that the report says about one fault. */
 export interface FaultAccount {
@@ -148,6 +148,7 @@ function recordOf(
     hold: fault.hold,
     target,
     mode: modeOf(run, fault, of, effects, tookCanaries),
+    ...(isHandoverOf(run, fault, target) ? { handover: true } : {}),
     timeline: timelineOf(moments),
     predictedMs: target.role === 'master' ? predictionOf(run, fault) : null,
     oldIp: target.ip || null,

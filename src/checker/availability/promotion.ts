@@ -11,7 +11,7 @@ import { shortened } from '../evidence.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { restartedAtUs } from './restarted.ts';
-import { isHandedOver, type Moments } from './timeline.ts';
+import { isHandedOver, isHandoverOf, type Moments } from './timeline.ts';
 import { unheardSurvivors } from './unheard-survivors.ts';
 
 /**
@@ -55,9 +55,29 @@ export function promotionFinding(
     evidence: masterLines(run, fault, target, moments),
     faultId: fault.id,
   };
-  return held
-    ? { ...finding, ...heldResult(run, fault, moments, prediction) }
-    : { ...finding, ...naturalResult(run, fault, target, moments, prediction) };
+  const result = held
+    ? heldResult(run, fault, moments, prediction)
+    : naturalResult(run, fault, target, moments, prediction);
+  return result.verdict === 'pass' && isHandoverOf(run, fault, target)
+    ? { ...finding, ...handoverResult(target, moments) }
+    : { ...finding, ...result };
+}
+
+/** A killed process is restarted before a long node timeout runs out, so a pause is the test. */
+const detectionHint = '--fault process-pause tests a master that stops answering without one';
+
+/** The prediction is for a master that nobody expects to go, so it does not apply. */
+function handoverResult(
+  { pod }: FaultTarget,
+  { promotedUs, stoppedUs }: Moments,
+): Result & Pick<Finding, 'expected'> {
+  const afterMs = ((promotedUs ?? 0) - (stoppedUs ?? 0)) / 1000;
+  return {
+    verdict: 'pass',
+    expected: `a replica has taken over from ${pod}`,
+    observed: `planned handover: promoted ${afterMs < 0 ? whenText(afterMs, 'the exit') : 'as the master exited'}`,
+    note: `a planned handover leaves failure detection untested; ${detectionHint}`,
+  };
 }
 
 /**
@@ -231,8 +251,7 @@ function naturalResult(
   }
   if (goneUs !== null && isHandedOver(moments)) {
     const observed = `a replica was promoted ${whenText((promotedUs - goneUs) / 1000, ending(fault))}`;
-    const note =
-      'the master was replaced before it exited, as in a handover; --fault process-kill tests a master that ends without one';
+    const note = `the master was replaced before it exited, as in a handover; ${detectionHint}`;
     return { verdict: 'pass', observed, note };
   }
   const observed = `a replica was promoted${away}`;

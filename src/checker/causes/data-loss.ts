@@ -176,7 +176,7 @@ export const dataLossCauses: readonly Cause[] = [
     explanation:
       'A replica was promoted while the old master was still running, and clients that stayed connected kept writing to the old one. Those writes are lost',
     remedy:
-      'Whatever requests the failover, such as a preStop hook, must pause writes first (CLIENT PAUSE … WRITE); min-replicas-to-write alone stops them too late',
+      'Writes must be paused from before the failover until the old master is a replica (CLIENT PAUSE … WRITE); min-replicas-to-write alone stops them too late. If a preStop hook already sends that pause, it failed or ended too soon: check its reply and its timeout',
     matches: (symptoms, context) =>
       acknowledgedWithin([...symptoms, ...relatedSymptoms(context)], context.handovers),
   },

@@ -16,7 +16,9 @@ import {
 import { unfitReplicas } from '../profile/replica-differences.ts';
 import type { RunIndex } from '../run-index.ts';
 import { appRestarts, staleSentinelReplicas, unpersistedMasters } from './detectors.ts';
+import { emptyMasterServices, unpromotableReplicas } from './failover.ts';
 import { notSpread } from './placement.ts';
+import { failedHooks, hooksOverGrace } from './stop-hooks.ts';
 
 /** One time that the run saw a risk. */
 export interface Occurrence {
@@ -42,6 +44,19 @@ export const warningCatalogue: Readonly<
     summary:
       'a master may restart without its data, and no fault of the run let it return before a failover',
     detect: unpersistedMasters,
+  },
+  'no-automatic-failover': {
+    summary: 'the master has replicas, but no Sentinel watches it and nothing else promoted one',
+    detect: unpromotableReplicas,
+  },
+  'prestop-hook-failed': {
+    summary:
+      "a target's preStop hook failed; with the end of its output on embedded, and of its stderr on kind",
+    detect: failedHooks,
+  },
+  'prestop-hook-over-grace': {
+    summary: 'a server or Sentinel with a preStop hook still ran when its grace period ended',
+    detect: hooksOverGrace,
   },
   'shard-not-spread': {
     summary: 'a master and all its replicas share one node or zone, although there are several',
@@ -87,6 +102,10 @@ export const warningCatalogue: Readonly<
   },
   'slow-endpoint-switch': {
     summary: "the master's address led to the new master more than 5 s after its promotion",
+  },
+  'master-service-empty': {
+    summary: "the master's Service had no endpoint for more than 5 s after a promotion",
+    detect: emptyMasterServices,
   },
   'hanging-connection': {
     summary: 'a client that kept its connection was not served again after the recovery',

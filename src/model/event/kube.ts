@@ -9,6 +9,7 @@ export type KubeEvent =
   | AllowanceEvent
   | PlacementEvent
   | PreStopEvent
+  | HookFailedEvent
   | UnprobedEvent
   | EndpointEvent
   | PodLogEvent;
@@ -63,7 +64,21 @@ interface PlacementEvent extends Placement {
   readonly kind: 'placement';
 }
 
-/** The containers of Redis pods with a preStop hook; recorded once, at the start. */
+/** The preStop hook of a fault's target failed, or on embedded did not finish. */
+interface HookFailedEvent {
+  readonly kind: 'hook-failed';
+  readonly faultId: string;
+  readonly pod: string;
+  /** Null when Kubernetes does not tell. */
+  readonly container: string | null;
+  /** The end of its output, without secrets; empty when that is not available. */
+  readonly lines: readonly string[];
+}
+
+/**
+ * The containers of Redis pods with a preStop hook; recorded at the start, and before a fault those
+ * that only the running pods show.
+ */
 interface PreStopEvent {
   readonly kind: 'pre-stop';
   readonly containers: readonly string[];

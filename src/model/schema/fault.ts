@@ -1,6 +1,7 @@
 import { faultNames } from './names.ts';
 import {
   closedSet,
+  flag,
   list,
   migrated,
   number,
@@ -69,6 +70,11 @@ export const fault = object('One victim of one fault', {
   hold: oneOf(['auto', 'none'], 'Whether the pod was kept down'),
   target,
   mode: recoveryMode,
+  handover: optional(
+    flag(
+      'The master was replaced on purpose when it was told to stop. Failure detection was not tested, and predictedMs does not apply',
+    ),
+  ),
   timeline,
   predictedMs: orNull(
     object('Predicted promotion, counted from the container’s exit', {

@@ -14,6 +14,7 @@ export interface NodeAccess {
     signal: AbortSignal,
   ): Promise<Disturbed>;
   signal(pod: KubeObject, container: string, name: 'SIGKILL', signal: AbortSignal): Promise<void>;
+  kubeletLog?: Provider['kubeletLog'];
   /** Whole nodes, by name. */
   readonly power: {
     off(node: string, healAfterMs: number, signal: AbortSignal): Promise<void>;
@@ -26,8 +27,9 @@ export function nodeFaults(
   provider: Provider['name'],
   node: NodeAccess,
   pods: OwnPods,
-): Pick<Provider, 'disturb' | 'signalProcess' | 'breakNode' | 'healNode'> {
+): Pick<Provider, 'disturb' | 'signalProcess' | 'breakNode' | 'healNode' | 'kubeletLog'> {
   return {
+    ...(node.kubeletLog && { kubeletLog: node.kubeletLog }),
     async disturb(pod, disturbance, { faultId, healAfterMs }, signal) {
       const found = await pods.get(pod, disturbance.how, signal);
       const witness =

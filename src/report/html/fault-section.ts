@@ -2,6 +2,7 @@ import type { JoinedEvidence } from '../../checker/evaluate.ts';
 import { formatMs, type Span } from '../../model/duration.ts';
 import type { FaultRecord, FaultTarget, Prediction } from '../../model/fault.ts';
 import { masteredShard, targetRoleText } from '../../model/fault.ts';
+import { shownPrediction } from '../fault-text.ts';
 import { rateSlices } from '../rate-slices.ts';
 import { signedText, sinceText, timelineRows } from '../timeline-rows.ts';
 import { faultChartSvg } from './chart/fault-chart.ts';
@@ -98,7 +99,7 @@ function contradictionsIn({ accounts, run: { history } }: JoinedEvidence, span: 
  * the promotion.
  */
 function outageTable(fault: FaultRecord): Markup {
-  const { predictedMs } = fault;
+  const predictedMs = shownPrediction(fault);
   const moments = timelineRows(fault);
   const happened = moments
     .flatMap((row) => (row.atMs === null ? [] : [{ ...row, atMs: row.atMs }]))

@@ -6,7 +6,7 @@ import { answers, headline } from '../answers.ts';
 import { causesOf } from '../causes.ts';
 import type { Comparison } from '../compare/compare.ts';
 import { environmentText } from '../environment-text.ts';
-import { outcomes } from '../fault-text.ts';
+import { outcomeName, shownPrediction } from '../fault-text.ts';
 import { mostRelevant } from '../most-relevant.ts';
 import { beyondTheRun, type NoteSection } from '../projection-text.ts';
 import { detailLines, detailsTitle, failoverLines } from '../statistics-lines.ts';
@@ -133,7 +133,7 @@ function recoveryTable(
     const out = verdict === 'pass' ? '' : verdict === 'fail' ? ' (failed)' : ' (inconclusive)';
     const label = `${fault.id}: ${target.pod}`;
     const link = drawn.has(fault) ? html`<a href="#${anchorOf(fault)}">${label}</a>` : label;
-    return html`<tr><th scope="row">${link}</th><td>${fault.name}</td><td class="${verdict === 'pass' ? 'plain' : verdict}">${outcomes[fault.mode]}${out}</td><td>${after(t.promotedMs)}</td><td>${predicted(fault)}</td><td>${after(t.firstOkMs)}</td><td>${staysDegraded(fault) ? 'never' : after(t.redundantMs)}</td><td class="bar">${recoveryBar(fault, longestMs, staysDegraded(fault))}</td></tr>`;
+    return html`<tr><th scope="row">${link}</th><td>${fault.name}</td><td class="${verdict === 'pass' ? 'plain' : verdict}">${outcomeName(fault)}${out}</td><td>${after(t.promotedMs)}</td><td>${predicted(fault)}</td><td>${after(t.firstOkMs)}</td><td>${staysDegraded(fault) ? 'never' : after(t.redundantMs)}</td><td class="bar">${recoveryBar(fault, longestMs, staysDegraded(fault))}</td></tr>`;
   });
   return table(
     title,
@@ -146,7 +146,9 @@ function recoveryTable(
 }
 
 /** The prediction does not apply to a pod that returned before a replica could be promoted. */
-function predicted({ predictedMs, hold, timeline }: FaultRecord): string {
+function predicted(fault: FaultRecord): string {
+  const { hold, timeline } = fault;
+  const predictedMs = shownPrediction(fault);
   return predictedMs === null || (hold === 'none' && timeline.promotedMs === null)
     ? '–'
     : `${formatMs(predictedMs.lowMs)} to ${formatMs(predictedMs.highMs)}`;

@@ -3,10 +3,11 @@ import { probeUnauthenticated } from '../fault/auth-probe.ts';
 import { probeNewPasswords } from '../fault/upgrade.ts';
 import { askExporters } from './exporters.ts';
 import { takeSnapshots } from './snapshot.ts';
+import { recordFailedHooks, recordStopHooks } from './stop-hooks.ts';
 
 /**
  * Records right before or after a fault what every server has on disk, whether it refuses clients
- * without a password, and what its exporter reports.
+ * without a password, what its exporter reports, and its preStop hooks.
  */
 export async function recordServers(
   context: TopologyContext,
@@ -18,5 +19,6 @@ export async function recordServers(
     probeUnauthenticated(context, when, faultId),
     askExporters(context, when, faultId),
     when === 'after' ? probeNewPasswords(context, faultId) : null,
+    when === 'after' ? recordFailedHooks(context, faultId) : recordStopHooks(context),
   ]);
 }

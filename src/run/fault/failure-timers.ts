@@ -17,7 +17,8 @@ export async function isFailureTimerRunning(
 ): Promise<boolean> {
   const { views, sentinels } = context.recorder.world;
   const isSilent = async (address: string, argv: string[], shows: (reply: unknown) => boolean) => {
-    const answer = await context.observer.ask(address, argv);
+    const login = argv[0] === 'SENTINEL' ? ({ kind: 'sentinel' } as const) : {};
+    const answer = await context.observer.ask(address, argv, login);
     return !answer.ok || shows(answer.reply);
   };
   const ofNodes = redisServers(context)

@@ -6,7 +6,7 @@ import { minimumDowntimeMs } from '../../rules/outage-budget.ts';
 import type { TopologyContext } from '../context.ts';
 import type { Load } from '../load/recorded-load.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
-import { holdAfterHandover } from './after-handover.ts';
+import { holdAfterHandover, wasHandedOver } from './after-handover.ts';
 import { probeUnauthenticated } from './auth-probe.ts';
 import { promotionTimeoutMs } from './fault-timing.ts';
 import { holdAfterPromotion } from './hold-after-promotion.ts';
@@ -42,6 +42,8 @@ export async function awaitLandingAndPromotion(
   else if (await awaitPromotions(context, injected)) {
     injected.progress.promoted = true;
     const promotedUs = context.clock.nowUs();
+    if (wasHandedOver(context, injected))
+      context.progress.say('this was a planned handover, not a detected failure');
     if (await holdAfterHandover(context, injected, load)) return;
     const heldMs = (context.clock.nowUs() - promotedUs) / 1000;
     await holdAfterPromotion(context, injected, load, heldMs);

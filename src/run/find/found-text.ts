@@ -32,5 +32,8 @@ export function discoveredServersText(context: ServerSource, topology: Topology)
   }));
   const alike = Map.groupBy([...servers, ...sentinels], ({ as }) => as);
   const groups = [...alike].map(([as, all]) => `${all.map(({ pod }) => pod).join(', ')} (${as})`);
-  return `found a ${topology.displayName}: ${groups.join('; ')}`;
+  const hasFailover = topology.timing(topology.defaults).promotion !== null;
+  const isReplicated = !hasFailover && servers.length > 1;
+  const what = isReplicated ? 'replicated set-up without Sentinels' : topology.displayName;
+  return `found a ${what}: ${groups.join('; ')}`;
 }

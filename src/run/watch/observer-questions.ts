@@ -18,7 +18,7 @@ export interface ObserverQuestions {
   ask(
     address: string,
     argv: readonly string[],
-    options?: { auth?: boolean; tls?: boolean; timeoutMs?: number },
+    options?: { auth?: boolean; tls?: boolean; timeoutMs?: number; kind?: 'sentinel' },
   ): Promise<AskReply>;
   /** Sends several commands together on a new connection and returns a reply for each. */
   askAll(
@@ -49,8 +49,8 @@ export function observerQuestions(http: ObserverHttp, signal: AbortSignal): Obse
     return { class: 'observer', message: describeError(error) } as const;
   };
   return {
-    ask: (address, argv, { auth = true, tls = true, timeoutMs = 2000 } = {}) =>
-      http.post('/ask', { address, argv, auth, tls, timeoutMs }, timeoutMs + marginMs).then(
+    ask: (address, argv, { auth = true, tls = true, timeoutMs = 2000, kind } = {}) =>
+      http.post('/ask', { address, argv, auth, tls, timeoutMs, kind }, timeoutMs + marginMs).then(
         (answer) => answer as AskReply,
         (error: unknown) => ({
           ok: false,

@@ -83,7 +83,7 @@ const replication = {
 export const standaloneTopology: Topology = {
   ...replication,
   names: ['standalone'],
-  displayName: 'single server',
+  displayName: 'standalone set-up',
   failovers: 1,
   checks: singleChecks,
   assertOnlyChecks: singleChecks.map(({ id }) => id),

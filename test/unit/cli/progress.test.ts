@@ -55,6 +55,22 @@ test('a pipe gets a line for each phase, message and long wait, without control 
   ]);
 });
 
+test('a pipe is never silent for long while a phase runs, and stays silent after the end', () => {
+  const { progress, written } = open(false);
+  progress.phase('observing the fault');
+  vi.advanceTimersByTime(20_000);
+  progress.status('holding the target down');
+  progress.pulse?.('60 ok/s');
+  vi.advanceTimersByTime(20_000);
+  progress.end();
+  vi.advanceTimersByTime(60_000);
+  expect(written().split('\n').slice(1)).toEqual([
+    '  20.0s    observing the fault',
+    '  40.0s    holding the target down; 60 ok/s',
+    '',
+  ]);
+});
+
 test('a terminal shows the wait and its deadline, then keeps one line per phase', () => {
   const { progress, screen } = open(true);
   progress.phase('deploying');

@@ -186,7 +186,7 @@ describe('a natural delete', () => {
     expect(judged({}, { ...stopped, promotedUs: 18e6 }, [back(21_000)])).toMatchObject({
       verdict: 'pass',
       observed: 'a replica was promoted 2.0s before the exit',
-      note: expect.stringContaining('as in a handover; --fault process-kill'),
+      note: expect.stringContaining('as in a handover; --fault process-pause'),
     });
   });
   test('promoted although it was away for less than a failover takes: a note', () => {

@@ -29,8 +29,8 @@ export async function stopInstance(request: StopRequest): Promise<void> {
   void process.exited.then(() => ended.abort());
   if (preStop) {
     const outcome = await request.attempt(preStop, AbortSignal.any([kill, ended.signal]));
-    if (!outcome.ok && !kill.aborted && !ended.signal.aborted) {
-      request.onHookFailure(`PreStopHook failed: ${outcome.message}`);
+    if (!outcome.ok && !ended.signal.aborted) {
+      request.onHookFailure(`PreStopHook failed: ${failureText(outcome, kill.aborted)}`);
     }
   }
   process.signal(request.stopSignal);
@@ -38,4 +38,15 @@ export async function stopInstance(request: StopRequest): Promise<void> {
   if (!ended.signal.aborted) await pause(forEverMs, AbortSignal.any([ended.signal, kill]));
   if (!ended.signal.aborted) process.signal('SIGKILL');
   await process.exited;
+}
+
+const maxLines = 4;
+const maxLineLength = 4000;
+
+/** How a hook ended and its last lines. None is cut, because half a secret could not be redacted. */
+function failureText({ exit, message }: AttemptOutcome, isOverGrace: boolean): string {
+  if (!exit) return message;
+  const lines = exit.output.split('\n').filter((line) => line.length <= maxLineLength);
+  const end = isOverGrace ? 'unfinished when the grace period ended' : `exited with ${exit.code}`;
+  return `${end}: ${lines.slice(-maxLines).join('\n')}`;
 }

@@ -8,6 +8,8 @@ export interface AttemptOutcome {
   readonly ok: boolean;
   /** The reason of a failure, for an Unhealthy event. */
   readonly message: string;
+  /** For a command that ran: how it ended, and all that it printed. */
+  readonly exit?: { readonly code: number; readonly output: string };
 }
 
 export interface AttemptContext {
@@ -30,7 +32,8 @@ export async function attempt(
     if (action.exec) {
       const result = await context.exec(action.exec.command ?? [], timeoutMs, signal);
       if (result.timedOut) return { ok: false, message: `command timed out after ${timeoutMs} ms` };
-      return { ok: result.exitCode === 0, message: result.output.trim().slice(0, 500) };
+      const exit = { code: result.exitCode, output: result.output.trim() };
+      return { ok: exit.code === 0, message: exit.output.slice(0, 500), exit };
     }
     if (action.sleep) return await sleepFor(action.sleep.seconds * 1000, signal);
     if (action.httpGet) return await httpGet(context.pod, action.httpGet, timeoutMs, signal);

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { isHandoverOf } from '../../../../../src/checker/availability/timeline.ts';
+import { promotionFinding } from '../../../../../src/checker/availability/promotion.ts';
+import { isHandoverOf, momentsOf } from '../../../../../src/checker/availability/timeline.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import type { FaultName } from '../../../../../src/model/fault.ts';
 import { sentinelView, serverView, unreachable } from '../../../topology/replication-world.ts';
@@ -20,6 +21,18 @@ test.each<[string, number, FaultName, RunEvent[], boolean]>([
   const exit = seenAt(20_000, unreachable(serverView(0, null)));
   const run = sentinelIndex([...more, exit, seenAt(promotedMs, serverView(1, null))]);
   expect(isHandoverOf(run, sentinelFault({ name }), masterAt(0))).toBe(is);
+});
+
+test('a promotion with the exit is not compared with the prediction', () => {
+  const exit = seenAt(20_000, unreachable(serverView(0, null)));
+  const run = sentinelIndex([exit, seenAt(20_047, serverView(1, null))]);
+  const fault = sentinelFault({ held: true, releaseUs: 40e6 });
+  const moments = momentsOf(run, fault, []);
+  expect(promotionFinding(run, fault, { target: masterAt(0), moments })).toMatchObject({
+    verdict: 'pass',
+    observed: 'planned handover: promoted as the master exited',
+    note: expect.stringMatching(/failure detection untested; --fault process-pause/),
+  });
 });
 
 describe('a short wait counts only if the run recorded it for that fault', () => {

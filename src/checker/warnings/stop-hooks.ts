@@ -1,0 +1,62 @@
+import { formatMs } from '../../model/duration.ts';
+import type { FaultTarget } from '../../model/fault.ts';
+import { isGraceful } from '../availability/stop-modes.ts';
+import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+
+/** The preStop hooks that failed when a fault told their pod to stop, with what they printed. */
+export function failedHooks({ events, faults }: RunIndex) {
+  return ofKind(events, 'hook-failed')
+    .filter(({ faultId }) => faults.some((fault) => fault.id === faultId && isGraceful(fault)))
+    .map(({ faultId, pod, container, lines }) => ({
+      message:
+        'A preStop hook failed, so its pod may have stopped without what the hook is for, such as a handover',
+      evidence: [
+        `during fault ${faultId}, the hook of ${pod}${container === null ? '' : `/${container}`}: ${lines.join(' | ') || "its output is not available; look in the kubelet's log on that node"}`,
+      ],
+    }));
+}
+
+/** The deletion is seen up to a poll late, and the kubelet counts in whole seconds. */
+const graceSlackMs = 1000;
+
+/**
+ * Servers with a preStop hook that still ran when the grace period ended. Kubernetes has no Event for
+ * that, and reports a pod's containers only once all have ended, so the observer's view counts.
+ */
+export function hooksOverGrace(run: RunIndex) {
+  const hooked = new Set(ofKind(run.events, 'pre-stop').flatMap(({ containers }) => containers));
+  return run.faults.filter(isGraceful).flatMap((fault) =>
+    fault.targets.flatMap((target) =>
+      [...hooked].flatMap((container) => {
+        const text = overGraceText(run, fault, target, container);
+        if (text === null) return [];
+        return {
+          message:
+            'A container with a preStop hook used up its grace period, which leaves the server at most 2 s to stop before it is killed. Shorten the hook or raise terminationGracePeriodSeconds',
+          evidence: [text],
+        };
+      }),
+    ),
+  );
+}
+
+function overGraceText(
+  { events }: RunIndex,
+  fault: IndexedFault,
+  target: FaultTarget,
+  container: string,
+): string | null {
+  const deleted = during(ofKind(events, 'pod'), fault).find(
+    ({ pod }) => pod.uid === target.uid && pod.terminating,
+  );
+  const graceMs = (deleted?.pod.graceSeconds ?? 0) * 1000;
+  if (!deleted || graceMs <= 2 * graceSlackMs) return null;
+  const isData = container === target.container && target.role !== 'sentinel';
+  const server = isData ? target.uid : `${target.uid}/${container}`;
+  const views = ofKind(events, 'view').filter(({ view }) => view.uid === server);
+  const lastOk = views.findLastIndex(({ view }) => view.status === 'ok');
+  const ended = lastOk < 0 ? undefined : views[lastOk + 1];
+  const ranMs = ((ended?.atUs ?? 0) - deleted.atUs) / 1000;
+  if (ranMs < graceMs - graceSlackMs) return null;
+  return `during fault ${fault.id}, ${target.pod}/${container} ran for ${formatMs(ranMs)} after its deletion; the grace period is ${formatMs(graceMs)}`;
+}

@@ -1,0 +1,102 @@
+import { describe, expect, test } from 'vitest';
+import type { IndexedFault, RunIndex } from '../../../../src/checker/run-index.ts';
+import { warningsOf } from '../../../../src/checker/warnings/warnings.ts';
+import type { RunEvent } from '../../../../src/model/event.ts';
+import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
+import { podOf, serverView, unreachable, worldOf } from '../../topology/replication-world.ts';
+import {
+  masterAt,
+  noPromotion,
+  seenAt,
+  sentinelFault,
+  sentinelIndex,
+} from '../availability/victim/sentinel-index.ts';
+import { at } from '../small-index.ts';
+
+/** The evidence of one warning, for a delete of the master redis-0 from 10 s to 100 s. */
+function evidenceOf(
+  id: string,
+  events: readonly RunEvent[],
+  fault: Partial<IndexedFault> = {},
+  run: Partial<RunIndex> = {},
+) {
+  const faults = [sentinelFault({ targets: [masterAt(0, { container: 'redis' })], ...fault })];
+  const index = { ...sentinelIndex(events), faults, endUs: 100e6, ...run };
+  return warningsOf(index, []).find((warning) => warning.id === id)?.evidence;
+}
+const promoted = seenAt(20_000, serverView(1, null));
+
+describe('no-automatic-failover', () => {
+  const id = 'no-automatic-failover';
+
+  test('is raised for replicas without Sentinels', () => {
+    expect(evidenceOf(id, [], {}, noPromotion)).toEqual(['replicas: redis-1, redis-2']);
+  });
+  test('is not raised with Sentinels, without replicas, or when something promoted one', () => {
+    const before = { ...worldOf(), views: new Map([['uid-0', serverView(0, null)]]) };
+    expect(evidenceOf(id, [])).toBeUndefined();
+    expect(evidenceOf(id, [], { before }, noPromotion)).toBeUndefined();
+    expect(evidenceOf(id, [promoted], {}, noPromotion)).toBeUndefined();
+  });
+});
+
+describe('prestop-hook-failed', () => {
+  const id = 'prestop-hook-failed';
+  const failed = (...lines: string[]) =>
+    at(50_000, { kind: 'hook-failed', faultId: 'f1', pod: 'redis-0', container: 'redis', lines });
+
+  test('quotes the hook, or says where its output is', () => {
+    expect(evidenceOf(id, [failed('exited with 1: refused')])).toEqual([
+      'during fault f1, the hook of redis-0/redis: exited with 1: refused',
+    ]);
+    expect(evidenceOf(id, [failed()])).toEqual([expect.stringContaining("the kubelet's log")]);
+  });
+  test('is not raised without a failure, or when the fault gave the hook no chance', () => {
+    expect(evidenceOf(id, [])).toBeUndefined();
+    expect(evidenceOf(id, [failed('killed')], { name: 'process-kill' })).toBeUndefined();
+  });
+});
+
+describe('prestop-hook-over-grace', () => {
+  const stopsAt = (ms: number, hooked = 'redis') =>
+    evidenceOf('prestop-hook-over-grace', [
+      at(1000, { kind: 'pre-stop', containers: [hooked] }),
+      seenAt(2000, serverView(0, null)),
+      at(10_100, {
+        kind: 'pod',
+        part: 'redis',
+        pod: podOf(0, { terminating: true, graceSeconds: 30 }),
+      }),
+      seenAt(ms, unreachable(serverView(0, null))),
+    ]);
+
+  test('is raised when the server ran to the end of the grace period', () => {
+    expect(stopsAt(40_100)).toEqual([
+      'during fault f1, redis-0/redis ran for 30.0s after its deletion; the grace period is 30.0s',
+    ]);
+  });
+  test('is not raised when it stopped in time, or has no hook', () => {
+    expect(stopsAt(35_000)).toBeUndefined();
+    expect(stopsAt(40_100, 'exporter')).toBeUndefined();
+  });
+});
+
+describe('master-service-empty', () => {
+  const emptyUntil = (ms: number) =>
+    evidenceOf(
+      'master-service-empty',
+      [
+        at(11_000, { kind: 'endpoint', service: 'master', addresses: [] }),
+        promoted,
+        at(ms, { kind: 'endpoint', service: 'master', addresses: ['10.0.0.2'] }),
+      ],
+      { expectation: sentinelTopology.expect(worldOf()) },
+    );
+
+  test('is raised for the time without an endpoint after the promotion', () => {
+    expect(emptyUntil(95_000)).toEqual(['during fault f1, master had none for 1m15s']);
+  });
+  test('is not raised when the Service follows the promotion', () => {
+    expect(emptyUntil(22_000)).toBeUndefined();
+  });
+});
