@@ -169,6 +169,10 @@ function nodeAccess(runtime: ContainerRuntime, undo: UndoLog, controlPlane: stri
     power: createNodePower(runtime, undo),
     disturb: (pod, witness, ...rest) =>
       disturb(podOnNode(pod), witness && podOnNode(witness), ...rest),
+    async kubeletLog(node, signal) {
+      const script = 'journalctl --unit kubelet --output cat --lines 5000 --no-pager';
+      return (await onNode(runtime.program, node, script, signal)).stdout.toString('utf8');
+    },
     async signal(pod, container, name, signal) {
       const { node, containerId } = podOnNode(pod);
       const script = killFirstScript(containerId(container), name);
