@@ -126,3 +126,20 @@ spec: {containers: [{name: c, image: 'node:24-slim', command: [node, app.js]}]}
     expect(mappedOwnImage(pairs)).toBe(image);
   });
 });
+
+it('maps the images within a custom resource, and nothing else in it', () => {
+  const spec = (image: string, repository: string, tag: string) => ({
+    name: 'redis',
+    config: { image, imagePullPolicy: 'Always' },
+    sidecars: [{ serverImage: image }],
+    image: { repository, tag },
+  });
+  const resource = { apiVersion: 'kv.example/v1', kind: 'Store', metadata: { name: 's' } };
+  const { objects } = mapImages(
+    [{ ...resource, spec: spec('redis:8', 'redis', '8') }],
+    [{ from: 'redis', to: 'mirror.example:5000/redis' }],
+  );
+  expect(objects[0]?.spec).toEqual(
+    spec('mirror.example:5000/redis:8', 'mirror.example:5000/redis', '8'),
+  );
+});

@@ -35,6 +35,11 @@ spec:
     expect(labelled?.metadata.labels?.['app.kubernetes.io/managed-by']).toBe('Helm');
   });
 
+  it('gives a custom resource only the run label, because its operator copies labels', () => {
+    const resource = parse('apiVersion: kv.example/v1\nkind: Store\nmetadata: {name: s}\n');
+    expect(addRunLabels(resource, options)[0]?.metadata.labels).toEqual(run);
+  });
+
   it('refuses an object of another namespace, with its line', () => {
     const other = parse('apiVersion: v1\nkind: Secret\nmetadata:\n  name: a\n  namespace: prod\n');
     expect(() => addRunLabels(other, options)).toThrow(
