@@ -131,7 +131,7 @@ describe.concurrent('set-ups from the field', () => {
     expect(faults[1]?.predictedMs).toEqual({ lowMs: 3000, highMs: 5500 });
   });
 
-  test('tls-only is refused with the flag to give, and passes with it', async () => {
+  test('tls-only passes with the CA that its pods mount', async () => {
     using workspace = openWorkspace();
     const made = issueServingCertificate(['redis'], [], { authority: 'case', peers: true });
     const text = [made.ca, made.certificate, made.key].reduce(
@@ -140,9 +140,8 @@ describe.concurrent('set-ups from the field', () => {
     );
     const file = join(workspace.dir, 'manifests.yaml');
     writeFileSync(file, text);
-    const refused = await refusal(file);
-    expect(refused).toMatchObject({ exitCode: 64, stderr: expect.stringContaining('--tls') });
-    await expectPass(file, [held], '--tls', '--load-pods', '1');
+    const { checks } = await expectPass(file, [held], '--load-pods', '1');
+    expect(checks.find(({ id }) => id === 'auth-enforced')?.expected).toContain('without TLS');
   });
 
   test.each<[name: string, flags: string[]]>([

@@ -61,7 +61,7 @@ export function requireAccess(
     if (tlsOnly && clientAuth === 'yes' && tlsClient === null) {
       throw refusal(
         last('tls-auth-clients') ?? tlsOnly,
-        'the Redis servers ask for a client certificate (tls-auth-clients, by default yes), and the run has none; pass it with --tls-client secret:NAME or --tls-client file:CERTIFICATE,KEY',
+        `the Redis servers ask for a client certificate (tls-auth-clients, by default yes), and the run has none; pass it with ${ca === null ? '--tls and ' : ''}--tls-client secret:NAME or --tls-client file:CERTIFICATE,KEY`,
       );
     }
     const off = directives.find(
