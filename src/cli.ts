@@ -55,6 +55,11 @@ async function main(argv: readonly string[]): Promise<number> {
       process.stdout.write(schemaText(invocation.of));
       return 0;
     }
+    case 'explain': {
+      const { explainText } = await import('./cli/explain-command.ts');
+      process.stdout.write(explainText(invocation.id));
+      return 0;
+    }
     case 'check': {
       const { checkCommand } = await import('./cli/check-command.ts');
       return checkCommand(invocation);

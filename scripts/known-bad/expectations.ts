@@ -20,6 +20,7 @@ export function entryMismatch(entry: Entry, report: Report): string | null {
   if (!causes.includes(cause)) {
     return `${failingCheck} failed for another reason than ${cause}: ${causes.join(', ')}`;
   }
+  if (failures.some((check) => check.cause && !check.fix)) return `${cause} has no fix`;
   const victim = report.faults[0]?.target.pod ?? 'the victim';
   if (entry.namesVictim && !failures.some(({ observed }) => observed.includes(victim))) {
     return `${failingCheck} does not name ${victim}`;

@@ -1,7 +1,10 @@
 import { isAbsolute, relative } from 'node:path';
+import { isFile } from '../kube/place.ts';
 import type { Position, UsageError } from '../model/errors.ts';
 import type { Finding } from '../model/finding.ts';
+import type { Fix } from '../model/fix.ts';
 import type { Warning } from '../model/warning.ts';
+import { fixLines } from '../report/fix-text.ts';
 import { adjustmentLines } from '../report/warning-text.ts';
 import type { PlaceOf } from './manifest-place.ts';
 import { logAnnotation } from './step-log.ts';
@@ -10,9 +13,12 @@ interface Annotation {
   readonly level: 'error' | 'warning' | 'notice';
   readonly title: string;
   readonly message: string;
-  /** The workload in the user's manifests that it speaks of. */
-  readonly position?: Position;
+  /** The place of its fix, or else the workload in the user's manifests that it speaks of. */
+  readonly position?: FilePosition;
 }
+
+/** A chart's template has no line. */
+type FilePosition = Pick<Position, 'file'> & Partial<Position>;
 
 /**
  * The runner shows 10 annotations of each level for a step (actions/runner), and one error is the
@@ -35,7 +41,7 @@ export function annotationsOf(
   const ofChecks = checks
     .filter(({ verdict }) => verdict !== 'pass')
     .map((check) => {
-      const position = placeOf(check);
+      const position = positionOfFix(check.fix) ?? placeOf(check);
       return { ...annotationOf(check), ...(position ? { position } : {}) };
     });
   const all = [...ofChecks, ...warnings.map(warningAnnotation)];
@@ -57,11 +63,17 @@ export function annotateUsageError(error: UsageError): void {
   logAnnotation('error', error.message, { title, ...(position && inFile(position)) });
 }
 
-function inFile({ file, line, column }: Position) {
+/** The template of a downloaded chart is in no file that GitHub could show. */
+function positionOfFix(fix: Fix | undefined): FilePosition | null {
+  const { file, line } = fix?.place ?? {};
+  return file !== undefined && isFile(file) ? { file, ...(line !== undefined && { line }) } : null;
+}
+
+function inFile({ file, line, column }: FilePosition) {
   return {
     file: inWorkspace(file, process.env.GITHUB_WORKSPACE),
-    startLine: line,
-    startColumn: column,
+    ...(line !== undefined && { startLine: line }),
+    ...(column !== undefined && { startColumn: column }),
   };
 }
 
@@ -70,7 +82,8 @@ function annotationOf(check: Finding): Annotation {
   const parts = [
     `expected: ${check.expected}`,
     `observed: ${check.observed}`,
-    ...(check.why === undefined ? [] : [`why: ${check.why}`]),
+    ...(check.why === undefined ? [] : [`why: ${check.explanation ?? check.why}`]),
+    ...fixLines(check.fix),
     ...adjustmentLines(check),
     ...check.evidence.map((line) => `- ${line}`),
   ];
@@ -81,9 +94,15 @@ function annotationOf(check: Finding): Annotation {
   };
 }
 
-function warningAnnotation({ id, message, evidence }: Warning): Annotation {
-  const lines = [message, ...evidence.map((line) => `- ${line}`)];
-  return { level: 'warning', title: id, message: cut(lines.join('\n')) };
+function warningAnnotation({ id, message, evidence, fix }: Warning): Annotation {
+  const lines = [message, ...fixLines(fix), ...evidence.map((line) => `- ${line}`)];
+  const position = positionOfFix(fix);
+  return {
+    level: 'warning',
+    title: id,
+    message: cut(lines.join('\n')),
+    ...(position && { position }),
+  };
 }
 
 function limited(annotations: readonly Annotation[]): readonly Annotation[] {

@@ -41,6 +41,7 @@ type Invocation =
     } & Output)
   | ({ readonly command: 'clean' | 'doctor' } & Output)
   | { readonly command: 'manifests'; readonly topology: TopologyName }
+  | { readonly command: 'explain'; readonly id: string }
   | { readonly command: 'schema'; readonly of: 'plan' | 'report' }
   | { readonly command: 'help'; readonly about: CommandName | null }
   | { readonly command: 'version' };
@@ -191,6 +192,8 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
       return { command, ...output };
     case 'manifests':
       return { command, topology: first as TopologyName };
+    case 'explain':
+      return { command, id: first };
     case 'schema':
       return { command, of: first as 'plan' | 'report' };
     case 'help':

@@ -6,6 +6,7 @@ import type { PlanFieldId } from '../plan/plan-values.ts';
 export const commandNames = [
   'run',
   'check',
+  'explain',
   'compare',
   'merge',
   'plan',
@@ -120,6 +121,11 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
     summary: 'judge a stored report again, offline; the same verdict and exit code',
     operands: [operand('REPORT_DIR')],
     flags: [failOn, json, quiet],
+  },
+  explain: {
+    summary: 'print what a cause, warning, check or lint rule means, and its fix; offline',
+    operands: [operand('ID')],
+    flags: [],
   },
   compare: {
     summary:

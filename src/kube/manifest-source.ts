@@ -6,6 +6,14 @@ interface Source {
   readonly document: YamlDocument;
   /** Where the object is within its document: `['items', 2]` in a List. */
   readonly prefix: YamlPath;
+  readonly chart?: ChartOrigin;
+}
+
+/** What rendered an object of a chart. */
+interface ChartOrigin {
+  readonly template: string;
+  /** The chart's values, by the names that `--set` takes. */
+  readonly values: ReadonlyMap<string, unknown>;
 }
 
 /** Stored next to the objects and not in them, because nothing of ours must be applied. */
@@ -13,6 +21,15 @@ const sources = new WeakMap<KubeObject, Source>();
 
 export function rememberSource(object: KubeObject, source: Source): void {
   sources.set(object, source);
+}
+
+export function rememberChartOrigin(object: KubeObject, chart: ChartOrigin): void {
+  const source = sources.get(object);
+  if (source) sources.set(object, { ...source, chart });
+}
+
+export function chartOriginOf(object: KubeObject): ChartOrigin | null {
+  return sources.get(object)?.chart ?? null;
 }
 
 /** Gives a changed copy of an object the position of its original. */

@@ -5,6 +5,7 @@ import type { AroundFaultEvent } from './event/fault.ts';
 import type { HarnessEvent } from './event/harness.ts';
 import type { KubeEvent } from './event/kube.ts';
 import type { LifecycleEvent } from './event/lifecycle.ts';
+import type { PlacesEvent } from './event/places.ts';
 import type { ProfileEvent } from './event/profile.ts';
 import type { DeliveriesEvent } from './event/queue.ts';
 import type { ServerEvent } from './event/servers.ts';
@@ -28,6 +29,7 @@ export type EventBody =
   | KubeEvent
   | ServerEvent
   | ProfileEvent
+  | PlacesEvent
   | AroundFaultEvent
   | CounterEvent
   | ClientLibraryEvents

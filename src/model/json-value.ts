@@ -63,3 +63,11 @@ export function canonicalJson(value: unknown): string {
   );
   return text ?? 'undefined';
 }
+
+/** Like valueAt, for a path that may lead through lists. */
+export function fieldAt(value: unknown, path: readonly (string | number)[]): unknown {
+  return path.reduce(
+    (inner, step) => (typeof step === 'number' ? asList(inner)[step] : asMap(inner)[step]),
+    value,
+  );
+}

@@ -8,6 +8,7 @@ import { clientsMarkdown } from './client-table.ts';
 import type { Comparison } from './compare/compare.ts';
 import { environmentText } from './environment-text.ts';
 import { modeName, outcomeName, shownPrediction } from './fault-text.ts';
+import { fixMarkdown, withFixes } from './fix-text.ts';
 import { escapedCell as cell, folded, withinLimit } from './markdown.ts';
 import { faultGantt, rateChart } from './mermaid.ts';
 import { mostRelevant } from './most-relevant.ts';
@@ -62,11 +63,11 @@ export function summaryMarkdown(
 }
 
 function causes(report: Report): string {
-  const lines = causesOf(report);
+  const lines = withFixes(causesOf(report));
   if (lines.length === 0) return '';
-  const shown = lines.slice(0, maxLines).map(({ text, checks }) => {
+  const shown = lines.slice(0, maxLines).flatMap(({ text, checks, fix }) => {
     const ids = [...new Set(checks.map(({ id }) => id))];
-    return `- ${cell(text)}${ids.length > 0 ? ` (${ids.join(', ')})` : ''}`;
+    return [`- ${cell(text)}${ids.length > 0 ? ` (${ids.join(', ')})` : ''}`, ...fixMarkdown(fix)];
   });
   const more = lines.length > maxLines ? [`- and ${lines.length - maxLines} more`] : [];
   return [report.verdict === 'pass' ? '### Notes' : '### Why', '', ...shown, ...more].join('\n');

@@ -9,6 +9,7 @@ import { clientLines, clientsTitle } from './client-table.ts';
 import type { Comparison } from './compare/compare.ts';
 import { environmentText } from './environment-text.ts';
 import { modeName, shownPrediction } from './fault-text.ts';
+import { fixLines, withFixes } from './fix-text.ts';
 import { beyondTheRun } from './projection-text.ts';
 import { replayOf } from './replay.ts';
 import { statisticsLines } from './statistics-lines.ts';
@@ -150,13 +151,13 @@ export function pastedText(report: Report, lastTime: Comparison | null): string 
 const maxCauses = 5;
 
 function causeLines(report: Report): string[] {
-  const causes = causesOf(report);
+  const causes = withFixes(causesOf(report));
   const later = new Set(causes.filter(({ checks }) => checks.length > 0).slice(maxCauses));
   const shown = causes
     .filter((cause) => !later.has(cause))
-    .map(({ text, checks }) => {
+    .flatMap(({ text, checks, fix }) => {
       const ids = [...new Set(checks.map(({ id }) => id))].join(', ');
-      return `  ${text}${ids === '' ? '' : ` (${ids})`}`;
+      return [`  ${text}${ids === '' ? '' : ` (${ids})`}`, ...fixLines(fix, '    ')];
     });
   return later.size === 0 ? shown : [...shown, `  and ${later.size} more, above`];
 }

@@ -1,5 +1,6 @@
 import type { Finding } from '../model/finding.ts';
 import type { Warning } from '../model/warning.ts';
+import { fixLines, fixMarkdown } from './fix-text.ts';
 import { escapedCell } from './markdown.ts';
 
 /** The terminal and the summary show this many evidence lines of a warning; report.json has all. */
@@ -7,18 +8,20 @@ const maxEvidenceLines = 3;
 
 /** The warnings for a terminal, after an empty line. */
 export function warningLines(warnings: readonly Warning[] = []): string[] {
-  const lines = warnings.flatMap(({ id, message, evidence }) => [
+  const lines = warnings.flatMap(({ id, message, evidence, fix }) => [
     `  WARN  ${id}: ${message}`,
     ...evidence.slice(0, maxEvidenceLines).map((line) => `        - ${line}`),
+    ...fixLines(fix, '        '),
   ]);
   return lines.length === 0 ? [] : ['', ...lines];
 }
 
 /** The warnings as a section of a summary; empty without any. */
 export function warningsMarkdown(warnings: readonly Warning[] = []): string {
-  const lines = warnings.flatMap(({ id, message, evidence }) => [
+  const lines = warnings.flatMap(({ id, message, evidence, fix }) => [
     `- ⚠️ **${escapedCell(id)}**: ${escapedCell(message)}`,
     ...evidence.slice(0, maxEvidenceLines).map((line) => `  - ${escapedCell(line)}`),
+    ...fixMarkdown(fix),
   ]);
   return lines.length === 0 ? '' : ['### Warnings', '', ...lines].join('\n');
 }

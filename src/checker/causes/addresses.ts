@@ -15,8 +15,6 @@ export const addressCauses: readonly Cause[] = [
     checks: ['topology-formed'],
     evidence: 'CLUSTER SLOTS has a node without a host',
     explanation: 'Clients are given no address for a node, so they keep asking the same server',
-    remedy:
-      'Set cluster-preferred-endpoint-type to ip, or to hostname together with cluster-announce-hostname',
     matches: (symptoms) =>
       symptomsOfKind(symptoms, 'clients-astray').some(({ address }) => address.startsWith(':')),
   },
@@ -26,7 +24,6 @@ export const addressCauses: readonly Cause[] = [
     evidence: "A node's own address contains $, { or }",
     explanation:
       'The start script wrote its placeholder instead of the address, and Redis accepts that',
-    remedy: 'Make sure that the variable has its $ and is not in single quotes',
     matches: ownAddress(/[{}$]/),
   },
   {
@@ -42,7 +39,6 @@ export const addressCauses: readonly Cause[] = [
     checks: ['ip-rewrite', 'topology-converged'],
     evidence: 'A node gives a wrong address for itself, and its peers list the same one',
     explanation: 'The pod announces an address that it does not have, and its peers believe it',
-    remedy: 'Set cluster-announce-ip anew at each start instead of keeping it from an earlier one',
     // Peers learn a new address by themselves, unless the server keeps announcing the old one.
     matches: (_, { violations }) =>
       symptomsOfKind(violations, 'peer-address').some(({ node, address }) =>
@@ -81,7 +77,6 @@ export const addressCauses: readonly Cause[] = [
     evidence: 'Every pod has a wrong address for a peer, and no node is new',
     explanation:
       'All pods got new addresses at once, so every stored peer address is stale and no node can tell the others',
-    remedy: 'Introduce them again with CLUSTER MEET',
     matches: (_, { violations, fault }) => {
       const pods = new Set(symptomsOfKind(violations, 'peer-address').map(({ pod }) => pod));
       const nodes = fault?.expectation.ids.size ?? 0;
@@ -94,7 +89,6 @@ export const addressCauses: readonly Cause[] = [
     evidence:
       'The address that clients are given for a node does not lead to it, and no node is new',
     explanation: 'Clients are sent to an address that does not lead to the node',
-    remedy: 'Check cluster-announce-ip, cluster-announce-port and cluster-announce-hostname',
     matches: (symptoms, context) =>
       context.fault === null
         ? has(symptoms, 'clients-astray', 'own-address')

@@ -1,4 +1,6 @@
 import type { Finding } from '../../model/finding.ts';
+import { causeFixes } from '../fixes/catalogue.ts';
+import { fixOf } from '../fixes/fix.ts';
 import { addressCauses } from './addresses.ts';
 import type { Cause } from './cause.ts';
 import { consumerCauses } from './consumers.ts';
@@ -36,15 +38,16 @@ export const causes: readonly Cause[] = [
 /** The `why` of a failure that matches no entry. Its `observed` says what was seen. */
 export const unknownCause = 'The cause is unknown';
 
-/** Adds to a failed finding the first cause whose evidence is there. */
+/** Adds to a failed finding the first cause whose evidence is there, and its fix. */
 export function withCause(finding: Finding, context: CauseContext): Finding {
   const candidates = causes.filter(({ checks }) => checks.includes(finding.id));
   if (finding.verdict !== 'fail' || candidates.length === 0) return finding;
-  for (const { id, explanation, remedy, matches } of candidates) {
+  for (const { id, explanation, matches } of candidates) {
     const match = matches(finding.symptoms ?? [], context);
     if (match === false) continue;
-    const sentences = [explanation, match === true ? undefined : match, remedy];
-    return { ...finding, cause: { id }, why: sentences.filter(Boolean).join('. ') };
+    const fix = fixOf(causeFixes[id], context);
+    const text = match === true ? explanation : `${explanation}. ${match}`;
+    return { ...finding, cause: { id }, why: `${text}. ${fix.summary}`, explanation: text, fix };
   }
   return { ...finding, why: unknownCause };
 }

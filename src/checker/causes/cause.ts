@@ -1,19 +1,18 @@
 import type { CheckId } from '../../model/finding.ts';
 import type { Symptom } from '../../model/symptom.ts';
+import type { CauseId } from '../fixes/catalogue.ts';
 import type { CauseContext } from './context.ts';
 
-/** One entry of the catalogue: everything that is known about a cause. Texts have no final period. */
+/** One entry of the catalogue. Texts have no final period. */
 export interface Cause {
-  /** Kebab-case. Reports store it, so it never changes. */
-  readonly id: string;
+  /** Kebab-case. Reports store it, so it never changes. Its fix is in ../fixes/. */
+  readonly id: CauseId;
   /** The checks whose failure it can explain. */
   readonly checks: readonly CheckId[];
   /** The evidence that `matches` requires, in words, for the docs. */
   readonly evidence: string;
   /** What went wrong. It claims no more than the evidence shows. */
   readonly explanation: string;
-  /** What to change, or where to look next. */
-  readonly remedy?: string;
   /** Whether the evidence is there. A string is a match too: a sentence with this run's details. */
   matches(symptoms: readonly Symptom[], context: CauseContext): boolean | string;
 }

@@ -4,9 +4,6 @@ function stopped(consumer: 'group' | 'subscription'): Cause['matches'] {
   return (symptoms) => symptomsOfKind(symptoms, 'consumer-stopped')[0]?.consumer === consumer;
 }
 
-const resubscribe =
-  'Subscribe after every reconnect, and send PING with a timeout on that connection, because a subscriber that only reads never notices a dead server';
-
 /** Workers and subscribers that do not resume although Redis has recovered. */
 export const consumerCauses: readonly Cause[] = [
   {
@@ -15,8 +12,6 @@ export const consumerCauses: readonly Cause[] = [
     evidence: 'A consumer group kept up before the fault, and gets no entry after the recovery',
     explanation:
       'Redis has recovered and entries are waiting, but no worker of the group reads them',
-    remedy:
-      'Catch errors inside the XREADGROUP loop, reconnect to the current master and go on; give the blocking read a client-side timeout, and create the group again on NOGROUP',
     matches: stopped('group'),
   },
   {
@@ -24,8 +19,6 @@ export const consumerCauses: readonly Cause[] = [
     checks: ['consumers-resume', 'jobs-processed'],
     evidence: 'Redis accepted jobs, and the consumers did not take them',
     explanation: 'Redis accepted jobs, but the consumers of that queue did not take them',
-    remedy:
-      'A blocking read waits for ever on a silent server or a demoted master: give it a client-side timeout, reconnect to the current master and read the pending entries first',
     matches: stopped('group'),
   },
   {
@@ -33,7 +26,6 @@ export const consumerCauses: readonly Cause[] = [
     checks: ['app-consumers-resume'],
     evidence: 'A channel had a subscriber throughout before the fault, and lacks it afterwards',
     explanation: 'A subscription ends with its connection, and the client did not subscribe again',
-    remedy: resubscribe,
     matches: stopped('subscription'),
   },
   {
@@ -41,7 +33,6 @@ export const consumerCauses: readonly Cause[] = [
     checks: ['subscribers-resume', 'outage-within-budget'],
     evidence: 'Redis accepted messages for over 3 s, and the subscriber heard none of them',
     explanation: 'Redis accepted messages, but the subscriber was not listening',
-    remedy: resubscribe,
     matches: (symptoms, context) =>
       stopped('subscription')(symptoms, context) || hasFailed(context, 'subscribers-resume'),
   },

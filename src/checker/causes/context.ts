@@ -5,6 +5,7 @@ import type { Violation } from '../../model/violation.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
 import { hasTakenOver, isHandedOver } from '../availability/timeline.ts';
+import { type FixContext, fixContext } from '../fixes/fix.ts';
 import { type PromotedDifference, promotedDifferences } from '../profile/replica-differences.ts';
 import {
   concurrentFaults,
@@ -14,7 +15,6 @@ import {
   type RunIndex,
   worldAt,
 } from '../run-index.ts';
-import { hasPassword } from '../structure/auth.ts';
 import {
   type AppDisruption,
   appDisruption,
@@ -26,7 +26,7 @@ import {
 } from './terminations.ts';
 
 /** The evidence that tells causes apart, besides the symptoms of the finding itself. */
-export interface CauseContext {
+export interface CauseContext extends FixContext {
   readonly check: Finding['id'];
   /** The fault that is responsible for the finding; null for a failure before any fault. */
   readonly fault: IndexedFault | null;
@@ -63,7 +63,6 @@ export interface CauseContext {
   readonly writableReplica: boolean;
   /** A server has no `min-replicas-to-write`. */
   readonly unfenced: boolean;
-  readonly hasPassword: boolean;
   /** How the replicas that this fault promoted differed from their masters. */
   readonly promotedDifferences: readonly PromotedDifference[];
   /** The clients that a server should have rejected and did not. */
@@ -126,7 +125,7 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     writableReplica:
       ofKind(run.events, 'ledger').length === 0 && snapshots.some((one) => one.writableReplica),
     unfenced: snapshots.some(({ fencedAfterMs }) => fencedAfterMs === null),
-    hasPassword: hasPassword(run),
+    ...fixContext(run, fault),
     promotedDifferences: fault ? promotedDifferences(run, fault) : [],
     accepted: ofKind(run.events, 'refusal')
       .filter(({ refused }) => !refused)

@@ -21,9 +21,6 @@ function isOnlyCopy({ fault }: CauseContext): boolean {
   return shards.length > 0 && shards.every(({ members }) => members.length === 1);
 }
 
-const persist =
-  'Mount a volume that outlives the pod at the data directory, turn on appendonly or let the server save when it stops (no save "" or SHUTDOWN NOSAVE), and keep the files at the start';
-
 /** Why acknowledged writes or keys are missing. */
 export const dataLossCauses: readonly Cause[] = [
   {
@@ -32,7 +29,6 @@ export const dataLossCauses: readonly Cause[] = [
     evidence: 'The new master evicted keys that the old one had room for',
     explanation:
       'The new master has a smaller maxmemory than the old one. A replica ignores its limit, so that shows only when it is promoted or restarted',
-    remedy: 'Give every server of a shard the same maxmemory, in its configuration file',
     matches: (symptoms, context) =>
       has(symptoms, 'evicted') &&
       (differenceText(context, ({ about }) => about.startsWith('maxmemory')) || true),
@@ -44,8 +40,6 @@ export const dataLossCauses: readonly Cause[] = [
       'The fault hit one pod, the topology recovered, and keys of several shards are missing',
     explanation:
       'Keys are missing from shards that the fault did not touch, so something else removed them',
-    remedy:
-      'Check maxmemory-policy and expiry times, and look for FLUSHALL in sidecars, hooks and jobs',
     matches: (_, context) => {
       const { fault } = context;
       if (fault && traitsOf(fault.name).class !== 'one-pod') return false;
@@ -60,8 +54,6 @@ export const dataLossCauses: readonly Cause[] = [
     evidence: 'A missing key now belongs to a master of another shard',
     explanation:
       "The lost master's slots were assigned to a master of another shard, which never had their keys. Redis never does that by itself",
-    remedy:
-      'Look for redis-cli --cluster fix, CLUSTER ADDSLOTS or SETSLOT in sidecars, jobs and operators, and let them wait for the replica',
     matches: (_, context) =>
       symptomsOfKind(relatedSymptoms(context), 'key-missing').some(({ moved }) => moved),
   },
@@ -71,7 +63,6 @@ export const dataLossCauses: readonly Cause[] = [
     evidence: 'A replica accepts writes, values repeat or decrease, and no key is missing',
     explanation:
       'The replicas accept writes (replica-read-only no). Writes that the app sends to one never reach the master, and are gone after the next full sync',
-    remedy: 'Set replica-read-only yes, and route the app to the master',
     matches: (symptoms, context) => {
       const all = [...symptoms, ...relatedSymptoms(context)];
       return (
@@ -89,8 +80,6 @@ export const dataLossCauses: readonly Cause[] = [
     evidence: 'A master that kept running returned a lower value than before',
     explanation:
       'The server that had acknowledged the higher value kept running and then returned a lower one, so something other than the fault deleted or overwrote the key',
-    remedy:
-      'Look for FLUSHALL, DEL or SET by other clients, and check expiry times and maxmemory-policy',
     matches: (symptoms, context) =>
       has([...symptoms, ...relatedSymptoms(context)], 'decreased-without-restart'),
   },
@@ -100,7 +89,6 @@ export const dataLossCauses: readonly Cause[] = [
     evidence: 'A shard lost its data, and servers that the fault did not target were stopped too',
     explanation:
       'Healthy servers that the fault did not target were stopped from outside. They held the data in memory only, so it was lost with them',
-    remedy: 'Check their liveness probe: it must pass during a failover',
     matches: (_, context) => context.wiped && has(relatedSymptoms(context), 'others-killed'),
   },
   {
@@ -109,8 +97,6 @@ export const dataLossCauses: readonly Cause[] = [
     evidence: 'The victim outlived its grace period, and data from before its end is missing',
     explanation:
       'The server did not stop on SIGTERM and was killed at the end of its grace period, so it could not save its data',
-    remedy:
-      'Start the server with exec, so that it receives SIGTERM, and check its log for a failed shutdown',
     matches: (symptoms, context) =>
       context.killed !== null &&
       (context.wiped ||
@@ -123,7 +109,6 @@ export const dataLossCauses: readonly Cause[] = [
     evidence: 'A shard lost its data, and the new pod answered over 2 s before the old one exited',
     explanation:
       'The new server started while the old one was still terminating, so it could not load what the old one saved on exit',
-    remedy: 'Use a StatefulSet with a volume: unlike a Deployment, it waits for the old pod to end',
     matches: (_, { wiped, overlapped }) => wiped && overlapped,
   },
   {
@@ -131,8 +116,6 @@ export const dataLossCauses: readonly Cause[] = [
     checks,
     evidence: 'A shard of one server came back empty from an upgrade',
     explanation: 'The server came back empty with the new set-up, and there is no other copy',
-    remedy:
-      'If the old set-up survives --fault rolling-restart, look for a change of dir, dbfilename, the volume or appendonly. A server that starts with appendonly newly on ignores its RDB file, so run CONFIG SET appendonly yes before the rollout',
     matches: (_, context) =>
       context.fault?.name === upgradeFault && context.wiped && isOnlyCopy(context),
   },
@@ -141,7 +124,6 @@ export const dataLossCauses: readonly Cause[] = [
     checks,
     evidence: 'A shard of one server came back empty',
     explanation: 'The server came back empty, and there is no other copy',
-    remedy: persist,
     matches: (_, context) => context.wiped && isOnlyCopy(context),
   },
   {
@@ -157,7 +139,6 @@ export const dataLossCauses: readonly Cause[] = [
     evidence: 'A shard lost its data, and no replica was promoted before its master was back',
     explanation:
       'The master came back empty before a replica took over, and its replicas synced the empty data set',
-    remedy: persist,
     matches: (_, { wiped }) => wiped,
   },
   {
@@ -165,7 +146,6 @@ export const dataLossCauses: readonly Cause[] = [
     checks: ['data-kept'],
     evidence: 'Sampled keys without a TTL are missing, and no client removed them',
     explanation: 'The current master lacks keys that the old one had, so its copy was incomplete',
-    remedy: 'Keep replica-read-only and replica-ignore-maxmemory at yes',
     matches: anySymptom('sample-missing'),
   },
   {
@@ -175,8 +155,6 @@ export const dataLossCauses: readonly Cause[] = [
       "A lost write was acknowledged between a replica's promotion and the old master's exit",
     explanation:
       'A replica was promoted while the old master was still running, and clients that stayed connected kept writing to the old one. Those writes are lost',
-    remedy:
-      'Writes must be paused from before the failover until the old master is a replica (CLIENT PAUSE … WRITE); min-replicas-to-write alone stops them too late. If a preStop hook already sends that pause, it failed or ended too soon: check its reply and its timeout',
     matches: (symptoms, context) =>
       acknowledgedWithin([...symptoms, ...relatedSymptoms(context)], context.handovers),
   },
@@ -186,8 +164,6 @@ export const dataLossCauses: readonly Cause[] = [
     evidence: 'The master that acknowledged a lost write was replaced, and no fault targeted it',
     explanation:
       "There was a second failover that the fault does not explain, and the old master's last acknowledged writes were lost in it",
-    remedy:
-      'The logs of the servers and Sentinels say whether it was requested or followed a timeout',
     matches: (_, context) =>
       symptomsOfKind(relatedSymptoms(context), 'lost').some(({ replaced }) => replaced),
   },
@@ -198,7 +174,6 @@ export const dataLossCauses: readonly Cause[] = [
       'A replaced master acknowledged writes during the same fault, or a lost write was acknowledged while there were two masters',
     explanation:
       'Two masters accepted writes: clients still reached one that had been replaced. Its writes were discarded when it became a replica',
-    remedy: 'Route clients through an address that follows the failover',
     matches: (symptoms, context) =>
       context.findings.some(
         ({ verdict, symptoms = [] }) => verdict === 'fail' && has(symptoms, 'wrote-to-old-master'),
@@ -210,7 +185,6 @@ export const dataLossCauses: readonly Cause[] = [
     evidence: 'The app returned new values while the key had no master, and the counter lacks them',
     explanation:
       'The app returned new values while no master could store them, and never wrote them to Redis',
-    remedy: 'Return an error while Redis is unavailable, or write those increments afterwards',
     matches: (_, context) =>
       symptomsOfKind(relatedSymptoms(context), 'rolled-back').some(({ uncounted }) => uncounted),
   },
@@ -228,8 +202,6 @@ export const dataLossCauses: readonly Cause[] = [
     evidence: 'Two requests got the same value, and no lost write explains it',
     explanation:
       'Two requests got the same value, so the app does not return the result of one atomic increment',
-    remedy:
-      'Return what INCR on the master returns, or an error: not a cached value, a read from a replica, or a value that the app computes and stores with SET',
     matches: (symptoms, { findings }) => {
       const order = findings.find(({ id }) => id === 'linearizable')?.symptoms ?? [];
       const first = symptoms[0]?.kind;
@@ -248,8 +220,6 @@ export const dataLossCauses: readonly Cause[] = [
     evidence: 'A replica had the lost write before its master stopped',
     explanation:
       'A replica had the write before its master stopped, and a server with older data became master',
-    remedy:
-      'Turn on appendonly and keep its file on a volume, and check the lag of the other replicas',
     matches: (symptoms) => symptomsOfKind(symptoms, 'lost').some(({ copied }) => copied),
   },
   {
@@ -257,8 +227,6 @@ export const dataLossCauses: readonly Cause[] = [
     checks: writeChecks,
     evidence: 'Later writes to the same server survived, with no fault in between',
     explanation: 'Later writes to the same server survived, so the fault did not lose this one',
-    remedy:
-      'Check that the app acknowledges a write only after Redis has, and that nothing deletes it',
     matches: (symptoms, context) => {
       // Only counter-continuity looks for later writes.
       const own = context.findings.find(({ id }) => id === 'counter-continuity')?.symptoms;
@@ -271,7 +239,6 @@ export const dataLossCauses: readonly Cause[] = [
     checks: writeChecks,
     evidence: 'A shard of one server lost writes that were acknowledged before it stopped',
     explanation: 'The server restarted without its last writes, and there is no other copy',
-    remedy: persist,
     matches: (symptoms, context) => isOnlyCopy(context) && lostBeforeMasterEnded(symptoms, context),
   },
   {

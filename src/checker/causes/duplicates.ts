@@ -9,7 +9,6 @@ export const duplicateCauses: readonly Cause[] = [
     checks,
     evidence: 'The counter grows by more than one per request throughout the load',
     explanation: 'Each request increments the counter more than once, with or without a fault',
-    remedy: 'Look for a second increment in the app, and for request mirroring in a proxy',
     matches: (symptoms) => has(symptoms, 'counted-repeatedly'),
   },
   {
@@ -18,8 +17,6 @@ export const duplicateCauses: readonly Cause[] = [
     evidence: 'The counter exceeds the requests, and every request got an answer',
     explanation:
       'The counter has more increments than there were requests, and no request timed out',
-    remedy:
-      'Look for retries or a second increment in the app, and for probes or other clients that request the page',
     matches: (symptoms) =>
       symptomsOfKind(symptoms, 'excess-increments').some(({ unknown }) => unknown === 0),
   },
@@ -30,7 +27,6 @@ export const duplicateCauses: readonly Cause[] = [
       'The ledger has a request twice, or the counter exceeds the requests in a run in which some got no answer',
     explanation:
       'Something between the client and Redis retries requests, and Redis applies each attempt',
-    remedy: 'Do not retry a write whose outcome is unknown, or make it idempotent',
     // With a ledger the check fails only on a repeated request id, and reports no symptom.
     matches: (symptoms) => symptoms.length === 0 || has(symptoms, 'excess-increments'),
   },

@@ -16,7 +16,6 @@ export const membershipCauses: readonly Cause[] = [
     checks: [...checks, 'ip-rewrite'],
     evidence: 'The fault deleted the claim, and the pod has a new node id',
     explanation: 'The fault deleted the volume too, so the pod came back as an empty new node',
-    remedy: 'Introduce it to the others (CLUSTER MEET), make it a replica, and remove the old node',
     matches: (_, { violations, fault }) =>
       has(violations, 'other-node') && fault !== null && Boolean(traitsOf(fault.name).takesClaim),
   },
@@ -25,7 +24,6 @@ export const membershipCauses: readonly Cause[] = [
     checks: [...checks, 'ip-rewrite'],
     evidence: 'A pod has a new node id, and a node lists more nodes than there are pods',
     explanation: 'The pod rejoined as a new node, and its old node is still listed as failed',
-    remedy: 'Remove the old node from every node (CLUSTER FORGET)',
     matches: (_, { violations }) =>
       has(violations, 'other-node') &&
       symptomsOfKind(violations, 'node-count').some(({ knows, expected }) => knows > expected),
@@ -36,8 +34,6 @@ export const membershipCauses: readonly Cause[] = [
     evidence: 'A pod has a new node id, and two masters claim the same slots',
     explanation:
       'The pod kept its data and lost nodes.conf, so it came back as a new node that claims the slots of that data: two masters accept writes for them',
-    remedy:
-      'Put cluster-config-file on the data volume, under a name that does not change with the pod',
     matches: (_, { violations }) =>
       has(violations, 'other-node') && has(violations, 'slots-claimed-twice'),
   },
@@ -46,8 +42,6 @@ export const membershipCauses: readonly Cause[] = [
     checks: [...checks, 'ip-rewrite'],
     evidence: 'A pod has a new node id',
     explanation: 'The pod lost nodes.conf, so it came back as a new node that no other node knows',
-    remedy:
-      'Put cluster-config-file on a volume that outlives the pod, under a name that does not change with the pod, and do not delete it at the start',
     matches: (_, { violations }) => has(violations, 'other-node'),
   },
   {
@@ -56,8 +50,6 @@ export const membershipCauses: readonly Cause[] = [
     evidence: 'A node lists fewer nodes than before, and no node id changed',
     explanation:
       'Nodes were removed from the cluster and not added again. Redis never forgets a node by itself',
-    remedy:
-      'Look for redis-cli --cluster del-node, CLUSTER FORGET or CLUSTER RESET in hooks, scripts, sidecars and operators',
     matches: (_, { violations }) =>
       symptomsOfKind(violations, 'node-count').some(({ knows, expected }) => knows < expected),
   },
@@ -75,7 +67,6 @@ export const membershipCauses: readonly Cause[] = [
     evidence: 'After the fault a server rejects the password that worked before it',
     explanation:
       'A server came back with a different password than the others, so clients cannot log in to it',
-    remedy: 'Keep the old password valid until every server and client has the new one',
     matches: (_, { violations }) =>
       symptomsOfKind(violations, 'no-answer').some(({ error }) => error?.startsWith('WRONGPASS')),
   },

@@ -18,9 +18,6 @@ function appRestarted(bySignal: boolean): Cause['matches'] {
     `${app.pod} exited with code ${app.exitCode ?? 'unknown'}`;
 }
 
-const discoverMaster =
-  'Configure its client to discover the current master, and to refresh that after an error';
-
 /** Why the write outage exceeded its budget. */
 export const outageCauses: readonly Cause[] = [
   {
@@ -28,8 +25,6 @@ export const outageCauses: readonly Cause[] = [
     checks,
     evidence: 'No request was acknowledged before the fault',
     explanation: 'The app acknowledged no request, even before the fault',
-    remedy:
-      "Check the app's Redis host and credentials, that its client follows MOVED in a cluster, and that its page shows the number",
     matches: (_, { findings }) =>
       findings.some(
         ({ id, symptoms = [] }) =>
@@ -43,7 +38,6 @@ export const outageCauses: readonly Cause[] = [
     evidence: 'After the promotion no write was accepted while the victim was down',
     explanation:
       'The new master accepts no writes while a member of its shard is missing, so the shard is down for as long as the pod is, however soon a replica takes over',
-    remedy: 'Check min-replicas-to-write (NOREPLICAS) against the number of replicas',
     matches: anySymptom('no-writes-while-degraded'),
   },
   {
@@ -81,7 +75,6 @@ export const outageCauses: readonly Cause[] = [
       'The victim has a preStop hook, writes stopped over 2 s before it exited, and the rest of the outage was within the budget',
     explanation:
       'Writes stopped long before the old master exited: its preStop hook blocks clients and waits, which makes the outage longer than a crash would',
-    remedy: '--beside process-kill compares the two',
     matches: anySymptom('outage-before-exit'),
   },
   {
@@ -89,7 +82,6 @@ export const outageCauses: readonly Cause[] = [
     checks,
     evidence: "Detecting the master's failure alone took longer than --outage-budget",
     explanation: "The master's failure was detected too late for the outage budget",
-    remedy: 'Lower the timeout after which a master counts as down, or raise the budget',
     matches: (_, { detectionMs, outageBudgetMs, fault }) =>
       detectionMs !== null &&
       outageBudgetMs !== null &&
@@ -101,8 +93,6 @@ export const outageCauses: readonly Cause[] = [
     checks,
     evidence: 'After Redis recovered, a share of the requests keeps getting no answer',
     explanation: 'Redis recovered, but some requests to the app still get no answer',
-    remedy:
-      "Give the app's client a command timeout, and do not let it queue commands without limit while it is disconnected",
     matches: persistentErrors('silence'),
   },
   {
@@ -111,7 +101,6 @@ export const outageCauses: readonly Cause[] = [
     evidence: 'After Redis recovered, a share of the requests keeps failing with READONLY',
     explanation:
       "Redis recovered, but some of the app's connections lead to a replica, which rejects writes (READONLY)",
-    remedy: 'Connect through an address that leads only to the master, and reconnect on READONLY',
     matches: persistentErrors('replica'),
   },
   ...promotedReplicaCauses,
@@ -120,7 +109,6 @@ export const outageCauses: readonly Cause[] = [
     checks,
     evidence: 'During the fault a container of the app restarted with exit code 0, 137 or 143',
     explanation: "The app's own pods were restarted during the fault",
-    remedy: 'Check their liveness probe: it must not fail while Redis fails over',
     matches: appRestarted(true),
   },
   {
@@ -128,7 +116,6 @@ export const outageCauses: readonly Cause[] = [
     checks,
     evidence: 'During the fault a container of the app restarted with another exit code',
     explanation: "The app's own pods crashed during the fault",
-    remedy: 'An error from Redis should fail one request, not the whole process',
     matches: appRestarted(false),
   },
   {
@@ -136,7 +123,6 @@ export const outageCauses: readonly Cause[] = [
     checks,
     evidence: "The app's Service had no endpoint for at least half of the outage",
     explanation: 'No pod of the app was ready, so its Service had nowhere to send requests',
-    remedy: 'Check its readiness probe: it must not fail on every pod when Redis does',
     matches: (_, { app }) => app?.kind === 'out-of-service' && `That lasted ${formatMs(app.forMs)}`,
   },
   {
@@ -145,7 +131,6 @@ export const outageCauses: readonly Cause[] = [
     evidence: 'The new master accepted writes, and the app served none until the victim was back',
     explanation:
       'A replica took over and accepted writes, but the app served no request until the lost server was back',
-    remedy: `${discoverMaster}. If it uses WAIT, the new master needs a replica too`,
     matches: anySymptom('outage-until-return'),
   },
   {
@@ -153,7 +138,6 @@ export const outageCauses: readonly Cause[] = [
     checks,
     evidence: 'A master accepted writes again, and the app kept failing until the load ended',
     explanation: 'A master accepted writes again, but the app did not recover',
-    remedy: `${discoverMaster}. It must also keep reconnecting, and reload its scripts on NOSCRIPT`,
     matches: anySymptom('outage-after-return'),
   },
 ];

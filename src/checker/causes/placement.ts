@@ -27,8 +27,6 @@ export const placementCauses: readonly Cause[] = [
     checks,
     evidence: 'The lost node held a master and all its replicas, and there were other nodes',
     explanation: 'A master and all its replicas were on the lost node, so none could take over',
-    remedy:
-      'Keep the pods of a shard apart with podAntiAffinity on kubernetes.io/hostname, and pair each replica with a master on another node',
     matches: lostTogether('shard', 'node'),
   },
   {
@@ -36,8 +34,6 @@ export const placementCauses: readonly Cause[] = [
     checks,
     evidence: 'The lost zone held a master and all its replicas, and there were other zones',
     explanation: 'A master and all its replicas were in the lost zone, so none could take over',
-    remedy:
-      'Spread the pods with topologySpreadConstraints on topology.kubernetes.io/zone, and pair each replica with a master in another zone',
     matches: lostTogether('shard', 'zone'),
   },
   {
@@ -45,7 +41,6 @@ export const placementCauses: readonly Cause[] = [
     checks: ['promotion'],
     evidence: 'The lost node or zone held so many Sentinels that the rest cannot elect a leader',
     explanation: 'Too many Sentinels shared the lost node or zone for the rest to start a failover',
-    remedy: 'Spread the Sentinels over at least three nodes and zones',
     matches: lostTogether('sentinels'),
   },
 ];

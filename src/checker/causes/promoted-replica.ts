@@ -29,8 +29,6 @@ export const promotedReplicaCauses: readonly Cause[] = [
     evidence:
       'The app kept failing, and the ACL LOG of the new master names a user that it lacks or that has other rules than on the old master',
     explanation: 'The new master rejects an ACL user that the old master accepted',
-    remedy:
-      'ACL SETUSER is not replicated: define the user on every server, in its configuration or ACL file',
     matches: appFailsWith(({ about, rejected }) => about === 'user' && rejected),
   },
   {
@@ -39,7 +37,6 @@ export const promotedReplicaCauses: readonly Cause[] = [
     evidence:
       'The new master answered OOM, and its maxmemory or maxmemory-policy differs from the old master’s',
     explanation: 'The new master rejects writes with OOM. A replica ignores its maxmemory',
-    remedy: 'Give every server of a shard the same maxmemory and maxmemory-policy',
     matches: (_, context) =>
       differenceText(context, ({ about, rejected }) => about !== 'user' && rejected),
   },
@@ -49,7 +46,6 @@ export const promotedReplicaCauses: readonly Cause[] = [
     evidence:
       'The app kept failing, and the new master lacks a module or function library of the old master',
     explanation: 'The app kept failing, and the new master lacks commands that the old master had',
-    remedy: 'Load the same modules and functions on every server',
     matches: appFailsWith(({ about }) => about === 'module' || about === 'function'),
   },
 ];

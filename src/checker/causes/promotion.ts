@@ -49,8 +49,6 @@ export const promotionCauses: readonly Cause[] = [
     evidence: 'Sentinels were in TILT mode during the fault, while this machine kept running',
     explanation:
       'The Sentinels were repeatedly blocked for seconds. Each time they enter TILT mode and start no failover for 30 s',
-    remedy:
-      'With resolve-hostnames, a slow DNS lookup blocks a Sentinel: check the search domains and upstream servers, or announce stable addresses. Also check its CPU limit and the disk under sentinel.conf',
     matches: anySymptom('tilt'),
   },
   {

@@ -19,7 +19,6 @@ export const replicationCauses: readonly Cause[] = [
     evidence: 'A Sentinel lists one pod under two addresses',
     explanation:
       'The Sentinels know one server by its host name and by its address, and treat it as two. When they promote it they also make it a replica of itself, and then no server accepts writes',
-    remedy: "Set replica-announce-ip to the pod's host name, so that it has only one name",
     matches: (symptoms, { violations }) =>
       has(symptoms, 'listed-twice') ||
       (has(symptoms, 'follows-itself') && has(violations, 'listed-twice')),
@@ -30,7 +29,6 @@ export const replicationCauses: readonly Cause[] = [
     evidence: 'A server replicates from its own address',
     explanation:
       'A server was made a replica of itself, so it accepts no writes and receives no data',
-    remedy: 'The start script must handle the case that the master it is told about is its own pod',
     matches: anySymptom('follows-itself'),
   },
   {
@@ -55,7 +53,6 @@ export const replicationCauses: readonly Cause[] = [
     evidence: 'After the fault began, a server answered "max number of clients reached"',
     explanation:
       'The servers are at maxclients, so they reject every new connection, from replicas too',
-    remedy: 'Reuse or close connections in the app, or raise maxclients',
     matches: (_, { atMaxClients }) => atMaxClients,
   },
   {
@@ -75,12 +72,11 @@ export const replicationCauses: readonly Cause[] = [
     checks: [...checks, 'topology-formed'],
     evidence: "A replica's link to its master stays down",
     explanation: 'A replica cannot sync from its master, so it cannot replace it',
-    remedy: "The replica's log says why the sync fails",
     matches: (symptoms, { world, hasPassword }) =>
       (has(symptoms, 'link-down') ||
         (has(symptoms, ...unreplicated) &&
           replicasIn(world).some(({ masterLink }) => masterLink === 'down'))) &&
-      (!hasPassword || 'The servers require a password, so check masterauth first'),
+      (!hasPassword || 'The servers require a password'),
   },
   {
     id: 'no-replicas',
@@ -94,7 +90,6 @@ export const replicationCauses: readonly Cause[] = [
     checks: ['topology-formed'],
     evidence: 'Several pods of one workload are masters before the fault',
     explanation: 'The pods are separate Redis servers, not copies of one',
-    remedy: 'Connect them with replicaof, Sentinels or cluster mode',
     matches: anySymptom('too-many-masters'),
   },
   {
@@ -103,7 +98,6 @@ export const replicationCauses: readonly Cause[] = [
     evidence: 'There are more masters at the end of the fault than before it',
     explanation:
       'Split brain: the old master is not a replica of the new one, so both accept writes, and those of one are lost when it becomes a replica',
-    remedy: 'The start script must ask who the master is now, instead of always starting as master',
     matches: (symptoms, { violations }) =>
       has([...symptoms, ...violations], 'too-many-masters') &&
       !has(symptoms, 'wrote-to-old-master'),

@@ -18,7 +18,6 @@ export const securityAndMetricsCauses: readonly Cause[] = [
     checks: ['auth-enforced'],
     evidence: 'A server answered a connection without TLS on its TLS port',
     explanation: 'A server accepts unencrypted connections on the port that should use TLS',
-    remedy: 'Set tls-port to that port in every pod, and port to 0',
     matches: (_, { accepted }) => accepted.includes('no-tls'),
   },
   {
@@ -26,7 +25,6 @@ export const securityAndMetricsCauses: readonly Cause[] = [
     checks: ['metrics'],
     evidence: 'The exporter reports redis_up 0 for a server that answers',
     explanation: 'The exporter cannot query a running server',
-    remedy: 'Check the address that it is given',
     matches: (symptoms, context) =>
       exporterReports(false)(symptoms, context) &&
       (!context.hasPassword || 'The servers require a password, which the exporter needs too'),
@@ -36,7 +34,6 @@ export const securityAndMetricsCauses: readonly Cause[] = [
     checks: ['metrics'],
     evidence: 'The exporter reports a different role than the server in its pod',
     explanation: 'The exporter reports on a server other than the one in its pod',
-    remedy: 'Point it at localhost instead of a Service',
     matches: exporterReports(true),
   },
   {

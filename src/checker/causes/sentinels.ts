@@ -8,7 +8,6 @@ export const sentinelCauses: readonly Cause[] = [
     evidence: 'Several Sentinels report the same id',
     explanation:
       'Several Sentinels have the same id, so each mistakes the others for itself. None can get a majority, and no replica is ever promoted',
-    remedy: 'Do not copy sentinel myid with the rest of the configuration',
     matches: anySymptom('same-sentinel-id'),
   },
   {
@@ -17,7 +16,6 @@ export const sentinelCauses: readonly Cause[] = [
     evidence: 'A Sentinel does not know a master name that another monitors',
     explanation:
       'The Sentinels monitor the master under different names, so they do not discover each other and none gets a majority',
-    remedy: 'Use the same name in every sentinel monitor',
     matches: anySymptom('knows-no-master'),
   },
   {
@@ -26,8 +24,6 @@ export const sentinelCauses: readonly Cause[] = [
     evidence: 'A Sentinel reaches fewer Sentinels than its quorum',
     explanation:
       'The Sentinels reach fewer of each other than their quorum requires, so they can never replace a master',
-    remedy:
-      'Run at least as many as the quorum, allow port 26379 in any NetworkPolicy, and announce addresses that the others can reach',
     matches: anySymptom('below-quorum'),
   },
   {
@@ -35,12 +31,11 @@ export const sentinelCauses: readonly Cause[] = [
     checks: ['topology-formed'],
     evidence: 'Before the fault a Sentinel flags its master as down or disconnected',
     explanation: 'The Sentinels get no valid answer from the master that they monitor',
-    remedy: 'Check the address in sentinel monitor',
     matches: (_, { world, hasPassword }) =>
       [...world.sentinels.values()]
         .flatMap(({ sentinel }) => sentinel?.masters ?? [])
         .some(({ flags }) => flags.includes('s_down') || flags.includes('disconnected')) &&
-      (!hasPassword || 'The servers require a password, so check sentinel auth-pass first'),
+      (!hasPassword || 'The servers require a password'),
   },
   {
     id: 'sentinel-names-old-address',
@@ -76,7 +71,6 @@ export const sentinelCauses: readonly Cause[] = [
     evidence: 'A Sentinel lists a Sentinel that no longer exists',
     explanation:
       'The Sentinels still list a Sentinel that is gone. Stale entries count towards the majority that the next election needs',
-    remedy: 'Give each Sentinel a stable id and name, or each restart leaves an entry behind',
     matches: (symptoms) =>
       symptomsOfKind(symptoms, 'sentinel-count').some(
         ({ knows, there, astray = [] }) => knows > there || astray.length > 0,
@@ -87,7 +81,6 @@ export const sentinelCauses: readonly Cause[] = [
     checks: ['no-ghosts'],
     evidence: 'A Sentinel lists fewer Sentinels than there are',
     explanation: 'A Sentinel does not know all the others, and an unknown one has no vote',
-    remedy: 'Make sure that all monitor the same master and announce reachable addresses',
     matches: (symptoms) =>
       symptomsOfKind(symptoms, 'sentinel-count').some(({ knows, there }) => knows < there),
   },
@@ -97,7 +90,6 @@ export const sentinelCauses: readonly Cause[] = [
     evidence: 'A replaced master acknowledged writes, and min-replicas-to-write is not set',
     explanation:
       'Nothing stops a replaced master that does not know it yet, so clients that stay connected to it write data that will be discarded',
-    remedy: 'Set min-replicas-to-write',
     matches: (symptoms, { unfenced }) => unfenced && has(symptoms, 'wrote-to-old-master'),
   },
   {
@@ -106,7 +98,6 @@ export const sentinelCauses: readonly Cause[] = [
     evidence: "A replaced master acknowledged writes that were sent to the master's address",
     explanation:
       'Clients are routed to a master that has been replaced and still reports the master role',
-    remedy: 'Route by what the Sentinels say, not by what each server says about itself',
     matches: anySymptom('wrote-to-old-master'),
   },
   {

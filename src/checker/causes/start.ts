@@ -35,7 +35,6 @@ export const startCauses: readonly Cause[] = [
     evidence: 'A container did not start, and its script has CRLF line endings',
     explanation:
       "A script has CRLF line endings, and the kernel and the shell read the CR as part of each line's last word",
-    remedy: 'Save it with LF (dos2unix, or eol=lf in .gitattributes)',
     matches: (symptoms) => {
       const [symptom] = symptomsOfKind(symptoms, 'crlf-script');
       return symptom !== undefined && `The script is ${symptom.script}`;
@@ -46,8 +45,6 @@ export const startCauses: readonly Cause[] = [
     checks,
     evidence: 'Writes fail with OOM before the fault',
     explanation: 'Redis is at its maxmemory and may evict nothing, so it rejects every write',
-    remedy:
-      'Raise maxmemory (replication buffers count too), or choose a maxmemory-policy that evicts',
     matches: writesRefused('OOM'),
   },
   {
@@ -55,7 +52,6 @@ export const startCauses: readonly Cause[] = [
     checks,
     evidence: 'Writes fail with MISCONF before the fault',
     explanation: 'Redis cannot save to its data directory, so it rejects every write',
-    remedy: "Make sure that the volume has free space and is writable by the server's user",
     matches: writesRefused('MISCONF'),
   },
   {
@@ -64,7 +60,6 @@ export const startCauses: readonly Cause[] = [
     evidence: 'Writes fail with NOREPLICAS before the fault',
     explanation:
       'The master has fewer replicas in sync than min-replicas-to-write requires, so it rejects every write',
-    remedy: 'Lower that setting, or add replicas',
     matches: writesRefused('NOREPLICAS'),
   },
   {
@@ -73,8 +68,6 @@ export const startCauses: readonly Cause[] = [
     evidence: "The server's log names cluster-bus-port-protected-mode",
     explanation:
       'Redis refuses to start a cluster node whose bus has no TLS (cluster-bus-port-protected-mode, on by default in newer Redis 8)',
-    remedy:
-      'Set tls-cluster yes, or set cluster-bus-port-protected-mode no where only trusted pods reach the bus port. Older Redis and Valkey reject that option',
     matches: anySymptom('bus-protected'),
   },
   {
@@ -84,8 +77,6 @@ export const startCauses: readonly Cause[] = [
       'A server was stopped while it answered LOADING, and its liveness or startup probe requires PONG',
     explanation:
       'A probe kills the server while it loads its data, so the load starts over at each restart',
-    remedy:
-      'Let the liveness probe accept LOADING, or add a startup probe that allows for the longest load',
     matches: (_, { check, killedLoading, promoted }) => {
       // After a promotion, writes do not wait for the server that loads.
       if (!killedLoading || (check === 'outage-within-budget' && promoted)) return false;
@@ -100,8 +91,6 @@ export const startCauses: readonly Cause[] = [
     checks: ['topology-converged', 'promotion'],
     evidence: 'During the fault, servers that it did not target exited with code 0, 137 or 143',
     explanation: 'Healthy servers that the fault did not target were stopped from outside',
-    remedy:
-      'Check their liveness probe: it must pass during a failover, so it must not depend on cluster_state',
     matches: (symptoms, context) =>
       has([...symptoms, ...relatedSymptoms(context)], 'others-killed') &&
       (!context.hasPassword || 'They require a password, which their probes need too'),
@@ -111,8 +100,6 @@ export const startCauses: readonly Cause[] = [
     checks: [...checks, 'topology-converged'],
     evidence: 'A container is in a restart loop with exit code 0',
     explanation: 'A container keeps exiting without an error',
-    remedy:
-      "Check the pod's events for a failing liveness probe or postStart hook, and make sure that the start script ends with exec of the server",
     matches: crashLoop('ended'),
   },
   {
@@ -120,7 +107,6 @@ export const startCauses: readonly Cause[] = [
     checks: [...checks, 'topology-converged'],
     evidence: 'A container is in a restart loop with the reason OOMKilled',
     explanation: 'A container needs more memory than its limit, so the kernel kills it',
-    remedy: 'Raise the limit, or set maxmemory well below it',
     matches: crashLoop('memory'),
   },
   {
@@ -129,8 +115,6 @@ export const startCauses: readonly Cause[] = [
     evidence: 'A container is in a restart loop with exit code 137 or 143',
     explanation:
       'A container keeps being stopped by a signal (exit code 137 is SIGKILL, 143 is SIGTERM)',
-    remedy:
-      "Check the pod's events for a failing liveness probe or postStart hook; both must allow for the time that the server needs to start",
     matches: crashLoop('stopped'),
   },
   {
@@ -138,7 +122,6 @@ export const startCauses: readonly Cause[] = [
     checks: [...checks, 'topology-converged'],
     evidence: 'A container keeps exiting with an error, or cannot be created',
     explanation: 'A container keeps failing to start',
-    remedy: 'Its exit reason and last log lines say why',
     matches: crashLoop('failed'),
   },
   {
@@ -146,7 +129,6 @@ export const startCauses: readonly Cause[] = [
     checks,
     evidence: 'An operator owns the pods, and no node met another',
     explanation: 'An operator owns the pods and did not join them into a cluster',
-    remedy: 'If forming the cluster is not its job, --form tool does it',
     matches: (symptoms) => {
       const [symptom] = symptomsOfKind(symptoms, 'operator-did-not-form');
       return symptom !== undefined && `See its log and the status of ${symptom.owner}`;
@@ -161,7 +143,6 @@ export const formingCauses: readonly Cause[] = [
     checks,
     evidence: 'CLUSTER, INFO, PING or ROLE is an unknown command',
     explanation: 'A command that every client needs was renamed or removed',
-    remedy: 'Remove its rename-command',
     matches: anySymptom('command-missing'),
   },
   {
@@ -169,7 +150,6 @@ export const formingCauses: readonly Cause[] = [
     checks,
     evidence: 'There are too few pods for three masters',
     explanation: 'There are fewer Redis pods than a cluster needs',
-    remedy: 'Run three masters, each with a replica that can take over',
     matches: anySymptom('too-few-servers'),
   },
   {
@@ -178,8 +158,6 @@ export const formingCauses: readonly Cause[] = [
     evidence: 'An address in CLUSTER NODES contains a space',
     explanation:
       'The address that the servers announce (cluster-announce-ip) contains a space, so nothing can connect to it',
-    remedy:
-      'Announce status.podIP, or only the first word of hostname -I, which lists every address and ends with a space',
     matches: anySymptom('space-in-address'),
   },
   {
@@ -187,8 +165,6 @@ export const formingCauses: readonly Cause[] = [
     checks,
     evidence: 'The nodes know each other, and no slot is served',
     explanation: 'The nodes know each other, and none was assigned slots',
-    remedy:
-      'redis-cli --cluster create rejects nodes that know others already: run CLUSTER MEET only after it, or assign the slots yourself (CLUSTER ADDSLOTSRANGE)',
     matches: anySymptom('no-slots-assigned'),
   },
   {
@@ -196,7 +172,6 @@ export const formingCauses: readonly Cause[] = [
     checks,
     evidence: 'The cluster did not form, and a node announces an address that no Redis pod has',
     explanation: 'The nodes could not join: they announce an address that is not that of their pod',
-    remedy: 'Set cluster-announce-ip to status.podIP',
     matches: (symptoms, { world }) => {
       const [address] = foreignAddresses(world);
       return has(symptoms, 'unformed') && address !== undefined && `One announces ${address}`;
@@ -208,7 +183,6 @@ export const formingCauses: readonly Cause[] = [
     evidence: 'A server answers DENIED',
     explanation:
       'A server rejects every client outside its own pod: protected-mode is yes and there is no password',
-    remedy: 'Give it one (requirepass), or set protected-mode no',
     matches: (symptoms) =>
       symptomsOfKind(symptoms, 'no-answer').some(({ error }) => error?.startsWith('DENIED')),
   },
@@ -217,8 +191,6 @@ export const formingCauses: readonly Cause[] = [
     checks,
     evidence: 'The pod refuses connections on the Redis port',
     explanation: 'The container runs, and no Redis server listens in it',
-    remedy:
-      'Its last log lines may say what the start script waits for. If that is a DNS name, set publishNotReadyAddresses on the headless Service and allow DNS in any NetworkPolicy',
     matches: (symptoms) =>
       symptomsOfKind(symptoms, 'unreachable').some(({ error }) => error === 'ECONNREFUSED'),
   },
@@ -227,7 +199,6 @@ export const formingCauses: readonly Cause[] = [
     checks,
     evidence: 'A pod is running and not ready, and none of its containers is waiting',
     explanation: 'A pod runs and never becomes ready',
-    remedy: 'Check the readiness probe of each of its containers',
     matches: (symptoms, { hasPassword }) =>
       symptomsOfKind(symptoms, 'pod-not-ready').some(
         ({ phase, reason }) => phase === 'Running' && !reason,

@@ -7,8 +7,6 @@ export const upgradeCauses: readonly Cause[] = [
     checks: ['upgrade-accepted'],
     evidence: 'The API server refused an object of the new set-up',
     explanation: 'The new set-up cannot be applied over the running one',
-    remedy:
-      'Change what the message names. For an immutable field of a StatefulSet, keep the old value, or plan to recreate it with kubectl delete --cascade=orphan',
     matches: anySymptom('change-refused'),
   },
   {
@@ -17,8 +15,6 @@ export const upgradeCauses: readonly Cause[] = [
     evidence: "After the rollout a server rejected the new set-up's password",
     explanation:
       'A server does not use the password in the new Secret, so its clients are rejected',
-    remedy:
-      'Roll every workload that reads the Secret, and look for an old password in a configuration or ACL file on the volume',
     matches: anySymptom('new-password-rejected'),
   },
 ];

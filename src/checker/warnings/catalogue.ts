@@ -1,6 +1,7 @@
 import type { Finding } from '../../model/finding.ts';
 import type { Risk } from '../../model/warning.ts';
 import { evictionBeforeFault } from '../data/data-set.ts';
+import type { WarningId } from '../fixes/warnings.ts';
 import { exceededMemoryLimit } from '../profile/embedded-gaps.ts';
 import {
   dataAgainstMaxmemory,
@@ -35,11 +36,9 @@ interface WarningEntry {
 
 /**
  * Every warning by its id, in the order of the report. Users' scripts match the ids, so they never
- * change. A new warning is one entry here; `npm run docs` adds it to the docs.
+ * change. A new warning is one entry here and its fix in ../fixes/; `npm run docs` adds it to the docs.
  */
-export const warningCatalogue: Readonly<
-  Record<Risk['id'], WarningEntry> & Record<string, WarningEntry>
-> = {
+export const warningCatalogue: Readonly<Record<WarningId | Risk['id'], WarningEntry>> = {
   'master-without-persistence': {
     summary:
       'a master may restart without its data, and no fault of the run let it return before a failover',

@@ -1,6 +1,8 @@
 import type { Finding } from '../../model/finding.ts';
 import type { Warning } from '../../model/warning.ts';
 import { shortened } from '../evidence.ts';
+import { fixContext, fixOf } from '../fixes/fix.ts';
+import { type WarningId, warningFixes } from '../fixes/warnings.ts';
 import type { RunIndex } from '../run-index.ts';
 import { type Occurrence, warningCatalogue } from './catalogue.ts';
 
@@ -19,7 +21,8 @@ export function warningsOf(run: RunIndex, findings: readonly Finding[]): readonl
         ...evidence,
         ...(message === last.message ? [] : [message]),
       ]);
-    return { id, message: last.message, evidence: shortened([...new Set(lines)]) };
+    const fix = fixOf(warningFixes[id as WarningId], fixContext(run, null));
+    return { id, message: last.message, evidence: shortened([...new Set(lines)]), fix };
   });
 }
 

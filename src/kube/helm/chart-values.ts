@@ -35,7 +35,7 @@ interface Assignment {
   readonly value: string;
 }
 
-function assignments(texts: readonly string[] = [], flag = 'set'): readonly Assignment[] {
+export function assignments(texts: readonly string[] = [], flag = 'set'): readonly Assignment[] {
   return texts.flatMap((text) =>
     [...text.matchAll(assignmentPattern)].map(([, key, value = '']) => {
       if (key !== undefined) return { key, value };

@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
+import { rememberChartOrigins } from '../helm/chart-origin.ts';
 import {
   type ChartSource,
   chartPath,
@@ -107,6 +108,7 @@ export async function renderChart(
   }
   if (result.error !== null) throw chartError('template', release, result.error);
   const rendered = renderedChart(release, result.stdout);
+  await rememberChartOrigins(helm, release, result.stdout, rendered.objects);
   const assumed = `chart ${given} is rendered for helm's default Kubernetes version: ${unknown}`;
   return unknown === undefined
     ? rendered

@@ -1,3 +1,4 @@
+import { fix } from './fix.ts';
 import { checkIds, verdictStepIds } from './names.ts';
 import { closedSet, flag, list, object, oneOf, optional, text } from './nodes.ts';
 
@@ -13,6 +14,7 @@ export const warning = object('A risk that the run saw but did not provoke', {
   id: text('Stable id of the warning'),
   message: text('What was seen, and why it is a risk'),
   evidence: list(text('A line that a person can verify'), 'Evidence'),
+  fix: optional(fix),
 });
 
 export const finding = object('What one check found', {
@@ -29,6 +31,8 @@ export const finding = object('What one check found', {
     }),
   ),
   why: optional(text('For a failed check: the known cause that it matches')),
+  explanation: optional(text('For a known cause: why, without the summary of its fix at the end')),
+  fix: optional(fix),
   note: optional(text('Something worth knowing although the check holds')),
   adjustments: optional(
     list(adjustment, 'The verdict steps that changed what the check saw, in order'),

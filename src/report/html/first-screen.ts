@@ -7,6 +7,7 @@ import { causesOf } from '../causes.ts';
 import type { Comparison } from '../compare/compare.ts';
 import { environmentText } from '../environment-text.ts';
 import { outcomeName, shownPrediction } from '../fault-text.ts';
+import { withFixes } from '../fix-text.ts';
 import { mostRelevant } from '../most-relevant.ts';
 import { beyondTheRun, type NoteSection } from '../projection-text.ts';
 import { detailLines, detailsTitle, failoverLines } from '../statistics-lines.ts';
@@ -15,6 +16,7 @@ import { pastedText } from '../summary-text.ts';
 import { answerCards } from './answer-cards.ts';
 import { linksToChecks } from './check-list.ts';
 import { anchorOf } from './fault-section.ts';
+import { fixBox } from './fix-box.ts';
 import { html, type Markup, nothing } from './markup.ts';
 import { recoveryBar, recoveryMs } from './recovery-bar.ts';
 import { table } from './table.ts';
@@ -56,17 +58,18 @@ export function wallClockText(iso: string): string {
 }
 
 function causes(report: Report): Markup {
-  const all = causesOf(report);
+  const all = withFixes(causesOf(report));
   if (all.length === 0) return nothing;
+  const firstFix = all.find(({ fix }) => fix)?.fix;
   const linkTo = linksToChecks(report.checks);
-  const lines = all.slice(0, maxCauses).map(({ text, checks }) => {
+  const lines = all.slice(0, maxCauses).map(({ text, checks, fix }) => {
     const firsts = [...Map.groupBy(checks, ({ id }) => id).values()].flatMap(
       ([first]) => first ?? [],
     );
     const links = firsts.map(
       (first, index) => html`${index > 0 ? ', ' : ''}<a href="${linkTo(first)}">${first.id}</a>`,
     );
-    return html`<li>${text}${firsts.length > 0 ? html` <span class="dim">(${links})</span>` : nothing}</li>`;
+    return html`<li>${text}${firsts.length > 0 ? html` <span class="dim">(${links})</span>` : nothing}${fixBox(fix, fix === firstFix ? 'open' : 'folded')}</li>`;
   });
   const more = all.length > maxCauses ? html`<li>and ${all.length - maxCauses} more</li>` : nothing;
   const others =

@@ -23,6 +23,7 @@ figure{margin:.6rem 0}.scroll svg{width:100%;min-width:760px;height:auto;display
 .requests text{fill:currentColor;font-size:12px}.good rect{fill:#3b8f5a}.none rect{fill:#8c8c8c}.wrong rect{fill:#d6293e}.wrong text{font-weight:700}
 section{content-visibility:auto;contain-intrinsic-size:auto 50rem}details{margin:.2rem 0}summary{cursor:pointer}
 pre{white-space:pre-wrap;overflow-wrap:anywhere;background:var(--soft);padding:.6rem;border-radius:.3rem;font-size:.8rem;margin:.3rem 0}
+.fix{font-size:.95rem;margin:.2rem 0 .5rem}.fix code{font-size:.85rem}
 pre.whole{user-select:all}
 mark{background:var(--mark);color:inherit}
 .sides{display:grid;grid-template-columns:1fr 1fr;gap:.6rem}

@@ -106,7 +106,7 @@ export function mergeReports(reports: readonly Report[]): MergedReport {
 
 function mergeWarnings(reports: readonly Report[]): readonly Warning[] {
   const raised = reports.flatMap(({ run, warnings = [] }) =>
-    warnings.map(({ id, message }) => ({ id, message, run })),
+    warnings.map(({ id, message, fix }) => ({ id, message, fix, run })),
   );
   return [...Map.groupBy(raised, ({ id }) => id)].map(([id, all]) => {
     const message = all[0]?.message ?? '';
@@ -114,7 +114,10 @@ function mergeWarnings(reports: readonly Report[]): readonly Warning[] {
       (one) =>
         `seed ${one.run.seed} (${one.run.id})${one.message === message ? '' : `: ${one.message}`}`,
     );
-    return { id, message, evidence: shortened(lines) };
+    // The runs of a matrix may test different set-ups, so a fix is kept only if all have the same.
+    const fix = all[0]?.fix;
+    const isShared = all.every((one) => JSON.stringify(one.fix) === JSON.stringify(fix));
+    return { id, message, evidence: shortened(lines), ...(fix && isShared && { fix }) };
   });
 }
 

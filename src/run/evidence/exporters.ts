@@ -62,7 +62,7 @@ function exportersOf(
 }
 
 /** The ports of Redis exporters, recognised by image or port; keyed by `WORKLOAD/CONTAINER`. */
-function exporterPorts(objects: readonly KubeObject[]): ReadonlyMap<string, number> {
+export function exporterPorts(objects: readonly KubeObject[]): ReadonlyMap<string, number> {
   const found = new Map<string, number>();
   for (const object of objects) {
     const path = podTemplatePath(object);

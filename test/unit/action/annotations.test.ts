@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { annotate, annotateUsageError, annotationsOf } from '../../../src/action/annotations.ts';
 import { UsageError } from '../../../src/model/errors.ts';
@@ -63,6 +64,34 @@ test('they reach the runner as commands that a message cannot break out of', () 
   annotate(annotationsOf([findingOf({ verdict: 'fail', observed: 'a\n::set-env name=X::y' })]));
   expect(runner.log().match(/^::/gm)).toHaveLength(1);
   expect(runner.log()).toMatch(/^::error title=promotion::expected: /);
+});
+
+test("a failure and a warning are annotated at their fix's file and line, with the fix", () => {
+  using runner = openRunner();
+  const file = `${runner.dir}/redis.yaml`;
+  writeFileSync(file, '');
+  const fix = { summary: 'Set it', place: { object: 'ConfigMap redis', file, line: 7 } };
+  const failed = findingOf({
+    verdict: 'fail',
+    why: 'It is off. Set it',
+    explanation: 'It is off',
+    fix,
+  });
+  const workload = () => ({ file, line: 90, column: 1 });
+  annotate(annotationsOf([failed], workload, [{ id: 'risk', message: 'm', evidence: [], fix }]));
+  expect(runner.log()).toMatch(
+    /^::error .*file=redis\.yaml,line=7::.*why: It is off%0Afix: Set it/m,
+  );
+  expect(runner.log()).toMatch(/^::warning .*file=redis\.yaml,line=7::m%0Afix: Set it/m);
+});
+
+test("a downloaded chart's template is named in the text only", () => {
+  const place = { object: 'ConfigMap redis', file: 'redis/templates/config.yaml', value: 'a.b' };
+  const [annotation] = annotationsOf([
+    findingOf({ verdict: 'fail', fix: { summary: 's', place } }),
+  ]);
+  expect(annotation?.position).toBeUndefined();
+  expect(annotation?.message).toContain('config.yaml (ConfigMap redis, chart value a.b)');
 });
 
 test('a usage error points to file and line in the workspace', () => {

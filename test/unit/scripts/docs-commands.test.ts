@@ -144,7 +144,16 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   'run plan.yaml': ['test/integration/default-run.test.ts', 'plan.yaml'],
 };
 
-const cheap = new Set(['--help', '--version', 'help', 'schema', 'manifests', 'doctor', 'clean']);
+const cheap = new Set([
+  '--help',
+  '--version',
+  'help',
+  'explain',
+  'schema',
+  'manifests',
+  'doctor',
+  'clean',
+]);
 const ofReports = new Set(['check', 'compare', 'merge']);
 const commands = [...new Set(pages.flatMap((page) => commandsOf(read(page))))];
 const words = (command: string) => command.split(' ').slice(1);

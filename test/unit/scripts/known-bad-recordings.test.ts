@@ -9,6 +9,7 @@ import {
 } from '../../../scripts/known-bad/expectations.ts';
 import { controlRunName, recordingsFolder, replay } from '../../../scripts/known-bad/recordings.ts';
 import type { Report } from '../../../src/model/report.ts';
+import { summaryText } from '../../../src/report/summary-text.ts';
 
 /**
  * Today's checker judges the recorded evidence of every known-bad set-up and control.
@@ -25,8 +26,11 @@ function judgedAgain(name: string): Report {
   return judged;
 }
 
-test.each(entries)('$name fails $failingCheck for its own reason', (entry) => {
-  expect(entryMismatch(entry, judgedAgain(entry.name))).toBeNull();
+test.each(entries)('$name fails $failingCheck for its own reason, with a fix', (entry) => {
+  const report = judgedAgain(entry.name);
+  expect(entryMismatch(entry, report)).toBeNull();
+  const { fix } = report.checks.find(({ cause }) => cause?.id === entry.cause) ?? {};
+  expect(summaryText(report, 'report')).toContain(`fix: ${fix?.summary}\n`);
 });
 
 test.each(controlNames)('the control "%s" passes', (name) => {

@@ -1,3 +1,4 @@
+import { rememberChartOrigins } from '../../../kube/helm/chart-origin.ts';
 import { networkTrouble } from '../../../kube/helm/helm-program.ts';
 import { canInstall, helmFor, renderOnCluster, runRelease } from '../../../kube/helm/release.ts';
 import { chartError, type RenderedChart, renderedChart } from '../../../kube/render/chart.ts';
@@ -50,7 +51,11 @@ export async function openInstaller(
   return {
     async render(command, { release, definitions }) {
       const { stdout, error } = await renderOnCluster(helm, command, release);
-      if (error === null) return renderedChart(release, `${stdout}\n---\n${definitions}`, helm);
+      if (error === null) {
+        const rendered = renderedChart(release, `${stdout}\n---\n${definitions}`, helm);
+        await rememberChartOrigins(helm, release, stdout, rendered.objects);
+        return rendered;
+      }
       if (/no matches for kind "\w+" in version "monitoring\.coreos\.com/.test(error)) {
         return 'this cluster does not serve monitoring.coreos.com, which the chart uses';
       }

@@ -1,3 +1,4 @@
+import { withSourceOf } from '../../../kube/manifest-source.ts';
 import { podState } from '../../../kube/pod-state.ts';
 import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { UsageError } from '../../../model/errors.ts';
@@ -87,9 +88,10 @@ export function marked(objects: readonly KubeObject[], part: PodEvent['part']): 
   return objects.map((object) => {
     const path = podTemplatePath(object);
     if (path === null) return object;
-    return changeAt(object, [...path, 'metadata', 'labels'], (labels) => ({
+    const labelled = changeAt(object, [...path, 'metadata', 'labels'], (labels) => ({
       ...(labels as Readonly<Record<string, string>>),
       [partLabel]: part,
     })) as KubeObject;
+    return withSourceOf(labelled, object);
   });
 }

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { causes } from '../../../../src/checker/causes/catalogue.ts';
+import { causeFixes } from '../../../../src/checker/fixes/catalogue.ts';
 import type { Symptom } from '../../../../src/model/symptom.ts';
 import { indexedFault } from '../small-index.ts';
 import { causeOf, explained, failed } from './build-context.ts';
@@ -66,7 +67,9 @@ test.each([
 });
 
 test('no explanation names a client library, which the run cannot identify', () => {
-  const texts = causes.map(({ explanation, remedy }) => `${explanation} ${remedy}`);
+  const texts = causes.map(
+    ({ id, explanation }) => `${explanation} ${JSON.stringify(causeFixes[id])}`,
+  );
   expect(texts.filter((text) => /go-redis|ioredis|node-redis|jedis|lettuce/i.test(text))).toEqual(
     [],
   );

@@ -136,6 +136,7 @@ test('a risk that checks report after several faults is one warning with the las
       id: 'sentinel-reset',
       message: 'second',
       evidence: ['seen by no-ghosts after fault f2', 'seen by no-ghosts after fault f1', 'first'],
+      fix: expect.objectContaining({ summary: expect.stringContaining('SENTINEL RESET') }),
     },
   ]);
 });

@@ -1,0 +1,38 @@
+import type { Anchor } from '../../model/event/places.ts';
+import type { Snippet } from '../../model/fix.ts';
+
+/** The kinds of set-up that may need advice of their own, with their titles. */
+export const variants = {
+  inCluster: 'In a Redis Cluster',
+  withSentinels: 'With Sentinels',
+  withPassword: 'With a password',
+} as const;
+
+export type Variant = keyof typeof variants;
+
+/** A fix as the catalogue has it, before a run gives it a place. */
+export interface Advice extends Readonly<Partial<Record<Variant, Advice>>> {
+  /** One sentence without a final period. */
+  readonly summary: string;
+  /** Null where no example fits, as for a change in the app's code. */
+  readonly snippet: Snippet | null;
+  /** Where to make the change, the most exact first; empty when that is not in the manifests. */
+  readonly at: readonly Anchor[];
+  /** The defect shows in the fault's victim, so of several workloads its own is meant. */
+  readonly inVictim?: true;
+}
+
+export const inConfig = ['server-config', 'server-workload'] as const;
+export const inScript = ['server-script', 'server-workload'] as const;
+export const inSentinelScript = ['sentinel-script', 'sentinel-workload'] as const;
+export const inWorkload = ['server-workload'] as const;
+export const inApp = ['app-workload'] as const;
+
+/** The line that sets a directive, or else the configuration to add it to. */
+export function atSetting(name: string): readonly Anchor[] {
+  return [`setting ${name}`, ...inConfig];
+}
+
+export function atSentinelSetting(name: string): readonly Anchor[] {
+  return [`sentinel ${name}`, 'sentinel-config', 'sentinel-workload'];
+}

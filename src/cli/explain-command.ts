@@ -1,0 +1,80 @@
+import { causes } from '../checker/causes/catalogue.ts';
+import { passesWhen } from '../checker/check-summaries.ts';
+import { type Advice, variants } from '../checker/fixes/advice.ts';
+import { causeFixes } from '../checker/fixes/catalogue.ts';
+import { type WarningId, warningFixes } from '../checker/fixes/warnings.ts';
+import { warningCatalogue } from '../checker/warnings/catalogue.ts';
+import { UsageError } from '../model/errors.ts';
+import { checkIds } from '../model/finding.ts';
+import { closestName } from '../model/suggestion.ts';
+import { fixLines } from '../report/fix-text.ts';
+
+interface Topic {
+  readonly id: string;
+  readonly kind: 'check' | 'cause' | 'warning' | 'lint rule';
+  readonly lines: readonly string[];
+}
+
+const maxSuggestions = 5;
+
+/**
+ * `explain ID`: everything that has this id, because a cause, a warning and a lint rule may share one.
+ * @throws UsageError (exit 64) for an unknown id, naming those that are near it
+ */
+export function explainText(id: string): string {
+  const all = topics();
+  const found = all.filter((topic) => topic.id === id);
+  if (found.length === 0) throw unknownId(id, [...new Set(all.map((topic) => topic.id))]);
+  return found.map(({ kind, lines }) => `${id} (${kind})\n\n${lines.join('\n')}\n`).join('\n');
+}
+
+function topics(): readonly Topic[] {
+  return [
+    ...checkIds.map((id): Topic => {
+      const own = causes.filter(({ checks }) => checks.includes(id));
+      const lines = own.flatMap((cause) => [
+        `  ${cause.id}`,
+        `    fix: ${causeFixes[cause.id].summary}`,
+      ]);
+      const fixes =
+        own.length === 0
+          ? ['It has no causes in the catalogue: its result in the report says what was seen.']
+          : ['Its causes; explain CAUSE has the snippet of each:', ...lines];
+      return { id, kind: 'check', lines: [`Passes when ${passesWhen[id]}.`, '', ...fixes] };
+    }),
+    ...causes.map(({ id, explanation, evidence, checks }): Topic => {
+      const about = [`${explanation}.`, `Evidence: ${evidence}.`, `Checks: ${checks.join(', ')}`];
+      return { id, kind: 'cause', lines: [...about, ...adviceLines(causeFixes[id])] };
+    }),
+    ...Object.entries(warningCatalogue).map(([id, { summary }]): Topic => {
+      const lines = [`Seen: ${summary}.`, ...adviceLines(warningFixes[id as WarningId])];
+      return { id, kind: 'warning', lines };
+    }),
+  ];
+}
+
+function adviceLines(general: Advice): readonly string[] {
+  const linesOf = ({ summary, snippet }: Advice, indent = '') =>
+    fixLines({ summary, ...(snippet && { snippet }) }, indent);
+  const special = Object.entries(variants).flatMap(([name, title]) => {
+    const advice = general[name as keyof typeof variants];
+    return advice ? ['', `${title}:`, ...linesOf(advice, '  ')] : [];
+  });
+  return ['', ...linesOf(general), ...special];
+}
+
+/** Near are a misspelt id, and those that have every word that was typed. */
+function unknownId(typed: string, ids: readonly string[]): UsageError {
+  const words = typed.toLowerCase().match(/[a-z0-9]+/g) ?? [];
+  const containing = ids.filter(
+    (id) => words.length > 0 && words.every((word) => id.includes(word)),
+  );
+  const near = [...new Set([closestName(typed, ids) ?? [], containing].flat())];
+  const hint =
+    near.length > 0
+      ? `did you mean ${near.slice(0, maxSuggestions).join(', ')}?`
+      : 'a report has the ids, and explain CHECK lists the causes of a check';
+  return new UsageError(
+    `explain: ${JSON.stringify(typed)} is no check, cause, warning or lint rule; ${hint}`,
+  );
+}

@@ -1,0 +1,43 @@
+import type { Place } from '../fix.ts';
+
+/** A part of a set-up that a fix can be about. */
+export type Anchor =
+  /** Where the servers get this directive: a line of their configuration, or an argument. */
+  | `setting ${string}`
+  /** The same for `sentinel NAME`. */
+  | `sentinel ${string}`
+  | `${'server' | 'sentinel'}-${'config' | 'script' | 'workload'}`
+  | `server-${'startup' | 'liveness'}-probe`
+  | `app-${'liveness' | 'readiness'}-probe`
+  | 'server-pre-stop-hook'
+  | 'server-grace-period'
+  | 'server-memory-limit'
+  | 'server-replicas'
+  /** The volume at the servers' data directory, if it ends with the pod. */
+  | 'ephemeral-data-volume'
+  /** The setting that puts nodes.conf where it ends with the pod. */
+  | 'ephemeral-nodes-conf'
+  | 'appendonly-off'
+  | 'requirepass-without-masterauth'
+  /** The command of the start script that edits nodes.conf. */
+  | 'address-rewrite'
+  | 'crlf-script'
+  | 'exporter'
+  | 'master-service'
+  | 'app-workload';
+
+export interface AnchoredPlace {
+  readonly anchor: Anchor;
+  /** The workload whose pods it applies to; for a Service, its own name. */
+  readonly workload: string;
+  readonly place: Place;
+}
+
+/**
+ * Where the parts of the set-up are in the user's files, so that a fix has its place without those
+ * files. It has no setting's value. Old versions did not record it.
+ */
+export interface PlacesEvent {
+  readonly kind: 'places';
+  readonly places: readonly AnchoredPlace[];
+}

@@ -1,0 +1,58 @@
+import type { Finding } from '../model/finding.ts';
+import type { Fix, Place } from '../model/fix.ts';
+import { escapedCell } from './markdown.ts';
+
+/** Said in place of a snippet, so that nobody looks for one. */
+export const noSnippet = 'There is no snippet for this.';
+
+/** `k8s/redis.yaml:12 (ConfigMap redis)` */
+export function placeText({ object, file, line, value }: Place): string {
+  const what = value === undefined ? object : `${object}, chart value ${value}`;
+  return file === undefined ? what : `${file}${line === undefined ? '' : `:${line}`} (${what})`;
+}
+
+interface Reason {
+  readonly text: string;
+  readonly checks: readonly Finding[];
+  readonly expected?: true;
+}
+
+/**
+ * The reasons for a verdict with their fixes set apart. A fix that several share is given once, and
+ * an expected failure needs none.
+ */
+export function withFixes<T extends Reason>(reasons: readonly T[]): (T & { fix?: Fix })[] {
+  const given = new Set<string>();
+  return reasons.map((reason) => {
+    const { fix, explanation = reason.text } = reason.checks[0] ?? {};
+    if (!fix || reason.expected) return reason;
+    const isNew = !given.has(JSON.stringify(fix));
+    given.add(JSON.stringify(fix));
+    return { ...reason, text: explanation, ...(isNew && { fix }) };
+  });
+}
+
+/** A fix for a terminal or an annotation. */
+export function fixLines(fix: Fix | undefined, indent = ''): string[] {
+  if (!fix) return [];
+  const { summary, place, snippet } = fix;
+  return [
+    `fix: ${summary}`,
+    ...(place ? [`at:  ${placeText(place)}`] : []),
+    ...(snippet?.text.split('\n').map((line) => `       ${line}`) ?? [`     ${noSnippet}`]),
+  ].map((line) => `${indent}${line}`);
+}
+
+/** The names by which GitHub highlights a code block. */
+const fenceNames = { yaml: 'yaml', shell: 'sh', 'redis.conf': 'text', 'sentinel.conf': 'text' };
+
+/** A fix as an item below that of its cause or warning. */
+export function fixMarkdown(fix: Fix | undefined): string[] {
+  if (!fix) return [];
+  const { summary, place, snippet } = fix;
+  const where = place ? ` At ${escapedCell(placeText(place))}.` : '';
+  const item = `  - **Fix:** ${escapedCell(summary)}.${where}`;
+  if (!snippet) return [`${item} ${noSnippet}`];
+  const block = [`\`\`\`${fenceNames[snippet.language]}`, ...snippet.text.split('\n'), '```'];
+  return [item, ...block.map((line) => `    ${line}`)];
+}

@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import { causes } from '../../../src/checker/causes/catalogue.ts';
+import { warningCatalogue } from '../../../src/checker/warnings/catalogue.ts';
+import { explainText } from '../../../src/cli/explain-command.ts';
+import { UsageError } from '../../../src/model/errors.ts';
+import { checkIds } from '../../../src/model/finding.ts';
+
+test('every cause and warning is explained with its fix, and every check with its rule', () => {
+  for (const id of [...causes.map(({ id }) => id), ...Object.keys(warningCatalogue)]) {
+    expect(explainText(id), id).toMatch(/^fix: \S/m);
+  }
+  for (const id of checkIds) expect(explainText(id), id).toContain('Passes when ');
+});
+
+test('a cause has the snippet of each topology', () => {
+  expect(explainText('slow-failure-detection')).toMatch(
+    /cluster-node-timeout 5000\n\nWith Sentinels:\n.*\n +sentinel down-after-milliseconds/,
+  );
+});
+
+test('a fix without a snippet says so', () => {
+  expect(explainText('request-retried')).toContain('There is no snippet');
+});
+
+test('a check lists its causes', () => {
+  expect(explainText('ip-rewrite')).toContain('  address-not-rewritten\n    fix: ');
+});
+
+test('an id that is both a cause and a warning gets both', () => {
+  expect(explainText('app-restarted')).toMatch(/\(cause\)[\s\S]*\(warning\)/);
+});
+
+test.each([
+  ['nodes-conf-lots', 'did you mean nodes-conf-lost?'],
+  ['TILT', 'did you mean sentinel-tilt, sentinel-tilt-stale-replica?'],
+  ['zzzzzz', 'a report has the ids'],
+  ['', 'a report has the ids'],
+  ['constructor', 'is no check, cause, warning or lint rule'],
+])('the unknown id %j is a usage error', (id, message) => {
+  expect(() => explainText(id)).toThrow(UsageError);
+  expect(() => explainText(id)).toThrow(message);
+});

@@ -1,0 +1,79 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { valueThatSets } from '../../../src/kube/helm/value-match.ts';
+import { parseManifests } from '../../../src/kube/manifest-text.ts';
+import { placeOf } from '../../../src/kube/place.ts';
+import { renderChart } from '../../../src/kube/render/chart.ts';
+import type { KubeObject } from '../../../src/model/kube-object.ts';
+
+const configMap = `apiVersion: v1
+kind: ConfigMap
+metadata: { name: redis }
+data:
+  redis.conf: |
+    appendonly no
+    cluster-node-timeout 30000
+    maxmemory 1gb
+`;
+const conf = ['data', 'redis.conf'];
+
+let folder: string;
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'rkc-place-'));
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+test('a manifest has file and line, and a text that is in no file only the object', () => {
+  const file = join(folder, 'redis.yaml');
+  writeFileSync(file, configMap);
+  const placeIn = (label: string) =>
+    parseManifests(configMap, label).map((object) => placeOf(object, conf, 1));
+  expect(placeIn(file)).toEqual([{ object: 'ConfigMap redis', file, line: 7 }]);
+  expect(placeIn('kustomize build k8s')).toEqual([{ object: 'ConfigMap redis' }]);
+});
+
+test("a chart has the template and the value after the user's overrides, and no line", async () => {
+  const path = join(folder, 'chart');
+  mkdirSync(join(path, 'templates'), { recursive: true });
+  writeFileSync(join(path, 'Chart.yaml'), 'apiVersion: v2\nname: cache\nversion: 1.0.0\n');
+  writeFileSync(join(path, 'templates/config.yaml'), '');
+  const other = configMap.replace('name: redis', 'name: other');
+  writeFileSync(
+    join(folder, 'rendered'),
+    `---\n# Source: cache/charts/sub/templates/a.yaml\n${other}---\n# Source: cache/templates/config.yaml\n${configMap}`,
+  );
+  writeFileSync(join(folder, 'defaults'), 'redis: { clusterNodeTimeout: 5000, extra: "" }\n');
+  writeFileSync(join(folder, 'mine.yaml'), 'redis:\n  extra: |\n    appendonly no\n');
+  writeFileSync(
+    join(folder, 'helm'),
+    `#!/bin/sh\ncase $1 in template) /bin/cat ${folder}/rendered;; show) /bin/cat ${folder}/defaults;; esac\n`,
+    { mode: 0o755 },
+  );
+  const given = { values: [join(folder, 'mine.yaml')], set: ['redis.clusterNodeTimeout=30000'] };
+  const { objects } = await renderChart(
+    { path, namespace: 'ns', ...given },
+    { env: { PATH: folder } },
+  );
+  const [inSubchart, own] = objects as [KubeObject, KubeObject];
+  const template = { object: 'ConfigMap redis', file: join(path, 'templates/config.yaml') };
+  expect([0, 1, 2].map((line) => placeOf(own, conf, line))).toEqual([
+    { ...template, value: 'redis.extra' },
+    { ...template, value: 'redis.clusterNodeTimeout' },
+    template,
+  ]);
+  expect(placeOf(inSubchart).file).toBe('cache/charts/sub/templates/a.yaml');
+});
+
+test('a value is named only if it alone has the name and the content', () => {
+  const spec = { replicas: 3, args: ['--maxmemory', '1gb'] };
+  const object = { apiVersion: 'v1', kind: 'X', metadata: { name: 'x' }, spec };
+  const of = (values: object, ...path: (string | number)[]) =>
+    valueThatSets(new Map(Object.entries(values)), object, ['spec', ...path]);
+  expect(of({ replicaCount: 3, 'proxy.replicas': 2 }, 'replicas')).toBe('replicaCount');
+  expect(of({ replicaCount: 3, 'proxy.replicas': 3 }, 'replicas')).toBeNull();
+  expect(of({ retries: 3 }, 'replicas')).toBeNull();
+  expect(of({ 'redis.maxMemory': '1gb' }, 'args', 0)).toBe('redis.maxMemory');
+  expect(of({ 'redis.maxMemory': '2gb' }, 'args', 0)).toBeNull();
+});

@@ -1,0 +1,50 @@
+import { expect, test } from 'vitest';
+import type { Fix } from '../../../src/model/fix.ts';
+import { fixLines, fixMarkdown, placeText, withFixes } from '../../../src/report/fix-text.ts';
+import { fixBox } from '../../../src/report/html/fix-box.ts';
+import { findingOf } from '../action/report.ts';
+
+const fix: Fix = {
+  summary: 'Turn it on',
+  snippet: { language: 'redis.conf', text: 'dir /data\nappendonly yes' },
+  place: { object: 'ConfigMap redis', file: 'k8s/<b>_redis.yaml', line: 12 },
+};
+
+test('a place is as exact as it is known', () => {
+  const object = 'ConfigMap redis';
+  expect(placeText({ object })).toBe(object);
+  expect(placeText({ object, file: 'a.yaml', line: 3 })).toBe('a.yaml:3 (ConfigMap redis)');
+  expect(placeText({ object, file: 't.yaml', value: 'a.b' })).toBe(
+    't.yaml (ConfigMap redis, chart value a.b)',
+  );
+});
+
+test('the terminal shows sentence, place and snippet', () => {
+  expect(fixLines(fix)).toEqual([
+    'fix: Turn it on',
+    'at:  k8s/<b>_redis.yaml:12 (ConfigMap redis)',
+    '       dir /data',
+    '       appendonly yes',
+  ]);
+});
+
+test('a file name stays text in the summary and on the page', () => {
+  expect(fixMarkdown(fix)).toEqual([
+    '  - **Fix:** Turn it on. At k8s/&lt;b&gt;\\_redis.yaml:12 (ConfigMap redis).',
+    ...['    ```text', '    dir /data', '    appendonly yes', '    ```'],
+  ]);
+  expect(fixBox(fix, 'open').markup).toContain('<code>k8s/&lt;b&gt;_redis.yaml:12');
+});
+
+test('a shared fix is shown once, and not repeated in the reasons', () => {
+  const reasons = withFixes(
+    ['One', 'Two'].map((explanation) => ({
+      text: `${explanation}. Turn it on`,
+      checks: [findingOf({ verdict: 'fail', explanation, fix })],
+    })),
+  );
+  expect(reasons.map(({ text, fix }) => [text, fix])).toEqual([
+    ['One', fix],
+    ['Two', undefined],
+  ]);
+});
