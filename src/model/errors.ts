@@ -32,10 +32,16 @@ export class UsageError extends ChaosError {
 /** We refuse to apply an object, because one of that name belongs to others. */
 export class ForeignObjectError extends UsageError {}
 
+/** The plan's fault does not suit the set-up's workloads. */
+export class UnsuitableFaultError extends UsageError {}
+
 /** The cluster, an image, the disk or the tool itself failed: exit 3, never 1. */
 export class InfrastructureError extends ChaosError {
   override readonly name: string = 'InfrastructureError';
 }
+
+/** The running set-up has no target for the fault, as when one node carries all of it. */
+export class UnfitTargetError extends InfrastructureError {}
 
 /**
  * One of our files could not be written because the disk is full or its folder is gone. It always

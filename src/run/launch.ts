@@ -25,6 +25,8 @@ interface LaunchOptions {
   readonly signal: AbortSignal;
   /** The report to compare this run with; left out: the last one in the same folder. */
   readonly baseline?: string | null;
+  /** Opens the provider in another way, such as on a cluster that several runs share. */
+  readonly openProvider?: typeof openProvider;
 }
 
 /** The folder with the journals of runs that used this state folder. */
@@ -37,7 +39,7 @@ export function journalDir(stateDir: string): string {
  * @throws UsageError before anything is touched
  */
 export async function launch(plan: Plan, options: LaunchOptions): Promise<RunResult> {
-  const { runId, stateDir, progress, signal } = options;
+  const { runId, stateDir, progress, signal, openProvider: open = openProvider } = options;
   keepYoungGenerationSmall();
   progress.say(`run ${runId}, seed ${plan.seed}`);
   const result = await runPlan({
@@ -56,7 +58,7 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<RunRes
       context.chose(name);
       progress.say(`provider ${name}`);
       refuseUnsupportedFault(plan, name);
-      const provider = await openProvider(name, plan, { runId, stateDir }, context);
+      const provider = await open(name, plan, { runId, stateDir }, context);
       if (name !== 'embedded') return provider;
       return withStandInNotices(provider, plan.setup.images, (line) => progress.say(line));
     },

@@ -1,4 +1,4 @@
-import { InfrastructureError } from '../../model/errors.ts';
+import { InfrastructureError, UnfitTargetError } from '../../model/errors.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import type { Disturbance } from '../../provider/disturbance.ts';
 import type { Timing } from '../../topology/topology.ts';
@@ -70,5 +70,5 @@ export function requirePeers(
 ): readonly [Peer, ...Peer[]] {
   const [first, ...rest] = peersOf(target);
   if (first) return [first, ...rest];
-  throw new InfrastructureError(`${target.pod} has no peer that it could be cut off from`);
+  throw new UnfitTargetError(`${target.pod} has no peer that it could be cut off from`);
 }

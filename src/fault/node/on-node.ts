@@ -1,4 +1,4 @@
-import { InfrastructureError } from '../../model/errors.ts';
+import { InfrastructureError, UnfitTargetError } from '../../model/errors.ts';
 import { type FaultName, type FaultTarget, masteredShard } from '../../model/fault.ts';
 import { domainOf, type FailureDomain } from '../../model/placement.ts';
 import type { Choice } from '../fault.ts';
@@ -53,7 +53,7 @@ function lostWith(choice: Choice, master: FaultTarget, loss: Loss): readonly Fau
   const targets = [master, ...others];
   const why = whyRefused(choice, targets, loss);
   if (why === null) return targets;
-  throw new InfrastructureError(
+  throw new UnfitTargetError(
     `${fault}: ${level} ${place} carries ${why}, which no cluster survives; ${remedies[level]}`,
   );
 }

@@ -4,6 +4,8 @@ import type { UndoLog } from '../provider.ts';
 export interface InnerUndos extends UndoLog {
   /** The cluster is deleted, and with it what could not be undone before, such as a held pod. */
   goneWithCluster(): Promise<void>;
+  /** Whether something is still to be undone. */
+  hasPending(): boolean;
 }
 
 /** Records in `journal`, and remembers which entries are about the inside of the cluster. */
@@ -20,6 +22,7 @@ export function innerUndos(journal: UndoLog): InnerUndos {
       return id;
     },
     done,
+    hasPending: () => open.size > 0,
     async goneWithCluster() {
       for (const id of open) await done(id);
     },

@@ -18,6 +18,7 @@ import {
   refuseTakenName,
 } from './cluster.ts';
 import { type ContainerRuntime, findContainerRuntime } from './container-runtime.ts';
+import { emptyCluster, type Inventory, takeInventory } from './empty-cluster.ts';
 import { reachCluster } from './host-access.ts';
 import { innerUndos } from './inner-undos.ts';
 import { findKind, type KindProgram } from './kind-program.ts';
@@ -48,6 +49,15 @@ export interface KindOptions extends ProviderOptions {
   readonly access?: 'auto' | 'mapped';
 }
 
+export interface KindProvider extends ApiProvider {
+  /**
+   * Another provider on this cluster, whose `dispose` leaves the cluster. What earlier ones deployed
+   * is deleted first.
+   * @throws InfrastructureError when the cluster cannot be brought back to its first state
+   */
+  lend(signal: AbortSignal): Promise<ApiProvider>;
+}
+
 const addressTimeoutMs = 60_000;
 const nodesTimeoutMs = 90_000;
 const cleanupTimeoutMs = 90_000;
@@ -57,7 +67,7 @@ const cleanupTimeoutMs = 90_000;
  * created, and if anything fails on the way, the cluster is deleted at once.
  * @throws InfrastructureError; UsageError for a name that is taken or an image that does not exist
  */
-export async function openKind(options: KindOptions): Promise<ApiProvider> {
+export async function openKind(options: KindOptions): Promise<KindProvider> {
   const { clusterName, signal, log } = options;
   const runtime = await findContainerRuntime(signal); // first: without it nothing is downloaded
   const kind = await findKind(options.kindVersion, log, signal);
@@ -92,7 +102,7 @@ async function start(
   kind: KindProgram,
   kubeconfig: string,
   undoId: string,
-): Promise<ApiProvider> {
+): Promise<KindProvider> {
   const { clusterName, nodes, zones, nodeImage, namespace, signal, log, undo } = options;
   const expectDirect = options.access !== 'mapped' && runtime.direct;
   const mappedPorts = expectDirect ? [] : mappedNodePorts;
@@ -117,44 +127,65 @@ async function start(
     const kubernetes = await serverVersion(connection, signal);
     await ensureNamespace(connection, namespace, options.runId, signal);
     if (nodes > 1) await nodesReady(connection, nodes, signal);
-    const assign = createLoadBalancing({ runtime, clusterName, connection, namespace, direct });
     const inner = innerUndos(undo);
-    return createApiProvider({
-      environment: {
-        provider: 'kind',
-        kubernetes,
-        fidelity: direct
-          ? []
-          : ['LoadBalancer Services are reached through a node port mapped to this host'],
-      },
-      connection,
-      target,
-      namespace,
-      undo: inner,
-      admit: async () => {},
-      owns: async () => true, // the cluster is ours as a whole
-      narrow: (selector) => selector,
-      node: nodeAccess(runtime, inner, `${clusterName}-control-plane`),
-      endpoint: (service, during, servicePort) =>
-        awaitEndpoint(
-          {
-            connection,
-            namespace,
-            service,
-            servicePort,
-            timeoutMs: addressTimeoutMs,
-            assign: (balancer) => assign(balancer, during, servicePort),
-          },
-          during,
-        ),
-      async end(kept, during) {
-        await access.end(during);
-        if (kept) return; // its undo stays in the journal
-        await deleteKindCluster(runtime.program, clusterName, kubeconfig, during);
-        await inner.goneWithCluster();
-        await undo.done(undoId);
-      },
+    const providerOn = (
+      api: KubeConnection,
+      end: (kept: boolean, during: AbortSignal) => Promise<void>,
+    ) => {
+      const assign = createLoadBalancing({
+        runtime,
+        clusterName,
+        connection: api,
+        namespace,
+        direct,
+      });
+      return createApiProvider({
+        environment: {
+          provider: 'kind',
+          kubernetes,
+          fidelity: direct
+            ? []
+            : ['LoadBalancer Services are reached through a node port mapped to this host'],
+        },
+        connection: api,
+        target,
+        namespace,
+        undo: inner,
+        admit: async () => {},
+        owns: async () => true, // the cluster is ours as a whole
+        narrow: (selector) => selector,
+        node: nodeAccess(runtime, inner, `${clusterName}-control-plane`),
+        endpoint: (service, during, servicePort) =>
+          awaitEndpoint(
+            {
+              connection: api,
+              namespace,
+              service,
+              servicePort,
+              timeoutMs: addressTimeoutMs,
+              assign: (balancer) => assign(balancer, during, servicePort),
+            },
+            during,
+          ),
+        end,
+      });
+    };
+    const owner = providerOn(connection, async (kept, during) => {
+      await access.end(during);
+      if (kept) return; // its undo stays in the journal
+      await deleteKindCluster(runtime.program, clusterName, kubeconfig, during);
+      await inner.goneWithCluster();
+      await undo.done(undoId);
     });
+    let inventory: Inventory | null = null;
+    const lend = async (during: AbortSignal) => {
+      if (inner.hasPending()) throw new InfrastructureError('an earlier fault was not healed');
+      if (nodes > 1) await nodesReady(connection, nodes, during);
+      if (inventory === null) inventory = await takeInventory(connection, namespace, during);
+      else await emptyCluster(connection, namespace, inventory, during);
+      return providerOn(await connectKube(target), async () => {});
+    };
+    return Object.assign(owner, { lend });
   } catch (error) {
     await connection.close();
     await access.end(AbortSignal.timeout(cleanupTimeoutMs)).catch(() => {}); // stays in the journal

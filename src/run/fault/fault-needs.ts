@@ -1,5 +1,5 @@
 import { findFault } from '../../fault/catalogue.ts';
-import { UsageError } from '../../model/errors.ts';
+import { UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import type { FaultName } from '../../model/fault.ts';
 import { type FaultStep, stepsOf } from '../../model/fault-step.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
@@ -33,7 +33,7 @@ export function withoutUnsupportedHolds(plan: Plan, servers: readonly KubeObject
   const what = `${first.fault} keeps a pod down, which only a StatefulSet waits for`;
   const controllerRef = owner.metadata.ownerReferences?.find(({ controller }) => controller);
   if (owner.kind === 'Pod' && controllerRef === undefined) {
-    throw new UsageError(
+    throw new UnsuitableFaultError(
       `fault ${what}; ${workloads} have no controller that replaces them: put them into a StatefulSet, or use --hold none to see what breaks without them`,
     );
   }
@@ -85,7 +85,7 @@ export function refuseUnsuitableFault(
     const { toImages = [] } = plan.faults;
     const why =
       findFault(fault).unmetRequirement?.({ workloads: servers, toImages, operators }) ?? null;
-    if (why !== null) throw new UsageError(`fault ${fault} ${why}`);
+    if (why !== null) throw new UnsuitableFaultError(`fault ${fault} ${why}`);
   }
 }
 

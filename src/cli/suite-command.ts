@@ -1,0 +1,28 @@
+import type { Plan } from '../model/plan.ts';
+import { printable, printableJson } from '../model/printable.ts';
+import type { SuiteSelection } from '../model/suite.ts';
+import { exitCodeFor, exitCodes } from '../model/verdict.ts';
+import { systemClock } from '../platform/clock.ts';
+import { stateDir } from '../platform/state-dir.ts';
+import { suiteText } from '../report/suite/suite-table.ts';
+import { newRunId } from '../run/launch.ts';
+import { runSuite } from '../run/suite/suite.ts';
+import { openProgress } from './progress.ts';
+import type { RunOutput } from './run-command.ts';
+
+/** `suite`: the exit codes are those of `run`. */
+export async function suiteCommand(
+  plan: Plan,
+  invocation: Pick<RunOutput, 'json' | 'quiet' | 'failOn'> & SuiteSelection,
+  signal: AbortSignal,
+): Promise<number> {
+  const { json, quiet, failOn, only, budgetMs } = invocation;
+  const startUs = systemClock.nowUs();
+  const elapsedMs = () => (systemClock.nowUs() - startUs) / 1000;
+  const progress = openProgress({ stream: process.stderr, quiet, elapsedMs });
+  const { report } = await runSuite(plan, {
+    ...{ suiteId: newRunId(), stateDir: stateDir(), only, budgetMs, progress, signal },
+  });
+  process.stdout.write(json ? printableJson(report) : printable(suiteText(report, plan.reportDir)));
+  return report.suite.interrupted ? exitCodes.interrupted : exitCodeFor(report, failOn);
+}

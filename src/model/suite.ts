@@ -1,0 +1,123 @@
+import { parseDurationMs } from './duration.ts';
+import { UsageError } from './errors.ts';
+import type { FaultName, HoldMode } from './fault.ts';
+import { didYouMean } from './suggestion.ts';
+import type { Verdict } from './verdict.ts';
+import type { Warning } from './warning.ts';
+
+/** One row of the suite. */
+export interface BatteryEntry {
+  /** Names the row, and the folder of its report. */
+  readonly id: string;
+  readonly fault: FaultName;
+  readonly hold: HoldMode;
+  /** The usual length of its run, relative to a held delete. */
+  readonly cost: number;
+  /** Injected as many times in a row as the topology needs, as in a default run. */
+  readonly repeated?: true;
+  /** Finds servers that return empty, so it is no default where the data is real. */
+  readonly risksData?: true;
+}
+
+const row = (fault: FaultName, cost: number) => ({ id: fault, fault, hold: 'auto', cost }) as const;
+
+/** The standard faults, the most telling first: common events, and those that find most defects. */
+export const battery: readonly BatteryEntry[] = [
+  { ...row('master-delete', 1), id: 'held-delete', repeated: true },
+  { ...row('master-delete', 0.8), id: 'plain-delete', hold: 'none', risksData: true },
+  row('rolling-restart', 1.5),
+  row('partition', 1),
+  { ...row('process-kill', 0.8), risksData: true },
+  row('node-drain', 1.1),
+  row('node-stop', 1.5),
+  row('zone-outage', 1.5),
+  row('stall', 0.8),
+  { ...row('all-delete', 2.5), risksData: true },
+];
+
+export const batteryIds = battery.map(({ id }) => id);
+
+/** Which rows to run. */
+export interface SuiteSelection {
+  /** Null for the whole battery. */
+  readonly only: readonly string[] | null;
+  readonly budgetMs: number | null;
+}
+
+/**
+ * @param prefix stands before an option's name in messages: `--` or `input `
+ * @throws UsageError for an unknown row or a budget that is no duration
+ */
+export function parseSelection(
+  prefix: string,
+  { only, budget }: { readonly only: string | null; readonly budget: string | null },
+): SuiteSelection {
+  const ids = only?.trim().split(/[\s,]+/) ?? null;
+  const unknown = ids?.find((id) => !batteryIds.includes(id));
+  if (unknown !== undefined) {
+    throw new UsageError(
+      `${prefix}only: expected some of ${batteryIds.join(', ')}, got ${JSON.stringify(unknown)}${didYouMean(unknown, batteryIds)}`,
+    );
+  }
+  const budgetMs = budget === null ? null : parseDurationMs(budget);
+  if (budget !== null && !budgetMs) {
+    throw new UsageError(
+      `${prefix}budget: expected a duration above 0 with its unit, e.g. 10m, got ${JSON.stringify(budget)}`,
+    );
+  }
+  return { only: ids, budgetMs };
+}
+
+/**
+ * `skipped`: the fault does not apply here. `over-budget`: it did not fit. `not-run`: the suite
+ * ended before the row did.
+ */
+export type RowOutcome = Verdict | 'skipped' | 'over-budget' | 'not-run';
+
+export interface SuiteRow extends Pick<BatteryEntry, 'id' | 'fault' | 'hold'> {
+  /** Whether the plan claims to survive this fault. Only such rows decide the verdict. */
+  readonly claimed: boolean;
+  /** `fail` also where the run passed only because the claims excuse its failures. */
+  readonly outcome: RowOutcome;
+  /** Why it did not pass or did not run; after a pass, how the set-up recovered. */
+  readonly detail: string;
+  /** The run's report folder, relative to the suite's; null without one. */
+  readonly report: string | null;
+  /** Null when no fault was injected. */
+  readonly figures: RowFigures | null;
+}
+
+/** Each number is null when it was not measured. */
+export interface RowFigures {
+  readonly outageMs: number | null;
+  /** False when writes had not resumed at the end, so that `outageMs` is a lower bound. */
+  readonly writesResumed: boolean;
+  readonly lost: number | null;
+  readonly lostExact: boolean;
+  /** Whether keys other than the load's are gone. */
+  readonly otherKeysLost: boolean;
+  /** Also null when the set-up did not recover. */
+  readonly degradedMs: number | null;
+  readonly recovered: boolean;
+}
+
+/** The content of suite.json. */
+export interface SuiteReport {
+  readonly schemaVersion: 1;
+  readonly tool: { readonly version: string };
+  readonly suite: {
+    readonly id: string;
+    readonly seed: number;
+    readonly startedAt: string;
+    readonly wallMs: number;
+    readonly budgetMs: number | null;
+    readonly interrupted: boolean;
+  };
+  /** What was tested, in a line; null when no run wrote a report. */
+  readonly environment: string | null;
+  readonly verdict: Verdict;
+  readonly reasons: readonly string[];
+  readonly rows: readonly SuiteRow[];
+  /** Those of the rows that decide, each id once. */
+  readonly warnings: readonly Warning[];
+}

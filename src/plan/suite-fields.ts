@@ -1,0 +1,7 @@
+import { faultFields } from './fault-fields.ts';
+import type { PlanFieldId } from './plan-values.ts';
+
+/** Whether a setting applies to a suite, which chooses its own faults and keeps no deployment. */
+export function appliesToSuite(id: PlanFieldId): boolean {
+  return id === 'claims' || !(id in faultFields || id === 'mustFail' || id === 'keep');
+}

@@ -1,0 +1,125 @@
+import { type FaultRecord, silentFromMs } from '../../model/fault.ts';
+import type { Report } from '../../model/report.ts';
+import type { RowFigures, SuiteReport, SuiteRow } from '../../model/suite.ts';
+import type { Verdict } from '../../model/verdict.ts';
+import { lostWrites, outageDecided } from '../compare/figures.ts';
+import { environmentText } from '../environment-text.ts';
+import { countedText, outcomeName } from '../fault-text.ts';
+import { lostTally } from '../tally.ts';
+
+export type RowHead = Pick<SuiteRow, 'id' | 'fault' | 'hold' | 'claimed'>;
+
+/** A row with the report of its run, where there is one. */
+export interface RowResult {
+  readonly row: SuiteRow;
+  readonly report: Report | null;
+}
+
+/** A row that has no result of a fault. */
+export function emptyRow(
+  { id, fault, hold, claimed }: RowHead,
+  outcome: SuiteRow['outcome'],
+  detail: string,
+): SuiteRow {
+  return { id, fault, hold, claimed, outcome, detail, report: null, figures: null };
+}
+
+/** The row of a finished run. */
+export function rowOf(head: RowHead, report: Report): SuiteRow {
+  const { verdict, faults, checks, reasons } = report;
+  // A run passes when the claims excuse its failures, but the set-up did not survive the fault.
+  const excused = checks.find((check) => check.verdict === 'fail' && check.client === undefined);
+  const [outcome, detail] =
+    verdict !== 'pass'
+      ? [verdict, reasons[0] ?? '']
+      : excused && !head.claimed
+        ? (['fail', `${excused.id}: ${excused.observed}`] as const)
+        : [verdict, recoveryText(faults)];
+  const wasNotHeld = head.hold === 'auto' && report.plan.faults.hold === 'none';
+  return {
+    ...emptyRow(head, outcome, wasNotHeld ? `these pods cannot be held; ${detail}` : detail),
+    report: head.id,
+    figures: faults.length === 0 ? null : figuresOf(report),
+  };
+}
+
+function recoveryText(faults: readonly FaultRecord[]): string {
+  const names = faults.map(outcomeName);
+  return new Set(names).size === 1 ? (names[0] ?? '') : countedText(names);
+}
+
+function figuresOf(report: Report): RowFigures {
+  const { checks, faults, operations } = report;
+  const has = (id: string, verdict: Verdict) =>
+    checks.some((check) => check.id === id && check.verdict === verdict);
+  const unrecovered = faults.filter(({ mode }) => mode === 'unrecovered');
+  const recovered = unrecovered.length === 0 && !has('replication-restored', 'fail');
+  const isTimed = outageDecided(checks);
+  const isRestored = recovered && !has('replication-restored', 'inconclusive');
+  const lost = lostWrites(report);
+  const { count, exact } = lostTally(report);
+  return {
+    outageMs: isTimed ? operations.longestOutageMs : null,
+    writesResumed: unrecovered.every(
+      ({ target, timeline }) => target.role !== 'master' || timeline.firstOkMs !== null,
+    ),
+    // A loss that is proven but cannot be counted is at least one write.
+    lost: lost === null ? null : Math.max(count, Number(lost)),
+    lostExact: lost !== null && exact && lost === count > 0,
+    otherKeysLost: has('data-kept', 'fail'),
+    degradedMs: isTimed && isRestored ? degradedMs(faults) : null,
+    recovered,
+  };
+}
+
+/**
+ * From the loss of a fault's first victim until writes are served, the replicas are in sync and
+ * every victim is ready; the longest of the run's faults.
+ */
+function degradedMs(faults: readonly FaultRecord[]): number | null {
+  const spans = [...Map.groupBy(faults, ({ id }) => id).values()].flatMap((victims) => {
+    const begins = victims.flatMap(({ timeline }) => silentFromMs(timeline) ?? []);
+    const ends = victims.flatMap(({ timeline: t }) =>
+      [t.firstOkMs, t.redundantMs, t.podReadyMs].flatMap((ms) => ms ?? []),
+    );
+    return begins.length === 0 ? [] : [Math.max(0, Math.max(...ends) - Math.min(...begins))];
+  });
+  return spans.length === 0 ? null : Math.max(...spans);
+}
+
+interface SuiteInput extends Pick<SuiteReport, 'tool' | 'suite'> {
+  readonly results: readonly RowResult[];
+  /** What went wrong outside any row's result, such as a clean-up that failed. */
+  readonly errors: readonly string[];
+}
+
+/** The worst claimed row decides. A suite that ended early or tested no claim does not pass. */
+export function buildSuite({ tool, suite, results, errors }: SuiteInput): SuiteReport {
+  const claimed = results.filter(({ row }) => row.claimed);
+  const why = (outcome: SuiteRow['outcome']) =>
+    claimed.flatMap(({ row }) => (row.outcome === outcome ? `${row.id}: ${row.detail}` : []));
+  const notRun = claimed.flatMap(({ row }) => (row.outcome === 'not-run' ? row.id : []));
+  const ranked: readonly (readonly [Verdict, readonly string[]])[] = [
+    ['error', [...errors, ...why('error')]],
+    ['fail', why('fail')],
+    ['inconclusive', why('inconclusive')],
+    ['inconclusive', notRun.length > 0 ? [`not run: ${notRun.join(', ')}`] : []],
+  ];
+  const reasons = ranked.flatMap(([, lines]) => lines);
+  const isUntested = reasons.length === 0 && why('pass').length === 0;
+  const reports = results.flatMap(({ report }) => report ?? []);
+  const described = reports.find(({ faults }) => faults.length > 0) ?? reports[0];
+  const warnings = claimed.flatMap(({ report }) => report?.warnings ?? []);
+  return {
+    schemaVersion: 1,
+    tool,
+    suite,
+    environment: described ? environmentText(described) : null,
+    verdict: isUntested
+      ? 'inconclusive'
+      : (ranked.find(([, lines]) => lines.length > 0)?.[0] ?? 'pass'),
+    reasons: isUntested ? ['no fault that the set-up claims to survive was run'] : reasons,
+    rows: results.map(({ row }) => row),
+    warnings: warnings.filter(({ id }, at) => warnings.findIndex((one) => one.id === id) === at),
+  };
+}

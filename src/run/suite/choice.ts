@@ -1,0 +1,115 @@
+import { isClaimed } from '../../checker/expectations.ts';
+import { formatMs } from '../../model/duration.ts';
+import { UsageError } from '../../model/errors.ts';
+import type { KubeObject } from '../../model/kube-object.ts';
+import type { Plan, ProviderName } from '../../model/plan.ts';
+import { type BatteryEntry, battery } from '../../model/suite.ts';
+import type { RowResult } from '../../report/suite/suite.ts';
+import {
+  refuseUnsuitableFault,
+  refuseUnsupportedFault,
+  withoutUnsupportedHolds,
+} from '../fault/fault-needs.ts';
+
+/** What is known of the set-up before anything runs. */
+export interface SetupFacts {
+  readonly provider: ProviderName;
+  /** The servers' workloads; empty when an operator creates them. */
+  readonly servers: readonly KubeObject[];
+  /** How many faults in a row its topology needs. */
+  readonly failovers: number;
+}
+
+export interface PlannedRow extends BatteryEntry {
+  readonly claimed: boolean;
+  readonly plan: Plan;
+  /** Why it cannot run here; null when it can. */
+  readonly obstacle: string | null;
+}
+
+/** The rows in the order in which they run: claimed faults first, because only they decide. */
+export function chooseRows(
+  base: Plan,
+  facts: SetupFacts,
+  only: readonly string[] | null,
+): readonly PlannedRow[] {
+  return battery
+    .filter(({ id }) => only?.includes(id) ?? true)
+    .map((entry) => {
+      const plan = planOf(base, entry, facts);
+      const claimed = isClaimed(entry.fault, base.faults.claims);
+      const isRisky = base.setup.existing && only === null && (entry.risksData || !claimed);
+      const obstacle =
+        obstacleOf(plan, facts) ??
+        (isRisky ? 'it may destroy data of an existing set-up; name it in --only to run it' : null);
+      return { ...entry, cost: entry.cost * (plan.faults.failovers ?? 1), claimed, plan, obstacle };
+    })
+    .sort((one, other) => Number(other.claimed) - Number(one.claimed));
+}
+
+/** The user's plan with one fault in place of its own. */
+export function planOf(
+  base: Plan,
+  { id, fault, hold, repeated }: Omit<BatteryEntry, 'cost'>,
+  { failovers }: Pick<SetupFacts, 'failovers'>,
+): Plan {
+  const { clients: all = [], ...load } = base.load;
+  const clients = all.filter(({ informational }) => !informational);
+  return {
+    ...base,
+    faults: {
+      ...{ name: fault, hold, failovers: repeated ? failovers : 1, claims: base.faults.claims },
+      ...{ awayMs: null, graceSeconds: null, target: null, minutes: null, jitterMs: 1000 },
+      ...{ steps: [], repetitions: 1, keepGoing: false, assertOnly: false },
+    },
+    load: { ...load, ...(clients.length > 0 && { clients }) },
+    assert: { ...base.assert, mustFail: [] },
+    reportDir: `${base.reportDir}/${id}`,
+    keep: 'never',
+  };
+}
+
+/** The reason with which `run` would refuse the plan, or would not hold the pod. */
+function obstacleOf(plan: Plan, { provider, servers }: SetupFacts): string | null {
+  try {
+    refuseUnsupportedFault(plan, provider);
+    refuseUnsuitableFault(plan, servers, []);
+    return withoutUnsupportedHolds(plan, servers).remark;
+  } catch (error) {
+    if (error instanceof UsageError) return error.message;
+    throw error;
+  }
+}
+
+/** How long a row took, without the creation of the shared cluster. */
+export interface Timed {
+  readonly cost: number;
+  readonly tookMs: number;
+}
+
+/**
+ * Why a row does not fit into what is left of the budget; null when it does. Its time is estimated
+ * from the rows so far, so the first always runs.
+ */
+export function overBudget(cost: number, timed: readonly Timed[], leftMs: number): string | null {
+  if (timed.length === 0) return null;
+  const sum = (of: keyof Timed) => timed.reduce((total, one) => total + one[of], 0);
+  const estimateMs = (cost * sum('tookMs')) / sum('cost');
+  return estimateMs <= leftMs
+    ? null
+    : `it needs about ${formatMs(estimateMs)}, and ${formatMs(Math.max(0, leftMs))} of the budget was left`;
+}
+
+/** Why no row may follow these; null when one may. */
+export function reasonToStop(results: readonly RowResult[], isExisting: boolean): string | null {
+  const ran = results.flatMap(({ row }) =>
+    ['skipped', 'over-budget', 'not-run'].includes(row.outcome) ? [] : row,
+  );
+  const damaging = ran.find(({ outcome }) => outcome !== 'pass');
+  if (isExisting && damaging) {
+    return `${damaging.id} did not pass, and an existing set-up cannot be deployed anew`;
+  }
+  const [first] = ran;
+  const cannotStart = first?.figures === null && ['fail', 'error'].includes(first.outcome);
+  return cannotStart ? `${first.id} ended before its fault, and so would this` : null;
+}

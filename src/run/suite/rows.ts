@@ -1,0 +1,73 @@
+import {
+  describeError,
+  InterruptedError,
+  UnfitTargetError,
+  UnsuitableFaultError,
+  UsageError,
+} from '../../model/errors.ts';
+import { emptyRow, type RowResult, rowOf } from '../../report/suite/suite.ts';
+import type { RunResult } from '../run-options.ts';
+import { overBudget, type PlannedRow, reasonToStop, type Timed } from './choice.ts';
+
+export interface RowRunner {
+  /** Deploys the set-up anew, injects the row's fault and removes the set-up. */
+  run(row: PlannedRow): Promise<Pick<RunResult, 'report' | 'failure'>>;
+  /** Time since the suite began. */
+  elapsedMs(): number;
+  /** The part of it that is spent only once. */
+  oneOffMs(): number;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Runs the rows that apply and fit, one after the other, and returns a result for every row.
+ * @throws UsageError when the first run finds the plan or the set-up unusable
+ */
+export async function runRows(
+  rows: readonly PlannedRow[],
+  budgetMs: number | null,
+  runner: RowRunner,
+): Promise<readonly RowResult[]> {
+  const results: RowResult[] = [];
+  const timed: Timed[] = [];
+  const spentMs = () => runner.elapsedMs() - runner.oneOffMs();
+  for (const row of rows) {
+    const stop = runner.signal.aborted
+      ? describeError(runner.signal.reason)
+      : reasonToStop(results, row.plan.setup.existing ?? false);
+    const late = overBudget(row.cost, timed, (budgetMs ?? Infinity) - runner.elapsedMs());
+    const [outcome, why] =
+      row.obstacle !== null
+        ? (['skipped', row.obstacle] as const)
+        : stop !== null
+          ? (['not-run', stop] as const)
+          : (['over-budget', late] as const);
+    if (why !== null) {
+      results.push({ row: emptyRow(row, outcome, why), report: null });
+      continue;
+    }
+    const beforeMs = spentMs();
+    const isFirst = results.every(({ report }) => report === null);
+    const result = await runRow(row, runner, isFirst);
+    results.push(result);
+    if (result.row.outcome !== 'skipped') timed.push({ ...row, tookMs: spentMs() - beforeMs });
+  }
+  return results;
+}
+
+async function runRow(row: PlannedRow, runner: RowRunner, isFirst: boolean): Promise<RowResult> {
+  const { report, failure } = await runner
+    .run(row)
+    .catch((error: unknown) => ({ report: null, failure: error }));
+  const without = (outcome: 'skipped' | 'not-run' | 'error') => ({
+    row: { ...emptyRow(row, outcome, describeError(failure)), report: report && row.id },
+    report,
+  });
+  // Only the running set-up shows its placement, and an operator's workloads.
+  if (failure instanceof UnfitTargetError || failure instanceof UnsuitableFaultError) {
+    return without('skipped');
+  }
+  if (failure instanceof InterruptedError) return without('not-run');
+  if (failure instanceof UsageError && isFirst) throw failure;
+  return report === null ? without('error') : { row: rowOf(row, report), report };
+}

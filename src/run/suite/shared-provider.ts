@@ -1,0 +1,58 @@
+import { describeError } from '../../model/errors.ts';
+import type { Plan, ProviderName } from '../../model/plan.ts';
+import { systemClock } from '../../platform/clock.ts';
+import type { KindProvider } from '../../provider/kind/kind.ts';
+import type { UndoLog } from '../../provider/provider.ts';
+import { openProvider } from '../setup/open-provider.ts';
+
+export interface SharedProvider {
+  /** Opens the provider of one row. */
+  readonly open: typeof openProvider;
+  /** The time that creating the first cluster took, which no later row needs again. */
+  creationMs(): number;
+  dispose(): Promise<void>;
+}
+
+/** Steps install operators and run commands, whose effects only a new cluster is sure to be rid of. */
+const needsNewCluster = (name: ProviderName, { setup }: Plan) =>
+  name !== 'kind' || setup.steps !== undefined;
+
+/**
+ * Gives every row an empty place to deploy to. On kind that is one cluster, emptied between rows;
+ * one that cannot be emptied is replaced. All undos go into `undo`, the suite's journal.
+ */
+export function shareProvider(
+  suiteId: string,
+  undo: UndoLog,
+  say: (line: string) => void,
+): SharedProvider {
+  let cluster: KindProvider | null = null;
+  let creationMs: number | null = null;
+  const dispose = async () => {
+    await cluster?.dispose();
+    cluster = null;
+  };
+  return {
+    async open(name, plan, run, rowContext) {
+      const context = { ...rowContext, undo };
+      const { signal } = context;
+      if (needsNewCluster(name, plan)) return openProvider(name, plan, run, context);
+      if (cluster !== null) {
+        try {
+          return await cluster.lend(signal);
+        } catch (error) {
+          signal.throwIfAborted();
+          say(`replacing the cluster, because it cannot be reused: ${describeError(error)}`);
+          await dispose();
+        }
+      }
+      const startUs = systemClock.nowUs();
+      const ofSuite = { ...run, runId: suiteId };
+      cluster = (await openProvider(name, plan, ofSuite, context)) as KindProvider;
+      creationMs ??= (systemClock.nowUs() - startUs) / 1000;
+      return cluster.lend(signal);
+    },
+    creationMs: () => creationMs ?? 0,
+    dispose,
+  };
+}

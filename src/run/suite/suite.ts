@@ -1,0 +1,99 @@
+import { describeError, InterruptedError, UsageError } from '../../model/errors.ts';
+import { defaultFault } from '../../model/fault.ts';
+import type { Plan } from '../../model/plan.ts';
+import type { SuiteReport, SuiteSelection } from '../../model/suite.ts';
+import { systemClock } from '../../platform/clock.ts';
+import { toolVersion } from '../../platform/tool-version.ts';
+import { buildSuite, type RowResult } from '../../report/suite/suite.ts';
+import { suiteMarkdown, suitePage } from '../../report/suite/suite-table.ts';
+import { topologyOf } from '../../topology/catalogue.ts';
+import { checkReportFolder, openReportFolder } from '../evidence/report-folder.ts';
+import { journalDir, launch, newRunId } from '../launch.ts';
+import { chooseProvider, whereOf } from '../setup/open-provider.ts';
+import { prepareSetup } from '../setup/prepare.ts';
+import { serversIn } from '../setup/servers/redis-service.ts';
+import { prepareSteps } from '../setup/steps/prepare-steps.ts';
+import { openJournal } from '../undo/journal.ts';
+import type { Progress } from '../watch/progress.ts';
+import { chooseRows, type PlannedRow, planOf, type SetupFacts } from './choice.ts';
+import { runRows } from './rows.ts';
+import { shareProvider } from './shared-provider.ts';
+
+interface SuiteOptions extends SuiteSelection {
+  /** Names the journal of all rows, and the kind cluster. */
+  readonly suiteId: string;
+  readonly stateDir: string;
+  readonly progress: Progress;
+  readonly signal: AbortSignal;
+}
+
+export interface SuiteResult {
+  readonly report: SuiteReport;
+  readonly results: readonly RowResult[];
+}
+
+/**
+ * Runs the battery on the plan's set-up, and writes the table beside a report folder for each row.
+ * Every row is a run of its own on a new deployment, so none inherits damage from another.
+ * @throws UsageError for a plan or a set-up that cannot be used
+ */
+export async function runSuite(plan: Plan, options: SuiteOptions): Promise<SuiteResult> {
+  const { suiteId, stateDir, progress, signal, budgetMs } = options;
+  const startedAt = new Date().toISOString();
+  const startUs = systemClock.nowUs();
+  const elapsedMs = () => (systemClock.nowUs() - startUs) / 1000;
+  if (plan.faults.assertOnly) {
+    throw new UsageError('the suite injects faults, and the plan is assert-only; use `run`');
+  }
+  checkReportFolder(plan.reportDir);
+  const rows = chooseRows(plan, await readFacts(plan, suiteId, signal), options.only);
+  const folder = openReportFolder(plan.reportDir);
+  const journal = openJournal(journalDir(stateDir), suiteId);
+  const shared = shareProvider(suiteId, journal, (line) => progress.say(line));
+  const run = (row: PlannedRow) => {
+    progress.say(`suite: ${row.id} (${rows.indexOf(row) + 1} of ${rows.length})`);
+    const runId = newRunId();
+    return launch(row.plan, { runId, stateDir, progress, signal, openProvider: shared.open });
+  };
+  const errors: string[] = [];
+  let results: readonly RowResult[];
+  try {
+    results = await runRows(rows, budgetMs, {
+      run,
+      elapsedMs,
+      oneOffMs: shared.creationMs,
+      signal,
+    });
+  } finally {
+    await shared.dispose().catch((error: unknown) => errors.push(describeError(error)));
+    if (journal.pending().length > 0) errors.push('cannot clean up; run `redis-k8s-chaos clean`');
+    journal.close();
+    folder.useReserve();
+    progress.end();
+  }
+  const interrupted = signal.reason instanceof InterruptedError;
+  if (signal.aborted && !interrupted) errors.push(describeError(signal.reason));
+  const wallMs = elapsedMs();
+  const suite = { id: suiteId, seed: plan.seed, startedAt, wallMs, budgetMs, interrupted };
+  const report = buildSuite({ tool: { version: toolVersion }, suite, results, errors });
+  folder.write('suite.json', `${JSON.stringify(report, null, 2)}\n`);
+  folder.write('summary.md', suiteMarkdown(report));
+  folder.write('report.html', suitePage(report));
+  return { report, results };
+}
+
+/** Reads the set-up as a run would, so that a mistake in it is found before anything is touched. */
+async function readFacts(base: Plan, id: string, signal: AbortSignal): Promise<SetupFacts> {
+  // A delete without a hold suits every set-up and provider.
+  const plan = planOf(base, { id, fault: defaultFault, hold: 'none' }, { failovers: 1 });
+  const where = await whereOf(plan, id, signal);
+  const setup = plan.setup.steps
+    ? (await prepareSteps(plan, id, where, { signal })).setup
+    : await prepareSetup(plan, id, where, { signal });
+  const topology = setup.topology ?? (setup.sentinelPorts.size > 0 ? 'sentinel' : 'unknown');
+  return {
+    provider: await chooseProvider(plan, signal),
+    servers: serversIn(setup.objects),
+    failovers: topologyOf(topology).failovers,
+  };
+}
