@@ -1,0 +1,142 @@
+import { describe, expect, test } from 'vitest';
+import type { Report } from '../../../src/model/report.ts';
+import type { RowOutcome } from '../../../src/model/suite.ts';
+import { buildSuite, emptyRow, type RowResult, rowOf } from '../../../src/report/suite/suite.ts';
+import {
+  figureCells,
+  suiteMarkdown,
+  suitePage,
+  suiteText,
+} from '../../../src/report/suite/suite-table.ts';
+import { faultOf, findingOf, reportOf } from '../action/report.ts';
+
+const operations = { ...reportOf().operations, longestOutageMs: 7200 };
+const kept = findingOf({ id: 'counter-continuity' });
+const passed = reportOf({
+  operations,
+  checks: [kept],
+  faults: [faultOf({ injectedMs: 900, stoppedMs: 1000, firstOkMs: 8200, redundantMs: 16_000 })],
+});
+const lossy: Partial<Report> = {
+  verdict: 'fail',
+  reasons: ['counter-continuity: 12 <b>lost</b> | gone'],
+  operations: { ...operations, lost: 12 },
+  checks: [{ ...kept, verdict: 'fail' }],
+};
+const excused: Partial<Report> = {
+  checks: [
+    findingOf({ id: 'slots-covered', verdict: 'fail', expectedRed: true, observed: 'down' }),
+  ],
+  faults: [{ ...faultOf({ stoppedMs: 1000 }), mode: 'unrecovered' }],
+};
+
+const head = (id: string, claimed = true) =>
+  ({ id, fault: 'master-delete', hold: 'auto', claimed }) as const;
+
+function ran(id: string, changes: Partial<Report> = {}, claimed = true): RowResult {
+  const report = { ...passed, ...changes };
+  return { row: rowOf(head(id, claimed), report), report };
+}
+
+const without = (id: string, outcome: RowOutcome): RowResult => ({
+  row: emptyRow(head(id), outcome, 'its reason'),
+  report: null,
+});
+
+const suiteOf = (results: readonly RowResult[], errors: readonly string[] = []) =>
+  buildSuite({
+    tool: { version: '0.0.0' },
+    suite: { id: 'r1', seed: 7, startedAt: '', wallMs: 1000, budgetMs: null, interrupted: false },
+    ...{ results, errors },
+  });
+
+describe('the figures of a row', () => {
+  const rolled = [
+    faultOf({ stoppedMs: 1000, redundantMs: 3000, podReadyMs: 4000 }),
+    faultOf({ stoppedMs: 20_000, redundantMs: 3000, podReadyMs: 25_000 }),
+  ];
+  const stalled = findingOf({ id: 'outage-within-budget', verdict: 'inconclusive' });
+  const failing = (id: 'data-kept' | 'replication-restored') => ({
+    checks: [kept, findingOf({ id, verdict: 'fail' })],
+  });
+  test.each<[string, Partial<Report>, string[]]>([
+    ['a failover', {}, ['7.2s', '0', '15.0s']],
+    ['lost writes', lossy, ['7.2s', '12', '15.0s']],
+    ['an uncounted loss', { ...lossy, operations }, ['7.2s', 'at least 1', '15.0s']],
+    ['lost keys', failing('data-kept'), ['7.2s', '0; other keys lost', '15.0s']],
+    ['a missing replica', failing('replication-restored'), ['7.2s', '0', 'not recovered']],
+    ['no recovery', excused, ['at least 7.2s', 'not measured', 'not recovered']],
+    ['a stalled host', { checks: [kept, stalled] }, ['not measured', '0', 'not measured']],
+    ['victims in turn', { faults: rolled }, ['7.2s', '0', '24.0s']],
+    ['no fault', { faults: [] }, ['–', '–', '–']],
+  ])('%s', (_, changes, cells) => {
+    expect(figureCells(ran('a', changes).row)).toEqual(cells);
+  });
+});
+
+describe('the verdict', () => {
+  const open = { verdict: 'inconclusive', reasons: ['why'] } as const;
+  test.each<[string, RowResult, string]>([
+    ['passed', ran('b'), 'pass'],
+    ['failed', ran('b', lossy), 'fail'],
+    ['inconclusive', ran('b', open), 'inconclusive'],
+    ['broken', ran('b', { verdict: 'error' }), 'error'],
+    ['failed but unclaimed', ran('b', lossy, false), 'pass'],
+    ['skipped', without('b', 'skipped'), 'pass'],
+    ['over-budget', without('b', 'over-budget'), 'pass'],
+    ['unfinished', without('b', 'not-run'), 'inconclusive'],
+  ])('of a passed row and a %s one', (_, other, verdict) => {
+    expect(suiteOf([ran('a'), other]).verdict).toBe(verdict);
+  });
+
+  test('a failure outranks missing evidence, and a failed clean-up both', () => {
+    const results = [ran('a', open), ran('b', lossy)];
+    expect(suiteOf(results).reasons).toEqual([`b: ${lossy.reasons?.[0]}`, 'a: why']);
+    expect(suiteOf(results).verdict).toBe('fail');
+    expect(suiteOf(results, ['cannot clean up']).verdict).toBe('error');
+  });
+
+  test('is inconclusive when no claim was tested', () => {
+    expect(suiteOf([without('a', 'skipped'), ran('b', {}, false)]).verdict).toBe('inconclusive');
+  });
+
+  test('has the warnings of claimed rows, each once', () => {
+    const warned = (id: string) => ({ warnings: [{ id, message: '', evidence: [] }] });
+    const results = [ran('a', warned('x')), ran('b', warned('x')), ran('c', warned('y'), false)];
+    expect(suiteOf(results).warnings.map(({ id }) => id)).toEqual(['x']);
+  });
+});
+
+describe('the table', () => {
+  const suite = suiteOf([
+    ran('a'),
+    ran('b', lossy),
+    without('c', 'skipped'),
+    ran('d', excused, false),
+  ]);
+
+  test('shows an excused failure as failed, and every reason', () => {
+    expect(suiteText(suite, 'out').split('\n').slice(4, 13)).toEqual([
+      'Fault  Outcome               Write outage (RTO)  Acknowledged writes lost (RPO)  Time degraded',
+      'a      passed                7.2s                0                               15.0s',
+      'b      failed                7.2s                12                              15.0s',
+      'c      skipped               –                   –                               –',
+      'd      failed (not claimed)  at least 7.2s       not measured                    not recovered',
+      '',
+      'b: counter-continuity: 12 <b>lost</b> | gone',
+      'c: its reason',
+      'd: slots-covered: down',
+    ]);
+  });
+
+  test('links the rows that ran, and keeps text as text', () => {
+    const page = suitePage(suite);
+    expect([...page.matchAll(/<a href="([^"]*)"/g)].map(([, href]) => href)).toEqual([
+      ...['a/report.html', 'b/report.html', 'd/report.html'],
+    ]);
+    expect(page).toContain('12 &lt;b&gt;lost');
+    expect(suiteMarkdown(suite)).toContain(
+      '| b | ❌ failed | 7.2s | 12 | 15.0s | counter-continuity: 12 &lt;b&gt;lost&lt;/b&gt; \\| gone |',
+    );
+  });
+});

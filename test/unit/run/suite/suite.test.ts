@@ -1,0 +1,175 @@
+import { describe, expect, test } from 'vitest';
+import { InterruptedError, UnfitTargetError, UsageError } from '../../../../src/model/errors.ts';
+import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import type { Report } from '../../../../src/model/report.ts';
+import { batteryIds, parseSelection } from '../../../../src/model/suite.ts';
+import type { PlanValues } from '../../../../src/plan/plan-values.ts';
+import { resolvePlan } from '../../../../src/plan/resolve.ts';
+import { chooseRows, type PlannedRow, type SetupFacts } from '../../../../src/run/suite/choice.ts';
+import { runRows } from '../../../../src/run/suite/rows.ts';
+import { faultOf, reportOf } from '../../action/report.ts';
+
+const workload = (kind: string, spec: object = {}): KubeObject => ({
+  ...{ apiVersion: 'apps/v1', kind, metadata: { name: 'redis' }, spec },
+});
+
+function rowsOf(values: PlanValues = {}, facts: Partial<SetupFacts> = {}, only?: string[]) {
+  const defaults = { seed: 7, provider: 'embedded', traits: {} } as const;
+  const plan = resolvePlan(null, { values, origins: {} }, defaults);
+  const servers = [workload('StatefulSet')];
+  return chooseRows(plan, { provider: 'embedded', servers, failovers: 1, ...facts }, only ?? null);
+}
+
+const obstacles = (rows: readonly PlannedRow[]) =>
+  Object.fromEntries(rows.flatMap(({ id, obstacle }) => (obstacle ? [[id, obstacle]] : [])));
+const existing = { provider: 'kubeconfig', allowContext: 'c', existing: true } as const;
+
+describe('the choice of rows', () => {
+  test('with workers in zones every row applies', () => {
+    const rows = rowsOf({ nodes: 7, zones: 3 });
+    expect(rows.map(({ id }) => id)).toEqual(batteryIds);
+    expect(obstacles(rows)).toEqual({});
+    expect(rows.filter(({ claimed }) => !claimed).map(({ id }) => id)).toEqual(['all-delete']);
+  });
+
+  test('one node skips the node and zone faults, and names the flag', () => {
+    expect(obstacles(rowsOf())).toEqual({
+      'node-drain': expect.stringContaining('--nodes 7'),
+      'node-stop': expect.stringContaining('--nodes 7'),
+      'zone-outage': expect.stringContaining('--zones 3'),
+    });
+  });
+
+  test('a provider skips what it cannot inject', () => {
+    const rows = rowsOf({ provider: 'kubeconfig', allowContext: 'c' }, { provider: 'kubeconfig' });
+    expect(rows.filter(({ obstacle }) => obstacle === null).map(({ id }) => id)).toEqual([
+      ...['held-delete', 'plain-delete', 'rolling-restart', 'all-delete'],
+    ]);
+    expect(obstacles(rows).partition).toContain('kubeconfig provider does not have');
+  });
+
+  test('workloads skip what does not suit them', () => {
+    const of = (servers: KubeObject[]) => obstacles(rowsOf({ zones: 3 }, { servers }));
+    expect(of([workload('Deployment')])['held-delete']).toContain('only a StatefulSet waits');
+    const onDelete = workload('StatefulSet', { updateStrategy: { type: 'OnDelete' } });
+    expect(of([onDelete])).toEqual({ 'rolling-restart': expect.stringContaining('OnDelete') });
+  });
+
+  test('an existing set-up gets a fault that risks its data only by name', () => {
+    const facts = { provider: 'kubeconfig' } as const;
+    const rows = rowsOf({ ...existing, claims: ['one-pod', 'all'] }, facts);
+    expect(rows.filter(({ obstacle }) => !obstacle).map(({ id }) => id)).toEqual(['held-delete']);
+    expect(obstacles(rowsOf(existing, facts, ['all-delete']))).toEqual({});
+  });
+
+  test('claimed rows come first', () => {
+    expect(rowsOf({ claims: ['all'] })[0]?.id).toBe('all-delete');
+  });
+
+  test("a row's plan has its fault alone, and the user's other settings", () => {
+    const values: PlanValues = { steps: [{ fault: 'dns' }], mustFail: ['promotion'], rate: 60 };
+    const [held, plain] = rowsOf({ ...values, keep: 'always' }, { failovers: 3 });
+    expect(held?.plan).toMatchObject({
+      faults: { name: 'master-delete', hold: 'auto', failovers: 3, steps: [] },
+      ...{ assert: { mustFail: [] }, load: { rate: 60 }, keep: 'never' },
+      reportDir: 'report/held-delete',
+    });
+    expect(plain?.plan.faults).toMatchObject({ hold: 'none', failovers: 1 });
+    expect(rowsOf()[0]?.plan.load.clients).toBeUndefined();
+  });
+
+  test('parses a selection, and refuses an unknown row or a budget without a unit', () => {
+    expect(parseSelection('--', { only: 'stall, partition', budget: '10m' })).toEqual({
+      only: ['stall', 'partition'],
+      budgetMs: 600_000,
+    });
+    expect(() => parseSelection('--', { only: 'stal', budget: null })).toThrow(
+      /did you mean stall/,
+    );
+    expect(() => parseSelection('--', { only: null, budget: '10' })).toThrow(/--budget: expected/);
+  });
+});
+
+describe('running the rows', () => {
+  const passed = reportOf({ faults: [faultOf({})] });
+  const failed: Report = { ...passed, verdict: 'fail', reasons: ['promotion: none'] };
+  const three = ['held-delete', 'plain-delete', 'stall'];
+
+  /** A row takes a minute for each unit of its cost; the first also creates the cluster. */
+  async function outcomes(
+    rows: readonly PlannedRow[],
+    ends: Record<string, Report | Error> = {},
+    { budgetMs = null as number | null, creationMs = 0 } = {},
+  ) {
+    const abort = new AbortController();
+    let nowMs = 0;
+    const results = await runRows(rows, budgetMs, {
+      async run({ id, cost }) {
+        nowMs = (nowMs || creationMs) + cost * 60_000;
+        const end = ends[id] ?? passed;
+        if (end instanceof InterruptedError) abort.abort(end);
+        if (end instanceof UsageError) throw end;
+        return end instanceof Error
+          ? { report: reportOf({ verdict: 'error' }), failure: end }
+          : { report: end, failure: null };
+      },
+      elapsedMs: () => nowMs,
+      oneOffMs: () => (nowMs === 0 ? 0 : creationMs),
+      signal: abort.signal,
+    });
+    return results.map(({ row }) => `${row.outcome}: ${row.detail}`);
+  }
+  const pass = 'pass: replica took over';
+
+  test('goes on after a failed row', async () => {
+    expect(await outcomes(rowsOf({}, {}, three), { 'held-delete': failed })).toEqual([
+      ...['fail: promotion: none', pass, pass],
+    ]);
+  });
+
+  test('stops after a failed row where the set-up cannot be deployed anew', async () => {
+    const rows = rowsOf(existing, {}, three.slice(0, 2));
+    const [, second] = await outcomes(rows, { 'held-delete': failed });
+    expect(second).toMatch(/^not-run: held-delete did not pass/);
+    expect(await outcomes(rows)).toEqual([pass, pass]);
+  });
+
+  test('stops when the set-up does not start', async () => {
+    const all = await outcomes(rowsOf({}, {}, three), { 'held-delete': { ...failed, faults: [] } });
+    expect(all.slice(1)).toEqual(
+      Array(2).fill(expect.stringMatching(/^not-run: .* before its fault/)),
+    );
+  });
+
+  test('skips a fault that the running set-up has no target for', async () => {
+    const ends = { 'held-delete': new UnfitTargetError('no peer') };
+    expect(await outcomes(rowsOf({}, {}, three), ends)).toEqual(['skipped: no peer', pass, pass]);
+  });
+
+  test('keeps the rows before an interruption', async () => {
+    const ends = { 'plain-delete': new InterruptedError('stopped by SIGINT') };
+    expect(await outcomes(rowsOf({}, {}, three), ends)).toEqual([
+      ...[pass, 'not-run: stopped by SIGINT', 'not-run: stopped by SIGINT'],
+    ]);
+  });
+
+  test('throws a usage error of the first run, and keeps the rows before a later one', async () => {
+    const [rows, error] = [rowsOf({}, {}, three), new UsageError('bad')];
+    await expect(outcomes(rows, { 'held-delete': error })).rejects.toBe(error);
+    expect(await outcomes(rows, { stall: error })).toEqual([pass, pass, 'error: bad']);
+  });
+
+  test('a budget leaves out a long row, takes a shorter one, and counts the cluster once', async () => {
+    const rows = rowsOf({}, {}, ['held-delete', 'rolling-restart', 'stall']);
+    expect(await outcomes(rows, {}, { budgetMs: 420_000, creationMs: 300_000 })).toEqual([
+      pass,
+      'over-budget: it needs about 1m30s, and 1m0s of the budget was left',
+      pass,
+    ]);
+  });
+
+  test('the first row runs whatever the budget', async () => {
+    const all = await outcomes(rowsOf({}, {}, three), {}, { budgetMs: 1 });
+    expect(all.map((text) => text.split(':')[0])).toEqual(['pass', 'over-budget', 'over-budget']);
+  });
+});
