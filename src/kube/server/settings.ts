@@ -9,8 +9,10 @@ export interface Directive {
   /** Null for a word that is only known at run time. */
   readonly words: readonly (string | null)[];
   readonly origin: Origin;
-  /** The server reads the line from a mounted file, and no script has a chance to change it. */
+  /** The server gets it as the manifests have it: no shell and no script is in between. */
   readonly isVerbatim: boolean;
+  /** Its value is the pod's own IP address. */
+  readonly isPodAddress: boolean;
 }
 
 /** What the manifests tell of one setting. */
@@ -27,6 +29,8 @@ export interface Settings {
   readonly file: string | null;
   /** The first mounted file that the configuration comes from: where to add a setting. */
   readonly fileOrigin: Origin | null;
+  /** Some of the configuration comes from where the manifests do not show it. */
+  readonly isOpaque: boolean;
   get(name: string): Setting;
 }
 
@@ -89,7 +93,8 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
     else if (!isSure) mention(name, origin);
     else {
       const values = words.slice(length).map((word) => (isComputed(word) ? null : word));
-      directives.push({ name, words: values, origin, isVerbatim });
+      const isPodAddress = words[length] === podAddress;
+      directives.push({ name, words: values, origin, isVerbatim, isPodAddress });
     }
   }
 
@@ -170,7 +175,7 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
       else last?.push(word);
     }
     for (const { words, origin } of flags)
-      if (words.join() !== 'sentinel') add(words, origin, true);
+      if (words.join() !== 'sentinel') add(words, origin, true, launch.wordOrigins !== undefined);
     if (traces.at(-1)?.trace.isComplete === false) blind();
   }
   for (const { trace } of traces) {
@@ -187,6 +192,7 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
     directives,
     file,
     fileOrigin,
+    isOpaque: blindUntil >= 0,
     get(name) {
       const index = directives.findLastIndex((one) => one.name === name);
       const directive = directives[index];

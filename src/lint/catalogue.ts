@@ -1,0 +1,19 @@
+import type { LintRule } from './rule.ts';
+import { accessRules } from './rules/access.ts';
+import { capacityRules } from './rules/capacity.ts';
+import { clusterRules } from './rules/cluster.ts';
+import { lifecycleRules } from './rules/lifecycle.ts';
+import { sentinelRules } from './rules/sentinel.ts';
+import { startRules } from './rules/start.ts';
+import { storageRules } from './rules/storage.ts';
+
+/** Every rule, in the order of the documentation. Ids are stable. */
+export const lintRules: readonly LintRule[] = [
+  ...startRules,
+  ...storageRules,
+  ...clusterRules,
+  ...sentinelRules,
+  ...accessRules,
+  ...lifecycleRules,
+  ...capacityRules,
+];

@@ -1,0 +1,41 @@
+import type { Origin } from '../kube/server/pod.ts';
+import type { Server } from '../kube/server/server.ts';
+import type { Fix } from '../model/fix.ts';
+import type { Subject } from './subject.ts';
+
+export interface Problem {
+  readonly origin: Origin;
+  /** What is wrong here. It quotes no value that could be a secret. */
+  readonly message: string;
+}
+
+export interface LintRule {
+  readonly id: string;
+  /** What it finds, in one line. */
+  readonly description: string;
+  readonly fix: Omit<Fix, 'place'>;
+  /** The flags of the `run` that would show the effect. */
+  readonly confirm: string;
+  /** Which servers it applies to. */
+  readonly of: Server['kind'] | 'both';
+  /** Null when nothing is wrong, and also when the manifests do not decide it. */
+  check(server: Subject): Problem | null;
+}
+
+/** Where a setting is, or where it would be added. */
+export function originOf(server: Server, name: string): Origin {
+  const setting = server.setting(name);
+  if (setting.state === 'set') return setting.origin;
+  const file = server.settings.fileOrigin;
+  return file ? { object: file.object, path: file.path } : (server.launch ?? server.container).origin;
+}
+
+export function isDefault(server: Server, ...names: readonly string[]): boolean {
+  return names.every((name) => server.setting(name).state === 'default');
+}
+
+/** The words of a setting that is surely set; none otherwise. */
+export function wordsOf(server: Server, name: string): readonly (string | null)[] {
+  const setting = server.setting(name);
+  return setting.state === 'set' ? setting.words : [];
+}

@@ -1,0 +1,187 @@
+import { type Server, settingValue } from '../../kube/server/server.ts';
+import { redisConf, sentinelConf, yaml } from '../../model/fix.ts';
+import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube-object.ts';
+import { isMasterServiceName } from '../../rules/master-service.ts';
+import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
+import { hasSeveralPods, isReplicated, type Subject } from '../subject.ts';
+
+function hasPassword(server: Server): boolean {
+  const [password] = wordsOf(server, 'requirepass');
+  // An ACL may let the default user in without it.
+  return password !== undefined && password !== '' && isDefault(server, 'aclfile') && !aclOf(server).includes('nopass');
+}
+
+function aclOf({ settings }: Server): readonly (string | null)[] {
+  return settings.directives.findLast(({ name, words }) => name === 'user' && words[0] === 'default')?.words ?? [];
+}
+
+/** Whether the last of the ACL's rules that covers a command takes it away. */
+function denies(acl: readonly (string | null)[], command: string): boolean {
+  const covers = new RegExp(`^[-+](${command}|@(all|admin|dangerous|slow))$|^allcommands$`, 'i');
+  return acl.findLast((rule) => rule === null || covers.test(rule))?.startsWith('-') ?? false;
+}
+
+/** Whether the servers copy from each other, so that each has the settings of its master. */
+function followsItsOwnKind(server: Subject): boolean {
+  return isReplicated(server) && hasSeveralPods(server) && server.setting('replicaof').state !== 'set';
+}
+
+/** The Services that lead to the server's own port. */
+function servicesOf(server: Subject): readonly KubeObject[] {
+  const port = Number(settingValue(server, 'port', server.kind === 'data' ? '6379' : '26379') ?? 6379);
+  const declared = asList(server.container.spec.ports).map(asMap);
+  const name = declared.find(({ containerPort }) => containerPort === port)?.name;
+  return server.selectedBy.filter(({ kind, spec }) => {
+    const targets = asList(asMap(spec).ports).map((one) => asMap(one).targetPort ?? asMap(one).port);
+    return kind === 'Service' && (targets.includes(port) || targets.includes(name));
+  });
+}
+
+/** The rules of the pod's service account that let it change a resource; null when not known. */
+function writeRules({ container, namespace }: Subject, resource: string) {
+  const has = (rule: JsonMap, field: string, ...wanted: string[]) =>
+    asList(rule[field]).some((one) => one === '*' || wanted.includes(String(one)));
+  return (
+    namespace.rolesOf(String(container.pod.serviceAccountName ?? 'default'))?.flatMap((object) =>
+      asList(object.rules)
+        .map((rule, index) => ({ rule: asMap(rule), origin: { object, path: ['rules', index, 'resourceNames'] } }))
+        .filter(({ rule }) => has(rule, 'resources', resource) && has(rule, 'verbs', 'patch', 'update')),
+    ) ?? null
+  );
+}
+
+export const accessRules: readonly LintRule[] = [
+  {
+    id: 'masterauth-missing',
+    description: 'replicated servers have requirepass but no masterauth',
+    fix: {
+      summary: 'Give masterauth the same password as requirepass',
+      snippet: yaml('args: [redis-server, --requirepass, $(REDIS_PASSWORD), --masterauth, $(REDIS_PASSWORD)]'),
+    },
+    confirm: '--fault master-delete',
+    of: 'data',
+    check(server) {
+      if (!followsItsOwnKind(server) || !hasPassword(server) || !isDefault(server, 'masterauth')) return null;
+      return { origin: originOf(server, 'requirepass'), message: 'no replica can log in to its master, so none has the data' };
+    },
+  },
+  {
+    id: 'acl-denies-replication',
+    description: 'the ACL denies PSYNC and SYNC to the user that replicas log in as',
+    fix: {
+      summary: 'Give the replicas a user of their own',
+      snippet: redisConf('user replica on >PASSWORD +psync +replconf +ping', 'masteruser replica', 'masterauth PASSWORD'),
+    },
+    confirm: '--fault master-delete',
+    of: 'data',
+    check(server) {
+      const acl = aclOf(server);
+      if (!followsItsOwnKind(server) || !isDefault(server, 'masteruser', 'aclfile')) return null;
+      if (!denies(acl, 'psync') || !denies(acl, 'sync') || server.setting('user').state !== 'set') return null;
+      const line = server.settings.directives.find(({ words }) => words === acl);
+      return { origin: (line ?? server.container).origin, message: 'the default user may not run PSYNC or SYNC, so no replica gets the data' };
+    },
+  },
+  {
+    id: 'sentinel-without-password',
+    description: 'the servers have a password, and their Sentinels no auth-pass',
+    fix: {
+      summary: "Give the Sentinels the servers' password",
+      snippet: sentinelConf('sentinel auth-pass mymaster PASSWORD'),
+    },
+    confirm: '--fault master-delete',
+    of: 'sentinel',
+    check(server) {
+      if (!server.watched.some(hasPassword) || !isDefault(server, 'sentinel auth-pass')) return null;
+      return {
+        origin: originOf(server, 'sentinel monitor'),
+        message: 'the Sentinels cannot log in to the servers, so they find no replica to promote',
+      };
+    },
+  },
+  {
+    id: 'exporter-without-password',
+    description: 'the server has a password, and the exporter beside it gets none',
+    fix: {
+      summary: 'Give the exporter the password from the Secret',
+      snippet: yaml('env:', '  - name: REDIS_PASSWORD', '    valueFrom: {secretKeyRef: {name: redis, key: password}}'),
+    },
+    confirm: '--fault noop',
+    of: 'data',
+    check(server) {
+      const exporter = server.containers.find(
+        ({ name, spec }) => name === 'exporter' || /(redis|valkey)[-_]exporter/.test(`${name} ${spec.image}`),
+      );
+      if (!exporter || exporter === server.container || !hasPassword(server)) return null;
+      const { command, args, env, envFrom, volumeMounts } = exporter.spec;
+      const given = JSON.stringify([command, args, env, volumeMounts]);
+      const isScripted = [...exporter.files.keys()].some((path) => given.includes(`"${path}"`));
+      if (envFrom || isScripted || /pass|pwd|auth|secret|cred|@|KeyRef/i.test(given)) return null;
+      return { origin: exporter.origin, message: `container ${exporter.name} cannot log in, and reports the server as down` };
+    },
+  },
+  {
+    id: 'bound-to-loopback',
+    description: 'a Service leads to a server that listens only on the loopback address',
+    fix: { summary: "Listen on the pod's address, and set a password", snippet: redisConf('bind * -::*') },
+    confirm: '--fault noop',
+    of: 'both',
+    check(server) {
+      const addresses = wordsOf(server, 'bind');
+      const isLocal = addresses.every((one) => /^-?(127\.0\.0\.1|::1|localhost)$/.test(one ?? ''));
+      // A mesh's proxy in the pod may pass connections on to the loopback address.
+      if (addresses.length === 0 || !isLocal || server.containers.filter(({ isInit }) => !isInit).length > 1) return null;
+      const [service] = servicesOf(server);
+      if (!service) return null;
+      return { origin: originOf(server, 'bind'), message: `connections through Service ${service.metadata.name} are refused` };
+    },
+  },
+  {
+    id: 'master-service-selects-replicas',
+    description: 'a Service that is named after the master selects every pod',
+    fix: {
+      summary: 'Select by a role label that a sidecar keeps current, or let clients ask the Sentinels',
+      snippet: yaml('selector:', '  app: redis', '  redis-role: master'),
+    },
+    confirm: '--fault master-delete',
+    of: 'data',
+    check(server) {
+      if (server.isCluster || !followsItsOwnKind(server)) return null;
+      const service = servicesOf(server).find(({ metadata, spec }) => {
+        // A role label with a default in the template is changed at run time.
+        const hasRole = /role|master|primary|leader/i.test(JSON.stringify(asMap(spec).selector));
+        return isMasterServiceName(metadata.name) && asMap(spec).clusterIP !== 'None' && !hasRole;
+      });
+      if (!service || writeRules(server, 'services')?.length !== 0) return null;
+      return {
+        origin: { object: service, path: ['spec', 'selector'] },
+        message: `Service ${service.metadata.name} leads to all ${server.replicas} pods, and writes that reach a replica fail with READONLY`,
+      };
+    },
+  },
+  {
+    id: 'labeller-misses-pods',
+    description: "the Role that lets a pod set its role label names only some of the StatefulSet's pods",
+    fix: {
+      summary: 'Name every pod in resourceNames',
+      snippet: yaml('resources: [pods]', 'resourceNames: [redis-0, redis-1, redis-2]', 'verbs: [patch]'),
+    },
+    confirm: '--fault master-delete',
+    of: 'data',
+    check(server) {
+      const { kind, metadata, spec } = server.workload;
+      const rules = kind === 'StatefulSet' && !asMap(spec).ordinals ? (writeRules(server, 'pods') ?? []) : [];
+      const lists = rules.map(({ rule }) => asList(rule.resourceNames));
+      const named = new Set(lists.flat());
+      if (!rules[0] || lists.some(({ length }) => length === 0) || !named.has(`${metadata.name}-0`)) return null;
+      let ordinal = 0;
+      while (named.has(`${metadata.name}-${ordinal}`)) ordinal++;
+      if (ordinal >= Number(server.replicas)) return null;
+      return {
+        origin: rules[0].origin,
+        message: `pod ${metadata.name}-${ordinal} may not be patched, so its labels cannot follow a failover`,
+      };
+    },
+  },
+];

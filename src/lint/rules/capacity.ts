@@ -1,0 +1,120 @@
+import { below } from '../../kube/server/pod.ts';
+import { settingValue } from '../../kube/server/server.ts';
+import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
+import { redisConf, yaml } from '../../model/fix.ts';
+import { asList, asMap, valueAt } from '../../model/json-value.ts';
+import { formatBytes } from '../../model/size.ts';
+import { type LintRule, originOf } from '../rule.ts';
+import { hasSeveralPods, isReplicated, type Subject } from '../subject.ts';
+import { persists } from './storage.ts';
+
+/** The rest of the limit is for copy-on-write, buffers and fragmentation. */
+const maxShareOfLimit = 0.8;
+const limitPath = ['resources', 'limits', 'memory'];
+
+function limitBytes({ container }: Subject): number {
+  return Number((quantityOf(valueAt(container.spec, limitPath)) ?? 0n) / oneUnit);
+}
+
+/** In redis.conf `1k` is 1000 bytes and `1kb` 1024. Null when it is not known. */
+function maxmemoryBytes(server: Subject): number | null {
+  const text = settingValue(server, 'maxmemory', '0')?.toLowerCase() ?? '';
+  const [, digits, unit = '', binary] = /^(\d+)([kmg])?(b)?$/.exec(text) ?? [];
+  const power = unit === '' ? 0 : 'kmg'.indexOf(unit) + 1;
+  return digits === undefined ? null : Number(digits) * (binary ? 1024 : 1000) ** power;
+}
+
+/** Whether its pods stand in for each other, so that losing several at once matters. */
+function isRedundant(server: Subject): boolean {
+  return hasSeveralPods(server) && (server.kind === 'sentinel' || isReplicated(server));
+}
+
+export const capacityRules: readonly LintRule[] = [
+  {
+    id: 'no-room-for-fork',
+    description: 'maxmemory is over 80 % of the memory limit of a server that forks',
+    fix: {
+      summary: 'Set the memory limit to 1.5 to 2 times maxmemory',
+      snippet: yaml('resources:', '  limits: {memory: 2Gi} # for maxmemory 1gb'),
+    },
+    confirm: '--provider kind --data 64Mi',
+    of: 'data',
+    check(server) {
+      const [limit, max] = [limitBytes(server), maxmemoryBytes(server) ?? 0];
+      if (limit === 0 || max <= limit * maxShareOfLimit) return null;
+      if (!persists(server) && !isReplicated(server)) return null;
+      return {
+        origin: below(server.container.origin, ...limitPath),
+        message: `maxmemory is ${formatBytes(max)} and the limit ${formatBytes(limit)}: a snapshot or a full sync under load can get the server OOM-killed`,
+      };
+    },
+  },
+  {
+    id: 'limit-without-maxmemory',
+    description: 'the container has a memory limit, and the server no maxmemory',
+    fix: {
+      summary: 'Set maxmemory to between half and two thirds of the memory limit',
+      snippet: redisConf('maxmemory 1gb'),
+    },
+    confirm: '--provider kind --data 64Mi',
+    of: 'data',
+    check(server) {
+      const limit = limitBytes(server);
+      if (limit === 0 || maxmemoryBytes(server) !== 0) return null;
+      return {
+        origin: originOf(server, 'maxmemory'),
+        message: `at its limit of ${formatBytes(limit)} the server is OOM-killed, instead of evicting keys or refusing writes`,
+      };
+    },
+  },
+  {
+    id: 'pods-not-spread',
+    description: 'replicated servers or Sentinels have no anti-affinity and no spread constraint',
+    fix: {
+      summary: 'Spread the pods over the nodes',
+      snippet: yaml(
+        'topologySpreadConstraints:',
+        '  - maxSkew: 1',
+        '    topologyKey: kubernetes.io/hostname',
+        '    whenUnsatisfiable: DoNotSchedule',
+        '    labelSelector: {matchLabels: {app: redis}}',
+      ),
+    },
+    confirm: '--nodes 4 --fault node-stop',
+    of: 'both',
+    check(server) {
+      const { pod, podOrigin } = server.container;
+      const terms = Object.values(asMap(asMap(pod.affinity).podAntiAffinity)).flatMap(asList);
+      // Two pods with the same port of the host cannot share one.
+      const ownsPort = asList(server.container.spec.ports).some((port) => asMap(port).hostPort);
+      const isSpread = terms.length > 0 || asList(pod.topologySpreadConstraints).length > 0;
+      if (!isRedundant(server) || isSpread || ownsPort || pod.hostNetwork) return null;
+      return { origin: podOrigin, message: 'nothing keeps these pods apart, so one node may take several with it' };
+    },
+  },
+  {
+    id: 'no-disruption-budget',
+    description: 'no PodDisruptionBudget covers replicated servers or Sentinels',
+    fix: {
+      summary: 'Add a PodDisruptionBudget that lets one pod go at a time',
+      snippet: yaml(
+        'apiVersion: policy/v1',
+        'kind: PodDisruptionBudget',
+        'metadata: {name: redis}',
+        'spec:',
+        '  maxUnavailable: 1',
+        '  selector: {matchLabels: {app: redis}}',
+      ),
+    },
+    confirm: '--nodes 3 --fault node-drain',
+    of: 'both',
+    check(server) {
+      const hasBudget = server.selectedBy.some(({ kind }) => kind === 'PodDisruptionBudget');
+      if (!isRedundant(server) || hasBudget) return null;
+      return {
+        origin: { object: server.workload, path: ['metadata', 'name'] },
+        message: 'without a PodDisruptionBudget, draining nodes may evict several of these pods at once',
+      };
+    },
+  },
+];

@@ -1,0 +1,190 @@
+import { posix } from 'node:path';
+import { below, isPersistent, mountAt } from '../../kube/server/pod.ts';
+import { dataFolderOf, settingValue } from '../../kube/server/server.ts';
+import { podAddress } from '../../kube/server/shell.ts';
+import { redisConf, shell, yaml } from '../../model/fix.ts';
+import { isDefault, type LintRule, originOf } from '../rule.ts';
+import { sedEdit } from '../sed.ts';
+import { hasSeveralPods, type Subject } from '../subject.ts';
+
+/** The path of nodes.conf; null outside a cluster, and when it is not known. */
+function stateFileOf(server: Subject): string | null {
+  const name = server.isCluster ? settingValue(server, 'cluster-config-file', 'nodes.conf') : null;
+  if (name === null || /[$%{]/.test(name)) return null;
+  const folder = name.startsWith('/') ? '/' : dataFolderOf(server);
+  return folder === null ? null : posix.resolve(folder, name);
+}
+
+/** The same, if a pod comes back with that file and with another IP address. */
+function keptStateFile(server: Subject): string | null {
+  const file = stateFileOf(server);
+  const { container } = server;
+  return file !== null && isPersistent(container, file) && !container.pod.hostNetwork ? file : null;
+}
+
+const meets = /\bcluster\W+meet\b/i;
+const announceAddress = yaml(
+  'args: [redis-server, /conf/redis.conf, --cluster-announce-ip, $(POD_IP)]',
+  'env:',
+  '  - name: POD_IP',
+  '    valueFrom: {fieldRef: {fieldPath: status.podIP}}',
+);
+
+const [oldIp, peerIp, newIp] = ['10.11.12.13', '10.11.12.14', '10.21.22.23'];
+const nodeLine = (ip: string, flags: string) =>
+  `${'a'.repeat(40)} ${ip}:6379@16379 ${flags} - 0 0 1 connected 0-5460`;
+const addressIn = (line: string) => line.split(' ')[1]?.replace(/:\d+@.*/, '');
+
+export const clusterRules: readonly LintRule[] = [
+  {
+    id: 'address-not-announced',
+    description: "a cluster node neither announces its pod's address nor rewrites it in nodes.conf",
+    fix: { summary: "Announce the pod's IP address at every start", snippet: announceAddress },
+    confirm: '--fault master-delete',
+    of: 'data',
+    check(server) {
+      const file = keptStateFile(server);
+      const { inPod, launch, container } = server;
+      if (file === null || !inPod.isComplete || meets.test(inPod.text)) return null;
+      if (!isDefault(server, 'cluster-announce-ip', 'cluster-announce-hostname')) return null;
+      const name = posix.basename(file);
+      const touches = inPod.steps.some(
+        (step) => step !== launch && [step.text, ...step.words].join().includes(name),
+      );
+      if (touches || inPod.text.includes('myself')) return null;
+      return {
+        origin: launch?.origin ?? container.origin,
+        message: `a pod that comes back with a new IP address still has the old one in ${file}, and sends clients there`,
+      };
+    },
+  },
+  {
+    id: 'address-rewrite-wrong',
+    description: "the sed command for nodes.conf writes a wrong address, or changes other nodes' too",
+    fix: {
+      summary: "Replace the whole address, and only in the line with the flag myself",
+      snippet: shell('sed -E -i "/myself/ s/ [0-9.]*:/ $POD_IP:/" /data/nodes.conf'),
+    },
+    confirm: '--fault master-delete',
+    of: 'data',
+    check(server) {
+      const file = keptStateFile(server);
+      const [step, another] = server.beforeStart.steps.filter(
+        ({ program, words }) => program === 'sed' && words.at(-1) === file && words.some((word) => /^-[Er]?i/.test(word)),
+      );
+      if (!step || another) return null;
+      const edit = sedEdit(step.words.slice(1).map((word) => word.replaceAll(podAddress, newIp)));
+      if (edit === null) return null;
+      const own = addressIn(edit(nodeLine(oldIp, 'myself,master')));
+      const { origin } = step;
+      if (addressIn(edit(nodeLine(peerIp, 'master'))) === newIp) {
+        return { origin, message: `this gives every node in ${file} the address of this pod` };
+      }
+      // Redis learns an empty address anew, and an announced one replaces the file's.
+      if (!own || own === oldIp || own === newIp || !isDefault(server, 'cluster-announce-ip')) return null;
+      return { origin, message: `in a pod at ${newIp}, this turns the node's address ${oldIp} into ${own}` };
+    },
+  },
+  {
+    id: 'nodes-conf-not-persistent',
+    description: 'nodes.conf is not on a volume that outlives the pod',
+    fix: {
+      summary: 'Keep cluster-config-file on a volume from volumeClaimTemplates',
+      snippet: redisConf('dir /data', 'cluster-config-file /data/nodes.conf'),
+    },
+    confirm: '--fault master-delete',
+    of: 'data',
+    check(server) {
+      const file = stateFileOf(server);
+      if (file === null || isPersistent(server.container, file)) return null;
+      // Such a set-up replaces its nodes on purpose, or links the file to a volume.
+      if (/\bcluster\W+forget\b|\bdel-node\b|\bln\s/i.test(server.inPod.text)) return null;
+      const isMoved = settingValue(server, 'cluster-config-file', '')?.startsWith('/');
+      const volume = isMoved ? null : mountAt(server.container, file);
+      return {
+        origin: volume?.origin ?? originOf(server, 'cluster-config-file'),
+        message: `${file} is lost with the pod, which comes back as a new node outside the cluster`,
+      };
+    },
+  },
+  {
+    id: 'nodes-conf-required-at-first-start',
+    description: 'a start script with set -e reads nodes.conf, which the first start does not have',
+    fix: {
+      summary: 'Read nodes.conf only if it exists',
+      snippet: shell('if [ -s /data/nodes.conf ]; then', '  sed -E -i "/myself/ s/ [0-9.]*:/ $POD_IP:/" /data/nodes.conf', 'fi'),
+    },
+    confirm: '--fault noop',
+    of: 'data',
+    check(server) {
+      const file = stateFileOf(server);
+      if (file === null || !server.beforeStart.isComplete) return null;
+      for (const step of server.beforeStart.steps) {
+        const { program, words, output, end, origin } = step;
+        const mayAvoid = ['exit', 'return', 'cp', 'mv', 'touch'].includes(program) || output === file;
+        if (mayAvoid || step === server.launch) return null;
+        const reads = ['sed', 'grep', 'cat', 'awk'].includes(program) && words.at(-1) === file;
+        if (reads && step.stopsOnError && !step.isConditional && (end === '\n' || end === ';')) {
+          return { origin, message: `${program} fails while there is no ${file}, and set -e ends the script` };
+        }
+      }
+      return null;
+    },
+  },
+  {
+    id: 'cluster-cannot-regroup',
+    description: 'nothing introduces the nodes to each other when all pods have new addresses',
+    fix: {
+      summary: 'After each start, send CLUSTER MEET to the peers by their DNS names, as the shipped cluster-dns.yaml does',
+      snippet: shell('for peer in $PEERS; do redis-cli -h "$peer" cluster meet "$POD_IP" 6379; done'),
+    },
+    confirm: '--fault all-delete --claims one-pod,all',
+    of: 'data',
+    check(server) {
+      const { inPod, namespace, container } = server;
+      const announced = server.setting('cluster-announce-ip');
+      const moves = announced.state === 'default' || (announced.state === 'set' && announced.isPodAddress);
+      if (!moves || keptStateFile(server) === null || !hasSeveralPods(server)) return null;
+      const looksUp = /\b(getent|nslookup|dig|kubectl|curl)\b/.test(inPod.text);
+      if (!inPod.isComplete || looksUp || namespace.mentions(meets)) return null;
+      return {
+        origin: container.origin,
+        message: 'when all pods restart at once, each node knows only the old IP addresses of the others, and the cluster stays down',
+      };
+    },
+  },
+  {
+    id: 'cluster-too-small',
+    description: 'a cluster has fewer than the six pods that three masters with a replica each need',
+    fix: { summary: 'Run at least three masters with one replica each', snippet: yaml('replicas: 6') },
+    confirm: '--fault master-delete',
+    of: 'data',
+    check(server) {
+      const { isCluster, replicas, namespace, workload } = server;
+      if (!isCluster || namespace.clusterWorkloads > 1 || !hasSeveralPods(server)) return null;
+      if (Number(replicas) >= 6) return null;
+      return {
+        origin: below({ object: workload, path: [] }, 'spec', 'replicas'),
+        message: `with ${replicas} pods, a master has no replica, or too few masters are left to elect one`,
+      };
+    },
+  },
+  {
+    id: 'full-coverage-required',
+    description: 'one shard without a master stops the whole cluster',
+    fix: {
+      summary: 'Let the other shards go on serving',
+      snippet: redisConf('cluster-require-full-coverage no'),
+    },
+    confirm: '--fault shard-delete --outage-budget 3s --claims one-pod,shard --away 10s',
+    of: 'data',
+    check(server) {
+      const name = 'cluster-require-full-coverage';
+      if (!server.isCluster || settingValue(server, name, 'yes') !== 'yes') return null;
+      return {
+        origin: originOf(server, name),
+        message: `${name} is yes${isDefault(server, name) ? ' by default' : ''}: while one shard has no master, all shards answer CLUSTERDOWN`,
+      };
+    },
+  },
+];

@@ -1,0 +1,117 @@
+import { isPersistent } from '../../kube/server/pod.ts';
+import { settingValue } from '../../kube/server/server.ts';
+import { redisConf, sentinelConf, shell } from '../../model/fix.ts';
+import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
+
+const resets = /\bsentinel\W+reset\b/i;
+/** Sentinel's own default. */
+const slowDetectionMs = 30_000;
+
+export const sentinelRules: readonly LintRule[] = [
+  {
+    id: 'quorum-needs-every-sentinel',
+    description: 'the loss of one Sentinel leaves too few for the quorum or for a majority',
+    fix: {
+      summary: 'Run at least three Sentinels, with a quorum of a bare majority',
+      snippet: sentinelConf('sentinel monitor mymaster redis-0.redis 6379 2'),
+    },
+    confirm: '--fault master-delete',
+    of: 'sentinel',
+    check(server) {
+      const [master = null, , , quorum] = wordsOf(server, 'sentinel monitor');
+      const pods = server.namespace.sentinelPods(master);
+      if (!pods) return null;
+      const majority = Math.floor(pods / 2) + 1;
+      const needed = Math.max(majority, Number(quorum) || 0);
+      if (needed < pods) return null;
+      return {
+        origin: needed > majority ? originOf(server, 'sentinel monitor') : { object: server.workload, path: ['spec', 'replicas'] },
+        message: `a failover needs ${needed} of ${pods} Sentinels, so there is none while one of their pods is down`,
+      };
+    },
+  },
+  {
+    id: 'sentinel-identity-changes',
+    description: 'a Sentinel comes back with a new id and a new address',
+    fix: {
+      summary: "Derive the Sentinel's id from the pod's name",
+      snippet: shell('echo "sentinel myid $(hostname | sha1sum | cut -c 1-40)" >> sentinel.conf'),
+    },
+    confirm: '--fault master-delete',
+    of: 'sentinel',
+    check(server) {
+      const { settings, container, namespace } = server;
+      const announced = server.setting('sentinel announce-ip');
+      const moves = announced.state === 'default' || (announced.state === 'set' && announced.isPodAddress);
+      if (!moves || !isDefault(server, 'sentinel myid') || container.pod.hostNetwork) return null;
+      if (!settings.file?.startsWith('/') || isPersistent(container, settings.file)) return null;
+      if (namespace.mentions(resets)) return null;
+      return {
+        origin: originOf(server, 'sentinel monitor'),
+        message: 'each restart leaves a stale entry in the other Sentinels, and those count towards the majority of later elections',
+      };
+    },
+  },
+  {
+    id: 'slow-failure-detection',
+    description: 'down-after-milliseconds is 30 s or more',
+    fix: {
+      summary: 'Lower down-after-milliseconds to what your outage budget allows',
+      snippet: sentinelConf('sentinel down-after-milliseconds mymaster 5000'),
+    },
+    confirm: '--fault process-kill --outage-budget 15s',
+    of: 'sentinel',
+    check(server) {
+      const name = 'sentinel down-after-milliseconds';
+      const isUnset = isDefault(server, name) && server.setting('sentinel monitor').state === 'set';
+      const ms = isUnset ? slowDetectionMs : Number(wordsOf(server, name)[1]);
+      if (!(ms >= slowDetectionMs)) return null;
+      return {
+        origin: originOf(server, isUnset ? 'sentinel monitor' : name),
+        message: `when the master fails, writes stop for at least ${ms / 1000} s${isUnset ? ", Sentinel's default" : ''}`,
+      };
+    },
+  },
+  {
+    id: 'start-ignores-sentinels',
+    description: 'a server takes its role at the start without asking who the master is',
+    fix: {
+      summary: 'Ask the Sentinels for the master before the start, as the shipped sentinel.yaml does',
+      snippet: shell(
+        'master=$(redis-cli -h redis-sentinel -p 26379 sentinel get-master-addr-by-name mymaster | head -n 1)',
+      ),
+    },
+    confirm: '--fault master-delete --hold none',
+    of: 'data',
+    check(server) {
+      const { sentinels, beforeStart, settings, container, launch } = server;
+      if (sentinels.length === 0 || settings.isOpaque || !beforeStart.isComplete || !launch) return null;
+      // A configuration on a claim keeps the role, because Sentinel has it rewritten.
+      if (settings.file !== null && isPersistent(container, settings.file)) return null;
+      const asks = /-cli\b|_CLI\b|\b(nc|socat|curl|wget|kubectl)\b|\/dev\/tcp|get-master-addr/.test(beforeStart.text);
+      if (asks || server.setting('replicaof').state === 'set') return null;
+      return {
+        origin: launch.origin,
+        message: 'the first master starts as a master again, even after a failover or without its data, which the replicas then copy',
+      };
+    },
+  },
+  {
+    id: 'no-write-fence',
+    description: 'a master that Sentinels can replace takes writes without any replica',
+    fix: {
+      summary: 'Let a master refuse writes once no replica follows it',
+      snippet: redisConf('min-replicas-to-write 1', 'min-replicas-max-lag 5'),
+    },
+    confirm: '--fault process-pause',
+    of: 'data',
+    check(server) {
+      const name = 'min-replicas-to-write';
+      if (server.sentinels.length === 0 || settingValue(server, name, '0') !== '0') return null;
+      return {
+        origin: originOf(server, name),
+        message: `${name} is 0: a master that was replaced while cut off or paused acknowledges writes that are then discarded`,
+      };
+    },
+  },
+];

@@ -1,0 +1,130 @@
+import { crlfFiles } from '../../kube/crlf-scripts.ts';
+import { fileAt } from '../../kube/server/trace.ts';
+import { settingValue } from '../../kube/server/server.ts';
+import { redisConf, shell, yaml } from '../../model/fix.ts';
+import { asList } from '../../model/json-value.ts';
+import { editDistance } from '../../model/suggestion.ts';
+import { type LintRule, originOf } from '../rule.ts';
+
+/**
+ * Common directives, none of which is one edit away from another that Redis or Valkey has. Each
+ * version adds directives, so an unknown name alone proves nothing.
+ */
+const commonDirectives = `appendonly appendfsync appendfilename appenddirname aof-load-truncated
+  aof-use-rdb-preamble auto-aof-rewrite-percentage auto-aof-rewrite-min-size cluster-enabled
+  cluster-config-file cluster-node-timeout cluster-require-full-coverage cluster-announce-ip
+  cluster-announce-port cluster-announce-bus-port cluster-announce-hostname cluster-migration-barrier
+  cluster-replica-validity-factor cluster-allow-reads-when-down cluster-preferred-endpoint-type
+  client-output-buffer-limit daemonize databases dbfilename loglevel masterauth masteruser maxclients
+  maxmemory maxmemory-policy maxmemory-samples min-replicas-to-write min-replicas-max-lag
+  notify-keyspace-events protected-mode rdbchecksum rdbcompression rename-command replicaof
+  replica-announce-ip replica-announce-port replica-priority replica-read-only
+  replica-serve-stale-data repl-backlog-size repl-diskless-load repl-diskless-sync
+  repl-diskless-sync-delay repl-timeout requirepass stop-writes-on-bgsave-error tcp-backlog
+  tcp-keepalive tls-auth-clients tls-ca-cert-file tls-cert-file tls-cluster tls-key-file
+  tls-replication`.split(/\s+/);
+const isCommon = new Set(commonDirectives);
+
+function meantDirective(name: string): string | undefined {
+  if (isCommon.has(name)) return undefined;
+  return commonDirectives.find(
+    (one) =>
+      Math.abs(one.length - name.length) <= 1 &&
+      // One edit leaves the start or the end as it is.
+      (one.slice(0, 3) === name.slice(0, 3) || one.slice(-3) === name.slice(-3)) &&
+      editDistance(name.replaceAll('_', '-'), one) <= 1,
+  );
+}
+
+const variable = /^\$(\([A-Z_]+\)|\{[A-Z_]+\}|[A-Z]+_[A-Z_]+|HOSTNAME)(\.|$)/;
+
+export const startRules: readonly LintRule[] = [
+  {
+    id: 'misspelt-directive',
+    description: 'a directive is one letter away from a common one',
+    fix: { summary: 'Correct the name of the directive', snippet: redisConf('cluster-require-full-coverage no') },
+    confirm: '--fault noop',
+    of: 'both',
+    check({ settings }) {
+      for (const { name, origin } of settings.directives) {
+        const meant = meantDirective(name);
+        if (meant) return { origin, message: `the server exits at the unknown directive ${name}; did you mean ${meant}?` };
+      }
+      return null;
+    },
+  },
+  {
+    id: 'variable-not-expanded',
+    description: 'a directive has a variable that nothing replaces',
+    fix: {
+      summary: "Pass the setting in the container's args as $(NAME), with NAME defined in env",
+      snippet: yaml(
+        'args: [redis-server, /conf/redis.conf, --cluster-announce-ip, $(POD_IP)]',
+        'env:',
+        '  - name: POD_IP',
+        '    valueFrom: {fieldRef: {fieldPath: status.podIP}}',
+      ),
+    },
+    confirm: '--fault master-delete',
+    of: 'both',
+    check({ settings }) {
+      const last = new Map(settings.directives.map((one) => [one.name, one]));
+      const found = [...last.values()].find(
+        ({ name, words, isVerbatim }) =>
+          isVerbatim && words.some((word) => variable.test(word ?? '')) && settings.get(name).state === 'set',
+      );
+      if (!found) return null;
+      return {
+        origin: found.origin,
+        message: `${found.name} gets the variable's name as its value: Redis expands none, and Kubernetes only a defined $(NAME) in command and args`,
+      };
+    },
+  },
+  {
+    id: 'script-not-executable',
+    description: "a container's command is a mounted file without the execute bit",
+    fix: {
+      summary: 'Mount the script with an executable mode',
+      snippet: yaml('configMap:', '  name: redis', '  defaultMode: 0555'),
+    },
+    confirm: '--fault noop',
+    of: 'both',
+    check({ containers }) {
+      for (const container of containers) {
+        const file = fileAt(container, String(asList(container.spec.command)[0]));
+        if (!file || (file.mode & 0o111) !== 0) continue;
+        return {
+          origin: file.modeOrigin,
+          message: `${file.key} has mode 0${file.mode.toString(8)}, so container ${container.name} fails with "permission denied"`,
+        };
+      }
+      return null;
+    },
+  },
+  {
+    id: 'script-has-crlf',
+    description: 'a script that the pod runs has CRLF line ends',
+    fix: { summary: 'Save the script with LF line ends', snippet: shell("sed -i 's/\\r$//' start.sh") },
+    confirm: '--fault noop',
+    of: 'both',
+    check({ containers }) {
+      const [file] = containers.flatMap(crlfFiles);
+      if (!file) return null;
+      return { origin: file.origin, message: `${file.key} has CRLF line ends, and a shell takes the CR for a part of each line` };
+    },
+  },
+  {
+    id: 'server-daemonizes',
+    description: "daemonize yes ends the container's main process",
+    fix: { summary: 'Keep the server in the foreground', snippet: redisConf('daemonize no') },
+    confirm: '--fault noop',
+    of: 'both',
+    check(server) {
+      if (server.launch?.isChild !== false || settingValue(server, 'daemonize', 'no') !== 'yes') return null;
+      return {
+        origin: originOf(server, 'daemonize'),
+        message: 'the server goes to the background, and the container ends at once',
+      };
+    },
+  },
+];

@@ -1,0 +1,103 @@
+import { below, isPersistent, mountAt } from '../../kube/server/pod.ts';
+import { dataFolderOf, type Server, settingValue } from '../../kube/server/server.ts';
+import { redisConf, yaml } from '../../model/fix.ts';
+import { asMap } from '../../model/json-value.ts';
+import { isDefault, type LintRule, originOf } from '../rule.ts';
+
+/** Whether the server writes its data to disk; null when that is not known. */
+export function persists(server: Server): boolean | null {
+  const aof = settingValue(server, 'appendonly', 'no');
+  const save = settingValue(server, 'save', '3600');
+  if (aof === 'yes' || /^\d/.test(save ?? '')) return true;
+  return aof === 'no' && save === '' ? false : null;
+}
+
+/** The data folder, if it is known and outlives the pod. */
+export function persistentFolder(server: Server): string | null {
+  const folder = dataFolderOf(server);
+  return folder !== null && isPersistent(server.container, folder) ? folder : null;
+}
+
+export const storageRules: readonly LintRule[] = [
+  {
+    id: 'persistence-off',
+    description: 'the data folder is on a persistent volume, but neither AOF nor snapshots are on',
+    fix: { summary: 'Turn on the append-only file', snippet: redisConf('appendonly yes') },
+    confirm: '--fault master-delete --hold none',
+    of: 'data',
+    check(server) {
+      const folder = persistentFolder(server);
+      if (folder === null || persists(server) !== false) return null;
+      return {
+        origin: originOf(server, isDefault(server, 'appendonly') ? 'save' : 'appendonly'),
+        message: `writes are not saved to ${folder}: a master that restarts has lost them, and its replicas copy that`,
+      };
+    },
+  },
+  {
+    id: 'data-not-persistent',
+    description: 'persistence is configured, but the data folder is lost with the pod',
+    fix: {
+      summary: 'Mount a volume from volumeClaimTemplates at the data folder',
+      snippet: yaml(
+        'volumeClaimTemplates:',
+        '  - metadata: {name: data}',
+        '    spec:',
+        '      accessModes: [ReadWriteOnce]',
+        '      resources: {requests: {storage: 1Gi}}',
+      ),
+    },
+    confirm: '--fault all-delete --claims one-pod,all',
+    of: 'data',
+    check(server) {
+      const folder = dataFolderOf(server);
+      const isAskedFor =
+        settingValue(server, 'appendonly', 'no') === 'yes' || /^\d/.test(settingValue(server, 'save', '') ?? '');
+      if (folder === null || !isAskedFor || isPersistent(server.container, folder)) return null;
+      if (server.beforeStart.steps.some(({ program }) => program === 'ln')) return null;
+      return {
+        origin: mountAt(server.container, folder)?.origin ?? originOf(server, 'dir'),
+        message: `the server saves its data to ${folder}, which is deleted with the pod`,
+      };
+    },
+  },
+  {
+    id: 'aof-never-synced',
+    description: 'appendfsync no leaves it to the kernel when the append-only file reaches the disk',
+    fix: { summary: 'Sync the append-only file every second', snippet: redisConf('appendfsync everysec') },
+    confirm: '--nodes 2 --fault node-stop',
+    of: 'data',
+    check(server) {
+      if (settingValue(server, 'appendonly', 'no') !== 'yes') return null;
+      if (settingValue(server, 'appendfsync', 'everysec') !== 'no') return null;
+      return {
+        origin: originOf(server, 'appendfsync'),
+        message: 'a node that loses power loses about 30 s of writes, and may leave a file that does not load',
+      };
+    },
+  },
+  {
+    id: 'claim-not-writable',
+    description: 'runAsUser without fsGroup on a claim',
+    fix: {
+      summary: "Set the pod's fsGroup, so that the kubelet makes the volume writable",
+      snippet: yaml('securityContext:', '  runAsUser: 999', '  fsGroup: 999'),
+    },
+    confirm: '--provider kubeconfig --fault noop',
+    of: 'data',
+    check(server) {
+      const { container, beforeStart } = server;
+      const folder = dataFolderOf(server);
+      if (folder === null || mountAt(container, folder)?.source !== 'persistentVolumeClaim') return null;
+      const [own, shared] = [asMap(container.spec.securityContext), asMap(container.pod.securityContext)];
+      const user = own.runAsUser ?? shared.runAsUser;
+      if (!user || shared.fsGroup !== undefined || shared.supplementalGroups !== undefined) return null;
+      if (!beforeStart.isComplete || /\bch(own|mod)\b/.test(beforeStart.text)) return null;
+      const origin = own.runAsUser === undefined ? container.podOrigin : container.origin;
+      return {
+        origin: below(origin, 'securityContext', 'runAsUser'),
+        message: `a new block volume belongs to root, so user ${user} cannot write to ${folder}`,
+      };
+    },
+  },
+];

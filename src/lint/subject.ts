@@ -1,0 +1,160 @@
+import { namespacesIn, type Server, serversOf, settingValue } from '../kube/server/server.ts';
+import { asMap } from '../model/json-value.ts';
+import type { KubeObject } from '../model/kube-object.ts';
+
+/** A server with its relations to the other objects, which rules look up in constant time. */
+export interface Subject extends Server {
+  readonly isCluster: boolean;
+  /** The Sentinels that watch this data server. */
+  readonly sentinels: Subject[];
+  /** The data servers that this Sentinel watches. */
+  readonly watched: Subject[];
+  /** The Services and disruption budgets that select its pods. */
+  readonly selectedBy: KubeObject[];
+  readonly namespace: Namespace;
+}
+
+/** What a namespace has, each computed once. */
+export interface Namespace {
+  /** How many workloads run servers in cluster mode, or may do so. */
+  readonly clusterWorkloads: number;
+  /** The pods of all Sentinels that may watch a master of this name; null when not known. */
+  sentinelPods(master: string | null): number | null;
+  /** Whether any ConfigMap or workload matches; `pattern` must be a constant. */
+  mentions(pattern: RegExp): boolean;
+  /** The Roles bound to a service account; null when one of them is not among the objects. */
+  rolesOf(account: string): readonly KubeObject[] | null;
+}
+
+export function subjectsOf(objects: readonly KubeObject[]): readonly Subject[] {
+  const namespaceOf = namespacesIn(objects);
+  const servers = Map.groupBy(serversOf(objects), ({ workload }) => namespaceOf(workload));
+  const members = Map.groupBy(objects, namespaceOf);
+  const bindings = objects.filter(({ kind }) => kind === 'ClusterRoleBinding');
+  const clusterWide = new Set(bindings.flatMap(accountsOf));
+  return [...servers].flatMap(([name, own]) => {
+    const others = members.get(name) ?? [];
+    const namespace = namespaceWith(own, others, clusterWide);
+    const subjects = own.map(
+      (server): Subject => ({
+        ...server,
+        isCluster: settingValue(server, 'cluster-enabled', 'no') === 'yes',
+        ...{ sentinels: [], watched: [], selectedBy: [], namespace },
+      }),
+    );
+    linkSentinels(subjects);
+    linkSelectors(subjects, others);
+    return subjects;
+  });
+}
+
+function accountsOf({ subjects }: KubeObject): readonly string[] {
+  return Array.isArray(subjects) ? subjects.map((one) => String(asMap(one).name)) : [];
+}
+
+function namespaceWith(
+  servers: readonly Server[],
+  objects: readonly KubeObject[],
+  clusterWide: ReadonlySet<string>,
+): Namespace {
+  const pods = new Map<string | null, number>();
+  let allPods = 0;
+  for (const server of servers.filter(({ kind }) => kind === 'sentinel')) {
+    const master = settingValue(server, 'sentinel monitor', '');
+    pods.set(master, (pods.get(master) ?? 0) + (server.replicas ?? Number.NaN));
+    allPods += server.replicas ?? Number.NaN;
+  }
+  const roles = new Map(
+    objects.filter(({ kind }) => kind === 'Role').map((role) => [role.metadata.name, role]),
+  );
+  const bound = Map.groupBy(
+    objects
+      .filter(({ kind }) => kind === 'RoleBinding')
+      .flatMap((binding) => {
+        const { kind, name } = asMap(binding.roleRef);
+        const role = kind === 'Role' ? roles.get(String(name)) : undefined;
+        return accountsOf(binding).map((account) => ({ account, role }));
+      }),
+    ({ account }) => account,
+  );
+  let text: string | undefined;
+  const matches = new Map<RegExp, boolean>();
+  return {
+    clusterWorkloads: servers.filter(
+      (server) => server.kind === 'data' && settingValue(server, 'cluster-enabled', 'no') !== 'no',
+    ).length,
+    sentinelPods(master) {
+      const count = master === null ? allPods : (pods.get(master) ?? 0) + (pods.get(null) ?? 0);
+      return Number.isNaN(count) ? null : count;
+    },
+    mentions(pattern) {
+      text ??= objects
+        .flatMap(({ data, spec }) => [...Object.values(asMap(data)), JSON.stringify(spec)])
+        .join('\n')
+        .replaceAll(/^[ \t]*#.*$/gm, '');
+      if (!matches.has(pattern)) matches.set(pattern, pattern.test(text));
+      return matches.get(pattern) === true;
+    },
+    rolesOf(account) {
+      const all = bound.get(account) ?? [];
+      const known = all.flatMap(({ role }) => role ?? []);
+      return known.length < all.length || clusterWide.has(account) ? null : known;
+    },
+  };
+}
+
+/** A Sentinel watches the server in its own pod, or else the workloads whose pods it names. */
+function linkSentinels(subjects: readonly Subject[]): void {
+  const data = Map.groupBy(
+    subjects.filter(({ kind }) => kind === 'data'),
+    ({ workload }) => workload.metadata.name,
+  );
+  for (const sentinel of subjects.filter(({ kind }) => kind === 'sentinel')) {
+    const { workload, beforeStart, settings, container } = sentinel;
+    const beside = data.get(workload.metadata.name)?.filter((one) => one.workload === workload);
+    const text = [
+      beforeStart.text,
+      JSON.stringify(container.spec.env),
+      ...settings.directives.flatMap(({ words }) => words),
+    ].join(' ');
+    const pods = (text.match(/[a-z\d-]+/g) ?? []).flatMap((word) => /^(.+)-\d+$/.exec(word)?.[1] ?? []);
+    const named = [...new Set(pods)].flatMap((name) => data.get(name) ?? []);
+    for (const server of beside?.length ? beside : named) {
+      server.sentinels.push(sentinel);
+      sentinel.watched.push(server);
+    }
+  }
+}
+
+function linkSelectors(subjects: readonly Subject[], objects: readonly KubeObject[]): void {
+  const byLabel = Map.groupBy(
+    subjects.flatMap((subject) =>
+      Object.entries(subject.labels).map((label) => ({ label: label.join('='), subject })),
+    ),
+    ({ label }) => label,
+  );
+  for (const object of objects) {
+    const isBudget = object.kind === 'PodDisruptionBudget';
+    if (!isBudget && object.kind !== 'Service') continue;
+    const { selector } = asMap(object.spec);
+    // A budget's matchExpressions count as met, which can only silence a rule.
+    const wanted = Object.entries(asMap(isBudget ? asMap(selector).matchLabels : selector));
+    const [rarest] = wanted
+      .map((label) => byLabel.get(label.join('=')) ?? [])
+      .toSorted((a, b) => a.length - b.length);
+    for (const subject of rarest?.map((one) => one.subject) ?? (isBudget ? subjects : [])) {
+      if (wanted.every(([key, value]) => subject.labels[key] === value)) subject.selectedBy.push(object);
+    }
+  }
+}
+
+/** Whether its pods are replicas of each other or of another workload's, at least at times. */
+export function isReplicated(server: Subject): boolean {
+  const replicaOf = server.setting('replicaof');
+  const follows = replicaOf.state !== 'default' && replicaOf.origin !== null;
+  return follows || server.sentinels.length > 0 || (server.isCluster && hasSeveralPods(server));
+}
+
+export function hasSeveralPods({ replicas }: Server): boolean {
+  return replicas !== null && replicas > 1;
+}
