@@ -27,7 +27,9 @@ export function originOf(server: Server, name: string): Origin {
   const setting = server.setting(name);
   if (setting.state === 'set') return setting.origin;
   const file = server.settings.fileOrigin;
-  return file ? { object: file.object, path: file.path } : (server.launch ?? server.container).origin;
+  return file
+    ? { object: file.object, path: file.path }
+    : (server.launch ?? server.container).origin;
 }
 
 export function isDefault(server: Server, ...names: readonly string[]): boolean {

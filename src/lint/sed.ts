@@ -1,7 +1,11 @@
 import { computed } from '../kube/server/shell.ts';
 
 const command = /^(?:\/((?:[^/\\]|\\.)*)\/\s*)?s([^\w\s\\])(.*)$/;
-const classes: Readonly<Record<string, string>> = { digit: '0-9', xdigit: '0-9a-fA-F', space: '\\s' };
+const classes: Readonly<Record<string, string>> = {
+  digit: '0-9',
+  xdigit: '0-9a-fA-F',
+  space: '\\s',
+};
 
 /**
  * What `sed` with these arguments makes of each line. Null for anything but one substitution with
@@ -32,7 +36,8 @@ function regExpOf(posix: string, isExtended: boolean, flags: string): RegExp | n
         return '(){}+?|'.includes(token.slice(1)) ? token.slice(1) : token;
       });
   const source = extended.replaceAll(/\[:(\w+):\]/g, (whole, name) => classes[name] ?? whole);
-  const isSlow = /\)([*+]|\{(?![1-3]\}))|\.[*+][^(]*\)\{/.test(source) || source.split(/[*+]/).length > 6;
+  const isSlow =
+    /\)([*+]|\{(?![1-3]\}))|\.[*+][^(]*\)\{/.test(source) || source.split(/[*+]/).length > 6;
   if (isSlow || /\[:|\\[<>d]/.test(source)) return null;
   try {
     return new RegExp(source, flags);

@@ -117,7 +117,9 @@ function linkSentinels(subjects: readonly Subject[]): void {
       JSON.stringify(container.spec.env),
       ...settings.directives.flatMap(({ words }) => words),
     ].join(' ');
-    const pods = (text.match(/[a-z\d-]+/g) ?? []).flatMap((word) => /^(.+)-\d+$/.exec(word)?.[1] ?? []);
+    const pods = (text.match(/[a-z\d-]+/g) ?? []).flatMap(
+      (word) => /^(.+)-\d+$/.exec(word)?.[1] ?? [],
+    );
     const named = [...new Set(pods)].flatMap((name) => data.get(name) ?? []);
     for (const server of beside?.length ? beside : named) {
       server.sentinels.push(sentinel);
@@ -143,7 +145,8 @@ function linkSelectors(subjects: readonly Subject[], objects: readonly KubeObjec
       .map((label) => byLabel.get(label.join('=')) ?? [])
       .toSorted((a, b) => a.length - b.length);
     for (const subject of rarest?.map((one) => one.subject) ?? (isBudget ? subjects : [])) {
-      if (wanted.every(([key, value]) => subject.labels[key] === value)) subject.selectedBy.push(object);
+      if (wanted.every(([key, value]) => subject.labels[key] === value))
+        subject.selectedBy.push(object);
     }
   }
 }

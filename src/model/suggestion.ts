@@ -23,7 +23,7 @@ export function didYouMean(word: string, candidates: Iterable<string>, prefix = 
   return name === null ? '' : `; did you mean ${prefix}${name}?`;
 }
 
-function editDistance(a: string, b: string): number {
+export function editDistance(a: string, b: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, column) => column);
   for (let row = 1; row <= a.length; row++) {

@@ -32,6 +32,6 @@ export function replayOf({ reportDir, seed, setup, faults }: Plan): Replay {
   };
 }
 
-function shellWord(text: string): string {
+export function shellWord(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -14,6 +14,7 @@ const root = join(import.meta.dirname, '..', '..', 'src');
 const layers: readonly (readonly string[])[] = [
   ['.'],
   ['action', 'cli'],
+  ['lint'],
   ['run'],
   ['fault', 'workload'],
   ['topology/cluster', 'topology/replication', 'topology'],

@@ -9,11 +9,19 @@ import { hasSeveralPods, isReplicated, type Subject } from '../subject.ts';
 function hasPassword(server: Server): boolean {
   const [password] = wordsOf(server, 'requirepass');
   // An ACL may let the default user in without it.
-  return password !== undefined && password !== '' && isDefault(server, 'aclfile') && !aclOf(server).includes('nopass');
+  return (
+    password !== undefined &&
+    password !== '' &&
+    isDefault(server, 'aclfile') &&
+    !aclOf(server).includes('nopass')
+  );
 }
 
 function aclOf({ settings }: Server): readonly (string | null)[] {
-  return settings.directives.findLast(({ name, words }) => name === 'user' && words[0] === 'default')?.words ?? [];
+  return (
+    settings.directives.findLast(({ name, words }) => name === 'user' && words[0] === 'default')
+      ?.words ?? []
+  );
 }
 
 /** Whether the last of the ACL's rules that covers a command takes it away. */
@@ -24,16 +32,22 @@ function denies(acl: readonly (string | null)[], command: string): boolean {
 
 /** Whether the servers copy from each other, so that each has the settings of its master. */
 function followsItsOwnKind(server: Subject): boolean {
-  return isReplicated(server) && hasSeveralPods(server) && server.setting('replicaof').state !== 'set';
+  return (
+    isReplicated(server) && hasSeveralPods(server) && server.setting('replicaof').state !== 'set'
+  );
 }
 
 /** The Services that lead to the server's own port. */
 function servicesOf(server: Subject): readonly KubeObject[] {
-  const port = Number(settingValue(server, 'port', server.kind === 'data' ? '6379' : '26379') ?? 6379);
+  const port = Number(
+    settingValue(server, 'port', server.kind === 'data' ? '6379' : '26379') ?? 6379,
+  );
   const declared = asList(server.container.spec.ports).map(asMap);
   const name = declared.find(({ containerPort }) => containerPort === port)?.name;
   return server.selectedBy.filter(({ kind, spec }) => {
-    const targets = asList(asMap(spec).ports).map((one) => asMap(one).targetPort ?? asMap(one).port);
+    const targets = asList(asMap(spec).ports).map(
+      (one) => asMap(one).targetPort ?? asMap(one).port,
+    );
     return kind === 'Service' && (targets.includes(port) || targets.includes(name));
   });
 }
@@ -45,8 +59,13 @@ function writeRules({ container, namespace }: Subject, resource: string) {
   return (
     namespace.rolesOf(String(container.pod.serviceAccountName ?? 'default'))?.flatMap((object) =>
       asList(object.rules)
-        .map((rule, index) => ({ rule: asMap(rule), origin: { object, path: ['rules', index, 'resourceNames'] } }))
-        .filter(({ rule }) => has(rule, 'resources', resource) && has(rule, 'verbs', 'patch', 'update')),
+        .map((rule, index) => ({
+          rule: asMap(rule),
+          origin: { object, path: ['rules', index, 'resourceNames'] },
+        }))
+        .filter(
+          ({ rule }) => has(rule, 'resources', resource) && has(rule, 'verbs', 'patch', 'update'),
+        ),
     ) ?? null
   );
 }
@@ -57,13 +76,19 @@ export const accessRules: readonly LintRule[] = [
     description: 'replicated servers have requirepass but no masterauth',
     fix: {
       summary: 'Give masterauth the same password as requirepass',
-      snippet: yaml('args: [redis-server, --requirepass, $(REDIS_PASSWORD), --masterauth, $(REDIS_PASSWORD)]'),
+      snippet: yaml(
+        'args: [redis-server, --requirepass, $(REDIS_PASSWORD), --masterauth, $(REDIS_PASSWORD)]',
+      ),
     },
     confirm: '--fault master-delete',
     of: 'data',
     check(server) {
-      if (!followsItsOwnKind(server) || !hasPassword(server) || !isDefault(server, 'masterauth')) return null;
-      return { origin: originOf(server, 'requirepass'), message: 'no replica can log in to its master, so none has the data' };
+      if (!followsItsOwnKind(server) || !hasPassword(server) || !isDefault(server, 'masterauth'))
+        return null;
+      return {
+        origin: originOf(server, 'requirepass'),
+        message: 'no replica can log in to its master, so none has the data',
+      };
     },
   },
   {
@@ -71,16 +96,24 @@ export const accessRules: readonly LintRule[] = [
     description: 'the ACL denies PSYNC and SYNC to the user that replicas log in as',
     fix: {
       summary: 'Give the replicas a user of their own',
-      snippet: redisConf('user replica on >PASSWORD +psync +replconf +ping', 'masteruser replica', 'masterauth PASSWORD'),
+      snippet: redisConf(
+        'user replica on >PASSWORD +psync +replconf +ping',
+        'masteruser replica',
+        'masterauth PASSWORD',
+      ),
     },
     confirm: '--fault master-delete',
     of: 'data',
     check(server) {
       const acl = aclOf(server);
       if (!followsItsOwnKind(server) || !isDefault(server, 'masteruser', 'aclfile')) return null;
-      if (!denies(acl, 'psync') || !denies(acl, 'sync') || server.setting('user').state !== 'set') return null;
+      if (!denies(acl, 'psync') || !denies(acl, 'sync') || server.setting('user').state !== 'set')
+        return null;
       const line = server.settings.directives.find(({ words }) => words === acl);
-      return { origin: (line ?? server.container).origin, message: 'the default user may not run PSYNC or SYNC, so no replica gets the data' };
+      return {
+        origin: (line ?? server.container).origin,
+        message: 'the default user may not run PSYNC or SYNC, so no replica gets the data',
+      };
     },
   },
   {
@@ -93,7 +126,8 @@ export const accessRules: readonly LintRule[] = [
     confirm: '--fault master-delete',
     of: 'sentinel',
     check(server) {
-      if (!server.watched.some(hasPassword) || !isDefault(server, 'sentinel auth-pass')) return null;
+      if (!server.watched.some(hasPassword) || !isDefault(server, 'sentinel auth-pass'))
+        return null;
       return {
         origin: originOf(server, 'sentinel monitor'),
         message: 'the Sentinels cannot log in to the servers, so they find no replica to promote',
@@ -105,43 +139,63 @@ export const accessRules: readonly LintRule[] = [
     description: 'the server has a password, and the exporter beside it gets none',
     fix: {
       summary: 'Give the exporter the password from the Secret',
-      snippet: yaml('env:', '  - name: REDIS_PASSWORD', '    valueFrom: {secretKeyRef: {name: redis, key: password}}'),
+      snippet: yaml(
+        'env:',
+        '  - name: REDIS_PASSWORD',
+        '    valueFrom: {secretKeyRef: {name: redis, key: password}}',
+      ),
     },
     confirm: '--fault noop',
     of: 'data',
     check(server) {
       const exporter = server.containers.find(
-        ({ name, spec }) => name === 'exporter' || /(redis|valkey)[-_]exporter/.test(`${name} ${spec.image}`),
+        ({ name, spec }) =>
+          name === 'exporter' || /(redis|valkey)[-_]exporter/.test(`${name} ${spec.image}`),
       );
       if (!exporter || exporter === server.container || !hasPassword(server)) return null;
       const { command, args, env, envFrom, volumeMounts } = exporter.spec;
       const given = JSON.stringify([command, args, env, volumeMounts]);
       const isScripted = [...exporter.files.keys()].some((path) => given.includes(`"${path}"`));
       if (envFrom || isScripted || /pass|pwd|auth|secret|cred|@|KeyRef/i.test(given)) return null;
-      return { origin: exporter.origin, message: `container ${exporter.name} cannot log in, and reports the server as down` };
+      return {
+        origin: exporter.origin,
+        message: `container ${exporter.name} cannot log in, and reports the server as down`,
+      };
     },
   },
   {
     id: 'bound-to-loopback',
     description: 'a Service leads to a server that listens only on the loopback address',
-    fix: { summary: "Listen on the pod's address, and set a password", snippet: redisConf('bind * -::*') },
+    fix: {
+      summary: "Listen on the pod's address, and set a password",
+      snippet: redisConf('bind * -::*'),
+    },
     confirm: '--fault noop',
     of: 'both',
     check(server) {
       const addresses = wordsOf(server, 'bind');
       const isLocal = addresses.every((one) => /^-?(127\.0\.0\.1|::1|localhost)$/.test(one ?? ''));
       // A mesh's proxy in the pod may pass connections on to the loopback address.
-      if (addresses.length === 0 || !isLocal || server.containers.filter(({ isInit }) => !isInit).length > 1) return null;
+      if (
+        addresses.length === 0 ||
+        !isLocal ||
+        server.containers.filter(({ isInit }) => !isInit).length > 1
+      )
+        return null;
       const [service] = servicesOf(server);
       if (!service) return null;
-      return { origin: originOf(server, 'bind'), message: `connections through Service ${service.metadata.name} are refused` };
+      return {
+        origin: originOf(server, 'bind'),
+        message: `connections through Service ${service.metadata.name} are refused`,
+      };
     },
   },
   {
     id: 'master-service-selects-replicas',
     description: 'a Service that is named after the master selects every pod',
     fix: {
-      summary: 'Select by a role label that a sidecar keeps current, or let clients ask the Sentinels',
+      summary:
+        'Select by a role label that a sidecar keeps current, or let clients ask the Sentinels',
       snippet: yaml('selector:', '  app: redis', '  redis-role: master'),
     },
     confirm: '--fault master-delete',
@@ -162,19 +216,26 @@ export const accessRules: readonly LintRule[] = [
   },
   {
     id: 'labeller-misses-pods',
-    description: "the Role that lets a pod set its role label names only some of the StatefulSet's pods",
+    description:
+      "the Role that lets a pod set its role label names only some of the StatefulSet's pods",
     fix: {
       summary: 'Name every pod in resourceNames',
-      snippet: yaml('resources: [pods]', 'resourceNames: [redis-0, redis-1, redis-2]', 'verbs: [patch]'),
+      snippet: yaml(
+        'resources: [pods]',
+        'resourceNames: [redis-0, redis-1, redis-2]',
+        'verbs: [patch]',
+      ),
     },
     confirm: '--fault master-delete',
     of: 'data',
     check(server) {
       const { kind, metadata, spec } = server.workload;
-      const rules = kind === 'StatefulSet' && !asMap(spec).ordinals ? (writeRules(server, 'pods') ?? []) : [];
+      const rules =
+        kind === 'StatefulSet' && !asMap(spec).ordinals ? (writeRules(server, 'pods') ?? []) : [];
       const lists = rules.map(({ rule }) => asList(rule.resourceNames));
       const named = new Set(lists.flat());
-      if (!rules[0] || lists.some(({ length }) => length === 0) || !named.has(`${metadata.name}-0`)) return null;
+      if (!rules[0] || lists.some(({ length }) => length === 0) || !named.has(`${metadata.name}-0`))
+        return null;
       let ordinal = 0;
       while (named.has(`${metadata.name}-${ordinal}`)) ordinal++;
       if (ordinal >= Number(server.replicas)) return null;

@@ -89,7 +89,10 @@ export const capacityRules: readonly LintRule[] = [
       const ownsPort = asList(server.container.spec.ports).some((port) => asMap(port).hostPort);
       const isSpread = terms.length > 0 || asList(pod.topologySpreadConstraints).length > 0;
       if (!isRedundant(server) || isSpread || ownsPort || pod.hostNetwork) return null;
-      return { origin: podOrigin, message: 'nothing keeps these pods apart, so one node may take several with it' };
+      return {
+        origin: podOrigin,
+        message: 'nothing keeps these pods apart, so one node may take several with it',
+      };
     },
   },
   {
@@ -113,7 +116,8 @@ export const capacityRules: readonly LintRule[] = [
       if (!isRedundant(server) || hasBudget) return null;
       return {
         origin: { object: server.workload, path: ['metadata', 'name'] },
-        message: 'without a PodDisruptionBudget, draining nodes may evict several of these pods at once',
+        message:
+          'without a PodDisruptionBudget, draining nodes may evict several of these pods at once',
       };
     },
   },

@@ -60,9 +60,10 @@ export const clusterRules: readonly LintRule[] = [
   },
   {
     id: 'address-rewrite-wrong',
-    description: "the sed command for nodes.conf writes a wrong address, or changes other nodes' too",
+    description:
+      "the sed command for nodes.conf writes a wrong address, or changes other nodes' too",
     fix: {
-      summary: "Replace the whole address, and only in the line with the flag myself",
+      summary: 'Replace the whole address, and only in the line with the flag myself',
       snippet: shell('sed -E -i "/myself/ s/ [0-9.]*:/ $POD_IP:/" /data/nodes.conf'),
     },
     confirm: '--fault master-delete',
@@ -70,7 +71,8 @@ export const clusterRules: readonly LintRule[] = [
     check(server) {
       const file = keptStateFile(server);
       const [step, another] = server.beforeStart.steps.filter(
-        ({ program, words }) => program === 'sed' && words.at(-1) === file && words.some((word) => /^-[Er]?i/.test(word)),
+        ({ program, words }) =>
+          program === 'sed' && words.at(-1) === file && words.some((word) => /^-[Er]?i/.test(word)),
       );
       if (!step || another) return null;
       const edit = sedEdit(step.words.slice(1).map((word) => word.replaceAll(podAddress, newIp)));
@@ -81,8 +83,12 @@ export const clusterRules: readonly LintRule[] = [
         return { origin, message: `this gives every node in ${file} the address of this pod` };
       }
       // Redis learns an empty address anew, and an announced one replaces the file's.
-      if (!own || own === oldIp || own === newIp || !isDefault(server, 'cluster-announce-ip')) return null;
-      return { origin, message: `in a pod at ${newIp}, this turns the node's address ${oldIp} into ${own}` };
+      if (!own || own === oldIp || own === newIp || !isDefault(server, 'cluster-announce-ip'))
+        return null;
+      return {
+        origin,
+        message: `in a pod at ${newIp}, this turns the node's address ${oldIp} into ${own}`,
+      };
     },
   },
   {
@@ -112,7 +118,11 @@ export const clusterRules: readonly LintRule[] = [
     description: 'a start script with set -e reads nodes.conf, which the first start does not have',
     fix: {
       summary: 'Read nodes.conf only if it exists',
-      snippet: shell('if [ -s /data/nodes.conf ]; then', '  sed -E -i "/myself/ s/ [0-9.]*:/ $POD_IP:/" /data/nodes.conf', 'fi'),
+      snippet: shell(
+        'if [ -s /data/nodes.conf ]; then',
+        '  sed -E -i "/myself/ s/ [0-9.]*:/ $POD_IP:/" /data/nodes.conf',
+        'fi',
+      ),
     },
     confirm: '--fault noop',
     of: 'data',
@@ -121,11 +131,15 @@ export const clusterRules: readonly LintRule[] = [
       if (file === null || !server.beforeStart.isComplete) return null;
       for (const step of server.beforeStart.steps) {
         const { program, words, output, end, origin } = step;
-        const mayAvoid = ['exit', 'return', 'cp', 'mv', 'touch'].includes(program) || output === file;
+        const mayAvoid =
+          ['exit', 'return', 'cp', 'mv', 'touch'].includes(program) || output === file;
         if (mayAvoid || step === server.launch) return null;
         const reads = ['sed', 'grep', 'cat', 'awk'].includes(program) && words.at(-1) === file;
         if (reads && step.stopsOnError && !step.isConditional && (end === '\n' || end === ';')) {
-          return { origin, message: `${program} fails while there is no ${file}, and set -e ends the script` };
+          return {
+            origin,
+            message: `${program} fails while there is no ${file}, and set -e ends the script`,
+          };
         }
       }
       return null;
@@ -135,28 +149,37 @@ export const clusterRules: readonly LintRule[] = [
     id: 'cluster-cannot-regroup',
     description: 'nothing introduces the nodes to each other when all pods have new addresses',
     fix: {
-      summary: 'After each start, send CLUSTER MEET to the peers by their DNS names, as the shipped cluster-dns.yaml does',
-      snippet: shell('for peer in $PEERS; do redis-cli -h "$peer" cluster meet "$POD_IP" 6379; done'),
+      summary:
+        'After each start, send CLUSTER MEET to the peers by their DNS names, as the shipped cluster-dns.yaml does',
+      snippet: shell(
+        'for peer in $PEERS; do redis-cli -h "$peer" cluster meet "$POD_IP" 6379; done',
+      ),
     },
     confirm: '--fault all-delete --claims one-pod,all',
     of: 'data',
     check(server) {
       const { inPod, namespace, container } = server;
       const announced = server.setting('cluster-announce-ip');
-      const moves = announced.state === 'default' || (announced.state === 'set' && announced.isPodAddress);
+      const moves =
+        announced.state === 'default' || (announced.state === 'set' && announced.isPodAddress);
       if (!moves || keptStateFile(server) === null || !hasSeveralPods(server)) return null;
       const looksUp = /\b(getent|nslookup|dig|kubectl|curl)\b/.test(inPod.text);
       if (!inPod.isComplete || looksUp || namespace.mentions(meets)) return null;
       return {
         origin: container.origin,
-        message: 'when all pods restart at once, each node knows only the old IP addresses of the others, and the cluster stays down',
+        message:
+          'when all pods restart at once, each node knows only the old IP addresses of the others, and the cluster stays down',
       };
     },
   },
   {
     id: 'cluster-too-small',
-    description: 'a cluster has fewer than the six pods that three masters with a replica each need',
-    fix: { summary: 'Run at least three masters with one replica each', snippet: yaml('replicas: 6') },
+    description:
+      'a cluster has fewer than the six pods that three masters with a replica each need',
+    fix: {
+      summary: 'Run at least three masters with one replica each',
+      snippet: yaml('replicas: 6'),
+    },
     confirm: '--fault master-delete',
     of: 'data',
     check(server) {

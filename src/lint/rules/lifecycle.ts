@@ -12,7 +12,11 @@ const enoughToLoadSeconds = 300;
 
 /** What the pod's preStop hooks do, without their messages; null when that is not all known. */
 function preStopSteps({ containers }: Server): readonly Step[] | null {
-  const hooks = containers.filter(({ spec }) => valueAt(spec, ['lifecycle', 'preStop', 'sleep']) === undefined && asMap(spec.lifecycle).preStop);
+  const hooks = containers.filter(
+    ({ spec }) =>
+      valueAt(spec, ['lifecycle', 'preStop', 'sleep']) === undefined &&
+      asMap(spec.lifecycle).preStop,
+  );
   const traces = hooks.map((container) => traceHandler(container, 'lifecycle', 'preStop'));
   if (!traces.every((trace) => trace?.isComplete)) return null;
   // The first step of a script only starts the shell.
@@ -29,7 +33,8 @@ function onlyPings({ container }: Server, name: string): boolean {
   if (probe.httpGet || probe.grpc) return false;
   const trace = traceHandler(container, name);
   if (trace === null) return true;
-  const asksMore = /\b(info|role|cluster|sentinel|eval|get|set|incr|curl|wget|test -[ef])\b(?![-_/.]| -| \+)|\[ -[ef] /i;
+  const asksMore =
+    /\b(info|role|cluster|sentinel|eval|get|set|incr|curl|wget|test -[ef])\b(?![-_/.]| -| \+)|\[ -[ef] /i;
   return trace.isComplete && /\bping\b/i.test(trace.text) && !asksMore.test(trace.text);
 }
 
@@ -38,7 +43,8 @@ export const lifecycleRules: readonly LintRule[] = [
     id: 'liveness-kills-loading',
     description: 'the liveness probe fails on LOADING, and no startup probe covers the load',
     fix: {
-      summary: 'Add a startup probe that outlasts the load, or let the liveness probe accept LOADING',
+      summary:
+        'Add a startup probe that outlasts the load, or let the liveness probe accept LOADING',
       snippet: yaml(
         'startupProbe:',
         `  exec: {command: [sh, -c, '[ "$(redis-cli ping)" = PONG ]']}`,
@@ -51,11 +57,18 @@ export const lifecycleRules: readonly LintRule[] = [
     check(server) {
       const { container } = server;
       const loads = isReplicated(server) || (persists(server) && persistentFolder(server) !== null);
-      const probe = loads && !container.spec.startupProbe && traceHandler(container, 'livenessProbe');
-      if (!probe || !probe.isComplete || /loading|\|\|\s*(true|:|exit 0)/i.test(probe.text)) return null;
+      const probe =
+        loads && !container.spec.startupProbe && traceHandler(container, 'livenessProbe');
+      if (!probe || !probe.isComplete || /loading|\|\|\s*(true|:|exit 0)/i.test(probe.text))
+        return null;
       if (!/\bPONG\b|-cli -e\b/.test(probe.text)) return null;
-      const { initialDelaySeconds = 0, periodSeconds = 10, failureThreshold = 3 } = asMap(container.spec.livenessProbe);
-      const seconds = Number(initialDelaySeconds) + Number(periodSeconds) * Number(failureThreshold);
+      const {
+        initialDelaySeconds = 0,
+        periodSeconds = 10,
+        failureThreshold = 3,
+      } = asMap(container.spec.livenessProbe);
+      const seconds =
+        Number(initialDelaySeconds) + Number(periodSeconds) * Number(failureThreshold);
       if (seconds >= enoughToLoadSeconds) return null;
       return {
         origin: below(container.origin, 'livenessProbe'),
@@ -65,7 +78,8 @@ export const lifecycleRules: readonly LintRule[] = [
   },
   {
     id: 'ready-before-sync',
-    description: 'a replica counts as ready before it has the data, so a rollout moves on too early',
+    description:
+      'a replica counts as ready before it has the data, so a rollout moves on too early',
     fix: {
       summary: 'Make a replica ready only once its link to the master is up',
       snippet: yaml(
@@ -92,14 +106,18 @@ export const lifecycleRules: readonly LintRule[] = [
       if (waitsElsewhere) return null;
       return {
         origin: below(container.origin, 'readinessProbe'),
-        message: 'a replica is ready while it still waits for its full sync, so a rolling update may stop the master before any replica has the data',
+        message:
+          'a replica is ready while it still waits for its full sync, so a rolling update may stop the master before any replica has the data',
       };
     },
   },
   {
     id: 'shell-swallows-sigterm',
     description: 'a shell starts the server without exec and does not pass SIGTERM on',
-    fix: { summary: 'Start the server with exec', snippet: shell('exec redis-server /conf/redis.conf') },
+    fix: {
+      summary: 'Start the server with exec',
+      snippet: shell('exec redis-server /conf/redis.conf'),
+    },
     confirm: '--fault master-delete',
     of: 'both',
     check(server) {
@@ -107,10 +125,15 @@ export const lifecycleRules: readonly LintRule[] = [
       if (!launch?.isChild || !start.isComplete) return null;
       // An init process may signal the whole process group.
       if (/\b(trap|tini|dumb-init)\b/.test(`${start.text} ${container.spec.command}`)) return null;
-      if (preStopSteps(server)?.some(({ text }) => /\b(shutdown|p?kill|killall)\b/i.test(text)) !== false) return null;
+      if (
+        preStopSteps(server)?.some(({ text }) => /\b(shutdown|p?kill|killall)\b/i.test(text)) !==
+        false
+      )
+        return null;
       return {
         origin: launch.origin,
-        message: 'the shell stays the main process, so the server never gets SIGTERM and is killed without a clean shutdown',
+        message:
+          'the shell stays the main process, so the server never gets SIGTERM and is killed without a clean shutdown',
       };
     },
   },
@@ -119,17 +142,25 @@ export const lifecycleRules: readonly LintRule[] = [
     description: 'a preStop hook runs SENTINEL FAILOVER while the master still takes writes',
     fix: {
       summary: 'Pause writes before the failover, as the shipped sentinel-handover.yaml does',
-      snippet: shell('redis-cli client pause 30000 write', 'redis-cli -p 26379 sentinel failover mymaster'),
+      snippet: shell(
+        'redis-cli client pause 30000 write',
+        'redis-cli -p 26379 sentinel failover mymaster',
+      ),
     },
     confirm: '--fault master-delete --loss strict',
     of: 'data',
     check(server) {
       const steps = preStopSteps(server) ?? [];
       const failover = steps.find(({ text }) => /\bsentinel\s+failover\b/i.test(text));
-      if (!failover || steps.some(({ text }) => stopsWrites.test(text) || /\b(pause|coordinated)\b/i.test(text))) return null;
+      if (
+        !failover ||
+        steps.some(({ text }) => stopsWrites.test(text) || /\b(pause|coordinated)\b/i.test(text))
+      )
+        return null;
       return {
         origin: failover.origin,
-        message: 'the old master acknowledges writes until it learns of the failover, and those are lost',
+        message:
+          'the old master acknowledges writes until it learns of the failover, and those are lost',
       };
     },
   },
@@ -138,7 +169,10 @@ export const lifecycleRules: readonly LintRule[] = [
     description: 'a preStop hook stops writes and waits, but starts no failover',
     fix: {
       summary: 'Start a failover right after stopping writes, or remove the hook',
-      snippet: shell('redis-cli client pause 30000 write', 'redis-cli -p 26379 sentinel failover mymaster'),
+      snippet: shell(
+        'redis-cli client pause 30000 write',
+        'redis-cli -p 26379 sentinel failover mymaster',
+      ),
     },
     confirm: '--fault master-delete',
     of: 'data',
@@ -146,11 +180,16 @@ export const lifecycleRules: readonly LintRule[] = [
       const steps = isReplicated(server) ? (preStopSteps(server) ?? []) : [];
       const at = steps.findIndex(({ text }) => stopsWrites.test(text));
       const stop = steps[at];
-      if (!stop || !steps.slice(at).some(({ program, isConditional }) => program === 'sleep' && !isConditional)) return null;
+      if (
+        !stop ||
+        !steps.slice(at).some(({ program, isConditional }) => program === 'sleep' && !isConditional)
+      )
+        return null;
       if (steps.some(({ text }) => /failover|replicaof|slaveof/i.test(text))) return null;
       return {
         origin: stop.origin,
-        message: 'writes fail for as long as the hook sleeps, and the failover starts only after that: a graceful stop takes longer than a crash',
+        message:
+          'writes fail for as long as the hook sleeps, and the failover starts only after that: a graceful stop takes longer than a crash',
       };
     },
   },

@@ -25,7 +25,10 @@ export const sentinelRules: readonly LintRule[] = [
       const needed = Math.max(majority, Number(quorum) || 0);
       if (needed < pods) return null;
       return {
-        origin: needed > majority ? originOf(server, 'sentinel monitor') : { object: server.workload, path: ['spec', 'replicas'] },
+        origin:
+          needed > majority
+            ? originOf(server, 'sentinel monitor')
+            : { object: server.workload, path: ['spec', 'replicas'] },
         message: `a failover needs ${needed} of ${pods} Sentinels, so there is none while one of their pods is down`,
       };
     },
@@ -42,13 +45,15 @@ export const sentinelRules: readonly LintRule[] = [
     check(server) {
       const { settings, container, namespace } = server;
       const announced = server.setting('sentinel announce-ip');
-      const moves = announced.state === 'default' || (announced.state === 'set' && announced.isPodAddress);
+      const moves =
+        announced.state === 'default' || (announced.state === 'set' && announced.isPodAddress);
       if (!moves || !isDefault(server, 'sentinel myid') || container.pod.hostNetwork) return null;
       if (!settings.file?.startsWith('/') || isPersistent(container, settings.file)) return null;
       if (namespace.mentions(resets)) return null;
       return {
         origin: originOf(server, 'sentinel monitor'),
-        message: 'each restart leaves a stale entry in the other Sentinels, and those count towards the majority of later elections',
+        message:
+          'each restart leaves a stale entry in the other Sentinels, and those count towards the majority of later elections',
       };
     },
   },
@@ -76,7 +81,8 @@ export const sentinelRules: readonly LintRule[] = [
     id: 'start-ignores-sentinels',
     description: 'a server takes its role at the start without asking who the master is',
     fix: {
-      summary: 'Ask the Sentinels for the master before the start, as the shipped sentinel.yaml does',
+      summary:
+        'Ask the Sentinels for the master before the start, as the shipped sentinel.yaml does',
       snippet: shell(
         'master=$(redis-cli -h redis-sentinel -p 26379 sentinel get-master-addr-by-name mymaster | head -n 1)',
       ),
@@ -85,14 +91,18 @@ export const sentinelRules: readonly LintRule[] = [
     of: 'data',
     check(server) {
       const { sentinels, beforeStart, settings, container, launch } = server;
-      if (sentinels.length === 0 || settings.isOpaque || !beforeStart.isComplete || !launch) return null;
+      if (sentinels.length === 0 || settings.isOpaque || !beforeStart.isComplete || !launch)
+        return null;
       // A configuration on a claim keeps the role, because Sentinel has it rewritten.
       if (settings.file !== null && isPersistent(container, settings.file)) return null;
-      const asks = /-cli\b|_CLI\b|\b(nc|socat|curl|wget|kubectl)\b|\/dev\/tcp|get-master-addr/.test(beforeStart.text);
+      const asks = /-cli\b|_CLI\b|\b(nc|socat|curl|wget|kubectl)\b|\/dev\/tcp|get-master-addr/.test(
+        beforeStart.text,
+      );
       if (asks || server.setting('replicaof').state === 'set') return null;
       return {
         origin: launch.origin,
-        message: 'the first master starts as a master again, even after a failover or without its data, which the replicas then copy',
+        message:
+          'the first master starts as a master again, even after a failover or without its data, which the replicas then copy',
       };
     },
   },

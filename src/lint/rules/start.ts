@@ -1,6 +1,6 @@
 import { crlfFiles } from '../../kube/crlf-scripts.ts';
-import { fileAt } from '../../kube/server/trace.ts';
 import { settingValue } from '../../kube/server/server.ts';
+import { fileAt } from '../../kube/server/trace.ts';
 import { redisConf, shell, yaml } from '../../model/fix.ts';
 import { asList } from '../../model/json-value.ts';
 import { editDistance } from '../../model/suggestion.ts';
@@ -42,13 +42,20 @@ export const startRules: readonly LintRule[] = [
   {
     id: 'misspelt-directive',
     description: 'a directive is one letter away from a common one',
-    fix: { summary: 'Correct the name of the directive', snippet: redisConf('cluster-require-full-coverage no') },
+    fix: {
+      summary: 'Correct the name of the directive',
+      snippet: redisConf('cluster-require-full-coverage no'),
+    },
     confirm: '--fault noop',
     of: 'both',
     check({ settings }) {
       for (const { name, origin } of settings.directives) {
         const meant = meantDirective(name);
-        if (meant) return { origin, message: `the server exits at the unknown directive ${name}; did you mean ${meant}?` };
+        if (meant)
+          return {
+            origin,
+            message: `the server exits at the unknown directive ${name}; did you mean ${meant}?`,
+          };
       }
       return null;
     },
@@ -71,7 +78,9 @@ export const startRules: readonly LintRule[] = [
       const last = new Map(settings.directives.map((one) => [one.name, one]));
       const found = [...last.values()].find(
         ({ name, words, isVerbatim }) =>
-          isVerbatim && words.some((word) => variable.test(word ?? '')) && settings.get(name).state === 'set',
+          isVerbatim &&
+          words.some((word) => variable.test(word ?? '')) &&
+          settings.get(name).state === 'set',
       );
       if (!found) return null;
       return {
@@ -104,13 +113,19 @@ export const startRules: readonly LintRule[] = [
   {
     id: 'script-has-crlf',
     description: 'a script that the pod runs has CRLF line ends',
-    fix: { summary: 'Save the script with LF line ends', snippet: shell("sed -i 's/\\r$//' start.sh") },
+    fix: {
+      summary: 'Save the script with LF line ends',
+      snippet: shell("sed -i 's/\\r$//' start.sh"),
+    },
     confirm: '--fault noop',
     of: 'both',
     check({ containers }) {
       const [file] = containers.flatMap(crlfFiles);
       if (!file) return null;
-      return { origin: file.origin, message: `${file.key} has CRLF line ends, and a shell takes the CR for a part of each line` };
+      return {
+        origin: file.origin,
+        message: `${file.key} has CRLF line ends, and a shell takes the CR for a part of each line`,
+      };
     },
   },
   {
@@ -120,7 +135,8 @@ export const startRules: readonly LintRule[] = [
     confirm: '--fault noop',
     of: 'both',
     check(server) {
-      if (server.launch?.isChild !== false || settingValue(server, 'daemonize', 'no') !== 'yes') return null;
+      if (server.launch?.isChild !== false || settingValue(server, 'daemonize', 'no') !== 'yes')
+        return null;
       return {
         origin: originOf(server, 'daemonize'),
         message: 'the server goes to the background, and the container ends at once',

@@ -52,7 +52,8 @@ export const storageRules: readonly LintRule[] = [
     check(server) {
       const folder = dataFolderOf(server);
       const isAskedFor =
-        settingValue(server, 'appendonly', 'no') === 'yes' || /^\d/.test(settingValue(server, 'save', '') ?? '');
+        settingValue(server, 'appendonly', 'no') === 'yes' ||
+        /^\d/.test(settingValue(server, 'save', '') ?? '');
       if (folder === null || !isAskedFor || isPersistent(server.container, folder)) return null;
       if (server.beforeStart.steps.some(({ program }) => program === 'ln')) return null;
       return {
@@ -63,8 +64,12 @@ export const storageRules: readonly LintRule[] = [
   },
   {
     id: 'aof-never-synced',
-    description: 'appendfsync no leaves it to the kernel when the append-only file reaches the disk',
-    fix: { summary: 'Sync the append-only file every second', snippet: redisConf('appendfsync everysec') },
+    description:
+      'appendfsync no leaves it to the kernel when the append-only file reaches the disk',
+    fix: {
+      summary: 'Sync the append-only file every second',
+      snippet: redisConf('appendfsync everysec'),
+    },
     confirm: '--nodes 2 --fault node-stop',
     of: 'data',
     check(server) {
@@ -72,7 +77,8 @@ export const storageRules: readonly LintRule[] = [
       if (settingValue(server, 'appendfsync', 'everysec') !== 'no') return null;
       return {
         origin: originOf(server, 'appendfsync'),
-        message: 'a node that loses power loses about 30 s of writes, and may leave a file that does not load',
+        message:
+          'a node that loses power loses about 30 s of writes, and may leave a file that does not load',
       };
     },
   },
@@ -88,10 +94,15 @@ export const storageRules: readonly LintRule[] = [
     check(server) {
       const { container, beforeStart } = server;
       const folder = dataFolderOf(server);
-      if (folder === null || mountAt(container, folder)?.source !== 'persistentVolumeClaim') return null;
-      const [own, shared] = [asMap(container.spec.securityContext), asMap(container.pod.securityContext)];
+      if (folder === null || mountAt(container, folder)?.source !== 'persistentVolumeClaim')
+        return null;
+      const [own, shared] = [
+        asMap(container.spec.securityContext),
+        asMap(container.pod.securityContext),
+      ];
       const user = own.runAsUser ?? shared.runAsUser;
-      if (!user || shared.fsGroup !== undefined || shared.supplementalGroups !== undefined) return null;
+      if (!user || shared.fsGroup !== undefined || shared.supplementalGroups !== undefined)
+        return null;
       if (!beforeStart.isComplete || /\bch(own|mod)\b/.test(beforeStart.text)) return null;
       const origin = own.runAsUser === undefined ? container.podOrigin : container.origin;
       return {

@@ -1,0 +1,62 @@
+import { relative, resolve } from 'node:path';
+import type { LintFinding } from '../lint/findings.ts';
+import { lint } from '../lint/lint.ts';
+import { writeSarif } from '../lint/sarif.ts';
+import { adviceLines, lintText, totalLines } from '../lint/text.ts';
+import { fixMarkdown } from '../report/fix-text.ts';
+import { escapedCell } from '../report/markdown.ts';
+import type { ActionInputs } from './inputs.ts';
+import { setOutputs } from './outputs.ts';
+import { logAnnotation, logText } from './step-log.ts';
+import { addToSummary } from './summary.ts';
+
+/** Keeps the summary far below GitHub's 1 MiB; the log has every finding. */
+const maxInSummary = 200;
+
+/** The Action with `lint: true`: it deploys nothing. */
+export async function lintStep(
+  { planPath, source, failOn, sarif }: ActionInputs,
+  signal: AbortSignal,
+): Promise<'success' | 'failure'> {
+  const result = await lint(planPath, source, signal);
+  const { findings } = result;
+  if (sarif !== null) await writeSarif(sarif, result, workspace());
+  logText(lintText(result));
+  annotateFindings(findings);
+  const items = findings
+    .slice(0, maxInSummary)
+    .flatMap(({ id, message, fix, confirm }) => [
+      `- \`${id}\`: ${escapedCell(message)}`,
+      ...fixMarkdown(fix),
+      `  - **Confirm:** ${escapedCell(confirm)}`,
+    ]);
+  const cut = findings.length > maxInSummary ? ['- The log has the other findings.'] : [];
+  const totals = totalLines(result)
+    .reverse()
+    .map((line) => `${escapedCell(line)}\n`);
+  await addToSummary(['### redis-k8s-chaos: lint\n', ...totals, ...items, ...cut, ''].join('\n'));
+  const fails = failOn === 'warning' && findings.length > 0;
+  setOutputs({ verdict: fails ? 'fail' : 'pass' });
+  if (!fails) return 'success';
+  logAnnotation('error', 'fail-on is warning, and lint has findings', {
+    title: 'redis-k8s-chaos: lint',
+  });
+  return 'failure';
+}
+
+/** Prints each finding as a workflow command, which GitHub shows beside its line. */
+export function annotateFindings(findings: readonly LintFinding[]): void {
+  for (const finding of findings) {
+    const { object, file, line, value } = finding.fix.place;
+    const what = value === undefined ? object : `${object}, chart value ${value}`;
+    logAnnotation('warning', [`${what}: ${finding.message}`, ...adviceLines(finding)].join('\n'), {
+      title: finding.id,
+      ...(file !== undefined && { file: relative(workspace(), resolve(file)) }),
+      ...(line !== undefined && { startLine: line }),
+    });
+  }
+}
+
+function workspace(): string {
+  return process.env.GITHUB_WORKSPACE ?? process.cwd();
+}

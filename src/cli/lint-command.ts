@@ -1,0 +1,34 @@
+import { lint } from '../lint/lint.ts';
+import { writeSarif } from '../lint/sarif.ts';
+import { lintText, totalLines } from '../lint/text.ts';
+import { printable, printableJson } from '../model/printable.ts';
+import { exitCodes } from '../model/verdict.ts';
+import type { FailOn } from '../model/warning.ts';
+import type { PlanSource } from '../plan/plan-source.ts';
+
+interface LintInvocation {
+  readonly planPath: string | null;
+  readonly flags: PlanSource;
+  readonly failOn: FailOn;
+  readonly sarif: string | null;
+  readonly annotations: boolean;
+  readonly json: boolean;
+  readonly quiet: boolean;
+}
+
+/** `lint`: findings are warnings, so only `--fail-on warning` makes them fail the command. */
+export async function lintCommand(
+  { planPath, flags, failOn, sarif, annotations, json, quiet }: LintInvocation,
+  signal: AbortSignal,
+): Promise<number> {
+  const result = await lint(planPath, flags, signal);
+  if (sarif !== null) await writeSarif(sarif, result);
+  if (annotations) {
+    const { annotateFindings } = await import('../action/lint-step.ts');
+    annotateFindings(result.findings);
+    process.stdout.write(printable(`${totalLines(result).join('\n')}\n`));
+  } else {
+    process.stdout.write(json ? printableJson(result) : printable(lintText(result, quiet)));
+  }
+  return failOn === 'warning' && result.findings.length > 0 ? exitCodes.fail : exitCodes.pass;
+}

@@ -1,0 +1,104 @@
+import { objectError } from '../kube/manifest-source.ts';
+import { placeOf } from '../kube/place.ts';
+import type { Origin } from '../kube/server/pod.ts';
+import type { Fix, Place } from '../model/fix.ts';
+import type { KubeObject } from '../model/kube-object.ts';
+import { didYouMean } from '../model/suggestion.ts';
+import { lintRules } from './catalogue.ts';
+import { subjectsOf } from './subject.ts';
+
+/** The annotation that lists the ids of rules to suppress. */
+export const ignoreAnnotation = 'redis-k8s-chaos/lint-ignore';
+
+export interface LintFinding {
+  /** The id of the rule. */
+  readonly id: string;
+  readonly message: string;
+  readonly fix: Fix & { readonly place: Place };
+  /** The command that would show the effect in a running set-up. */
+  readonly confirm: string;
+}
+
+export interface LintedServer {
+  /** `StatefulSet redis` */
+  readonly workload: string;
+  readonly container: string;
+  readonly kind: 'data' | 'sentinel';
+  /** Its configuration comes from where the manifests do not show it, so most rules say nothing. */
+  readonly settingsHidden: boolean;
+}
+
+export interface LintResult {
+  readonly servers: readonly LintedServer[];
+  /** Ordered by file and line. */
+  readonly findings: readonly LintFinding[];
+  /** The findings that an annotation suppresses. */
+  readonly suppressed: readonly LintFinding[];
+}
+
+export interface LintContext {
+  /** The command that runs these objects. */
+  readonly runCommand?: string;
+  /** The file for an object that is in none of the user's. */
+  readonly locate?: (origin: Origin) => Pick<Place, 'file' | 'line'> | null;
+}
+
+/**
+ * Applies every rule to every server.
+ * @throws UsageError for an annotation that names no rule
+ */
+export function lintObjects(
+  objects: readonly KubeObject[],
+  { runCommand = 'redis-k8s-chaos run', locate }: LintContext = {},
+): LintResult {
+  const ignored = new Map(objects.map((object) => [object, ignoredRules(object)]));
+  const subjects = subjectsOf(objects);
+  const findings: LintFinding[] = [];
+  const suppressed: LintFinding[] = [];
+  // Servers share pods and ConfigMaps, and one place needs one finding.
+  const reported = new Map<KubeObject, Set<string>>();
+  for (const server of subjects) {
+    for (const { id, of, check, fix, confirm } of lintRules) {
+      const problem = of === 'both' || of === server.kind ? check(server) : null;
+      if (problem === null) continue;
+      const { origin, message } = problem;
+      const { object, path, line } = origin;
+      const isIgnored = [object, server.workload].some((one) => ignored.get(one)?.includes(id));
+      const key = [id, ...path, line, isIgnored].join();
+      const keys = reported.get(object) ?? new Set();
+      if (keys.has(key)) continue;
+      reported.set(object, keys.add(key));
+      const place = { ...placeOf(object, path, line), ...locate?.(origin) };
+      const finding = { id, message, fix: { ...fix, place }, confirm: `${runCommand} ${confirm}` };
+      (isIgnored ? suppressed : findings).push(finding);
+    }
+  }
+  return {
+    servers: subjects.map(({ workload, container, kind, settings }) => ({
+      workload: `${workload.kind} ${workload.metadata.name}`,
+      container: container.name,
+      kind,
+      settingsHidden: settings.isOpaque,
+    })),
+    findings: findings.sort(byPlace),
+    suppressed: suppressed.sort(byPlace),
+  };
+}
+
+const ruleIds = lintRules.map(({ id }) => id);
+
+function ignoredRules(object: KubeObject): readonly string[] {
+  const ids = object.metadata.annotations?.[ignoreAnnotation]?.match(/[^\s,]+/g) ?? [];
+  const unknown = ids.find((id) => !ruleIds.includes(id));
+  if (unknown === undefined) return ids;
+  throw objectError(
+    object,
+    ['metadata', 'annotations', ignoreAnnotation],
+    `${ignoreAnnotation}: there is no rule ${unknown}${didYouMean(unknown, ruleIds)}`,
+  );
+}
+
+function byPlace({ fix: { place: a } }: LintFinding, { fix: { place: b } }: LintFinding): number {
+  if (a.file === b.file) return (a.line ?? 0) - (b.line ?? 0);
+  return (a.file ?? '') < (b.file ?? '') ? -1 : 1;
+}

@@ -1,0 +1,98 @@
+import { basename, dirname, join } from 'node:path';
+import { positionOf } from '../kube/manifest-source.ts';
+import { isFile } from '../kube/place.ts';
+import { kustomizationNames } from '../kube/render/kustomize-words.ts';
+import { UsageError } from '../model/errors.ts';
+import type { KubeObject } from '../model/kube-object.ts';
+import { isShipped, type Plan } from '../model/plan.ts';
+import { planField } from '../plan/fields.ts';
+import type { PlanSource } from '../plan/plan-source.ts';
+import { sourceFieldIds } from '../plan/source-fields.ts';
+import { shellWord } from '../report/replay.ts';
+import { hideChartSecrets } from '../run/evidence/chart-secrets.ts';
+import { redactor } from '../run/evidence/redact.ts';
+import { secretsOf } from '../run/evidence/secrets.ts';
+import { planFrom } from '../run/setup/plan-from.ts';
+import { serverWorkloads } from '../run/setup/servers/workloads.ts';
+import { objectsOf } from '../run/setup/source.ts';
+import { prepareSteps } from '../run/setup/steps/prepare-steps.ts';
+import { type LintContext, type LintResult, lintObjects } from './findings.ts';
+
+/**
+ * Lints what `run` would deploy with this plan file and these flags. It asks no cluster, runs no
+ * step of the plan, prints nothing and leaves the process as it is.
+ * @throws UsageError for input that `run` would refuse as well, and for an existing set-up;
+ * InfrastructureError when helm or kustomize is needed and cannot be run
+ */
+export async function lint(
+  planPath: string | null,
+  flags: PlanSource,
+  signal: AbortSignal = new AbortController().signal,
+): Promise<LintResult> {
+  const plan = await planFrom(planPath, flags, 'auto', signal);
+  const { setup } = plan;
+  if (setup.existing) {
+    throw new UsageError(
+      'lint asks no cluster, so it cannot read an existing set-up; save it with kubectl get -o yaml, and pass that with --manifests',
+    );
+  }
+  const where = { namespace: 'default', clusterScoped: 'allow' } as const;
+  const { objects } = setup.steps
+    ? (await prepareSteps(plan, 'r0', where, { signal })).setup
+    : await objectsOf(plan, where, { signal });
+  const result = lintObjects(objects, {
+    runCommand: runCommandOf(plan, planPath, flags, objects),
+    locate: locatorOf(plan),
+  });
+  // After a plan's steps an operator may create the servers.
+  if (
+    result.servers.length === 0 &&
+    !setup.steps &&
+    serverWorkloads(objects, setup.selector).redis.length === 0
+  ) {
+    const source = setup.manifests?.replaceAll('\n', ', ') ?? setup.chart;
+    throw new UsageError(
+      `${source}: no workload runs a Redis server; lint cannot see the pods that an operator creates`,
+    );
+  }
+  return result;
+}
+
+function runCommandOf(
+  plan: Plan,
+  planPath: string | null,
+  { values }: PlanSource,
+  objects: readonly KubeObject[],
+): string {
+  const hasValues = plan.setup.set?.length || plan.setup.setString?.length;
+  const { setup } = hasValues ? hideChartSecrets(plan, redactor(secretsOf(objects, []))) : plan;
+  const words = sourceFieldIds.flatMap((id) => {
+    if (values[id] === undefined) return [];
+    const value = id === 'set' || id === 'setString' ? setup[id] : values[id];
+    const texts = id === 'manifests' ? String(value).split('\n') : [value].flat();
+    return texts.flatMap((text) => [`--${planField(id).flag}`, String(text)]);
+  });
+  return ['redis-k8s-chaos', 'run', ...(planPath === null ? [] : [planPath]), ...words]
+    .map(shellWord)
+    .join(' ');
+}
+
+/** A shipped manifest is named by its path in the package, and what kustomize built by its kustomization. */
+function locatorOf({ setup }: Plan): NonNullable<LintContext['locate']> {
+  const paths = [setup, ...(setup.steps ?? [])].flatMap(
+    ({ manifests }) => manifests?.split('\n') ?? [],
+  );
+  const kustomizations = paths.flatMap((path) => {
+    const folder = kustomizationNames.includes(basename(path)) ? dirname(path) : path;
+    const file = kustomizationNames.map((name) => join(folder, name)).find(isFile);
+    return file === undefined ? [] : { folder, file };
+  });
+  const shipped = isShipped(setup);
+  return ({ object, path, line }) => {
+    const position = shipped || kustomizations.length > 0 ? positionOf(object, path, line) : null;
+    if (position === null) return null;
+    if (shipped) return { file: position.file, line: position.line };
+    const built = kustomizations.find(({ folder }) => position.file.endsWith(` ${folder}`));
+    return built ? { file: built.file } : null;
+  };
+}

@@ -1,0 +1,62 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { describeError, UsageError } from '../model/errors.ts';
+import type { Place } from '../model/fix.ts';
+import { toolVersion } from '../platform/tool-version.ts';
+import { fixLines } from '../report/fix-text.ts';
+import { lintRules } from './catalogue.ts';
+import type { LintResult } from './findings.ts';
+
+/** The findings as a SARIF 2.1.0 log, with paths relative to `root`. */
+export function sarifOf({ findings }: LintResult, root: string): object {
+  const rules = lintRules.map(({ id, description, fix }) => ({
+    id,
+    shortDescription: { text: description },
+    fullDescription: { text: `${description}. ${fix.summary}.` },
+    help: { text: fixLines(fix).join('\n') },
+    defaultConfiguration: { level: 'warning' },
+  }));
+  const results = findings.map(({ id, message, fix, confirm }) => {
+    const value = fix.place.value === undefined ? '' : ` (chart value ${fix.place.value})`;
+    const text = `${message}. ${fix.summary}${value}. Confirm with: ${confirm}`;
+    return {
+      ruleId: id,
+      ruleIndex: lintRules.findIndex((rule) => rule.id === id),
+      level: 'warning',
+      // Brackets would start a link, and braces a placeholder (SARIF 3.11.5 and 3.11.6).
+      message: { text: text.replaceAll(/[[\]]/g, '\\$&').replaceAll(/[{}]/g, '$&$&') },
+      locations: [locationOf(fix.place, root)],
+    };
+  });
+  return {
+    $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
+    version: '2.1.0',
+    runs: [{ tool: { driver: { name: 'redis-k8s-chaos', version: toolVersion, rules } }, results }],
+  };
+}
+
+function locationOf({ object, file, line = 1 }: Place, root: string): object {
+  const logicalLocations = [{ name: object, kind: 'object' }];
+  if (file === undefined) return { logicalLocations };
+  const path = relative(root, resolve(file));
+  const isOutside = path.startsWith('..') || isAbsolute(path);
+  const uri = isOutside
+    ? pathToFileURL(file).href
+    : path.split(sep).map(encodeURIComponent).join('/');
+  // GitHub refuses a result without a line, so a template gets its first.
+  return {
+    physicalLocation: { artifactLocation: { uri }, region: { startLine: line } },
+    logicalLocations,
+  };
+}
+
+/** @throws UsageError when the file cannot be written */
+export async function writeSarif(path: string, result: LintResult, root = process.cwd()) {
+  try {
+    await mkdir(dirname(path), { recursive: true });
+    await writeFile(path, `${JSON.stringify(sarifOf(result, root), null, 2)}\n`);
+  } catch (cause) {
+    throw new UsageError(`cannot write the SARIF file ${path}: ${describeError(cause)}`, { cause });
+  }
+}

@@ -1,0 +1,35 @@
+import { fixLines, placeText } from '../report/fix-text.ts';
+import { plural } from '../report/plural.ts';
+import type { LintFinding, LintResult } from './findings.ts';
+
+/** What follows a finding's message: its fix, and how to confirm it. */
+export function adviceLines({ fix: { place: _, ...fix }, confirm }: LintFinding): string[] {
+  return [...fixLines(fix), `confirm: ${confirm}`];
+}
+
+/** The counts, and what could not be checked. */
+export function totalLines({ servers, findings, suppressed }: LintResult): string[] {
+  const ignored = suppressed.length > 0 ? `, ${suppressed.length} suppressed` : '';
+  return [
+    ...servers
+      .filter(({ settingsHidden }) => settingsHidden)
+      .map(
+        ({ workload, container }) =>
+          `note: ${workload}, container ${container}: a script or the image hides its settings, so the rules about settings were skipped`,
+      ),
+    ...(servers.length === 0
+      ? ['note: no server could be read; an operator or an unknown image starts them']
+      : []),
+    `${plural(findings.length, 'warning')} in ${plural(servers.length, 'server')}${ignored}`,
+  ];
+}
+
+/** The result for a terminal. `brief` gives each finding one line. */
+export function lintText(result: LintResult, brief = false): string {
+  const findings = result.findings.flatMap((finding) => {
+    const head = `${placeText(finding.fix.place)}: ${finding.id}`;
+    if (brief) return `${head}: ${finding.message}`;
+    return [head, ...[finding.message, ...adviceLines(finding)].map((line) => `  ${line}`), ''];
+  });
+  return `${[...findings, ...totalLines(result)].join('\n')}\n`;
+}
