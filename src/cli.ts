@@ -33,6 +33,10 @@ async function main(argv: readonly string[]): Promise<number> {
       const plan = await planFrom(invocation.planPath, invocation.flags, 'auto', abort.signal);
       return runCommand(plan, invocation, abort.signal);
     }
+    case 'lint': {
+      const { lintCommand } = await import('./cli/lint-command.ts');
+      return lintCommand(invocation, abort.signal);
+    }
     case 'plan': {
       const { planCommand } = await import('./cli/plan-command.ts');
       return planCommand(invocation, abort.signal);

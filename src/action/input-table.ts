@@ -59,5 +59,7 @@ export const actionInputs: readonly ActionInput[] = [
     'with warning, the step also fails when the report has warnings: failure, warning',
     'failure',
   ),
+  own('lint', 'only lint the manifests or the chart, and deploy nothing', 'false'),
+  own('sarif', 'with lint, the file to write the findings to, as SARIF 2.1.0'),
   own('fail-on-inconclusive', 'fail the step when there was not enough evidence', 'true'),
 ];

@@ -13,6 +13,9 @@ export interface ActionInputs {
   readonly source: PlanSource;
   readonly failOn: FailOn;
   readonly failOnInconclusive: boolean;
+  /** Lint alone, without a run. */
+  readonly lint: boolean;
+  readonly sarif: string | null;
 }
 
 /**
@@ -29,7 +32,11 @@ export function readInputs(): ActionInputs {
       ? [{ id: plan, label: `input ${name}`, texts: [text] }]
       : [];
   });
+  const lint = switchInput('lint', given('lint'), false);
+  if (!lint && given('sarif') !== null) throw new UsageError('input sarif needs lint: true');
   return {
+    lint,
+    sarif: given('sarif'),
     planPath: given('plan'),
     baseline: given('baseline'),
     source: readPlanOptions(options),

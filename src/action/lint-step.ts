@@ -1,6 +1,6 @@
 import { relative, resolve } from 'node:path';
-import type { LintFinding } from '../lint/findings.ts';
 import { lint } from '../lint/lint.ts';
+import type { LintFinding } from '../lint/result.ts';
 import { writeSarif } from '../lint/sarif.ts';
 import { adviceLines, lintText, totalLines } from '../lint/text.ts';
 import { fixMarkdown } from '../report/fix-text.ts';

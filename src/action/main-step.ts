@@ -14,6 +14,7 @@ import { annotate, annotateUsageError, annotationsOf } from './annotations.ts';
 import { heldAgainst } from './baseline.ts';
 import { defaultProvider } from './input-table.ts';
 import { type ActionInputs, readInputs } from './inputs.ts';
+import { lintStep } from './lint-step.ts';
 import { placesIn } from './manifest-place.ts';
 import { earlyOutputs, reportOutputs, setOutputs } from './outputs.ts';
 import { logRunnerPrograms } from './runner-programs.ts';
@@ -27,6 +28,7 @@ export async function mainStep(signal: AbortSignal): Promise<'success' | 'failur
   setOutputs({ 'report-dir': resolve(core.getInput('report-dir') || 'report') });
   try {
     const inputs = readInputs();
+    if (inputs.lint) return await lintStep(inputs, signal);
     const plan = await planFrom(inputs.planPath, inputs.source, defaultProvider);
     return await run(plan, inputs, signal);
   } catch (error) {

@@ -24,6 +24,14 @@ type Invocation =
       readonly flags: PlanSource;
       readonly failOn: FailOn;
     } & Output)
+  | ({
+      readonly command: 'lint';
+      readonly planPath: string | null;
+      readonly flags: PlanSource;
+      readonly failOn: FailOn;
+      readonly sarif: string | null;
+      readonly annotations: boolean;
+    } & Output)
   | ({ readonly command: 'check'; readonly reportDir: string; readonly failOn: FailOn } & Output)
   | ({
       readonly command: 'compare';
@@ -167,6 +175,15 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
         failOn,
         ...output,
       };
+    case 'lint': {
+      const annotations = switchOf(flags, 'annotations');
+      if (annotations && output.json) {
+        throw new UsageError('--annotations and --json both print the result; give one of them');
+      }
+      const sarif = flags.has('sarif') ? onceOf(flags, 'sarif', '') : null;
+      const source = { planPath: operands[0] ?? null, flags: planSource(command, flags) };
+      return { command, ...source, failOn, sarif, annotations, ...output };
+    }
     case 'check':
       return { command, reportDir: first, failOn, ...output };
     case 'compare':
@@ -201,7 +218,7 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
   }
 }
 
-function planSource(command: 'run' | 'plan', flags: Words['flags']): PlanSource {
+function planSource(command: CommandName, flags: Words['flags']): PlanSource {
   return readPlanOptions(
     commands[command].flags.flatMap(({ name, plan }): PlanOption[] => {
       const texts = flags.get(name);

@@ -2,9 +2,11 @@ import { topologyNames } from '../model/plan.ts';
 import { failOnLevels } from '../model/warning.ts';
 import { planField, planFieldIds } from '../plan/fields.ts';
 import type { PlanFieldId } from '../plan/plan-values.ts';
+import { sourceFieldIds } from '../plan/source-fields.ts';
 
 export const commandNames = [
   'run',
+  'lint',
   'check',
   'explain',
   'compare',
@@ -116,6 +118,21 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
     summary: 'set up, load, break, observe, and judge',
     operands: [planFile],
     flags: [...planFlags, failOn, json, quiet],
+  },
+  lint: {
+    summary: 'find Redis mistakes in manifests or a chart, without a cluster',
+    operands: [planFile],
+    flags: [
+      ...planFlags.filter(({ plan }) => sourceFieldIds.some((id) => id === plan)),
+      { ...failOn, description: 'with warning, any finding exits with 1' },
+      {
+        ...own('sarif', 'also write the findings to this file, as SARIF 2.1.0'),
+        placeholder: 'FILE',
+      },
+      own('annotations', 'print the findings as annotations for GitHub Actions'),
+      json,
+      { ...quiet, description: 'print one line for each finding' },
+    ],
   },
   check: {
     summary: 'judge a stored report again, offline; the same verdict and exit code',

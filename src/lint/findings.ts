@@ -1,40 +1,15 @@
 import { objectError } from '../kube/manifest-source.ts';
 import { placeOf } from '../kube/place.ts';
 import type { Origin } from '../kube/server/pod.ts';
-import type { Fix, Place } from '../model/fix.ts';
+import type { Place } from '../model/fix.ts';
 import type { KubeObject } from '../model/kube-object.ts';
 import { didYouMean } from '../model/suggestion.ts';
 import { lintRules } from './catalogue.ts';
+import type { LintFinding, LintResult } from './result.ts';
 import { subjectsOf } from './subject.ts';
 
 /** The annotation that lists the ids of rules to suppress. */
 export const ignoreAnnotation = 'redis-k8s-chaos/lint-ignore';
-
-export interface LintFinding {
-  /** The id of the rule. */
-  readonly id: string;
-  readonly message: string;
-  readonly fix: Fix & { readonly place: Place };
-  /** The command that would show the effect in a running set-up. */
-  readonly confirm: string;
-}
-
-export interface LintedServer {
-  /** `StatefulSet redis` */
-  readonly workload: string;
-  readonly container: string;
-  readonly kind: 'data' | 'sentinel';
-  /** Its configuration comes from where the manifests do not show it, so most rules say nothing. */
-  readonly settingsHidden: boolean;
-}
-
-export interface LintResult {
-  readonly servers: readonly LintedServer[];
-  /** Ordered by file and line. */
-  readonly findings: readonly LintFinding[];
-  /** The findings that an annotation suppresses. */
-  readonly suppressed: readonly LintFinding[];
-}
 
 export interface LintContext {
   /** The command that runs these objects. */
@@ -58,10 +33,11 @@ export function lintObjects(
   // Servers share pods and ConfigMaps, and one place needs one finding.
   const reported = new Map<KubeObject, Set<string>>();
   for (const server of subjects) {
-    for (const { id, of, check, fix, confirm } of lintRules) {
+    for (const rule of lintRules) {
+      const { id, of, check, fix } = rule;
       const problem = of === 'both' || of === server.kind ? check(server) : null;
       if (problem === null) continue;
-      const { origin, message } = problem;
+      const { origin, message, confirm = rule.confirm } = problem;
       const { object, path, line } = origin;
       const isIgnored = [object, server.workload].some((one) => ignored.get(one)?.includes(id));
       const key = [id, ...path, line, isIgnored].join();

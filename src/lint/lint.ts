@@ -6,8 +6,10 @@ import { UsageError } from '../model/errors.ts';
 import type { KubeObject } from '../model/kube-object.ts';
 import { isShipped, type Plan } from '../model/plan.ts';
 import { planField } from '../plan/fields.ts';
-import type { PlanSource } from '../plan/plan-source.ts';
+import { parsePlan } from '../plan/parse.ts';
+import { emptySource, type PlanSource } from '../plan/plan-source.ts';
 import { sourceFieldIds } from '../plan/source-fields.ts';
+import { inputLabel, readInputText } from '../platform/input-text.ts';
 import { shellWord } from '../report/replay.ts';
 import { hideChartSecrets } from '../run/evidence/chart-secrets.ts';
 import { redactor } from '../run/evidence/redact.ts';
@@ -16,7 +18,8 @@ import { planFrom } from '../run/setup/plan-from.ts';
 import { serverWorkloads } from '../run/setup/servers/workloads.ts';
 import { objectsOf } from '../run/setup/source.ts';
 import { prepareSteps } from '../run/setup/steps/prepare-steps.ts';
-import { type LintContext, type LintResult, lintObjects } from './findings.ts';
+import { type LintContext, lintObjects } from './findings.ts';
+import type { LintResult } from './result.ts';
 
 /**
  * Lints what `run` would deploy with this plan file and these flags. It asks no cluster, runs no
@@ -29,13 +32,8 @@ export async function lint(
   flags: PlanSource,
   signal: AbortSignal = new AbortController().signal,
 ): Promise<LintResult> {
-  const plan = await planFrom(planPath, flags, 'auto', signal);
+  const plan = await sourcePlan(planPath, flags, signal);
   const { setup } = plan;
-  if (setup.existing) {
-    throw new UsageError(
-      'lint asks no cluster, so it cannot read an existing set-up; save it with kubectl get -o yaml, and pass that with --manifests',
-    );
-  }
   const where = { namespace: 'default', clusterScoped: 'allow' } as const;
   const { objects } = setup.steps
     ? (await prepareSteps(plan, 'r0', where, { signal })).setup
@@ -56,6 +54,24 @@ export async function lint(
     );
   }
   return result;
+}
+
+/** The plan without its provider and faults, whose demands do not apply where nothing runs. */
+async function sourcePlan(planPath: string | null, flags: PlanSource, signal: AbortSignal) {
+  const file =
+    planPath === null
+      ? emptySource
+      : parsePlan(await readInputText(planPath, 'the plan', signal), inputLabel(planPath));
+  const given = { ...file.values, ...flags.values };
+  const isOwn = given.manifests !== undefined || given.chart !== undefined;
+  if (given.existing ?? (given.assertOnly && given.provider === 'kubeconfig' && !isOwn)) {
+    throw new UsageError(
+      'lint asks no cluster, so it cannot read an existing set-up; save it with kubectl get -o yaml, and pass that with --manifests',
+    );
+  }
+  const kept: readonly string[] = [...sourceFieldIds, 'setupSteps', 'selector'];
+  const values = Object.fromEntries(Object.entries(given).filter(([id]) => kept.includes(id)));
+  return planFrom(null, { values, origins: { ...file.origins, ...flags.origins } }, 'kind');
 }
 
 function runCommandOf(

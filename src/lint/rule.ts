@@ -7,6 +7,8 @@ export interface Problem {
   readonly origin: Origin;
   /** What is wrong here. It quotes no value that could be a secret. */
   readonly message: string;
+  /** Replaces the rule's `confirm`, where the flags depend on the server. */
+  readonly confirm?: string;
 }
 
 export interface LintRule {

@@ -6,7 +6,7 @@ import type { Place } from '../model/fix.ts';
 import { toolVersion } from '../platform/tool-version.ts';
 import { fixLines } from '../report/fix-text.ts';
 import { lintRules } from './catalogue.ts';
-import type { LintResult } from './findings.ts';
+import type { LintResult } from './result.ts';
 
 /** The findings as a SARIF 2.1.0 log, with paths relative to `root`. */
 export function sarifOf({ findings }: LintResult, root: string): object {

@@ -1,6 +1,6 @@
 import { fixLines, placeText } from '../report/fix-text.ts';
 import { plural } from '../report/plural.ts';
-import type { LintFinding, LintResult } from './findings.ts';
+import type { LintFinding, LintResult } from './result.ts';
 
 /** What follows a finding's message: its fix, and how to confirm it. */
 export function adviceLines({ fix: { place: _, ...fix }, confirm }: LintFinding): string[] {

@@ -24,6 +24,12 @@ function maxmemoryBytes(server: Subject): number | null {
   return digits === undefined ? null : Number(digits) * (binary ? 1024 : 1000) ** power;
 }
 
+/** The flags that fill each shard nearly to `bytes`, with Redis's overhead, and keep it changing. */
+function filledTo(bytes: number, { isCluster, replicas }: Subject): string {
+  const shards = isCluster ? Math.max(1, Math.floor(Number(replicas) / 2)) : 1;
+  return `--data ${Math.ceil((0.7 * bytes * shards) / 2 ** 20)}Mi --data-churn 5000`;
+}
+
 /** Whether its pods stand in for each other, so that losing several at once matters. */
 function isRedundant(server: Subject): boolean {
   return hasSeveralPods(server) && (server.kind === 'sentinel' || isReplicated(server));
@@ -37,7 +43,7 @@ export const capacityRules: readonly LintRule[] = [
       summary: 'Set the memory limit to 1.5 to 2 times maxmemory',
       snippet: yaml('resources:', '  limits: {memory: 2Gi} # for maxmemory 1gb'),
     },
-    confirm: '--provider kind --data 64Mi',
+    confirm: '--data 1Gi --data-churn 5000',
     of: 'data',
     check(server) {
       const [limit, max] = [limitBytes(server), maxmemoryBytes(server) ?? 0];
@@ -45,6 +51,7 @@ export const capacityRules: readonly LintRule[] = [
       if (!persists(server) && !isReplicated(server)) return null;
       return {
         origin: below(server.container.origin, ...limitPath),
+        confirm: filledTo(Math.min(max, limit), server),
         message: `maxmemory is ${formatBytes(max)} and the limit ${formatBytes(limit)}: a snapshot or a full sync under load can get the server OOM-killed`,
       };
     },
@@ -56,13 +63,14 @@ export const capacityRules: readonly LintRule[] = [
       summary: 'Set maxmemory to between half and two thirds of the memory limit',
       snippet: redisConf('maxmemory 1gb'),
     },
-    confirm: '--provider kind --data 64Mi',
+    confirm: '--data 1Gi --data-churn 5000',
     of: 'data',
     check(server) {
       const limit = limitBytes(server);
       if (limit === 0 || maxmemoryBytes(server) !== 0) return null;
       return {
         origin: originOf(server, 'maxmemory'),
+        confirm: filledTo(limit, server),
         message: `at its limit of ${formatBytes(limit)} the server is OOM-killed, instead of evicting keys or refusing writes`,
       };
     },

@@ -57,10 +57,9 @@ export const lifecycleRules: readonly LintRule[] = [
     check(server) {
       const { container } = server;
       const loads = isReplicated(server) || (persists(server) && persistentFolder(server) !== null);
-      const probe =
-        loads && !container.spec.startupProbe && traceHandler(container, 'livenessProbe');
-      if (!probe || !probe.isComplete || /loading|\|\|\s*(true|:|exit 0)/i.test(probe.text))
-        return null;
+      if (!loads || container.spec.startupProbe) return null;
+      const probe = traceHandler(container, 'livenessProbe');
+      if (!probe?.isComplete || /loading|\|\|\s*(true|:|exit 0)/i.test(probe.text)) return null;
       if (!/\bPONG\b|-cli -e\b/.test(probe.text)) return null;
       const {
         initialDelaySeconds = 0,

@@ -64,7 +64,7 @@ export const sentinelRules: readonly LintRule[] = [
       summary: 'Lower down-after-milliseconds to what your outage budget allows',
       snippet: sentinelConf('sentinel down-after-milliseconds mymaster 5000'),
     },
-    confirm: '--fault process-kill --outage-budget 15s',
+    confirm: '--fault master-delete --outage-budget 15s',
     of: 'sentinel',
     check(server) {
       const name = 'sentinel down-after-milliseconds';

@@ -89,7 +89,7 @@ export const storageRules: readonly LintRule[] = [
       summary: "Set the pod's fsGroup, so that the kubelet makes the volume writable",
       snippet: yaml('securityContext:', '  runAsUser: 999', '  fsGroup: 999'),
     },
-    confirm: '--provider kubeconfig --fault noop',
+    confirm: '--provider kubeconfig --allow-context CONTEXT --fault noop',
     of: 'data',
     check(server) {
       const { container, beforeStart } = server;

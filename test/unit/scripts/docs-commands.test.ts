@@ -56,6 +56,12 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   'npm run measure -- clients': ['test/unit/scripts/measure.test.ts', 'clientRuns('],
   'npm run bench:checker': ['test/integration/checker-scale.test.ts', 'bench/checker.ts'],
   'npm run bench:porcupine': ['test/integration/checker-scale.test.ts', 'bench/porcupine.ts'],
+  'npm run bench:lint': ['test/unit/lint/shipped.test.ts', 'bench/lint.ts'],
+  'lint --manifests k8s/': ['test/unit/lint/command.test.ts', "'--manifests'"],
+  'lint --chart charts/redis --values prod.yaml --fail-on warning --sarif lint.sarif': [
+    'test/unit/lint/command.test.ts',
+    "'--chart'",
+  ],
   'npm run bench:load': ['test/integration/workload/open-loop-rate.test.ts', 'bench/lateness.ts'],
   'npm run test:known-bad -- --jobs 4': ['test/integration/known-bad.test.ts', 'testKnownBad'],
   'npm run test:known-bad -- --provider kind --jobs 2 --one-cluster': [

@@ -1,0 +1,28 @@
+import type { Fix, Place } from '../model/fix.ts';
+
+export interface LintFinding {
+  /** The id of the rule. */
+  readonly id: string;
+  readonly message: string;
+  readonly fix: Fix & { readonly place: Place };
+  /** The command that would show the effect in a running set-up. */
+  readonly confirm: string;
+}
+
+export interface LintedServer {
+  /** `StatefulSet redis` */
+  readonly workload: string;
+  readonly container: string;
+  readonly kind: 'data' | 'sentinel';
+  /** Its configuration comes from where the manifests do not show it, so most rules say nothing. */
+  readonly settingsHidden: boolean;
+}
+
+/** What `lint --json` prints. */
+export interface LintResult {
+  readonly servers: readonly LintedServer[];
+  /** Ordered by file and line. */
+  readonly findings: readonly LintFinding[];
+  /** The findings that an annotation suppresses. */
+  readonly suppressed: readonly LintFinding[];
+}

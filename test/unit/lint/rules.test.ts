@@ -1,0 +1,403 @@
+import { describe, expect, test } from 'vitest';
+import { parseArguments } from '../../../src/cli/arguments.ts';
+import { lintRules } from '../../../src/lint/catalogue.ts';
+import { lintObjects } from '../../../src/lint/findings.ts';
+import { planFrom } from '../../../src/run/setup/plan-from.ts';
+import { mounts, objectsWith, type Parts, shell } from './build.ts';
+
+/** Goal: each rule fires on a wrong input, and is silent on a right one and where a script decides. */
+
+const start = 'exec redis-server /conf/redis.conf';
+const cluster = (...conf: string[]): Parts => ({
+  conf: ['cluster-enabled yes', ...conf],
+  replicas: 6,
+});
+const monitor = 'sentinel monitor main redis-0.redis 6379 2';
+const watched = (...lines: string[]): Parts => ({ sentinel: [monitor, ...lines], replicas: 3 });
+const sed = (args: string): Parts => ({
+  ...cluster(),
+  script: [`sed -i ${args} /data/nodes.conf`, start],
+});
+const octet = String.raw`[0-9]\{1,3\}`;
+const address = [octet, octet, octet, octet].join(String.raw`\.`);
+const preStop = (script: string): Parts => ({
+  ...watched(),
+  container: { lifecycle: { preStop: shell(script) } },
+});
+const limit = { resources: { limits: { memory: '1Gi' } } };
+const pong = shell('redis-cli ping | grep -q PONG');
+const service = (name: string, selector: object = {}, more: object = {}) => ({
+  apiVersion: 'v1',
+  kind: 'Service',
+  metadata: { name },
+  spec: { selector: { app: 'redis', ...selector }, ports: [{ port: 6379 }], ...more },
+});
+const budget = (app: string) => ({
+  apiVersion: 'policy/v1',
+  kind: 'PodDisruptionBudget',
+  metadata: { name: 'redis' },
+  spec: { maxUnavailable: 1, selector: { matchLabels: { app } } },
+});
+const mayPatch = (resource: string, resourceNames?: string[]) => {
+  const head = { apiVersion: 'rbac.authorization.k8s.io/v1', metadata: { name: 'redis' } };
+  const subjects = [{ kind: 'ServiceAccount', name: 'default' }];
+  return [
+    { ...head, kind: 'Role', rules: [{ resources: [resource], verbs: ['patch'], resourceNames }] },
+    { ...head, kind: 'RoleBinding', roleRef: { kind: 'Role', name: 'redis' }, subjects },
+  ];
+};
+const exporter = { name: 'metrics', image: 'oliver006/redis_exporter:v1' };
+const password = 'requirepass example';
+/** A script that may add any setting. */
+const opaque = { script: ['exec redis-server /conf/redis.conf $EXTRA_FLAGS'] };
+
+const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
+  'misspelt-directive': {
+    wrong: [{ conf: ['apendonly yes'] }, { conf: ['maxmemory_policy noeviction'] }],
+    right: [{ conf: ['APPENDONLY yes', 'slaveof a 1', 'primaryauth a', 'a-newer-directive 1'] }],
+  },
+  'variable-not-expanded': {
+    wrong: [
+      cluster('cluster-announce-ip $(POD_IP)'),
+      { container: { args: ['--requirepass', '$(UNDEFINED)'] } },
+    ],
+    right: [
+      { container: { args: ['--cluster-announce-ip', '$(POD_IP)'] } },
+      { conf: ['requirepass pa$$WORD'] },
+      {
+        conf: ['bind $POD_IP'],
+        script: [
+          'envsubst < /conf/redis.conf > /run/redis/r.conf',
+          'exec redis-server /run/redis/r.conf',
+        ],
+      },
+    ],
+  },
+  'script-not-executable': {
+    wrong: [{ script: [start], mode: 0o644 }],
+    right: [
+      { script: [start] },
+      { script: [start], mode: 0o644, container: { command: ['sh', '/conf/start.sh'] } },
+    ],
+  },
+  'script-has-crlf': {
+    wrong: [{ script: [start], files: { 'start.sh': `#!/bin/sh\r\n${start}\r\n` } }],
+    right: [{ script: [start], files: { 'redis.conf': 'appendonly yes\r\n' } }],
+  },
+  'server-daemonizes': {
+    wrong: [{ conf: ['daemonize yes'] }],
+    right: [
+      { conf: ['daemonize no'] },
+      { conf: ['daemonize yes'], script: ['redis-server /conf/redis.conf', 'sleep infinity'] },
+    ],
+  },
+  'persistence-off': {
+    wrong: [
+      { conf: ['save ""'] },
+      { conf: ['appendonly yes'], container: { args: ['--appendonly', 'no', '--save', ''] } },
+    ],
+    right: [
+      {},
+      { conf: ['save ""', 'appendonly yes'] },
+      { conf: ['save ""', 'dir /run/redis'] },
+      { conf: ['save ""'], ...opaque },
+    ],
+  },
+  'data-not-persistent': {
+    wrong: [
+      { conf: ['appendonly yes', 'dir /run/redis'] },
+      { conf: ['save 60 1', 'dir /var/lib'] },
+    ],
+    right: [{ conf: ['appendonly yes'] }, { conf: ['dir /run/redis'] }],
+  },
+  'aof-never-synced': {
+    wrong: [{ conf: ['appendonly yes', 'appendfsync no'] }],
+    right: [{ conf: ['appendonly yes'] }, { conf: ['appendfsync no'] }],
+  },
+  'claim-not-writable': {
+    wrong: [
+      { pod: { securityContext: { runAsUser: 999 } } },
+      { container: { securityContext: { runAsUser: 999 } } },
+    ],
+    right: [
+      { pod: { securityContext: { runAsUser: 999, fsGroup: 999 } } },
+      { pod: { securityContext: { runAsUser: 0 } } },
+      {
+        container: { securityContext: { runAsUser: 999 } },
+        pod: {
+          initContainers: [
+            { name: 'own', command: ['chown', '999', '/data'], volumeMounts: mounts },
+          ],
+        },
+      },
+    ],
+  },
+  'address-not-announced': {
+    wrong: [cluster()],
+    right: [
+      { ...cluster(), container: { args: ['--cluster-announce-ip', '$(POD_IP)'] } },
+      sed(`"/myself/ s/${address}/$POD_IP/"`),
+      { ...cluster(), script: ['/opt/prepare.sh', start] },
+    ],
+  },
+  'address-rewrite-wrong': {
+    wrong: [
+      sed(`"s/${address}/$POD_IP/"`),
+      sed(`-e '/myself/ s/${address}/$POD_IP/'`),
+      sed('-E "/myself/ s/[0-9]+[.][0-9]+/$POD_IP/"'),
+    ],
+    right: [
+      sed(`-e "/myself/ s/${address}/$POD_IP/"`),
+      sed('-E "/myself/ s/ [0-9.]*:/ $POD_IP:/"'),
+      sed('"s/$old/$POD_IP/"'),
+      sed('s/,noaddr//'),
+      sed('-E "s/(a*)*b/$POD_IP/"'),
+    ],
+  },
+  'nodes-conf-not-persistent': {
+    wrong: [cluster('cluster-config-file /run/redis/nodes.conf'), cluster('dir /tmp')],
+    right: [cluster(), cluster('dir /tmp', 'cluster-config-file /data/nodes.conf')],
+  },
+  'nodes-conf-required-at-first-start': {
+    wrong: [{ ...cluster(), script: ['set -eu', 'grep myself /data/nodes.conf', start] }],
+    right: [
+      'grep myself /data/nodes.conf',
+      'set -e; grep myself /data/nodes.conf || true',
+      'set -e; touch /data/nodes.conf; grep -c myself /data/nodes.conf',
+      'set -e; if [ -f /data/nodes.conf ]; then grep myself /data/nodes.conf; fi',
+    ].map((line) => ({ ...cluster(), script: [line, start] })),
+  },
+  'cluster-cannot-regroup': {
+    wrong: [
+      cluster(),
+      { ...cluster(), container: { args: ['--cluster-announce-ip', '$(POD_IP)'] } },
+    ],
+    right: [
+      { ...cluster(), script: ['redis-cli -h redis-0.redis cluster meet "$POD_IP" 6379 &', start] },
+      { ...cluster(), script: [`${start} --cluster-announce-ip "$SERVICE_IP"`] },
+    ],
+  },
+  'cluster-too-small': {
+    wrong: [{ ...cluster(), replicas: 3 }],
+    right: [cluster(), { replicas: 3 }],
+  },
+  'full-coverage-required': {
+    wrong: [cluster(), cluster('cluster-require-full-coverage yes')],
+    right: [cluster('cluster-require-full-coverage no'), {}],
+  },
+  'quorum-needs-every-sentinel': {
+    wrong: [
+      { ...watched(), replicas: 2 },
+      { sentinel: [monitor.replace(/2$/, '3')], replicas: 3 },
+    ],
+    right: [watched(), { sentinel: [monitor.replace(/2$/, '3')], replicas: 5 }],
+  },
+  'sentinel-identity-changes': {
+    wrong: [watched()],
+    right: [
+      watched(`sentinel myid ${'a'.repeat(40)}`),
+      watched('sentinel announce-ip redis-0.redis'),
+    ],
+  },
+  'slow-failure-detection': {
+    wrong: [watched(), watched('sentinel down-after-milliseconds main 60000')],
+    right: [watched('sentinel down-after-milliseconds main 5000')],
+  },
+  'start-ignores-sentinels': {
+    wrong: [
+      watched(),
+      { ...watched(), script: ['ask() { redis-cli -p 26379 sentinel masters; }', start] },
+    ],
+    right: [
+      {
+        ...watched(),
+        script: ['ask() { redis-cli -p 26379 sentinel masters; }', 'master=$(ask)', start],
+      },
+      {},
+    ],
+  },
+  'no-write-fence': {
+    wrong: [watched(), { ...watched(), conf: ['min-replicas-to-write 0'] }],
+    right: [{ ...watched(), conf: ['min-slaves-to-write 1'] }, { ...watched(), ...opaque }, {}],
+  },
+  'masterauth-missing': {
+    wrong: [cluster(password)],
+    right: [
+      cluster(password, 'masterauth example'),
+      cluster('requirepass ""'),
+      { conf: [password] },
+    ],
+  },
+  'acl-denies-replication': {
+    wrong: [cluster('user default on nopass ~* +@all -@dangerous')],
+    right: [
+      cluster('user default on nopass ~* +@all -@dangerous +psync'),
+      cluster('user default on +@all -@admin', 'masteruser replica'),
+    ],
+  },
+  'sentinel-without-password': {
+    wrong: [{ ...watched(), conf: [password] }],
+    right: [{ ...watched('sentinel auth-pass main example'), conf: [password] }, watched()],
+  },
+  'exporter-without-password': {
+    wrong: [{ conf: [password], sidecar: exporter }],
+    right: [
+      { sidecar: exporter },
+      {
+        conf: [password],
+        sidecar: { ...exporter, env: [{ name: 'REDIS_PASSWORD', value: 'example' }] },
+      },
+    ],
+  },
+  'bound-to-loopback': {
+    wrong: [{ conf: ['bind 127.0.0.1 -::1'], others: [service('redis')] }],
+    right: [
+      { conf: ['bind 127.0.0.1'] },
+      { conf: ['bind 127.0.0.1 10.0.0.1'], others: [service('redis')] },
+    ],
+  },
+  'master-service-selects-replicas': {
+    wrong: [{ ...watched(), others: [service('redis-master')] }],
+    right: [
+      [service('redis-master', { role: 'master' })],
+      [service('redis')],
+      [service('redis-master', {}, { clusterIP: 'None' })],
+      [service('redis-master'), ...mayPatch('services')],
+    ].map((others) => ({ ...watched(), others })),
+  },
+  'labeller-misses-pods': {
+    wrong: [{ ...watched(), others: mayPatch('pods', ['redis-0', 'redis-1']) }],
+    right: [mayPatch('pods', ['redis-0', 'redis-1', 'redis-2']), mayPatch('pods')].map(
+      (others) => ({ ...watched(), others }),
+    ),
+  },
+  'liveness-kills-loading': {
+    wrong: [{ container: { livenessProbe: pong } }],
+    right: [
+      { container: { livenessProbe: pong, startupProbe: pong } },
+      { container: { livenessProbe: shell('redis-cli ping | grep -qE "PONG|LOADING"') } },
+      { container: { livenessProbe: shell('redis-cli ping') } },
+      { container: { livenessProbe: pong }, conf: ['save ""'] },
+    ],
+  },
+  'ready-before-sync': {
+    wrong: [watched(), { ...watched(), container: { readinessProbe: pong } }],
+    right: [
+      {
+        ...watched(),
+        container: { readinessProbe: shell('redis-cli info | grep -q master_link_status:up') },
+      },
+      { ...watched(), container: { readinessProbe: { exec: { command: ['/opt/ready.sh'] } } } },
+      { ...watched(), container: { readinessProbe: pong }, conf: ['replica-serve-stale-data no'] },
+      { container: { readinessProbe: pong } },
+    ],
+  },
+  'shell-swallows-sigterm': {
+    wrong: [
+      { script: ['redis-server /conf/redis.conf'] },
+      { container: { command: ['sh', '-c', 'redis-server & wait'] } },
+    ],
+    right: [
+      { script: [start] },
+      { script: ["trap 'kill $!' TERM", 'redis-server &', 'wait'] },
+      { container: { command: ['sh', '-c', 'redis-server /conf/redis.conf'] } },
+      {
+        script: ['redis-server'],
+        container: { lifecycle: { preStop: shell('redis-cli shutdown') } },
+      },
+    ],
+  },
+  'handover-without-pause': {
+    wrong: [preStop('redis-cli -p 26379 sentinel failover main')],
+    right: [
+      preStop('redis-cli client pause 9000 write; redis-cli -p 26379 sentinel failover main'),
+      preStop('/opt/prepare.sh; redis-cli -p 26379 sentinel failover main'),
+      preStop('redis-cli cluster failover'),
+    ],
+  },
+  'pause-without-handover': {
+    wrong: [preStop('redis-cli client pause 9000 write; sleep 9')],
+    right: [
+      preStop(
+        'redis-cli client pause 9000 write; redis-cli -p 26379 sentinel failover main; sleep 9',
+      ),
+      preStop('sleep 9'),
+    ],
+  },
+  'no-room-for-fork': {
+    wrong: [{ conf: ['maxmemory 900mb'], container: limit }],
+    right: [
+      { conf: ['maxmemory 600mb'], container: limit },
+      { conf: ['maxmemory 900mb', 'save ""'], container: limit },
+    ],
+  },
+  'limit-without-maxmemory': {
+    wrong: [{ container: limit }],
+    right: [{}, { conf: ['maxmemory 600mb'], container: limit }, { container: limit, ...opaque }],
+  },
+  'pods-not-spread': {
+    wrong: [cluster()],
+    right: [
+      { ...cluster(), pod: { topologySpreadConstraints: [{ maxSkew: 1 }] } },
+      { replicas: 3 },
+    ],
+  },
+  'no-disruption-budget': {
+    wrong: [cluster(), { ...cluster(), others: [budget('other')] }],
+    right: [{ ...cluster(), others: [budget('redis')] }, {}],
+  },
+};
+
+const found = (parts: Parts, id: string) =>
+  lintObjects(objectsWith(parts)).findings.filter((one) => one.id === id);
+
+test('there are at least 25 rules, each with its own id and its cases', () => {
+  expect(lintRules.length).toBeGreaterThanOrEqual(25);
+  expect(lintRules.map(({ id }) => id)).toEqual(Object.keys(cases));
+});
+
+describe.each(Object.entries(cases))('%s', (id, { wrong, right }) => {
+  test.each(
+    wrong.map((parts, index) => ({ parts, index })),
+  )('fires once on wrong input $index, and names a run that can be planned', async ({ parts }) => {
+    const findings = found(parts, id);
+    expect(findings).toHaveLength(1);
+    const invocation = parseArguments(findings[0]?.confirm.split(' ').slice(1) ?? []);
+    if (invocation.command !== 'run') throw new Error('not a run');
+    await expect(planFrom(null, invocation.flags, 'auto')).resolves.toHaveProperty('seed');
+  });
+
+  test.each(right.map((parts, index) => ({ parts, index })))('is silent on right input $index', ({
+    parts,
+  }) => {
+    const { servers, findings } = lintObjects(objectsWith(parts));
+    expect(servers).not.toEqual([]);
+    expect(findings.filter((one) => one.id === id)).toEqual([]);
+  });
+});
+
+test('no finding quotes a password', () => {
+  const result = lintObjects(
+    objectsWith({ ...watched(), conf: ['requirepass $(S_E_C_R_E_T)'], sidecar: exporter }),
+  );
+  expect(result.findings.map(({ id }) => id)).toContain('variable-not-expanded');
+  expect(JSON.stringify(result)).not.toContain('S_E_C_R_E_T');
+});
+
+describe('the annotation', () => {
+  const ignoring = (ids: string) =>
+    lintObjects(objectsWith({ ...cluster(), annotations: { 'redis-k8s-chaos/lint-ignore': ids } }));
+
+  test('suppresses the rules that it lists, also in the ConfigMap of the workload', () => {
+    const { findings, suppressed } = ignoring('full-coverage-required, pods-not-spread');
+    expect(suppressed.map(({ id }) => id)).toEqual(['full-coverage-required', 'pods-not-spread']);
+    expect(findings.map(({ id }) => id)).toContain('no-disruption-budget');
+    expect(findings.map(({ id }) => id)).not.toContain('pods-not-spread');
+  });
+
+  test('is refused with an unknown id', () => {
+    expect(() => ignoring('pods-not-spred')).toThrow(
+      /^redis\.yaml:\d+:\d+: .*no rule pods-not-spred; did you mean pods-not-spread\?/,
+    );
+  });
+});
