@@ -41,6 +41,17 @@ async function main(argv: readonly string[]): Promise<number> {
       const { planCommand } = await import('./cli/plan-command.ts');
       return planCommand(invocation, abort.signal);
     }
+    case 'init': {
+      const { init, initText } = await import('./cli/init/init.ts');
+      const result = await init('.', invocation, abort.signal);
+      process.stdout.write(invocation.json ? printableJson(result) : printable(initText(result)));
+      return 0;
+    }
+    case 'completion': {
+      const { completionScript } = await import('./cli/completion.ts');
+      process.stdout.write(completionScript(invocation.shell));
+      return 0;
+    }
     case 'clean': {
       const { cleanCommand } = await import('./cli/clean-command.ts');
       return cleanCommand(invocation, abort.signal);

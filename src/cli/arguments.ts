@@ -9,6 +9,7 @@ import {
   commandNames,
   commands,
   type FlagSpec,
+  type Shell,
 } from './commands.ts';
 
 interface Output {
@@ -51,6 +52,12 @@ type Invocation =
   | { readonly command: 'manifests'; readonly topology: TopologyName }
   | { readonly command: 'explain'; readonly id: string }
   | { readonly command: 'schema'; readonly of: 'plan' | 'report' }
+  | ({
+      readonly command: 'init';
+      readonly flags: PlanSource;
+      readonly action: string | null;
+    } & Output)
+  | { readonly command: 'completion'; readonly shell: Shell }
   | { readonly command: 'help'; readonly about: CommandName | null }
   | { readonly command: 'version' };
 
@@ -213,6 +220,12 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
       return { command, id: first };
     case 'schema':
       return { command, of: first as 'plan' | 'report' };
+    case 'init': {
+      const action = flags.has('action') ? onceOf(flags, 'action', '') : null;
+      return { command, flags: planSource(command, flags), action, ...output };
+    }
+    case 'completion':
+      return { command, shell: first as Shell };
     case 'help':
       return { command, about: operands.length > 0 ? (first as CommandName) : null };
   }

@@ -12,14 +12,20 @@ export const commandNames = [
   'compare',
   'merge',
   'plan',
+  'init',
   'clean',
   'doctor',
   'manifests',
   'schema',
+  'completion',
   'help',
 ] as const;
 
 export type CommandName = (typeof commandNames)[number];
+
+export const shells = ['bash', 'zsh', 'fish'] as const;
+
+export type Shell = (typeof shells)[number];
 
 export interface FlagSpec {
   /** The name without its dashes. */
@@ -105,6 +111,23 @@ const threshold: FlagSpec = {
   choices: null,
   plan: null,
 };
+const action: FlagSpec = {
+  ...own('action', 'the Action that the workflow uses: OWNER/REPO@REF or ./PATH'),
+  placeholder: 'REF',
+  defaultText: "this release's tag",
+};
+/** `--set` is left out, because its value may be a password, and the plan is committed. */
+const initSources = planFlags
+  .filter(({ name }) => ['manifests', 'chart', 'repo', 'chart-version', 'values'].includes(name))
+  .map((flag) =>
+    flag.plan === 'manifests'
+      ? {
+          ...flag,
+          description: 'a file, a folder, a glob or a kustomization (repeatable)',
+          defaultText: 'what it finds',
+        }
+      : flag,
+  );
 
 const operand = (name: string, choices: readonly string[] | null = null): OperandSpec => ({
   name,
@@ -160,6 +183,11 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
     operands: [planFile],
     flags: [...planFlags, failOn, json, quiet],
   },
+  init: {
+    summary: "find this repository's Redis, and write a plan and a pull-request workflow for it",
+    operands: [],
+    flags: [...initSources, action, json],
+  },
   clean: {
     summary: 'heal and remove what an interrupted run left behind',
     operands: [],
@@ -178,6 +206,11 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
   schema: {
     summary: 'print the JSON Schema of the plan file or of report.json',
     operands: [operand('plan|report', ['plan', 'report'])],
+    flags: [],
+  },
+  completion: {
+    summary: 'print the script that completes commands and flags in a shell',
+    operands: [operand('SHELL', shells)],
     flags: [],
   },
   help: {

@@ -57,6 +57,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   'npm run bench:checker': ['test/integration/checker-scale.test.ts', 'bench/checker.ts'],
   'npm run bench:porcupine': ['test/integration/checker-scale.test.ts', 'bench/porcupine.ts'],
   'npm run bench:lint': ['test/unit/lint/shipped.test.ts', 'bench/lint.ts'],
+  init: ['test/unit/cli/init.test.ts', "'init'"],
   'lint --manifests k8s/': ['test/unit/lint/command.test.ts', "'--manifests'"],
   'lint --chart charts/redis --values prod.yaml --fail-on warning --sarif lint.sarif': [
     'test/unit/lint/command.test.ts',

@@ -1,0 +1,207 @@
+import { readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { parse } from 'yaml';
+import { objectName } from '../../kube/manifest-source.ts';
+import { eachOnce, parseManifests } from '../../kube/manifest-text.ts';
+import { kustomizationNames } from '../../kube/render/kustomize-words.ts';
+import { serversOf } from '../../kube/server/server.ts';
+import { UsageError } from '../../model/errors.ts';
+import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube-object.ts';
+
+/** Something in a repository that deploys Redis. Paths start at the repository's root. */
+export interface Candidate {
+  readonly kind: 'manifests' | 'kustomization' | 'chart';
+  readonly paths: readonly string[];
+  /** Why it counts as Redis. */
+  readonly evidence: string;
+  /** The files and folders that it is made from. */
+  readonly inputs: readonly string[];
+  /** Chart values that switch its Redis on. */
+  readonly set?: readonly string[];
+  /** What the user has to see to before it can run. */
+  readonly advice?: string;
+  /** Another candidate builds on it, as an overlay does on its base. */
+  readonly isPart?: boolean;
+}
+
+type Finding = Pick<Candidate, 'evidence' | 'set' | 'advice'>;
+
+/** A chart or kustomization, and the files and folders that it names. */
+interface Package {
+  readonly kind: 'kustomization' | 'chart';
+  readonly parts: readonly string[];
+  readonly found: Finding | null;
+  /** A library chart or a component cannot be deployed alone. */
+  readonly isDeployable: boolean;
+}
+
+const redisChart = /^(redis|valkey)(-(ha|cluster|sentinel|replication|stack|stack-server))?$/;
+const redisTemplate =
+  /\b(redis|valkey)-(server|sentinel)(\s|["',\]])|\b(image|repository): *["']?(\S*\/)?(redis|valkey)(-cluster)?([:@"'\s]|$)/;
+const { basename, dirname } = posix;
+
+/** Reads the files as text: nothing is rendered, run or downloaded. */
+export function findCandidates(root: string, files: readonly string[]): Candidate[] {
+  const read = (file: string) => readFileSync(join(root, file), 'utf8');
+  const packages = new Map<string, Package>();
+  for (const file of files) {
+    if (basename(file) === 'Chart.yaml') packages.set(dirname(file), chartOf(file, files, read));
+    else if (kustomizationNames.includes(basename(file))) {
+      packages.set(dirname(file), kustomizationOf(file, files, read));
+    }
+  }
+  const inputsOf = (folder: string) => {
+    const inputs = new Set([folder]);
+    for (const path of inputs) for (const part of packages.get(path)?.parts ?? []) inputs.add(part);
+    return [...inputs];
+  };
+  const deployable = [...packages].filter(([, { isDeployable }]) => isDeployable);
+  const parts = new Set(deployable.flatMap(([folder]) => inputsOf(folder).slice(1)));
+  const packaged = deployable.flatMap(([folder, { kind }]): Candidate[] => {
+    const inputs = inputsOf(folder);
+    const found = inputs.map((path) => packages.get(path)?.found).find(Boolean);
+    return found ? [{ kind, paths: [folder], inputs, isPart: parts.has(folder), ...found }] : [];
+  });
+  const charts = [...packages].filter(([, { kind }]) => kind === 'chart').map(([folder]) => folder);
+  const plain = files.filter(
+    (file) =>
+      /\.(ya?ml|json)$/.test(file) &&
+      !packages.has(dirname(file)) &&
+      !parts.has(file) &&
+      !charts.some((folder) => isBelow(file, posix.join(folder, 'templates'))),
+  );
+  const folders = [...Map.groupBy(plain, (file) => dirname(file))];
+  return [...packaged, ...folders.flatMap(([folder, own]) => manifestsIn(folder, own, read))];
+}
+
+type Read = (file: string) => string;
+
+function chartOf(file: string, files: readonly string[], read: Read): Package {
+  const folder = dirname(file);
+  const at = (name: string) => posix.join(folder, name);
+  const mapAt = (name: string) => (files.includes(at(name)) ? mapOf(read(at(name))) : {});
+  const chart = mapAt('Chart.yaml');
+  const dependencies = [chart, mapAt('requirements.yaml')]
+    .flatMap((one) => asList(one.dependencies))
+    .map(asMap);
+  const parts = [
+    ...dependencies.flatMap(({ repository }) => {
+      const path = /^file:\/\/([^/].*)/.exec(String(repository))?.[1];
+      return path === undefined ? [] : pathFrom(folder, path);
+    }),
+    ...files
+      .filter((one) => basename(one) === 'Chart.yaml' && dirname(dirname(one)) === at('charts'))
+      .map((one) => dirname(one)),
+  ];
+  const dependency = dependencies.find(({ name }) => redisChart.test(String(name)));
+  const templates = files.filter((one) => isBelow(one, at('templates')));
+  const mention = [...templates, ...files.filter((one) => one === at('values.yaml'))].find((one) =>
+    redisTemplate.test(read(one).replaceAll(/^\s*#.*/gm, '')),
+  );
+  const found = dependency
+    ? dependencyFinding(dependency, mapAt('values.yaml'))
+    : redisChart.test(String(chart.name))
+      ? { evidence: `chart ${chart.name}` }
+      : mention === undefined
+        ? null
+        : { evidence: `a Redis server or image in ${mention}` };
+  return { kind: 'chart', parts, found, isDeployable: chart.type !== 'library' };
+}
+
+function dependencyFinding({ name, condition }: JsonMap, values: JsonMap): Finding {
+  // Helm goes by the first path of the condition that has a value.
+  const [switchPath] = String(condition ?? '')
+    .split(',')
+    .map((path) => path.trim())
+    .filter((path) => typeof valueAt(values, path.split('.')) === 'boolean');
+  const isOff = switchPath !== undefined && valueAt(values, switchPath.split('.')) === false;
+  return {
+    evidence: `depends on the chart ${name}`,
+    advice:
+      'The run installs the whole chart. In the plan, switch off what Redis does not need (setup.set), or name the images that the job builds (provider.loadImages).',
+    ...(isOff && { set: [`${switchPath}=true`] }),
+  };
+}
+
+function kustomizationOf(file: string, files: readonly string[], read: Read): Package {
+  const content = mapOf(read(file));
+  const named = ['resources', 'bases', 'components'].flatMap((key) =>
+    asList(content[key]).map(String),
+  );
+  const isRemote = (name: string) => /:\/\/|^git@|^github\.com\//.test(name);
+  const parts = named.flatMap((name) => (isRemote(name) ? [] : pathFrom(dirname(file), name)));
+  const outside = [
+    ...asList(content.helmCharts)
+      .map((chart) => String(asMap(chart).name))
+      .filter((name) => redisChart.test(name))
+      .map((name) => `the chart ${name}`),
+    // A URL may hold a login, so it is not repeated.
+    ...named
+      .filter((name) => isRemote(name) && /redis|valkey/.test(name))
+      .map(() => 'a remote base'),
+  ];
+  const objects = parts.flatMap((part) => (files.includes(part) && objectsIn(part, read)) || []);
+  const found = redisIn(objects) ?? (outside[0] ? { evidence: `Redis from ${outside[0]}` } : null);
+  return { kind: 'kustomization', parts, found, isDeployable: content.kind !== 'Component' };
+}
+
+/** The folder as a whole if `run` can load it; otherwise its manifests, or each variant alone. */
+function manifestsIn(folder: string, files: readonly string[], read: Read): Candidate[] {
+  if (!files.some((file) => /redis|valkey/i.test(read(file)))) return [];
+  const loaded = files.flatMap((file) => {
+    const objects = objectsIn(file, read);
+    return objects === null ? [] : { file, objects };
+  });
+  const candidate = (paths: readonly string[], objects: readonly KubeObject[]): Candidate[] => {
+    const found = redisIn(objects);
+    return found ? [{ kind: 'manifests', paths, inputs: paths, ...found }] : [];
+  };
+  const together = unlessInvalid(() => eachOnce(loaded.flatMap(({ objects }) => objects)));
+  if (together === null) return loaded.flatMap(({ file, objects }) => candidate([file], objects));
+  const isWhole = loaded.length === files.length && folder !== '.';
+  return candidate(isWhole ? [folder] : loaded.map(({ file }) => file), together);
+}
+
+function redisIn(objects: readonly KubeObject[]): Finding | null {
+  const workloads = new Set(serversOf(objects).map(({ workload }) => objectName(workload)));
+  if (workloads.size > 0) return { evidence: [...workloads].join(', ') };
+  const custom = objects.find(({ kind }) => /^(Distributed)?(Redis|Valkey)/.test(kind));
+  if (custom === undefined) return null;
+  return {
+    evidence: objectName(custom),
+    advice: `Install the operator of ${custom.kind} in the plan's setup.steps.`,
+  };
+}
+
+/** Null for a file that is not a manifest. */
+function objectsIn(file: string, read: Read): KubeObject[] | null {
+  const text = read(file);
+  return text.includes('apiVersion') ? unlessInvalid(() => parseManifests(text, file)) : null;
+}
+
+function unlessInvalid<T>(load: () => T): T | null {
+  try {
+    return load();
+  } catch (error) {
+    if (error instanceof UsageError) return null;
+    throw error;
+  }
+}
+
+/** Helm and kustomize report a syntax error themselves. */
+function mapOf(text: string): JsonMap {
+  try {
+    return asMap(parse(text, { logLevel: 'error' }));
+  } catch {
+    return {};
+  }
+}
+
+function pathFrom(folder: string, path: string): string {
+  return posix.join(folder, path).replace(/\/$/, '');
+}
+
+export function isBelow(path: string, folder: string): boolean {
+  return folder === '.' || path.startsWith(`${folder}/`);
+}

@@ -1,0 +1,63 @@
+import { existsSync } from 'node:fs';
+import { lstat, readdir } from 'node:fs/promises';
+import { dirname, join, posix, resolve } from 'node:path';
+import { UsageError } from '../../model/errors.ts';
+import { findOnPath } from '../../platform/find-on-path.ts';
+import { runProcess } from '../../platform/process.ts';
+
+const skippedFolders = ['.git', 'node_modules'];
+/** Marks a report folder, which holds copies of manifests. */
+const reportMarker = '.redis-k8s-chaos';
+/** The API server accepts no larger request, so a larger file is data. */
+const maxFileBytes = 3 * 1024 * 1024;
+
+/** @throws UsageError below the top of a git repository, where GitHub reads no workflow */
+export function requireRepositoryRoot(root: string): void {
+  const start = resolve(root);
+  for (let folder = start; ; folder = dirname(folder)) {
+    if (existsSync(join(folder, '.git'))) {
+      if (folder === start) return;
+      throw new UsageError(`init: run it in the root of the repository, ${folder}`);
+    }
+    if (folder === dirname(folder)) return;
+  }
+}
+
+/**
+ * The YAML and JSON files and templates that a checkout has, sorted, by their paths from `root`.
+ * Links, ignored files and report folders are left out.
+ */
+export async function repositoryFiles(root: string, signal: AbortSignal): Promise<string[]> {
+  const all = (await gitFiles(root, signal)) ?? (await filesBelow(root, '.', signal));
+  const reports = all
+    .filter((file) => posix.basename(file) === reportMarker)
+    .map((file) => `${posix.dirname(file)}/`);
+  const files: string[] = [];
+  for (const file of new Set(all)) {
+    if (!/\.(ya?ml|json|tpl)$|(^|\/)Kustomization$/.test(file)) continue;
+    if (file.split('/').some((part) => skippedFolders.includes(part))) continue;
+    if (reports.some((folder) => file.startsWith(folder))) continue;
+    const found = await lstat(join(root, file)).catch(() => null); // git lists deleted files too
+    if (found?.isFile() && found.size <= maxFileBytes) files.push(file);
+  }
+  return files.sort();
+}
+
+async function gitFiles(root: string, signal: AbortSignal): Promise<string[] | null> {
+  const git = existsSync(join(root, '.git')) ? await findOnPath('git', process.env) : null;
+  if (git === null) return null;
+  const args = ['-C', root, 'ls-files', '-z', '--cached', '--others', '--exclude-standard'];
+  const { exitCode, stdout } = await runProcess(git, args, { timeoutMs: 60_000, signal });
+  return exitCode === 0 ? stdout.toString('utf8').split('\0') : null;
+}
+
+async function filesBelow(root: string, folder: string, signal: AbortSignal): Promise<string[]> {
+  signal.throwIfAborted();
+  const entries = await readdir(join(root, folder), { withFileTypes: true }).catch(() => []);
+  const files: string[][] = [];
+  for (const entry of entries.filter(({ name }) => !skippedFolders.includes(name))) {
+    const path = posix.join(folder, entry.name);
+    files.push(entry.isDirectory() ? await filesBelow(root, path, signal) : [path]);
+  }
+  return files.flat();
+}
