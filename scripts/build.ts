@@ -4,11 +4,12 @@ import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { scriptLibraries } from '../src/model/client/script-libraries.ts';
+import { apiDeclarations } from './api-declarations.ts';
 import { licenceNotices } from './licence-notices.ts';
 
 /**
  * Builds dist/: `pod.cjs` and `ioredis.cjs`, which run inside the cluster, and `index.cjs` with its
- * three stubs, which the Action and the command run.
+ * stubs, which the Action and the command run and the API exports.
  * Bundles are minified whole and hold no path of this machine.
  * A bundle that contains packages has their licence notices beside it, in BUNDLE.LICENSES.txt.
  */
@@ -24,6 +25,8 @@ const entries = [
   { stub: 'post.cjs', run: 'runPost', source: 'src/post.ts' },
   { stub: 'cli.cjs', run: 'runCli', source: 'src/cli.ts' },
 ] as const;
+
+const apiSource = 'src/api.ts';
 
 const common: BuildOptions = {
   absWorkingDir: root,
@@ -85,18 +88,31 @@ export async function buildEntries(outDir: string): Promise<void> {
   const lines = entries.map(
     ({ run, source }) => `export const ${run} = () => import('./${source}');`,
   );
+  lines.push(`export * as api from './${apiSource}';`);
   await bundle({
     stdin: { contents: lines.join('\n'), resolveDir: root, sourcefile: 'entries.ts', loader: 'ts' },
     outfile: join(outDir, 'index.cjs'),
     target: 'node22.19',
     banner: { js: "const bundleUrl=require('node:url').pathToFileURL(__filename).href;" },
     define: { 'import.meta.url': 'bundleUrl', 'import.meta.dirname': '__dirname' },
-    plugins: [withoutHttpClient],
+    plugins: [withoutHttpClient, withOwnDispatcher],
   });
   for (const { stub, run } of entries) {
     await writeFile(join(outDir, stub), stubText(run));
     await chmod(join(outDir, stub), 0o755);
   }
+}
+
+/** Writes api.cjs, a stub whose exports Node can tell without running it, and its types. */
+export async function buildApi(outDir: string): Promise<void> {
+  const { text, values } = apiDeclarations(root, apiSource);
+  const lines = [
+    "'use strict';",
+    "const { api } = require('./index.cjs');",
+    ...values.map((name) => `exports.${name} = api.${name};`),
+  ];
+  await writeFile(join(outDir, 'api.cjs'), `${lines.join('\n')}\n`);
+  await writeFile(join(outDir, 'api.d.cts'), text);
 }
 
 /** Plain old JavaScript: a Node of any age has to be able to read the remedy. */
@@ -125,6 +141,22 @@ const withoutHttpClient = leaveOut('@actions/http-client', /^@actions\/http-clie
   'BearerCredentialHandler',
 ]);
 
+/**
+ * undici keeps its default dispatcher in a global that Node's `fetch` shares. Under a name of our
+ * own, the API neither replaces the dispatcher of its caller nor goes through that one's proxy or mock.
+ */
+const withOwnDispatcher: Plugin = {
+  name: 'own dispatcher',
+  setup({ onLoad }) {
+    onLoad({ filter: /undici[\\/]lib[\\/]global\.js$/ }, async ({ path }) => ({
+      contents: (await readFile(path, 'utf8')).replaceAll(
+        'undici.globalDispatcher',
+        'redis-k8s-chaos.dispatcher',
+      ),
+    }));
+  },
+};
+
 /** Puts classes that throw when they are used in the place of the modules that match. */
 function leaveOut(what: string, filter: RegExp, names: readonly string[]): Plugin {
   return {
@@ -146,4 +178,5 @@ if (import.meta.main) {
   await mkdir(outDir, { recursive: true });
   console.log(`dist/pod.cjs ${await buildPod(outDir)} bytes`);
   if (entries.every(({ source }) => existsSync(join(root, source)))) await buildEntries(outDir);
+  await buildApi(outDir);
 }

@@ -5,7 +5,6 @@ import { describeError, InterruptedError } from './model/errors.ts';
 import { printable } from './model/printable.ts';
 import { exitProcess } from './platform/exit.ts';
 import { healWhenUnexpected, outliveOutput } from './platform/unexpected.ts';
-import { agentArgument } from './provider/embedded/agent-command.ts';
 
 async function runStep(): Promise<number> {
   // A cancelled job gets SIGINT, SIGTERM 7.5 s later, and 2.5 s after that the whole process tree
@@ -25,11 +24,6 @@ async function runStep(): Promise<number> {
   }
 }
 
-if (process.argv[2] === agentArgument) {
-  // The embedded provider starts this same bundle again as the agent of its node.
-  void import('./provider/embedded/agent/agent.ts').then(({ runAgent }) => runAgent());
-} else {
-  // A socket that a library left open must not keep the job waiting; everything of ours is closed
-  // by now.
-  void runStep().then(exitProcess);
-}
+// A socket that a library left open must not keep the job waiting; everything of ours is closed by
+// now.
+void runStep().then(exitProcess);

@@ -25,6 +25,8 @@ interface LaunchOptions {
   readonly signal: AbortSignal;
   /** The report to compare this run with; left out: the last one in the same folder. */
   readonly baseline?: string | null;
+  /** The process belongs to a caller of the API. */
+  readonly keepsV8Flags?: boolean;
   /** Opens the provider in another way, such as on a cluster that several runs share. */
   readonly openProvider?: typeof openProvider;
 }
@@ -40,7 +42,7 @@ export function journalDir(stateDir: string): string {
  */
 export async function launch(plan: Plan, options: LaunchOptions): Promise<RunResult> {
   const { runId, stateDir, progress, signal, openProvider: open = openProvider } = options;
-  keepYoungGenerationSmall();
+  if (!options.keepsV8Flags) keepYoungGenerationSmall();
   progress.say(`run ${runId}, seed ${plan.seed}`);
   const result = await runPlan({
     plan,

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { buildEntries, buildPod } from '../../scripts/build.ts';
+import { buildApi, buildEntries, buildPod } from '../../scripts/build.ts';
 import { licenceNotices } from '../../scripts/licence-notices.ts';
 import { ratioOf } from '../support/performance/figure.ts';
 import { helpFigure } from '../support/performance/start-up.ts';
@@ -27,7 +27,7 @@ const committed = join(root, 'dist');
 let dir: string;
 beforeAll(async () => {
   dir = mkdtempSync(join(tmpdir(), 'rkc-dist-'));
-  await Promise.all([buildPod(dir), buildEntries(dir)]);
+  await Promise.all([buildPod(dir), buildEntries(dir), buildApi(dir)]);
 }, 300_000);
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 

@@ -1,5 +1,13 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -11,6 +19,7 @@ import { writeScaledReport } from '../../bench/scaled-report.ts';
  */
 const root = join(import.meta.dirname, '..', '..');
 let dir: string;
+let tarball: string;
 let cli: (...args: string[]) => ReturnType<typeof spawnSync>;
 
 beforeAll(() => {
@@ -21,7 +30,7 @@ beforeAll(() => {
     { cwd: root, encoding: 'utf8' },
   );
   expect(packed.status, packed.stderr).toBe(0);
-  const tarball = readdirSync(dir).find((name) => name.endsWith('.tgz')) ?? 'none';
+  tarball = readdirSync(dir).find((name) => name.endsWith('.tgz')) ?? 'none';
   const unpacked = spawnSync('tar', ['xzf', tarball], { cwd: dir, encoding: 'utf8' });
   expect(unpacked.status, unpacked.stderr).toBe(0);
   const elsewhere = join(dir, 'elsewhere');
@@ -94,4 +103,38 @@ test('its program judges a stored report', () => {
   const judged = cli('check', report);
   expect(judged).toMatchObject({ status: 0, stderr: '' });
   expect(judged.stdout).toContain('PASS');
+});
+
+test('its program writes a workflow from the packed example', () => {
+  cpSync(join(root, 'manifests', 'cluster.yaml'), join(dir, 'elsewhere', 'k8s', 'redis.yaml'));
+  expect(cli('init')).toMatchObject({ status: 0, stderr: '' });
+  const workflow = join(dir, 'elsewhere', '.github', 'workflows', 'redis-chaos.yml');
+  expect(readFileSync(workflow, 'utf8')).toContain('k8s/**');
+});
+
+test('a TypeScript project installs the package, type-checks against its API and runs it', () => {
+  const project = join(dir, 'project');
+  cpSync(join(root, 'test', 'fixtures', 'api-project'), project, { recursive: true });
+  cpSync(join(root, 'manifests', 'known-bad', 'no-rewrite.yaml'), join(project, 'redis.yaml'));
+  // Under its real name, our own type check would take it for one of our files.
+  cpSync(join(project, 'main.mts.txt'), join(project, 'main.mts'));
+  writeScaledReport(join(project, 'report'), 4000);
+  const output = (command: string, ...args: string[]) => {
+    const { status, stdout, stderr } = spawnSync(command, args, { cwd: project, encoding: 'utf8' });
+    expect(status, stdout + stderr).toBe(0);
+    return stdout + stderr;
+  };
+  output('npm', 'install', '--offline', '--no-audit', join(dir, tarball));
+  const types = join(root, 'node_modules', '@types');
+  output(join(root, 'node_modules', '.bin', 'tsc'), '--typeRoots', types);
+  // Anything that the API printed would spoil the JSON.
+  expect(JSON.parse(output(process.execPath, 'main.mjs'))).toEqual({
+    verdicts: ['pass', 'pass'],
+    lintFiles: ['redis.yaml'],
+    usageError: expect.stringContaining('no such file'),
+    addedGlobals: [],
+    addedListeners: [],
+    required: true,
+    byPath: ['cli.cjs', 'cluster.yaml', 'package.json'],
+  });
 });

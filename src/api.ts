@@ -1,0 +1,181 @@
+/**
+ * The package's API. It runs in the caller's process, so it never ends it, prints, handles signals or
+ * sets V8's flags. The commands' code is loaded on first use, as in cli.ts.
+ */
+
+import { planFlags } from './cli/commands.ts';
+import type { LintResult } from './lint/result.ts';
+import { ChaosError, InfrastructureError, InterruptedError, UsageError } from './model/errors.ts';
+import type { FaultName } from './model/fault.ts';
+import { isMap } from './model/json-value.ts';
+import type { Plan, ProviderName, TopologyName } from './model/plan.ts';
+import { printable } from './model/printable.ts';
+import type { Report } from './model/report.ts';
+import { didYouMean } from './model/suggestion.ts';
+import { type PlanOption, type PlanSource, readPlanOptions } from './plan/plan-source.ts';
+
+export type { LintFinding } from './lint/result.ts';
+export type { Position } from './model/errors.ts';
+export type { CheckId } from './model/finding.ts';
+export type { Verdict } from './model/verdict.ts';
+export type { Warning } from './model/warning.ts';
+export type { FaultName, LintResult, Report };
+export { ChaosError, InfrastructureError, InterruptedError, UsageError };
+
+/** The result of one check. */
+export type CheckResult = Report['checks'][number];
+
+/** A flag's value. A list stands for a repeated flag. */
+export type FlagValue = string | number | boolean | readonly string[];
+
+export interface AbortOptions {
+  /** Aborting it rejects the call with an InterruptedError; a run heals and cleans up first. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** What is tested. Each option is the flag of its name; paths start at the working folder. */
+export interface SetupOptions extends AbortOptions {
+  /** The path of a plan file, which the other options override. */
+  readonly plan?: string | undefined;
+  readonly topology?: TopologyName | undefined;
+  readonly manifests?: string | readonly string[] | undefined;
+  readonly chart?: string | undefined;
+  readonly repo?: string | undefined;
+  readonly chartVersion?: string | undefined;
+  readonly values?: string | readonly string[] | undefined;
+  readonly set?: string | readonly string[] | undefined;
+  /** Any other flag of the plan, without its dashes: `{ 'node-timeout': '2s' }`. */
+  readonly flags?: Readonly<Record<string, FlagValue | undefined>> | undefined;
+}
+
+export interface RunOptions extends SetupOptions {
+  readonly provider?: ProviderName | 'auto' | undefined;
+  readonly fault?: FaultName | undefined;
+  readonly failovers?: number | undefined;
+  /** Requests per second. */
+  readonly rate?: number | undefined;
+  readonly loss?: Plan['assert']['loss'] | undefined;
+  /** A duration with its unit, such as `10s`. */
+  readonly outageBudget?: string | undefined;
+  readonly seed?: number | undefined;
+  /** By default `report`. Runs at the same time need a folder each. */
+  readonly reportDir?: string | undefined;
+  /** Gets each line of progress. If it throws, the run is stopped. */
+  readonly onProgress?: ((line: string) => void) | undefined;
+}
+
+/**
+ * Runs a test and writes its report folder. Resolves with the report, whatever its verdict.
+ * Rejects with a UsageError for bad input.
+ */
+export async function run(options: RunOptions = {}): Promise<Report> {
+  const { onProgress, ...setup } = checked(options);
+  const stop = new AbortController();
+  const say = (line: string) => {
+    try {
+      if (!stop.signal.aborted) onProgress?.(printable(line));
+    } catch (cause) {
+      stop.abort(new InterruptedError('stopped because onProgress threw', { cause }));
+    }
+  };
+  return abortable(setup, async (given) => {
+    const signal = AbortSignal.any([given, stop.signal]);
+    const { launch, newRunId } = await import('./run/launch.ts');
+    const { stateDir } = await import('./platform/state-dir.ts');
+    const { planFrom } = await import('./run/setup/plan-from.ts');
+    const plan = await planFrom(setup.plan ?? null, flagsOf(setup), 'auto', signal);
+    const { report, failure } = await launch(plan, {
+      runId: newRunId(),
+      stateDir: stateDir(),
+      progress: { phase: say, say, status() {}, end() {} },
+      signal,
+      keepsV8Flags: true,
+    });
+    if (failure instanceof InterruptedError) throw failure;
+    return report;
+  });
+}
+
+/**
+ * Judges the evidence in a report folder again, offline.
+ * Rejects with a UsageError when the folder holds no report.
+ */
+export async function check(reportDir: string, options: AbortOptions = {}): Promise<Report> {
+  if (typeof reportDir !== 'string')
+    throw new UsageError('check needs the path of a report folder');
+  return abortable(checked(options), async (signal) => {
+    const { judgeStored } = await import('./cli/check-command.ts');
+    signal.throwIfAborted();
+    return judgeStored(reportDir);
+  });
+}
+
+/**
+ * Finds Redis mistakes in manifests or a chart, without a cluster.
+ * Rejects with a UsageError for bad input, and when no workload runs a Redis server.
+ */
+export async function lint(options: SetupOptions = {}): Promise<LintResult> {
+  return abortable(checked(options), async (signal) => {
+    const linter = await import('./lint/lint.ts');
+    signal.throwIfAborted();
+    return linter.lint(options.plan ?? null, flagsOf(options), signal);
+  });
+}
+
+/** JavaScript callers have no compiler to tell them. */
+function checked<Options extends AbortOptions>(options: Options): Options {
+  if (!isMap(options)) throw new UsageError('expected an object of options');
+  const { signal, plan, flags, onProgress } = options as RunOptions;
+  const expect = (name: string, value: unknown, what: string, isRight: boolean) => {
+    if (value !== undefined && !isRight) throw new UsageError(`option ${name}: expected ${what}`);
+  };
+  expect('signal', signal, 'an AbortSignal', typeof signal?.addEventListener === 'function');
+  expect('plan', plan, 'the path of a plan file', typeof plan === 'string');
+  expect('flags', flags, 'an object', isMap(flags));
+  expect('onProgress', onProgress, 'a function', typeof onProgress === 'function');
+  return options;
+}
+
+/** Our code tells an interruption from a failure by the type of the signal's reason. */
+async function abortable<Result>(
+  { signal }: AbortOptions,
+  work: (signal: AbortSignal) => Promise<Result>,
+): Promise<Result> {
+  const own = new AbortController();
+  const abort = () => own.abort(new InterruptedError('aborted', { cause: signal?.reason }));
+  if (signal?.aborted) abort();
+  own.signal.throwIfAborted();
+  signal?.addEventListener('abort', abort);
+  try {
+    return await work(own.signal);
+  } catch (error) {
+    throw own.signal.aborted ? own.signal.reason : error;
+  } finally {
+    signal?.removeEventListener('abort', abort);
+  }
+}
+
+function flagsOf({ plan: _plan, signal: _signal, flags = {}, ...named }: SetupOptions): PlanSource {
+  const given = [...Object.entries(named), ...Object.entries(flags)]
+    .filter(([, value]) => value !== undefined)
+    .map(([key, value]) => planOption(key, value));
+  const repeated = given.find(({ id }, index) => given.findIndex((one) => one.id === id) < index);
+  if (repeated) throw new UsageError(`${repeated.label}: given twice; give it once`);
+  return readPlanOptions(given.filter(({ texts }) => texts.length > 0));
+}
+
+function planOption(key: string, value: unknown): PlanOption {
+  const name = key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+  const id = planFlags.find((flag) => flag.name === name)?.plan;
+  if (!id) {
+    const names = planFlags.map((flag) => flag.name);
+    throw new UsageError(`unknown option ${key}${didYouMean(name, names)}`);
+  }
+  const items = [value].flat();
+  if (!items.every((item) => ['string', 'number', 'boolean'].includes(typeof item))) {
+    throw new UsageError(`option ${key}: expected text, a number, a boolean or a list of texts`);
+  }
+  // Without a source the shipped manifests would be tested, and pass.
+  if (id === 'manifests' && items.length === 0) throw new UsageError(`option ${key}: is empty`);
+  return { id, label: `option ${key}`, texts: items.map(String) };
+}
