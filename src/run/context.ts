@@ -1,5 +1,6 @@
 import type { HistoryBuilder } from '../checker/history.ts';
 import type { WriteError } from '../model/errors.ts';
+import type { KubeObject } from '../model/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
 import type { PodState } from '../model/pod.ts';
 import type { Violation } from '../model/violation.ts';
@@ -9,7 +10,6 @@ import type { Topology } from '../topology/topology.ts';
 import type { PackedClient } from './clients/client-objects.ts';
 import type { Redact } from './evidence/redact.ts';
 import type { ReportFolder } from './evidence/report-folder.ts';
-import type { Installation } from './setup/chart/install-chart.ts';
 import type { Setup } from './setup/setup.ts';
 import type { ObserverClient } from './watch/observer-client.ts';
 import type { Progress } from './watch/progress.ts';
@@ -46,6 +46,16 @@ export interface RunContext {
   readonly unwatchedPods?: (signal: AbortSignal) => Promise<readonly PlacedPod[]>;
   /** The requests so far, in the order in which they ended. */
   readonly history: Pick<HistoryBuilder, 'add'>;
+}
+
+/** What was done for the set-up's chart before the rest is deployed. */
+interface Installation extends AsyncDisposable {
+  /** The objects that exist now, by `nameOf`. They must not be applied again. */
+  readonly created: ReadonlySet<string>;
+  /** Waits for the `post-install` hooks, which may need running servers. */
+  finished(): Promise<void>;
+  /** Rolls out the objects of the upgrade with Helm; left out when they are applied. */
+  readonly upgrade?: (objects: readonly KubeObject[]) => Promise<void>;
 }
 
 /** The context once the pods run and the observer is connected. */

@@ -17,16 +17,6 @@ import {
   renderForInstall,
 } from './release-steps.ts';
 
-/** What was done for the set-up's chart before the rest is deployed. */
-export interface Installation extends AsyncDisposable {
-  /** The objects that exist now, by `nameOf`. They must not be applied again. */
-  readonly created: ReadonlySet<string>;
-  /** Waits for the `post-install` hooks, which may need running servers. */
-  finished(): Promise<void>;
-  /** Rolls out the objects of the upgrade with Helm; left out when they are applied. */
-  readonly upgrade?: (objects: readonly KubeObject[]) => Promise<void>;
-}
-
 /** Whether the chart needs more than to be applied with the rest. */
 export function needsInstallation({ provider, setup: { chart } }: RunContext): boolean {
   return chart !== undefined && (provider.releases !== undefined || chart.objects.some(isAwaited));
