@@ -259,6 +259,23 @@ inputs:
     description: 'with warning, the step also fails when the report has warnings: failure, warning'
     required: false
     default: 'failure'
+  suite:
+    description: 'run the standard faults, each on a new deployment, and report one table'
+    required: false
+    default: 'false'
+  budget:
+    description: 'with suite, run only the most telling faults that fit into this time'
+    required: false
+  only:
+    description: 'with suite, run only these rows (a list)'
+    required: false
+  lint:
+    description: 'only lint the manifests or the chart, and deploy nothing'
+    required: false
+    default: 'false'
+  sarif:
+    description: 'with lint, the file to write the findings to, as SARIF 2.1.0'
+    required: false
   fail-on-inconclusive:
     description: 'fail the step when there was not enough evidence'
     required: false

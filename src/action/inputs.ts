@@ -1,8 +1,10 @@
 import * as core from '@actions/core';
 import { UsageError } from '../model/errors.ts';
+import { parseSelection, type SuiteSelection } from '../model/suite.ts';
 import { type FailOn, parseFailOn } from '../model/warning.ts';
 import { parseBoolean } from '../plan/boolean.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from '../plan/plan-source.ts';
+import { appliesToSuite } from '../plan/suite-fields.ts';
 import { actionInputs } from './input-table.ts';
 
 /** The inputs of the Action, parsed. */
@@ -16,6 +18,8 @@ export interface ActionInputs {
   /** Lint alone, without a run. */
   readonly lint: boolean;
   readonly sarif: string | null;
+  /** Null for a single run. */
+  readonly suite: SuiteSelection | null;
 }
 
 /**
@@ -34,7 +38,10 @@ export function readInputs(): ActionInputs {
   });
   const lint = switchInput('lint', given('lint'), false);
   if (!lint && given('sarif') !== null) throw new UsageError('input sarif needs lint: true');
+  const isSuite = switchInput('suite', given('suite'), false);
+  if (lint && isSuite) throw new UsageError('input lint deploys nothing; give suite its own step');
   return {
+    suite: suiteInputs(isSuite, given, options),
     lint,
     sarif: given('sarif'),
     planPath: given('plan'),
@@ -43,6 +50,27 @@ export function readInputs(): ActionInputs {
     failOn: parseFailOn('input fail-on', given('fail-on') ?? 'failure'),
     failOnInconclusive: switchInput('fail-on-inconclusive', given('fail-on-inconclusive'), true),
   };
+}
+
+/**
+ * The rows that the inputs ask for; null without a suite.
+ * @throws UsageError for an input that would be ignored
+ */
+function suiteInputs(
+  isSuite: boolean,
+  given: (name: string) => string | null,
+  options: readonly PlanOption[],
+): SuiteSelection | null {
+  const [only, budget] = [given('only'), given('budget')];
+  if (!isSuite) {
+    if (only === null && budget === null) return null;
+    throw new UsageError(`input ${only === null ? 'budget' : 'only'}: it needs suite: true`);
+  }
+  const ignored =
+    options.find(({ id }) => !appliesToSuite(id))?.label ??
+    (given('baseline') === null ? null : 'input baseline');
+  if (ignored !== null) throw new UsageError(`${ignored}: it is for a single run, not a suite`);
+  return parseSelection('input ', { only, budget });
 }
 
 function switchInput(name: string, text: string | null, absent: boolean): boolean {

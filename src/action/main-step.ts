@@ -20,6 +20,7 @@ import { earlyOutputs, reportOutputs, setOutputs } from './outputs.ts';
 import { logRunnerPrograms } from './runner-programs.ts';
 import { saveRun, saveVerdict } from './state.ts';
 import { logAnnotation, logText, openStepLog } from './step-log.ts';
+import { suiteStep } from './suite-step.ts';
 import { addToSummary, publishSummary } from './summary.ts';
 
 /** The Action's main step: from inputs to verdict. Sets outputs, summary and annotations itself. */
@@ -49,20 +50,26 @@ export async function mainStep(signal: AbortSignal): Promise<'success' | 'failur
 
 async function run(
   plan: Plan,
-  { failOn, failOnInconclusive, baseline }: ActionInputs,
+  { failOn, failOnInconclusive, baseline, suite }: ActionInputs,
   signal: AbortSignal,
 ): Promise<'success' | 'failure'> {
   const startUs = systemClock.nowUs();
   const runId = newRunId();
   const keptIn = actionStateDir();
   const reportDir = resolve(plan.reportDir);
-  saveRun({ runId, journalDir: journalDir(keptIn), keep: plan.keep });
+  saveRun({ runId, journalDir: journalDir(keptIn), keep: suite ? 'never' : plan.keep });
   setOutputs(earlyOutputs(plan.seed, reportDir));
   maskPassword(plan);
   await logRunnerPrograms(plan, signal);
 
   const progress = openStepLog(() => (systemClock.nowUs() - startUs) / 1000);
   try {
+    if (suite !== null) {
+      const options = { ...suite, suiteId: runId, stateDir: keptIn, progress, signal };
+      const report = await suiteStep(plan, options);
+      const concluded = conclude({ ...report, run: report.suite }, failOnInconclusive);
+      return failOn !== 'warning' || hasNoWarnings(report) ? concluded : 'failure';
+    }
     const { report, lastTime, failure } = await launch(plan, {
       ...{ runId, stateDir: keptIn, progress, signal, baseline },
     });
@@ -85,7 +92,10 @@ async function run(
 }
 
 /** Says in one line why the step failed; the checks have annotations of their own. */
-function conclude(report: Report, failOnInconclusive: boolean): 'success' | 'failure' {
+function conclude(
+  report: Pick<Report, 'verdict' | 'reasons'> & { readonly run: Pick<Report['run'], 'seed'> },
+  failOnInconclusive: boolean,
+): 'success' | 'failure' {
   const { verdict, run: of } = report;
   if (verdict === 'pass') return 'success';
   const line = `${report.reasons[0] ?? 'the report has the details'} (seed ${of.seed})`;
@@ -99,7 +109,7 @@ function conclude(report: Report, failOnInconclusive: boolean): 'success' | 'fai
 }
 
 /** Says in one line which warnings fail the step. */
-function hasNoWarnings({ warnings = [] }: Report): boolean {
+function hasNoWarnings({ warnings = [] }: Pick<Report, 'warnings'>): boolean {
   if (warnings.length === 0) return true;
   const ids = warnings.map(({ id }) => id).join(', ');
   logAnnotation('error', `fail-on is warning, and the report has warnings: ${ids}`, {
