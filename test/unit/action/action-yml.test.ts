@@ -48,7 +48,12 @@ test('the description is short enough for the Marketplace', () => {
 test('no setting of the plan has a declared default, which would win over the plan file', () => {
   const { inputs } = parse(read('action.yml')) as Metadata;
   const declared = Object.entries(inputs).filter(([, input]) => input.default !== undefined);
-  expect(declared.map(([name]) => name)).toEqual(['fail-on', 'fail-on-inconclusive']);
+  expect(declared.map(([name]) => name)).toEqual([
+    'fail-on',
+    'suite',
+    'lint',
+    'fail-on-inconclusive',
+  ]);
   expect(Object.values(inputs).filter(({ required }) => required)).toEqual([]);
 });
 
