@@ -37,6 +37,12 @@ async function main(argv: readonly string[]): Promise<number> {
       const { lintCommand } = await import('./cli/lint-command.ts');
       return lintCommand(invocation, abort.signal);
     }
+    case 'suite': {
+      const { planFrom } = await import('./run/setup/plan-from.ts');
+      const { suiteCommand } = await import('./cli/suite-command.ts');
+      const plan = await planFrom(invocation.planPath, invocation.flags, 'auto', abort.signal);
+      return suiteCommand(plan, invocation, abort.signal);
+    }
     case 'plan': {
       const { planCommand } = await import('./cli/plan-command.ts');
       return planCommand(invocation, abort.signal);

@@ -10,6 +10,10 @@ export function flagTables(): string {
     );
     const head = `### ${[name, ...words].join(' ').replaceAll('|', '\\|')}\n\n${summary.charAt(0).toUpperCase()}${summary.slice(1)}.\n`;
     if (name === 'plan') return `${head}\nIts flags are those of \`run\`.\n`;
+    if (name === 'suite') {
+      const own = flags.filter((flag) => !commands.run.flags.includes(flag));
+      return `${head}\nIt has the flags of \`run\`, except those that choose faults, \`--must-fail\` and \`--keep\`. See [the suite](suite.md).\n\n${rows(own)}`;
+    }
     return flags.length === 0 ? head : `${head}\n${rows(flags)}`;
   });
   return `\n${parts.join('\n')}\n`;

@@ -1,6 +1,7 @@
 import { UsageError } from '../model/errors.ts';
 import type { TopologyName } from '../model/plan.ts';
 import { didYouMean } from '../model/suggestion.ts';
+import { parseSelection, type SuiteSelection } from '../model/suite.ts';
 import { type FailOn, parseFailOn } from '../model/warning.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from '../plan/plan-source.ts';
 import {
@@ -33,6 +34,13 @@ type Invocation =
       readonly sarif: string | null;
       readonly annotations: boolean;
     } & Output)
+  | ({
+      readonly command: 'suite';
+      readonly planPath: string | null;
+      readonly flags: PlanSource;
+      readonly failOn: FailOn;
+    } & SuiteSelection &
+      Output)
   | ({ readonly command: 'check'; readonly reportDir: string; readonly failOn: FailOn } & Output)
   | ({
       readonly command: 'compare';
@@ -190,6 +198,19 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
       const sarif = flags.has('sarif') ? onceOf(flags, 'sarif', '') : null;
       const source = { planPath: operands[0] ?? null, flags: planSource(command, flags) };
       return { command, ...source, failOn, sarif, annotations, ...output };
+    }
+    case 'suite': {
+      const given = (name: string) => (flags.has(name) ? onceOf(flags, name, '') : null);
+      const selection = parseSelection('--', { only: given('only'), budget: given('budget') });
+      const planPath = operands[0] ?? null;
+      return {
+        command,
+        planPath,
+        flags: planSource(command, flags),
+        failOn,
+        ...selection,
+        ...output,
+      };
     }
     case 'check':
       return { command, reportDir: first, failOn, ...output };

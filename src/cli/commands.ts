@@ -1,11 +1,14 @@
 import { topologyNames } from '../model/plan.ts';
+import { batteryIds } from '../model/suite.ts';
 import { failOnLevels } from '../model/warning.ts';
 import { planField, planFieldIds } from '../plan/fields.ts';
 import type { PlanFieldId } from '../plan/plan-values.ts';
 import { sourceFieldIds } from '../plan/source-fields.ts';
+import { appliesToSuite } from '../plan/suite-fields.ts';
 
 export const commandNames = [
   'run',
+  'suite',
   'lint',
   'check',
   'explain',
@@ -128,6 +131,13 @@ const initSources = planFlags
         }
       : flag,
   );
+const suiteFlags: readonly FlagSpec[] = [
+  {
+    ...own('budget', 'run only the most telling faults that fit into this time'),
+    placeholder: 'DURATION',
+  },
+  { ...own('only', 'run only these rows (a list)'), placeholder: 'ROWS', choices: batteryIds },
+];
 
 const operand = (name: string, choices: readonly string[] | null = null): OperandSpec => ({
   name,
@@ -155,6 +165,14 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
       own('annotations', 'print the findings as annotations for GitHub Actions'),
       json,
       { ...quiet, description: 'print one line for each finding' },
+    ],
+  },
+  suite: {
+    summary: 'run the standard faults, each on a new deployment, and print one table',
+    operands: [planFile],
+    flags: [
+      ...planFlags.filter(({ plan }) => plan !== null && appliesToSuite(plan)),
+      ...[...suiteFlags, failOn, json, quiet],
     ],
   },
   check: {

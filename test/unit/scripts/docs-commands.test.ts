@@ -148,6 +148,8 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'test/e2e/run-kind.test.ts',
     "'--assert-only'",
   ],
+  'suite --manifests k8s/ --nodes 7 --zones 3': ['test/integration/suite.test.ts', "'--manifests'"],
+  'suite --manifests k8s/ --budget 10m': ['test/unit/run/suite/suite.test.ts', "budget: '10m'"],
   'run plan.yaml': ['test/integration/default-run.test.ts', 'plan.yaml'],
 };
 
