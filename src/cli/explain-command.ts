@@ -4,6 +4,7 @@ import { type Advice, variants } from '../checker/fixes/advice.ts';
 import { causeFixes } from '../checker/fixes/catalogue.ts';
 import { type WarningId, warningFixes } from '../checker/fixes/warnings.ts';
 import { warningCatalogue } from '../checker/warnings/catalogue.ts';
+import { lintRules } from '../lint/catalogue.ts';
 import { UsageError } from '../model/errors.ts';
 import { checkIds } from '../model/finding.ts';
 import { closestName } from '../model/suggestion.ts';
@@ -49,6 +50,9 @@ function topics(): readonly Topic[] {
     ...Object.entries(warningCatalogue).map(([id, { summary }]): Topic => {
       const lines = [`Seen: ${summary}.`, ...adviceLines(warningFixes[id as WarningId])];
       return { id, kind: 'warning', lines };
+    }),
+    ...lintRules.map(({ id, description, fix }): Topic => {
+      return { id, kind: 'lint rule', lines: [`Finds: ${description}.`, '', ...fixLines(fix)] };
     }),
   ];
 }

@@ -21,7 +21,11 @@ const raiseMaxmemory: Advice = {
 
 /** The fix of each warning, by its id. */
 export const warningFixes = {
-  'master-without-persistence': dataFixes['master-restarted-empty'],
+  'master-without-persistence': {
+    ...dataFixes['only-copy-not-persisted'],
+    summary:
+      'Turn on appendonly on a volume that outlives the pod, unless the start script makes an empty master wait for the failover',
+  },
   'no-automatic-failover': {
     summary: 'Run three Sentinels beside the servers, or use cluster mode',
     snippet: snippets.sentinelHostNames,
@@ -46,7 +50,8 @@ export const warningFixes = {
     summary:
       'Label the new master as soon as the Sentinels name it, and let its readiness probe pass while the old one is down',
     snippet: snippets.selectMaster,
-    at: ['master-service'],
+    // The Service may be right, and whatever sets the label late.
+    at: inWorkload,
   },
   'shard-not-spread': {
     summary:

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { causes } from '../../../src/checker/causes/catalogue.ts';
 import { warningCatalogue } from '../../../src/checker/warnings/catalogue.ts';
 import { explainText } from '../../../src/cli/explain-command.ts';
+import { lintRules } from '../../../src/lint/catalogue.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 import { checkIds } from '../../../src/model/finding.ts';
 
@@ -10,6 +11,12 @@ test('every cause and warning is explained with its fix, and every check with it
     expect(explainText(id), id).toMatch(/^fix: \S/m);
   }
   for (const id of checkIds) expect(explainText(id), id).toContain('Passes when ');
+});
+
+test('every lint rule is explained with its fix', () => {
+  for (const { id, fix } of lintRules) {
+    expect(explainText(id).split(`${id} (lint rule)`)[1], id).toContain(`fix: ${fix.summary}`);
+  }
 });
 
 test('a cause has the snippet of each topology', () => {

@@ -140,3 +140,15 @@ test('a risk that checks report after several faults is one warning with the las
     },
   ]);
 });
+
+test("a warning's fix has the place that the run recorded, and none in older evidence", () => {
+  const finding: Finding = {
+    ...{ id: 'no-ghosts', verdict: 'pass', expected: '', observed: '', evidence: [] },
+    risks: [{ id: 'sentinel-reset', message: 'm' }],
+  };
+  const place = { object: 'StatefulSet redis', file: 'redis.yaml', line: 4 };
+  const places = [{ anchor: 'sentinel-workload', workload: 'redis', place }] as const;
+  const fixIn = (...events: RunEvent[]) => warningsOf(runIndexOf(events), [finding])[0]?.fix;
+  expect(fixIn({ kind: 'places', atUs: 0, places })?.place).toEqual(place);
+  expect(Object.keys(fixIn() ?? {})).toEqual(['summary', 'snippet']);
+});
