@@ -34,10 +34,19 @@ export function subjectsOf(objects: readonly KubeObject[]): readonly Subject[] {
   const clusterWide = new Set(bindings.flatMap(accountsOf));
   return [...servers].flatMap(([name, own]) => {
     const others = members.get(name) ?? [];
-    const namespace = namespaceWith(own, others, clusterWide);
+    const text = textOf(others);
+    const namespace = namespaceWith(own, others, text, clusterWide);
+    // A Job or another workload may change a setting of any server in its namespace.
+    const changed = new Set(
+      text.match(runtimeChange)?.flatMap((line) => line.toLowerCase().split(/[^a-z-]+/)),
+    );
     const subjects = own.map(
       (server): Subject => ({
         ...server,
+        setting: (name) =>
+          changed.has(name.replace('sentinel ', ''))
+            ? { state: 'hidden', origin: null }
+            : server.setting(name),
         isCluster: settingValue(server, 'cluster-enabled', 'no') === 'yes',
         ...{ sentinels: [], watched: [], selectedBy: [], namespace },
       }),
@@ -48,6 +57,16 @@ export function subjectsOf(objects: readonly KubeObject[]): readonly Subject[] {
   });
 }
 
+const runtimeChange = /\b(?:config|sentinel)\W{1,3}set\b(?:\W{1,5}[\w-]+){1,2}/gi;
+
+/** What the ConfigMaps and the workloads say, without the comments of the ConfigMaps. */
+function textOf(objects: readonly KubeObject[]): string {
+  return objects
+    .flatMap(({ data, spec }) => [...Object.values(asMap(data)), JSON.stringify(spec)])
+    .join('\n')
+    .replaceAll(/^[ \t]*#.*$/gm, '');
+}
+
 function accountsOf({ subjects }: KubeObject): readonly string[] {
   return Array.isArray(subjects) ? subjects.map((one) => String(asMap(one).name)) : [];
 }
@@ -55,6 +74,7 @@ function accountsOf({ subjects }: KubeObject): readonly string[] {
 function namespaceWith(
   servers: readonly Server[],
   objects: readonly KubeObject[],
+  text: string,
   clusterWide: ReadonlySet<string>,
 ): Namespace {
   const pods = new Map<string | null, number>();
@@ -77,7 +97,6 @@ function namespaceWith(
       }),
     ({ account }) => account,
   );
-  let text: string | undefined;
   const matches = new Map<RegExp, boolean>();
   return {
     clusterWorkloads: servers.filter(
@@ -88,10 +107,6 @@ function namespaceWith(
       return Number.isNaN(count) ? null : count;
     },
     mentions(pattern) {
-      text ??= objects
-        .flatMap(({ data, spec }) => [...Object.values(asMap(data)), JSON.stringify(spec)])
-        .join('\n')
-        .replaceAll(/^[ \t]*#.*$/gm, '');
       if (!matches.has(pattern)) matches.set(pattern, pattern.test(text));
       return matches.get(pattern) === true;
     },

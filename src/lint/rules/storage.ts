@@ -28,6 +28,8 @@ export const storageRules: readonly LintRule[] = [
     check(server) {
       const folder = persistentFolder(server);
       if (folder === null || persists(server) !== false) return null;
+      // A hook or a sidecar may ask for snapshots.
+      if (/-cli\b.*\b(bg)?save\b/i.test(server.inPod.text)) return null;
       return {
         origin: originOf(server, isDefault(server, 'appendonly') ? 'save' : 'appendonly'),
         message: `writes are not saved to ${folder}: a master that restarts has lost them, and its replicas copy that`,

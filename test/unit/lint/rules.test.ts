@@ -46,6 +46,12 @@ const mayPatch = (resource: string, resourceNames?: string[]) => {
     { ...head, kind: 'RoleBinding', roleRef: { kind: 'Role', name: 'redis' }, subjects },
   ];
 };
+const job = (script: string) => ({
+  apiVersion: 'batch/v1',
+  kind: 'Job',
+  metadata: { name: 'configure' },
+  spec: { template: { spec: { containers: [{ name: 'job', ...shell(script).exec }] } } },
+});
 const exporter = { name: 'metrics', image: 'oliver006/redis_exporter:v1' };
 const password = 'requirepass example';
 /** A script that may add any setting. */
@@ -99,6 +105,8 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
     right: [
       {},
       { conf: ['save ""', 'appendonly yes'] },
+      { conf: ['save ""'], container: { lifecycle: { preStop: shell('redis-cli save') } } },
+      { conf: ['save ""'], others: [job('redis-cli -h redis config set appendonly yes')] },
       { conf: ['save ""', 'dir /run/redis'] },
       { conf: ['save ""'], ...opaque },
     ],
@@ -237,7 +245,15 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
   },
   'sentinel-without-password': {
     wrong: [{ ...watched(), conf: [password] }],
-    right: [{ ...watched('sentinel auth-pass main example'), conf: [password] }, watched()],
+    right: [
+      { ...watched('sentinel auth-pass main example'), conf: [password] },
+      {
+        ...watched(),
+        conf: [password],
+        others: [job('redis-cli sentinel set main auth-pass "$P"')],
+      },
+      watched(),
+    ],
   },
   'exporter-without-password': {
     wrong: [{ conf: [password], sidecar: exporter }],
