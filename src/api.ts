@@ -8,7 +8,7 @@ import type { LintResult } from './lint/result.ts';
 import { ChaosError, InfrastructureError, InterruptedError, UsageError } from './model/errors.ts';
 import type { FaultName } from './model/fault.ts';
 import { isMap } from './model/json-value.ts';
-import type { Plan, ProviderName, TopologyName } from './model/plan.ts';
+import type { ProviderName, TopologyName } from './model/plan.ts';
 import { printable } from './model/printable.ts';
 import type { Report } from './model/report.ts';
 import { didYouMean } from './model/suggestion.ts';
@@ -54,7 +54,7 @@ export interface RunOptions extends SetupOptions {
   readonly failovers?: number | undefined;
   /** Requests per second. */
   readonly rate?: number | undefined;
-  readonly loss?: Plan['assert']['loss'] | undefined;
+  readonly loss?: 'window' | 'strict' | undefined;
   /** A duration with its unit, such as `10s`. */
   readonly outageBudget?: string | undefined;
   readonly seed?: number | undefined;

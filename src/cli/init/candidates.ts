@@ -13,8 +13,8 @@ import type { KubeObject } from '../../model/kube-object.ts';
 export interface Candidate {
   readonly kind: 'manifests' | 'kustomization' | 'chart';
   readonly paths: readonly string[];
-  /** Why it counts as Redis. */
-  readonly evidence: string;
+  /** The Redis in it, in words. */
+  readonly description: string;
   /** The files and folders that it is made from. */
   readonly inputs: readonly string[];
   /** Chart values that switch its Redis on. */
@@ -25,13 +25,13 @@ export interface Candidate {
   readonly isPart?: boolean;
 }
 
-type Finding = Pick<Candidate, 'evidence' | 'set' | 'advice'>;
+type Match = Pick<Candidate, 'description' | 'set' | 'advice'>;
 
 /** A chart or kustomization, and the files and folders that it names. */
 interface Package {
   readonly kind: 'kustomization' | 'chart';
   readonly parts: readonly string[];
-  readonly found: Finding | null;
+  readonly found: Match | null;
   /** A library chart or a component cannot be deployed alone. */
   readonly isDeployable: boolean;
 }
@@ -100,16 +100,16 @@ function chartOf(file: string, files: readonly string[], read: Read): Package {
     redisTemplate.test(read(one).replaceAll(/^\s*#.*/gm, '')),
   );
   const found = dependency
-    ? dependencyFinding(dependency, mapAt('values.yaml'))
+    ? dependencyMatch(dependency, mapAt('values.yaml'))
     : redisChart.test(String(chart.name))
-      ? { evidence: `chart ${chart.name}` }
+      ? { description: `chart ${chart.name}` }
       : mention === undefined
         ? null
-        : { evidence: `a Redis server or image in ${mention}` };
+        : { description: `a Redis server or image in ${mention}` };
   return { kind: 'chart', parts, found, isDeployable: chart.type !== 'library' };
 }
 
-function dependencyFinding({ name, condition }: JsonMap, values: JsonMap): Finding {
+function dependencyMatch({ name, condition }: JsonMap, values: JsonMap): Match {
   // Helm goes by the first path of the condition that has a value.
   const [switchPath] = String(condition ?? '')
     .split(',')
@@ -117,7 +117,7 @@ function dependencyFinding({ name, condition }: JsonMap, values: JsonMap): Findi
     .filter((path) => typeof valueAt(values, path.split('.')) === 'boolean');
   const isOff = switchPath !== undefined && valueAt(values, switchPath.split('.')) === false;
   return {
-    evidence: `depends on the chart ${name}`,
+    description: `depends on the chart ${name}`,
     advice:
       'The run installs the whole chart. In the plan, switch off what Redis does not need (setup.set), or name the images that the job builds (provider.loadImages).',
     ...(isOff && { set: [`${switchPath}=true`] }),
@@ -142,7 +142,8 @@ function kustomizationOf(file: string, files: readonly string[], read: Read): Pa
       .map(() => 'a remote base'),
   ];
   const objects = parts.flatMap((part) => (files.includes(part) && objectsIn(part, read)) || []);
-  const found = redisIn(objects) ?? (outside[0] ? { evidence: `Redis from ${outside[0]}` } : null);
+  const found =
+    redisIn(objects) ?? (outside[0] ? { description: `Redis from ${outside[0]}` } : null);
   return { kind: 'kustomization', parts, found, isDeployable: content.kind !== 'Component' };
 }
 
@@ -163,13 +164,13 @@ function manifestsIn(folder: string, files: readonly string[], read: Read): Cand
   return candidate(isWhole ? [folder] : loaded.map(({ file }) => file), together);
 }
 
-function redisIn(objects: readonly KubeObject[]): Finding | null {
+function redisIn(objects: readonly KubeObject[]): Match | null {
   const workloads = new Set(serversOf(objects).map(({ workload }) => objectName(workload)));
-  if (workloads.size > 0) return { evidence: [...workloads].join(', ') };
+  if (workloads.size > 0) return { description: [...workloads].join(', ') };
   const custom = objects.find(({ kind }) => /^(Distributed)?(Redis|Valkey)/.test(kind));
   if (custom === undefined) return null;
   return {
-    evidence: objectName(custom),
+    description: objectName(custom),
     advice: `Install the operator of ${custom.kind} in the plan's setup.steps.`,
   };
 }

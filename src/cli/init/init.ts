@@ -84,8 +84,8 @@ export function initText({ found, written, next }: InitResult): string {
   return `${lines.join('\n')}\n`;
 }
 
-function describe({ kind, paths, evidence }: Candidate): string {
-  return `${kind} ${paths.join(', ')} (${evidence})`;
+function describe({ kind, paths, description }: Candidate): string {
+  return `${kind} ${paths.join(', ')} (${description})`;
 }
 
 function onlyOne(candidates: readonly Candidate[]): Candidate {
@@ -97,10 +97,10 @@ function onlyOne(candidates: readonly Candidate[]): Candidate {
     );
   }
   if (whole.length === 1) return first;
-  const lines = whole.map(({ kind, paths, evidence }) => {
+  const lines = whole.map(({ kind, paths, description }) => {
     const flag = kind === 'chart' ? '--chart' : '--manifests';
     const flags = paths.map((path) => `${flag} ${shellWord(asArgument(path))}`);
-    return `  ${flags.join(' ')}  # ${evidence.replaceAll('\n', ' ')}`;
+    return `  ${flags.join(' ')}  # ${description.replaceAll('\n', ' ')}`;
   });
   throw new UsageError(
     [`init: found ${whole.length} Redis set-ups; choose one with its flag:`, ...lines].join('\n'),
