@@ -16,14 +16,33 @@ import { measuredClients, withMeasuredClients } from './client-table.ts';
 
 const root = join(import.meta.dirname, '../..');
 
-/** The flags of each run by the name of its report folder. `--client` brings the three faults. */
+/**
+ * The runs on one topology; `--client` brings the three faults. A stall lasts half the node timeout,
+ * so the last run has one that outlasts the libraries' usual 5 s timeouts.
+ */
+const runFlags: Readonly<Record<string, readonly (readonly [flag: string, value: string])[]>> = {
+  defaults: [['--client', 'all']],
+  tuned: [['--client', 'all:tuned']],
+  stall: [
+    ['--client', 'all'],
+    ['--client', 'all:tuned'],
+    ['--fault', 'stall'],
+    ['--node-timeout', '12s'],
+    ['--failovers', '1'],
+  ],
+};
+
+/** The flags of each run by the name of its report folder. */
 export function clientRuns(extraFlags: readonly string[]): ReadonlyMap<string, readonly string[]> {
   const runs = ['cluster', 'sentinel'].flatMap((topology) =>
-    Object.entries({ defaults: 'all', tuned: 'all:tuned' }).map(([preset, client]) => {
-      const own = Object.entries({ topology, client, provider: 'embedded', rate: '60' })
-        .map(([name, value]) => [`--${name}`, value] as const)
-        .filter(([flag]) => !extraFlags.includes(flag));
-      return [`clients-${topology}-${preset}`, [...own.flat(), ...extraFlags]] as const;
+    Object.entries(runFlags).map(([name, flags]) => {
+      const common = Object.entries({
+        '--topology': topology,
+        '--provider': 'embedded',
+        '--rate': '60',
+      });
+      const own = [...common, ...flags].filter(([flag]) => !extraFlags.includes(flag));
+      return [`clients-${topology}-${name}`, [...own.flat(), ...extraFlags]] as const;
     }),
   );
   return new Map(runs);

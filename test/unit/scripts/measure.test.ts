@@ -32,7 +32,8 @@ test.each([...clientRuns(['--rate', '40'])])('the run %s can be planned', async 
   const invocation = parseArguments(['run', ...flags]);
   if (invocation.command !== 'run') throw new Error(`${flags.join(' ')} is not a run`);
   const plan = await planFrom(invocation.planPath, invocation.flags, 'auto');
-  expect(plan.load).toMatchObject({ rate: 40, clients: [{ name: 'all' }] });
+  expect(plan.load.rate).toBe(40);
+  expect(plan.load.clients?.[0]).toMatchObject({ name: 'all' });
 });
 
 test('counts results by group, sums lost writes and keeps the longest outage', () => {
