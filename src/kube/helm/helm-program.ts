@@ -21,10 +21,12 @@ export async function runHelm(
   { path, env, signal }: Helm,
   args: readonly string[],
   timeoutMs = 180_000,
+  stdin = '',
 ): Promise<HelmResult> {
   const { exitCode, stdout, stderr } = await runProcess(path, args, {
     timeoutMs,
     signal,
+    stdin,
     // With HELM_DEBUG, Helm prints the values and the rendered Secrets.
     env: { ...env, HELM_DEBUG: 'false' },
   });

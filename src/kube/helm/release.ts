@@ -85,21 +85,23 @@ export async function runRelease(
 ): Promise<string | null> {
   await using folder = await privateFolder();
   const write = (file: string, text: string) => writeFile(join(folder.path, file), text);
-  for (const part of ['templates', 'objects']) await mkdir(join(folder.path, part));
+  await mkdir(join(folder.path, 'templates'));
   const metadata = { apiVersion: 'v2', name: chart.name, version: chart.version };
   await write('Chart.yaml', JSON.stringify({ ...metadata, appVersion: chart.appVersion ?? '' }));
-  for (const [index, object] of objects.entries()) {
-    const file = `${String(index).padStart(5, '0')}.yaml`;
-    // As a file, its text is not taken for a template again.
-    await write(`objects/${file}`, JSON.stringify(withoutRepeatedVariables(object)));
-    await write(`templates/${file}`, `{{ .Files.Get "objects/${file}" }}\n`);
+  for (const index of objects.keys()) {
+    const file = `templates/${String(index).padStart(5, '0')}.yaml`;
+    await write(file, `{{ index .Values.objects ${index} }}\n`);
   }
+  // As values on standard input they are not taken for templates again, and a run that is killed
+  // leaves no Secret on disk.
+  const texts = objects.map((object) => JSON.stringify(withoutRepeatedVariables(object)));
   const args = [
     ...[command, name, folder.path, ...helm.flags, `--timeout=${hookTimeoutSeconds}s`],
+    '--values=-',
     // With the label, the release's own Secrets are removed like everything else of the run.
     `--labels=${runLabel}=${runId}`,
     // Helm 4 applies on the server, where an earlier fault of ours may own a field.
     ...(command === 'upgrade' && !helm.version.startsWith('3.') ? ['--force-conflicts'] : []),
   ];
-  return (await runHelm(helm, args, releaseTimeoutMs)).error;
+  return (await runHelm(helm, args, releaseTimeoutMs, JSON.stringify({ objects: texts }))).error;
 }

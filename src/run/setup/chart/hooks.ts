@@ -39,8 +39,11 @@ export async function runPreInstallHooks(
     const throwIfBlocked = watchBlockedPods(context);
     const wait = { what: `the ${name} to end`, timeoutMs: hookTimeoutMs, everyMs: 200 };
     const failure = await waitExcludingStalls<string | null>(context, wait, async () => {
-      const found = await provider.list(hook.kind, null, signal);
-      const end = endOf(found.find(({ metadata }) => metadata.name === hook.metadata.name));
+      const all = await provider.list(hook.kind, null, signal);
+      const found = all.find(({ metadata }) => metadata.name === hook.metadata.name);
+      // A Job may be deleted as soon as it ends. Helm then goes on too.
+      const hasExpired = !found && asMap(hook.spec).ttlSecondsAfterFinished !== undefined;
+      const end = hasExpired ? 'succeeded' : endOf(found);
       if (end !== null) return { done: true, value: end === 'failed' ? `${name} failed` : null };
       await throwIfBlocked();
       return { done: false, seen: 'it has not ended' };

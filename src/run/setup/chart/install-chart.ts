@@ -56,7 +56,8 @@ export async function installChart(context: RunContext, where: Where): Promise<R
     among(setup.applied, offline.beside.objects),
     setup.applied,
   );
-  const { installer, chart } = await renderForInstall(context, offline, namespace, all, first);
+  const target = { rendered: offline, namespace, finish };
+  const { installer, chart } = await renderForInstall(context, target, all, first);
   if (chart !== offline) await prepare(chart);
   if (installer === null) {
     const hooks = await runPreInstallHooks(context, among(setup.applied, offline.objects));

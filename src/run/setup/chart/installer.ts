@@ -50,6 +50,11 @@ export async function openInstaller(
   if (missing.length > 0) return `that needs more rights (${missing.join(', ')})`;
   return {
     async render(command, { release, definitions }) {
+      // A dry run does not check the name.
+      const records = `owner=helm,name=${release.name}`;
+      if (command === 'install' && (await provider.list('Secret', records, signal)).length > 0) {
+        return `namespace ${namespace} has a release of that name already`;
+      }
       const { stdout, error } = await renderOnCluster(helm, command, release);
       if (error === null) {
         const rendered = renderedChart(release, `${stdout}\n---\n${definitions}`, helm);
@@ -59,8 +64,13 @@ export async function openInstaller(
       if (/no matches for kind "\w+" in version "monitoring\.coreos\.com/.test(error)) {
         return 'this cluster does not serve monitoring.coreos.com, which the chart uses';
       }
+      // Such as the chart's own Namespace. Applying still refuses what belongs to others.
+      const existing = /(\w+ "[^"]+") in namespace "[^"]*" exists and cannot be imported/.exec(
+        error,
+      );
+      if (existing) return `${existing[1]} exists already`;
       if (isForbidden(error)) return `that needs more rights (${error})`;
-      if (networkTrouble.test(error)) throw new InfrastructureError(`helm ${command}: ${error}`);
+      if (isClusterTrouble(error)) throw new InfrastructureError(`helm ${command}: ${error}`);
       throw chartError(command, release, error);
     },
     async start(command, { release }, finished) {
@@ -87,13 +97,11 @@ export async function openInstaller(
           const error = await running;
           if (error === null) return;
           const message = redact(`${shown}: ${error}`);
-          if (
-            isForbidden(error) ||
-            networkTrouble.test(error.replace(/context deadline exceeded/g, ''))
-          ) {
-            throw new InfrastructureError(message);
-          }
-          if (!/(pre|post)-(install|upgrade)/.test(error)) throw new UsageError(message);
+          const isOfHook = /(pre|post)-(install|upgrade)/.test(error);
+          // Helm 4 says so of a hook that does not end.
+          const rest = isOfHook ? error.replaceAll('context deadline exceeded', '') : error;
+          if (isForbidden(error) || isClusterTrouble(rest)) throw new InfrastructureError(message);
+          if (!isOfHook) throw new UsageError(message);
           const hooks = finished.filter((object) => hookEvents(object).length > 0);
           throw new SetupBroken(await hookFailure(context, message, hooks));
         },
@@ -109,6 +117,13 @@ export async function openInstaller(
 /** RBAC's wording; a quota or an immutable field is "forbidden" too. */
 function isForbidden(error: string): boolean {
   return /is forbidden: User /.test(error);
+}
+
+/** The API server or Helm itself failed. Any other error of an upgrade fails the set-up. */
+function isClusterTrouble(error: string): boolean {
+  const ofServer =
+    /etcdserver: |the server (is currently unable|was unable to return|has received too many|has asked for)|an error on the server|Internal error occurred|Unauthorized|http2: |(:|unexpected) EOF\b|the object has been modified|^failed without a message/;
+  return networkTrouble.test(error) || ofServer.test(error);
 }
 
 /** As Helm does with `crds/`: the definitions exist before the templates are rendered. */

@@ -1,12 +1,13 @@
 import type { RenderedChart } from '../../../kube/render/chart.ts';
 import { hookEvents } from '../../../kube/render/chart-hooks.ts';
+import { UsageError } from '../../../model/errors.ts';
 import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { nameOf } from '../upgrade/rollout.ts';
 import { type ChartContext, runPreInstallHooks } from './hooks.ts';
 import { awaitDefinitions, type Installer, openInstaller, renderedInstead } from './installer.ts';
 
-/** The chart of a step. */
+/** The chart of a step, or of the set-up. */
 export interface StepChart {
   readonly rendered: RenderedChart;
   readonly namespace: string;
@@ -22,15 +23,16 @@ export interface StepChart {
  */
 export async function installStepChart(
   context: ChartContext,
-  { rendered: offline, namespace, finish }: StepChart,
+  chart: StepChart,
   objects: readonly KubeObject[],
   replace: (old: readonly KubeObject[], live: readonly KubeObject[]) => void,
 ): Promise<readonly string[]> {
   const { provider, signal } = context;
+  const { rendered: offline, finish } = chart;
   const ofChart = among(objects, offline.objects);
   const beside = objects.filter((object) => !ofChart.includes(object));
   const first = await applyFirst(context, offline, beside, objects);
-  const start = await renderForInstall(context, offline, namespace, helmObjects(offline), first);
+  const start = await renderForInstall(context, chart, helmObjects(offline), first);
   if (start.installer === null) {
     const done = [...first, ...(await runPreInstallHooks(context, ofChart))];
     await provider.apply(
@@ -75,8 +77,7 @@ export async function applyFirst(
 /** The chart as Helm would install it now; without an installer, as it was rendered before. */
 export async function renderForInstall(
   context: ChartContext,
-  offline: RenderedChart,
-  namespace: string,
+  { rendered: offline, namespace, finish }: StepChart,
   all: readonly KubeObject[],
   applied: readonly KubeObject[],
 ): Promise<{ readonly installer: Installer | null; readonly chart: RenderedChart }> {
@@ -87,6 +88,13 @@ export async function renderForInstall(
   const installer = await openInstaller(context, namespace, all);
   if (installer === null) return { installer, chart: offline };
   if (typeof installer === 'string') return instead(installer);
+  try {
+    finish(all);
+  } catch (error) {
+    // Only Helm would create the hooks for an upgrade or a deletion, so no one has checked them.
+    if (!(error instanceof UsageError)) throw error;
+    return instead(`a hook lies outside the run's namespace (${error.message})`);
+  }
   await awaitDefinitions(context, applied);
   const chart = await installer.render('install', offline);
   return typeof chart === 'string' ? instead(chart) : { installer, chart };

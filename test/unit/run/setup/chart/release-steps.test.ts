@@ -5,6 +5,7 @@ import type { KubeObject } from '../../../../../src/model/kube-object.ts';
 import { systemClock } from '../../../../../src/platform/clock.ts';
 import { SetupBroken } from '../../../../../src/run/context.ts';
 import type { ChartContext } from '../../../../../src/run/setup/chart/hooks.ts';
+import { runPreInstallHooks } from '../../../../../src/run/setup/chart/hooks.ts';
 import { installStepChart } from '../../../../../src/run/setup/chart/release-steps.ts';
 import { rolloutBetween } from '../../../../../src/run/setup/upgrade/rollout.ts';
 
@@ -27,6 +28,12 @@ const rendered = renderedChart(
   [object('plain'), pod].map((one) => JSON.stringify(one)).join('\n---\n'),
 );
 
+const contextOf = (provider: object) =>
+  ({
+    ...{ provider, clock: systemClock, signal: new AbortController().signal, redact: String },
+    ...{ recorder: { nowUs: () => 0, events: [] }, progress: { status() {}, say() {} } },
+  }) as unknown as ChartContext;
+
 /** Installs on a cluster whose hook pod reaches `phase` after it was seen running. */
 async function install(phase: string, releases?: object) {
   const told: string[] = [];
@@ -42,10 +49,7 @@ async function install(phase: string, releases?: object) {
     },
     logs: async () => 'starting\nno such table\n',
   };
-  const context = {
-    ...{ provider, clock: systemClock, signal: new AbortController().signal, redact: String },
-    ...{ recorder: { nowUs: () => 0, events: [] }, progress: { status() {}, say() {} } },
-  } as unknown as ChartContext;
+  const context = contextOf(provider);
   const step = { rendered, namespace: 'ns', finish: (objects: readonly KubeObject[]) => objects };
   const objects = [object('beside'), ...rendered.objects];
   return { told, remarks: await installStepChart(context, step, objects, () => {}) };
@@ -55,6 +59,14 @@ describe('a pre-install hook', () => {
   test('starts after the manifests beside the chart, and ends before its objects', async () => {
     const { told } = await install('Succeeded');
     expect(told).toEqual(['beside', 'migrate', 'Running', 'Succeeded', 'plain']);
+  });
+  test('that is deleted as soon as it ends is not awaited any longer', async () => {
+    const job = {
+      ...object('brief', hook('pre-install'), 'Job'),
+      spec: { ttlSecondsAfterFinished: 0 },
+    };
+    const context = contextOf({ apply: async () => {}, list: async () => [] });
+    expect(await runPreInstallHooks(context, [job])).toEqual([job]);
   });
   test('that fails breaks the set-up, with its last log line', async () => {
     await expect(install('Failed')).rejects.toEqual(
