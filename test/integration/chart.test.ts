@@ -23,6 +23,7 @@ describe.skipIf(!helm).concurrent('run --chart', () => {
     expect(redChecks(report), stderr + stdout).toEqual([]);
     expect(exitCode, stderr + stdout).toBe(0);
     expect(report.environment.topology).toBe('standalone');
+    expect(report.environment.charts).toMatchObject([{ name: 'single', release: 'single' }]);
     expect(report.environment.fidelity.join()).toContain(
       'Pod single-test of the chart is a hook for test',
     );

@@ -55,11 +55,19 @@ const operations = object('The results of the requests', {
   ),
 });
 
+const chart = object('A Helm chart', {
+  name: text('Its name in Chart.yaml'),
+  version: text('Its version'),
+  appVersion: orNull(text('Its appVersion')),
+  release: text('Name of the release'),
+});
+
 const environment = object('What it ran on', {
   provider: oneOf(providerNames, 'Provider'),
   kubernetes: text('Version of Kubernetes; embedded for the embedded provider'),
   redis: text('Version of the servers, as INFO gives it'),
   topology: oneOf([...topologyNames, 'unknown'], 'Topology'),
+  charts: optional(list(chart, 'The charts that were installed, in order; left out without any')),
   fidelity: list(text('One line'), 'Fields without effect, mapped images, missing fidelity'),
   host: object('The machine of the harness', {
     platform: text('Platform'),

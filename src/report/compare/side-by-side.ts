@@ -37,12 +37,8 @@ export interface SideBySide {
   readonly caveats: readonly string[];
 }
 
-/** The name and version of each rendered chart, from the remarks of the run. */
 function chartsOf({ environment }: Report): readonly { name: string; version: string }[] {
-  return environment.fidelity.flatMap((line) => {
-    const [, name, version = ''] = /^chart (\S+) (\S+?)(?: \(.*\))?, as release /.exec(line) ?? [];
-    return name === undefined ? [] : [{ name, version }];
-  });
+  return environment.charts ?? [];
 }
 
 /** The charts and manifests of the steps and of the set-up, as the plan names them. */

@@ -15,7 +15,7 @@ import { loadRates } from '../../report/rate-slices.ts';
 import { summaryMarkdown } from '../../report/summary-markdown.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import type { Judgement } from '../judgement.ts';
-import type { Setup } from '../setup/setup.ts';
+import { releasesOf, type Setup } from '../setup/setup.ts';
 import { topologyNow } from '../setup/start/detect-topology.ts';
 import type { Recorder } from '../watch/recorder.ts';
 import { digestEvidence } from './evidence-files.ts';
@@ -119,11 +119,20 @@ function environmentOf({ environment, chosen, recorder, setup, plan }: PublishIn
     if (event.kind === 'clock') clockErrorUs = Math.max(clockErrorUs ?? 0, event.errorUs);
   }
   const topology = topologyNow(setup.topology, recorder.events);
+  const charts = releasesOf(setup).map(
+    ({ name: release, chart: { name, version, appVersion } }) => ({
+      name,
+      version,
+      appVersion,
+      release,
+    }),
+  );
   return {
     provider: providerOf(environment?.provider ?? null, chosen, plan.provider.name),
     kubernetes: environment?.kubernetes ?? 'unknown',
     redis: [...versions].sort().join(', ') || 'unknown',
     topology,
+    ...(charts.length > 0 && { charts }),
     fidelity: [
       ...setup.remarks,
       ...tooFewFaultsRemarks(topology, plan.faults.failovers),

@@ -4,7 +4,7 @@ import type { Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { type NdjsonWriter, openNdjson } from '../../platform/ndjson/writer.ts';
-import type { Setup } from '../setup/setup.ts';
+import { releasesOf, type Setup } from '../setup/setup.ts';
 import { startHostSampling } from '../watch/host-sampling.ts';
 import type { Progress } from '../watch/progress.ts';
 import { openRecorder, type Recorder } from '../watch/recorder.ts';
@@ -85,6 +85,7 @@ export function openRecords({ plan, setup, clock, ...options }: RecordsOptions):
 function hidingSecretsOf(setup: Setup): Redact {
   const { before = [], liveSecrets = [], objects, password, sentinelPassword, upgrade } = setup;
   const all = [...before, ...objects, ...liveSecrets, ...(upgrade?.objects ?? [])];
-  const given = [setup.chart, upgrade?.chart].flatMap((chart) => chart?.release.passwords ?? []);
+  const releases = [...releasesOf(setup), upgrade?.chart?.release];
+  const given = releases.flatMap((release) => release?.passwords ?? []);
   return redactor(secretsOf(all, [password, sentinelPassword, ...given]));
 }

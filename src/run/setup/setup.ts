@@ -1,3 +1,4 @@
+import type { Release } from '../../kube/render/chart.ts';
 import type { PodEvent } from '../../model/event/kube.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import type { SetupPlan, TopologyName } from '../../model/plan.ts';
@@ -33,6 +34,8 @@ export interface Setup {
   readonly operators?: readonly KubeObject[];
   /** The chart that its objects are from; left out without one, and when steps precede it. */
   readonly chart?: SetupChart;
+  /** With steps: their charts and the set-up's own, in order. */
+  readonly releases?: readonly Release[];
   /** The Service that the load goes to, and whether we deploy the app behind it. */
   readonly app: { readonly service: string; readonly own: boolean };
   /** Required on every request to the observer and the built-in app; never sent to a user's app. */
@@ -79,4 +82,9 @@ export interface Setup {
   };
   /** Remarks of one line each: replaced images, ignored fields. */
   readonly remarks: readonly string[];
+}
+
+/** Every chart that the run installs. */
+export function releasesOf({ releases = [], chart }: Setup): readonly Release[] {
+  return chart ? [chart.release] : releases;
 }

@@ -34,5 +34,6 @@ export async function afterSteps(
     progress.say(remark);
   }
   const remarks = [...made.remarks, ...setup.remarks];
-  return { ...context, plan, setup: { ...setup, remarks, operators, before: made.applied } };
+  const ofSteps = { operators, before: made.applied, releases: made.releases ?? [] };
+  return { ...context, plan, setup: { ...setup, remarks, ...ofSteps } };
 }

@@ -78,10 +78,9 @@ export async function prepareSteps(
     return { ...step, ...chart, namespace, objects: addRunLabels(objects, labels) };
   });
   const objects = steps.flatMap((step) => step.objects);
-  return {
-    steps,
-    setup: pendingSetup(plan, { namespace: runNamespace, objects, remarks: [...remarks] }),
-  };
+  const pending = pendingSetup(plan, { namespace: runNamespace, objects, remarks: [...remarks] });
+  const releases = loaded.flatMap(({ rendered }) => rendered?.release ?? []);
+  return { steps, setup: { ...pending, releases } };
 
   async function objectsOf(step: SetupStep, inNamespace: string): Promise<Loaded> {
     const none = { objects: [], remarks: [] };

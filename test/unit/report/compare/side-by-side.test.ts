@@ -31,18 +31,16 @@ const healthy = buildReport({
 });
 
 function chart(
-  name: string,
+  called: string,
   longestOutageMs: number,
   environment: Partial<Report['environment']> = {},
 ): Report {
-  const fidelity = [
-    `chart ${name} (app version 8.0), as release r`,
-    ...(environment.fidelity ?? []),
-  ];
+  const [name = '', version = ''] = called.split(' ');
+  const charts = [{ name, version, appVersion: '8.0', release: 'r' }];
   return {
     ...healthy,
     plan: { ...healthy.plan, setup: { ...healthy.plan.setup, chart: 'charts/it' } },
-    environment: { ...healthy.environment, ...environment, fidelity },
+    environment: { ...healthy.environment, ...environment, charts },
     operations: { ...healthy.operations, longestOutageMs },
   };
 }

@@ -8,6 +8,7 @@ import { asMap } from '../../../../src/model/json-value.ts';
 import { readPlanOptions } from '../../../../src/plan/plan-source.ts';
 import { whereOf } from '../../../../src/run/setup/open-provider.ts';
 import { planFrom } from '../../../../src/run/setup/plan-from.ts';
+import { releasesOf } from '../../../../src/run/setup/setup.ts';
 import { objectsOf } from '../../../../src/run/setup/source.ts';
 import { prepareSteps } from '../../../../src/run/setup/steps/prepare-steps.ts';
 import { folderOf } from '../../kube/manifest-files.ts';
@@ -26,10 +27,9 @@ async function rendered(provider: object, setup: object = {}) {
   const plan = await planFrom(path, readPlanOptions([]), 'auto');
   const where = await whereOf(plan, 'r0', signal);
   const search = { env: { PATH: folder } };
-  const { objects, remarks } = plan.setup.steps
-    ? (await prepareSteps(plan, 'r0', where, search)).setup
-    : await objectsOf(plan, where, search);
-  return { args: String(asMap(objects.at(-1)?.data).args), remarks };
+  const ofSteps = plan.setup.steps && (await prepareSteps(plan, 'r0', where, search)).setup;
+  const { objects, remarks } = ofSteps ?? (await objectsOf(plan, where, search));
+  return { args: String(asMap(objects.at(-1)?.data).args), remarks, ofSteps };
 }
 
 test.each([
@@ -51,6 +51,16 @@ test('the release has the name that the plan gives, or else that of the chart', 
   const provider = { name: 'embedded' };
   expect((await rendered(provider)).args).toMatch(/^template chart /);
   expect((await rendered(provider, { releaseName: 'cache' })).args).toMatch(/^template cache /);
+});
+
+test('with steps, the report and the redaction know every chart and its passwords', async () => {
+  const chart = await folderOf({ 'Chart.yaml': '' });
+  const steps = [{ chart, releaseName: 'first', set: ['auth.password=of-a-step'] }];
+  const { ofSteps } = await rendered({ name: 'embedded' }, { steps });
+  expect(ofSteps && releasesOf(ofSteps)).toMatchObject([
+    { name: 'first', passwords: ['of-a-step'] },
+    { name: 'chart', passwords: [] },
+  ]);
 });
 
 test('a chart sees the custom resources that an earlier step defines', async () => {
