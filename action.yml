@@ -259,6 +259,10 @@ inputs:
     description: 'with warning, the step also fails when the report has warnings: failure, warning'
     required: false
     default: 'failure'
+  verify-fix:
+    description: 'if the run fails and writes fix.patch, run again on a patched copy and report whether the fix works'
+    required: false
+    default: 'false'
   suite:
     description: 'run the standard faults, each on a new deployment, and report one table'
     required: false

@@ -59,6 +59,11 @@ export const actionInputs: readonly ActionInput[] = [
     'with warning, the step also fails when the report has warnings: failure, warning',
     'failure',
   ),
+  own(
+    'verify-fix',
+    'if the run fails and writes fix.patch, run again on a patched copy and report whether the fix works',
+    'false',
+  ),
   own('suite', 'run the standard faults, each on a new deployment, and report one table', 'false'),
   own('budget', 'with suite, run only the most telling faults that fit into this time'),
   own('only', 'with suite, run only these rows (a list)'),

@@ -15,6 +15,7 @@ export interface ActionInputs {
   readonly source: PlanSource;
   readonly failOn: FailOn;
   readonly failOnInconclusive: boolean;
+  readonly verifyFix: boolean;
   /** Lint alone, without a run. */
   readonly lint: boolean;
   readonly sarif: string | null;
@@ -40,7 +41,11 @@ export function readInputs(): ActionInputs {
   if (!lint && given('sarif') !== null) throw new UsageError('input sarif needs lint: true');
   const isSuite = switchInput('suite', given('suite'), false);
   if (lint && isSuite) throw new UsageError('input lint deploys nothing; give suite its own step');
+  const verifyFix = switchInput('verify-fix', given('verify-fix'), false);
+  if (verifyFix && (lint || isSuite))
+    throw new UsageError('input verify-fix: it is for a single run, not for lint or a suite');
   return {
+    verifyFix,
     suite: suiteInputs(isSuite, given, options),
     lint,
     sarif: given('sarif'),

@@ -50,7 +50,7 @@ export async function mainStep(signal: AbortSignal): Promise<'success' | 'failur
 
 async function run(
   plan: Plan,
-  { failOn, failOnInconclusive, baseline, suite }: ActionInputs,
+  { failOn, failOnInconclusive, baseline, suite, verifyFix }: ActionInputs,
   signal: AbortSignal,
 ): Promise<'success' | 'failure'> {
   const startUs = systemClock.nowUs();
@@ -71,7 +71,9 @@ async function run(
       return failOn !== 'warning' || hasNoWarnings(report) ? concluded : 'failure';
     }
     const { report, lastTime, failure } = await launch(plan, {
-      ...{ runId, stateDir: keptIn, progress, signal, baseline },
+      ...{ runId, stateDir: keptIn, progress, signal, baseline, verifyFix },
+      // The first run has cleaned up by then, so `post` looks after the second.
+      onSecondRun: (id) => saveRun({ runId: id, journalDir: journalDir(keptIn), keep: 'never' }),
     });
     progress.end();
     const verdict = failure === null ? report.verdict : 'error';

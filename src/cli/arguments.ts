@@ -25,6 +25,7 @@ type Invocation =
       readonly planPath: string | null;
       readonly flags: PlanSource;
       readonly failOn: FailOn;
+      readonly verifyFix: boolean;
     } & Output)
   | ({
       readonly command: 'lint';
@@ -188,6 +189,7 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
         planPath: operands[0] ?? null,
         flags: planSource(command, flags),
         failOn,
+        verifyFix: switchOf(flags, 'verify-fix'),
         ...output,
       };
     case 'lint': {

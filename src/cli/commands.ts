@@ -106,6 +106,10 @@ const failOn: FlagSpec = {
   choices: failOnLevels,
   plan: null,
 };
+const verifyFix = own(
+  'verify-fix',
+  'if the run fails and writes fix.patch, run again on a patched copy and report whether the fix works',
+);
 const threshold: FlagSpec = {
   name: 'threshold',
   placeholder: 'PERCENT',
@@ -150,7 +154,7 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
   run: {
     summary: 'set up, load, break, observe, and judge',
     operands: [planFile],
-    flags: [...planFlags, failOn, json, quiet],
+    flags: [...planFlags, verifyFix, failOn, json, quiet],
   },
   lint: {
     summary: 'find Redis mistakes in manifests or a chart, without a cluster',
@@ -199,7 +203,7 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
   plan: {
     summary: 'print what would be done, with the seed, and change nothing',
     operands: [planFile],
-    flags: [...planFlags, failOn, json, quiet],
+    flags: [...planFlags, verifyFix, failOn, json, quiet],
   },
   init: {
     summary: "find this repository's Redis, and write a plan and a pull-request workflow for it",

@@ -15,6 +15,7 @@ export interface RunOutput {
   readonly json: boolean;
   readonly quiet: boolean;
   readonly failOn: FailOn;
+  readonly verifyFix?: boolean;
 }
 
 /** `run`: the exit codes are those of docs/cli.md. */
@@ -34,6 +35,7 @@ export async function runCommand(
     stateDir: stateDir(),
     progress,
     signal,
+    verifyFix: output.verifyFix ?? false,
   });
   if (output.json) {
     const { report, failure } = result;

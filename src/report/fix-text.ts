@@ -1,5 +1,5 @@
 import type { Finding } from '../model/finding.ts';
-import type { Fix, Place } from '../model/fix.ts';
+import type { Fix, PatchReport, Place, Verification } from '../model/fix.ts';
 import { escapedCell } from './markdown.ts';
 
 /** Said in place of a snippet, so that nobody looks for one. */
@@ -55,4 +55,42 @@ export function fixMarkdown(fix: Fix | undefined): string[] {
   if (!snippet) return [`${item} ${noSnippet}`];
   const block = [`\`\`\`${fenceNames[snippet.language]}`, ...snippet.text.split('\n'), '```'];
   return [item, ...block.map((line) => `    ${line}`)];
+}
+
+const outcomes = {
+  pass: 'The fix works: the same run passed with the patch',
+  fail: 'The fix is not enough: the same run failed with the patch',
+  inconclusive: 'The fix is not verified: the run with the patch was inconclusive',
+  error: 'The fix is not verified: the run with the patch ended with an error',
+} as const;
+
+/** Whether the patch works, in sentences. */
+export function verificationText(verification: Verification | undefined): string {
+  if (!verification) return 'It is not tested; --verify-fix runs again on a patched copy.';
+  const { verdict, reasons, reportDir } = verification;
+  const why = verdict === 'pass' || !reasons[0] ? '' : ` (${reasons[0]})`;
+  return `${outcomes[verdict]}${why}.${reportDir ? ` Its report is in ${reportDir}/.` : ''}`;
+}
+
+/** The patch for a terminal. */
+export function patchLines(patch: PatchReport | undefined, reportDir: string): string[] {
+  if (!patch) return [];
+  return [
+    `patch: ${reportDir}/${patch.file}, for git apply in the repository's root`,
+    ...patch.changes.map(({ summary }) => `  - ${summary}`),
+    `  ${verificationText(patch.verification)}`,
+  ];
+}
+
+export function patchMarkdown(patch: PatchReport | undefined): string {
+  if (!patch) return '';
+  return [
+    '### Patch',
+    '',
+    `${escapedCell(patch.file)} in the report folder changes ${escapedCell(patch.files.join(', '))}. Apply it with \`git apply\` in the repository's root.`,
+    '',
+    ...patch.changes.map(({ summary }) => `- ${escapedCell(summary)}`),
+    '',
+    escapedCell(verificationText(patch.verification)),
+  ].join('\n');
 }

@@ -8,7 +8,7 @@ import { clientsMarkdown } from './client-table.ts';
 import type { Comparison } from './compare/compare.ts';
 import { environmentText } from './environment-text.ts';
 import { modeName, outcomeName, shownPrediction } from './fault-text.ts';
-import { fixMarkdown, withFixes } from './fix-text.ts';
+import { fixMarkdown, patchMarkdown, withFixes } from './fix-text.ts';
 import { escapedCell as cell, folded, withinLimit } from './markdown.ts';
 import { faultGantt, rateChart } from './mermaid.ts';
 import { mostRelevant } from './most-relevant.ts';
@@ -44,6 +44,7 @@ export function summaryMarkdown(
     `## ${verdictMarks[report.verdict]}: ${cell(headline(report))}`,
     answersMarkdown(answers(report, lastTime)),
     causes(report),
+    patchMarkdown(report.patch),
     clientsMarkdown(report.clients),
     warningsMarkdown(report.warnings),
     ...beyondTheRun(report).map(({ title, lines }) =>

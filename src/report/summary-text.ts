@@ -9,7 +9,7 @@ import { clientLines, clientsTitle } from './client-table.ts';
 import type { Comparison } from './compare/compare.ts';
 import { environmentText } from './environment-text.ts';
 import { modeName, shownPrediction } from './fault-text.ts';
-import { fixLines, withFixes } from './fix-text.ts';
+import { fixLines, patchLines, withFixes } from './fix-text.ts';
 import { beyondTheRun } from './projection-text.ts';
 import { replayOf } from './replay.ts';
 import { statisticsLines } from './statistics-lines.ts';
@@ -79,6 +79,7 @@ export function summaryLines(
     '',
     ...verdictLines(report, lastTime),
     '',
+    ...(report.patch ? [...patchLines(report.patch, reportDir), ''] : []),
     { mark: environmentLine(report), tone: 'dim', rest: '' },
     `report: ${reportDir}/${files.join(', ')}`,
   ];

@@ -5,9 +5,11 @@ import { systemClock } from '../platform/clock.ts';
 import { keepYoungGenerationSmall } from '../platform/memory.ts';
 import { withStandInNotices } from '../provider/embedded/stand-in-notices.ts';
 import { refuseUnsupportedFault } from './fault/fault-needs.ts';
+import { type RunPatched, requireVerifiable } from './patch/verify.ts';
 import { runPlan } from './run.ts';
 import type { RunResult } from './run-options.ts';
 import { chooseProvider, openProvider, whereOf } from './setup/open-provider.ts';
+import type { Where } from './setup/source.ts';
 import type { Progress } from './watch/progress.ts';
 
 /** `r` and eight characters. It is a valid DNS label, so it fits into names and label values. */
@@ -29,6 +31,12 @@ interface LaunchOptions {
   readonly keepsV8Flags?: boolean;
   /** Opens the provider in another way, such as on a cluster that several runs share. */
   readonly openProvider?: typeof openProvider;
+  /** Runs again on a patched copy, if the run fails and has a patch. */
+  readonly verifyFix?: boolean;
+  /** Told the id of that second run before it creates anything. */
+  readonly onSecondRun?: (runId: string) => void;
+  /** Stands in for the manifests' files. */
+  readonly read?: Where['read'];
 }
 
 /** The folder with the journals of runs that used this state folder. */
@@ -42,6 +50,13 @@ export function journalDir(stateDir: string): string {
  */
 export async function launch(plan: Plan, options: LaunchOptions): Promise<RunResult> {
   const { runId, stateDir, progress, signal, openProvider: open = openProvider } = options;
+  const { verifyFix = false, read } = options;
+  if (verifyFix) requireVerifiable(plan);
+  const runPatched: RunPatched = (next, patched) => {
+    const second = { runId: newRunId(), verifyFix: false, baseline: null, read: patched };
+    options.onSecondRun?.(second.runId);
+    return launch(next, { ...options, ...second });
+  };
   if (!options.keepsV8Flags) keepYoungGenerationSmall();
   progress.say(`run ${runId}, seed ${plan.seed}`);
   const result = await runPlan({
@@ -52,7 +67,8 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<RunRes
     progress,
     signal,
     baseline: options.baseline ?? null,
-    where: await whereOf(plan, runId, signal),
+    where: { ...(await whereOf(plan, runId, signal)), ...(read && { read }) },
+    ...(verifyFix && { runPatched }),
     // The provider is chosen only now, so that mistakes in the plan or the manifests are reported
     // first.
     openProvider: async (context) => {

@@ -3,6 +3,7 @@ import type { Report } from '../model/report.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Provider, ProviderOptions } from '../provider/provider.ts';
 import type { Comparison } from '../report/compare/compare.ts';
+import type { RunPatched } from './patch/verify.ts';
 import type { Where } from './setup/source.ts';
 import type { Progress } from './watch/progress.ts';
 
@@ -20,6 +21,8 @@ export interface RunOptions {
    * the same folder.
    */
   readonly baseline?: string | null;
+  /** Given when a patch is to be verified by a second run. */
+  readonly runPatched?: RunPatched;
 }
 
 export interface ProviderContext extends ProviderOptions {

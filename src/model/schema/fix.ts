@@ -1,4 +1,4 @@
-import { count, object, oneOf, optional, text } from './nodes.ts';
+import { closedSet, count, list, object, oneOf, optional, text } from './nodes.ts';
 
 const snippet = object('An example to adapt: names and sizes are those of no particular set-up', {
   language: oneOf(['yaml', 'redis.conf', 'sentinel.conf', 'shell'], 'What the text is written in'),
@@ -18,4 +18,23 @@ export const fix = object('What to change', {
   summary: text('One sentence, without a final period'),
   snippet: optional(snippet),
   place: optional(place),
+});
+
+const verification = object('With --verify-fix: the same run on the patched manifests', {
+  verdict: closedSet(['pass', 'fail', 'inconclusive', 'error'], 'Its verdict; pass: the fix works'),
+  reasons: list(text('One reason'), 'Reasons for that verdict, the decisive one first'),
+  reportDir: optional(text('Its report, below this folder; left out when it did not start')),
+});
+
+export const patch = object('The fixes that are mechanical edits of the manifests', {
+  file: text('The patch in the report folder, for git apply'),
+  files: list(text('Path from the root of its repository'), 'The files that it changes'),
+  changes: list(
+    object('One correction', {
+      cause: text('Id of the cause that it removes'),
+      summary: text('One sentence, without a final period'),
+    }),
+    'What it changes; other causes of the run stay',
+  ),
+  verification: optional(verification),
 });

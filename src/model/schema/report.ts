@@ -2,6 +2,7 @@ import { client } from './clients.ts';
 import { statistics, stopModeComparison, trials } from './failovers.ts';
 import { fault } from './fault.ts';
 import { finding, warning } from './finding.ts';
+import { patch } from './fix.ts';
 import { checkIds, providerNames, topologyNames } from './names.ts';
 import {
   closedSet,
@@ -128,6 +129,7 @@ export const report = object(
     trials: migrated(trials),
     beside: optional(orNull(stopModeComparison)),
     projection: optional(projection),
+    patch: optional(patch),
     untested: optional(
       list(
         text('One sentence'),

@@ -15,6 +15,7 @@ import { loadRates } from '../../report/rate-slices.ts';
 import { summaryMarkdown } from '../../report/summary-markdown.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import type { Judgement } from '../judgement.ts';
+import type { Patch } from '../patch/patch.ts';
 import { releasesOf, type Setup } from '../setup/setup.ts';
 import { topologyNow } from '../setup/start/detect-topology.ts';
 import type { Recorder } from '../watch/recorder.ts';
@@ -39,6 +40,7 @@ interface PublishInput {
   readonly startedAt: string;
   readonly wallMs: () => number;
   readonly eventsFile: NdjsonWriter;
+  readonly patch?: Pick<Patch, 'report' | 'diff'>;
 }
 
 /**
@@ -54,6 +56,11 @@ export async function publish(input: PublishInput): Promise<Report> {
   // same verdict.
   await input.eventsFile.close(recorder.events.filter(({ kind }) => decisive.has(kind)));
   const first = reportOf(input, input.judgement.now()); // its last lines may be those that did not fit
+  return writeReport(input, { ...first, ...(input.patch && { patch: input.patch.report }) });
+}
+
+/** Writes the files of a report, in place of any that `publish` wrote before. */
+export async function writeReport(input: PublishInput, first: Report): Promise<Report> {
   const unwritten = await writeAll(input, first);
   if (unwritten.length === 0) return first;
   const report: Report = { ...first, verdict: 'error', reasons: [...unwritten, ...first.reasons] };
@@ -85,7 +92,7 @@ const summarySlices = 60;
  * @returns why files are missing, one line each
  */
 async function writeAll(input: PublishInput, report: Report): Promise<readonly string[]> {
-  const { plan, folder } = input;
+  const { plan, folder, patch } = input;
   const evidence = input.judgement.evidence();
   const lastTime = compareWithPrevious(input.earlier, report);
   const rates = loadRates(evidence.run.history, summarySlices);
@@ -96,6 +103,7 @@ async function writeAll(input: PublishInput, report: Report): Promise<readonly s
     ['summary.md', summary],
     // What a workflow can post to a pull request as it is.
     ['comment.md', () => withinLimit(summary(), 'summary.md in the report', commentBytes)],
+    ...(patch ? [[patch.report.file, () => patch.diff] as const] : []),
     ['junit.xml', () => junitXml(report)],
     ['report.html', () => reportPage({ report, evidence, lastTime }, folder.path)],
   ];

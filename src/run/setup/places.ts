@@ -53,16 +53,22 @@ export function placesOf(setup: Deployed): readonly AnchoredPlace[] {
   return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
 }
 
+/** The servers that the run tests, and their Sentinels. */
+export function serversUnderTest({ objects, selector }: Pick<Setup, 'objects' | 'selector'>) {
+  const workloads = workloadsOf({ objects, selector });
+  return serversOf(objects).filter(
+    ({ kind, workload, labels }) =>
+      workloads.includes(workload) || (kind === 'sentinel' && labels[partLabel] !== 'other'),
+  );
+}
+
 /** Every anchor that a fix may ask for and that the set-up has. */
 export function originsOf(setup: Deployed): readonly AnchoredOrigin[] {
   // After steps the objects come from the cluster, and only those that were applied have a file.
   const applied = new Map(setup.before?.map((object) => [objectName(object), object]));
   const objects = setup.objects.map((object) => applied.get(objectName(object)) ?? object);
   const workloads = workloadsOf({ objects, selector: setup.selector });
-  const servers = serversOf(objects).filter(
-    ({ kind, workload, labels }) =>
-      workloads.includes(workload) || (kind === 'sentinel' && labels[partLabel] !== 'other'),
-  );
+  const servers = serversUnderTest({ objects, selector: setup.selector });
   const exporters = exporterPorts(workloads);
   const ofRole = roleServices(objects, setup.selector);
   const named = ({ metadata }: KubeObject, found: readonly Found[]) =>
@@ -130,7 +136,7 @@ function settings(server: Server): readonly Found[] {
     });
 }
 
-function settingOrigins(server: Server, name: string): readonly Origin[] {
+export function settingOrigins(server: Server, name: string): readonly Origin[] {
   const setting = server.setting(name);
   if (setting.state === 'default') return [];
   if (setting.state === 'set' && !repeatable.test(name)) return [spelledOut(setting, server)];

@@ -50,6 +50,7 @@ test('no setting of the plan has a declared default, which would win over the pl
   const declared = Object.entries(inputs).filter(([, input]) => input.default !== undefined);
   expect(declared.map(([name]) => name)).toEqual([
     'fail-on',
+    'verify-fix',
     'suite',
     'lint',
     'fail-on-inconclusive',

@@ -105,3 +105,9 @@ test('every flag that mirrors the plan has an input, and every input of a settin
     if (flag) expect([flag.name, `${flag.name}s`]).toContain(name);
   }
 });
+
+test('verify-fix is off by default, and is for a single run', () => {
+  expect(given({}).verifyFix).toBe(false);
+  expect(given({ 'verify-fix': 'true' }).verifyFix).toBe(true);
+  expect(() => given({ 'verify-fix': 'true', suite: 'true' })).toThrow('for a single run');
+});

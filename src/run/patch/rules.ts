@@ -1,0 +1,175 @@
+import type { CauseId } from '../../checker/fixes/catalogue.ts';
+import { meantDirective } from '../../kube/server/directive-names.ts';
+import { below, isPersistent } from '../../kube/server/pod.ts';
+import { dataFolderOf, settingValue } from '../../kube/server/server.ts';
+import { fileAt } from '../../kube/server/trace.ts';
+import { asList, asMap, fieldAt } from '../../model/json-value.ts';
+import { originsOf, settingOrigins } from '../setup/places.ts';
+import * as cluster from './cluster-rules.ts';
+import {
+  addArguments,
+  argumentsOf,
+  change,
+  type Edit,
+  lineAt,
+  type Rule,
+  replaceInLine,
+  setDirective,
+} from './edits.ts';
+
+const persistData: Rule = (server) => {
+  const folder = dataFolderOf(server);
+  const { kind, container, beforeStart } = server;
+  if (kind !== 'data' || folder === null || !isPersistent(container, folder)) return null;
+  if (beforeStart.steps.some(({ program }) => program === 'rm')) return null;
+  return change(
+    'Turn on appendonly (on running servers, first with CONFIG SET, or they start empty)',
+    setDirective(server, 'appendonly', 'yes'),
+  );
+};
+
+/** Only from a variable, because a copy of the password itself would be in the patch. */
+const addMasterauth: Rule = (server) => {
+  if (server.kind !== 'data' || server.setting('masterauth').state !== 'default') return null;
+  const words = argumentsOf(server.container).map(({ word }) => word);
+  const at = words.lastIndexOf('--requirepass');
+  const password = words[at + 1] ?? '';
+  if (at < 0 || !/^\$\(\w+\)$/.test(password)) return null;
+  const flag = addArguments(server, '--masterauth', password);
+  return change('Give masterauth the password of requirepass', flag);
+};
+
+const correctSpelling: Rule = ({ settings }) => {
+  const edits = settings.directives.flatMap(({ name, origin }) => {
+    const meant = meantDirective(name);
+    return meant ? [replaceInLine(origin, name, meant)] : [];
+  });
+  return change('Correct the name of a misspelt directive', ...edits);
+};
+
+const makeExecutable: Rule = ({ containers }) => {
+  const edits = containers.flatMap((container): Edit[] => {
+    const file = fileAt(container, String(asList(container.spec.command)[0]));
+    if (!file || (file.mode & 0o111) !== 0) return [];
+    const { mode, modeOrigin: origin } = file;
+    // The file has a mode of its own if the volume's differs.
+    if ((fieldAt(origin.object, origin.path) ?? 0o644) !== mode) return [];
+    return [{ kind: 'set', origin, value: mode | ((mode & 0o444) >> 2) }];
+  });
+  return change('Mount the start script as executable', edits);
+};
+
+const lowerQuorum: Rule = (server, { servers }) => {
+  const sentinels = servers.filter(({ kind }) => kind === 'sentinel');
+  const count = sentinels.reduce((sum, { replicas }) => sum + (replicas ?? Number.NaN), 0);
+  const [monitor, another] = server.settings.directives.filter(
+    ({ name }) => name === 'sentinel monitor',
+  );
+  if (!monitor || another || !(count >= 3 && Number(monitor.words[3]) >= count)) return null;
+  // The quorum is the last word of the directive, and of a printf that ends with it.
+  const line = lineAt(monitor.origin) ?? '';
+  if (!/^\s*(sentinel monitor |printf '[^']*sentinel monitor [^'\\]* %[sd]\\n' )/.test(line))
+    return null;
+  if (/[>|;&#]/.test(line)) return null;
+  const majority = String(Math.floor(count / 2) + 1);
+  return change(
+    'Set the quorum to a majority of the Sentinels',
+    replaceInLine(monitor.origin, /(?<=\s)(?:\d+|"?\$\{?\w+\}?"?)\s*$/, majority),
+  );
+};
+
+/** What the election and the clients may need after the failure is detected. */
+const afterDetectionMs = 5000;
+/** A shorter timeout takes a slow reply for a failure; a longer one is not needed. */
+const [minTimeoutMs, maxTimeoutMs] = [2000, 5000];
+
+const detectSooner: Rule = (server, { plan }) => {
+  const timeoutMs = Math.min(maxTimeoutMs, (plan.assert.outageBudgetMs ?? 0) - afterDetectionMs);
+  const name =
+    server.kind === 'sentinel' ? 'sentinel down-after-milliseconds' : 'cluster-node-timeout';
+  const [origin, another] = settingOrigins(server, name);
+  if (!origin || another || timeoutMs < minTimeoutMs) return null;
+  const [, oldMs] = new RegExp(String.raw`^\s*${name} (?:\S+ )?(\d+)\s*$`).exec(
+    lineAt(origin) ?? '',
+  ) ?? ['', '0'];
+  if (Number(oldMs) <= timeoutMs) return null;
+  return change(
+    `Lower ${name} to ${timeoutMs}, which fits the outage budget`,
+    replaceInLine(origin, /(?<=\s)\d+\s*$/, String(timeoutMs)),
+  );
+};
+
+/** With a single replica the new master would refuse writes after every failover. */
+const fenceMaster: Rule = (server) => {
+  const name = 'min-replicas-to-write';
+  if (server.kind !== 'data' || settingValue(server, 'cluster-enabled', 'no') !== 'no') return null;
+  if (Number(server.replicas) < 3 || settingValue(server, name, '0') !== '0') return null;
+  return change(`Set ${name} 1`, setDirective(server, name, '1'));
+};
+
+/** Completes a Role of the pods' service account that names some of the StatefulSet's pods. */
+const nameEveryPod: Rule = ({ kind, workload, replicas, container }, { setup: { objects } }) => {
+  if (kind !== 'data' || workload.kind !== 'StatefulSet' || asMap(workload.spec).ordinals)
+    return null;
+  const account = container.pod.serviceAccountName ?? 'default';
+  const bound = objects
+    .filter((one) => one.kind === 'RoleBinding' && asMap(one.roleRef).kind === 'Role')
+    .filter(({ subjects }) => asList(subjects).some((one) => asMap(one).name === account))
+    .map(({ roleRef }) => asMap(roleRef).name);
+  const [found, another] = objects
+    .filter((one) => one.kind === 'Role' && bound.includes(one.metadata.name))
+    .flatMap((object) =>
+      asList(object.rules).map((rule, index) => ({ object, index, rule: asMap(rule) })),
+    )
+    .filter(({ rule }) => asList(rule.resources).includes('pods'))
+    .filter(({ rule }) => asList(rule.verbs).includes('patch'));
+  if (!found || another) return null;
+  const named = asList(found.rule.resourceNames);
+  const pods = Array.from({ length: replicas ?? 0 }, (_, at) => `${workload.metadata.name}-${at}`);
+  if (!pods.some((pod) => named.includes(pod))) return null;
+  const origin = { object: found.object, path: ['rules', found.index, 'resourceNames'] };
+  const missing = pods.filter((pod) => !named.includes(pod));
+  return change(
+    'Let the Role patch every pod of the StatefulSet',
+    missing.map((item): Edit => ({ kind: 'append', origin, item })),
+  );
+};
+
+/** REDIS_PASSWORD is the variable that redis_exporter reads. */
+const givePasswordToExporter: Rule = ({ kind, workload }, { plan, setup }) => {
+  const { auth } = plan.setup;
+  if (kind !== 'data' || auth?.kind !== 'secret' || setup.user !== null || setup.tls) return null;
+  const item = {
+    name: 'REDIS_PASSWORD',
+    valueFrom: { secretKeyRef: { name: auth.name, key: auth.key } },
+  };
+  const edits = originsOf(setup).flatMap(({ anchor, origin }): Edit[] => {
+    if (anchor !== 'exporter' || origin.object !== workload) return [];
+    const { command, args, env, envFrom } = asMap(fieldAt(workload, origin.path));
+    const mayHaveOne = envFrom || /pass|auth|@|KeyRef/i.test(JSON.stringify([command, args, env]));
+    return mayHaveOne ? [] : [{ kind: 'append', origin: below(origin, 'env'), item }];
+  });
+  return change("Give the exporter the servers' password from their Secret", edits);
+};
+
+/** For each cause, the mistakes that lead to it and have one mechanical correction. */
+export const patchRules: Readonly<Partial<Record<CauseId, readonly Rule[]>>> = {
+  'address-not-rewritten': [cluster.announceAddress],
+  'partial-address-rewrite': [cluster.correctRewrite],
+  'placeholder-address': [cluster.correctRewrite, cluster.expandAnnouncedAddress],
+  'all-addresses-rewritten': [cluster.correctRewrite],
+  'peers-cannot-reach-announced-address': [cluster.expandAnnouncedAddress],
+  'nodes-conf-lost': [cluster.claimForNodesConf, cluster.moveNodesConf],
+  'nodes-conf-lost-data-kept': [cluster.moveNodesConf],
+  'no-replicas': [cluster.addReplicas],
+  'full-coverage-required': [cluster.allowPartialCoverage],
+  'container-crashes': [makeExecutable, correctSpelling, cluster.skipRewriteAtFirstStart],
+  'master-restarted-empty': [persistData],
+  'only-copy-not-persisted': [persistData],
+  'replica-cannot-sync': [addMasterauth],
+  'sentinel-quorum-lost': [lowerQuorum],
+  'slow-failure-detection': [detectSooner],
+  'old-master-not-fenced': [fenceMaster],
+  'service-not-updated': [nameEveryPod],
+  'exporter-cannot-connect': [givePasswordToExporter],
+};

@@ -1,0 +1,235 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { UsageError } from '../../../../src/model/errors.ts';
+import { patchLines, patchMarkdown } from '../../../../src/report/fix-text.ts';
+import { requireVerifiable, verifyPatch } from '../../../../src/run/patch/verify.ts';
+import { failedFor, patchedRepository } from './repository.ts';
+
+const config = (...lines: readonly string[]) => `apiVersion: v1
+kind: ConfigMap
+metadata: { name: cache }
+data:
+  redis.conf: | # the comment stays
+${lines.map((line) => `      ${line}\n`).join('')}`;
+
+const workload = (
+  container = '      args: [/conf/redis.conf] # so does this\n',
+) => `apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: cache }
+spec:
+  replicas: 3
+  selector: { matchLabels: { app: cache } }
+  volumeClaimTemplates:
+  - metadata: { name: data }
+    spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }
+  template:
+   metadata: { labels: { app: cache } }
+   spec:
+    volumes: [{ name: conf, configMap: { name: cache } }]
+    containers:
+    - name: redis
+      image: redis:8.0
+      volumeMounts: [{ name: conf, mountPath: /conf }, { name: data, mountPath: /data }]
+${container}`;
+
+const service = `apiVersion: v1
+kind: Service
+metadata: { name: cache }
+spec: { selector: { app: cache }, ports: [{ port: 6379 }] }
+`;
+const joined = (...documents: readonly string[]) => [service, ...documents].join('---\n');
+const notPersisted = failedFor('only-copy-not-persisted');
+const notAnnounced = failedFor('address-not-rewritten');
+
+const layouts: Readonly<Record<string, (text: string) => string>> = {
+  LF: (text) => text,
+  CRLF: (text) => text.replaceAll('\n', '\r\n'),
+  'no final newline': (text) => text.trimEnd(),
+  'CRLF and no final newline': (text) => text.trimEnd().replaceAll('\n', '\r\n'),
+  'a byte order mark and empty documents': (text) => `\ufeff---\n# nothing\n---\n${text}---\n`,
+};
+
+describe.each(Object.entries(layouts))('with %s', (_, laidOut) => {
+  test.each([
+    ['changed', ['dir /data', '', 'appendonly no'], ['dir /data', '', 'appendonly yes']],
+    ['added', ['# a comment', 'dir /data'], ['# a comment', 'dir /data', 'appendonly yes']],
+  ])('a directive is %s at the end of the file', async (_, before, after) => {
+    const text = (lines: string[]) => laidOut(joined(workload(), config(...lines)));
+    const { applied } = await patchedRepository({ 'a.yaml': text(before) }, notPersisted);
+    expect(await applied()).toEqual({ 'a.yaml': text(after) });
+  });
+
+  test('two causes change two files, and lists keep their style', async () => {
+    const args = "      args:\n      - '/conf/redis.conf' # first\n";
+    const more = `      - '--cluster-announce-ip'
+      - '$(POD_IP)'
+      env:
+      - name: POD_IP
+        valueFrom:
+          fieldRef:
+            fieldPath: status.podIP
+`;
+    const files = (container: string, ...lines: string[]) => ({
+      'my k8s/café.yaml': laidOut(config(...lines, 'cluster-enabled yes')),
+      'set.yaml': laidOut(joined(workload(container))),
+    });
+    const { patch, applied } = await patchedRepository(files(args, 'appendonly no'), [
+      ...notPersisted,
+      ...notAnnounced,
+    ]);
+    expect(patch?.report.changes).toHaveLength(2);
+    expect(await applied()).toEqual(files(`${args}${more}`, 'appendonly yes'));
+  });
+});
+
+test.each([
+  ['args: [--appendonly, "no"]', 'args: [--appendonly, "yes"]'],
+  ['args: [--appendonly no]', 'args: [--appendonly yes]'],
+  ['args: [--save, ""]', 'args: [--save, "", "--appendonly", "yes"]'],
+  ['args: [redis-server]', 'args: [redis-server, --appendonly, "yes"]'],
+  [
+    "command: [sh, -c, 'exec redis-server --appendonly no']",
+    "command: [sh, -c, 'exec redis-server --appendonly yes']",
+  ],
+])('%s becomes %s', async (before, after) => {
+  const text = (line: string) => joined(config('port 6379'), workload(`      ${line}\n`));
+  const { applied } = await patchedRepository({ 'a.yaml': text(before) }, notPersisted);
+  expect(await applied()).toEqual({ 'a.yaml': text(after) });
+});
+
+test('a List in JSON stays JSON', async () => {
+  const list = (line: string) => {
+    const items = [service, workload(), config(line)].map((text) => parse(text));
+    return JSON.stringify({ apiVersion: 'v1', kind: 'List', items }, null, 2);
+  };
+  const { applied } = await patchedRepository({ 'a.json': list('appendonly no') }, notPersisted);
+  expect(await applied()).toEqual({ 'a.json': list('appendonly yes') });
+});
+
+describe('there is no patch', () => {
+  const cluster = config('cluster-enabled yes', 'appendonly no');
+  const shared = `      args: &args [/conf/redis.conf]
+    - { name: other, image: busybox, args: *args }\n`;
+  const script = (text: string) => `      command: [sh, -c, '${text}']\n`;
+
+  test.each([
+    ['for a cause without a rule', undefined, failedFor('split-brain')],
+    ['for an expected failure', undefined, notPersisted.map((f) => ({ ...f, expectedRed: true }))],
+    ['when the mistake is not there', undefined, failedFor('container-crashes', 'nodes-conf-lost')],
+    ['when an alias shares the value', shared, notAnnounced],
+    [
+      'when arguments do not reach the server',
+      script('redis-server /conf/redis.conf'),
+      notAnnounced,
+    ],
+    [
+      'when a script hides the setting',
+      script('redis-server /conf/redis.conf $(more)'),
+      notPersisted,
+    ],
+  ])('%s', async (_, container, checks) => {
+    const text = joined(cluster, workload(container));
+    expect((await patchedRepository({ 'a.yaml': text }, checks)).patch).toBeNull();
+  });
+
+  test('for a value that was changed during the run', async () => {
+    const text = joined(cluster, workload());
+    const { patch } = await patchedRepository({ 'a.yaml': text }, notPersisted, [], (root) =>
+      writeFileSync(join(root, 'a.yaml'), text.replace('enabled yes', 'enabled no')),
+    );
+    expect(patch).toBeNull();
+  });
+});
+
+describe('secrets', () => {
+  const auth = ['--auth', 'secret:login/password'];
+  const secret = `apiVersion: v1
+kind: Secret
+metadata: { name: login }
+stringData: { password: s3cr3t-word }
+`;
+  const patchOf = (...documents: string[]) =>
+    patchedRepository({ 'a.yaml': joined(...documents) }, notPersisted, auth);
+
+  test('the context ends before a password and before a Secret', async () => {
+    const lines = ['requirepass s3cr3t-word', 'appendonly no'];
+    const { patch, applied } = await patchOf(workload(), config(...lines), secret);
+    expect(patch?.diff.split(/^@@.*\n/m)[1]).toBe(
+      '-      appendonly no\n+      appendonly yes\n ---\n',
+    );
+    expect((await applied())['a.yaml']).toContain('appendonly yes');
+  });
+
+  test.each([
+    ['an option', '      args:\n      - --masterauth\n      - admin\n      - --appendonly no\n'],
+    [
+      'a variable',
+      '      env:\n      - name: API_TOKEN\n        value: admin\n      args: [--appendonly no]\n',
+    ],
+  ])('a common word is left out as the value of %s', async (_, container) => {
+    const { patch, applied } = await patchOf(secret, config('port 6379'), workload(container));
+    expect(patch?.diff).not.toContain('admin');
+    expect((await applied())['a.yaml']).toContain('--appendonly yes');
+  });
+
+  test.each([
+    ['in the line after the edit', config('appendonly no', 'requirepass s3cr3t-word'), undefined],
+    ['in the edited line', config('port 6379'), '      args: [--requirepass, s3cr3t-word]\n'],
+  ])('there is no patch with a password %s', async (_, map, container) => {
+    expect((await patchOf(secret, map, workload(container))).patch).toBeNull();
+  });
+});
+
+describe('--verify-fix', () => {
+  const { signal } = new AbortController();
+  async function failedRun() {
+    const text = joined(config('appendonly no'), workload());
+    const { plan, patch } = await patchedRepository({ 'a.yaml': text }, notPersisted);
+    if (patch === null) throw new Error('there is no patch');
+    return { plan, patch };
+  }
+
+  test.each([
+    ['pass', 'The fix works'],
+    ['fail', 'The fix is not enough: the same run failed with the patch (why)'],
+    ['inconclusive', 'The fix is not verified'],
+  ] as const)('runs the same plan on the patched objects, and reports %s', async (verdict, text) => {
+    const { plan, patch } = await failedRun();
+    const verification = await verifyPatch(
+      plan,
+      patch,
+      async (second, read) => {
+        expect(second).toEqual({ ...plan, reportDir: join(plan.reportDir, 'verify-fix') });
+        const objects = read.get(plan.setup.manifests ?? '')?.objects ?? [];
+        expect(objects.map(({ data }) => data)).toEqual([
+          undefined,
+          { 'redis.conf': 'appendonly yes\n' },
+          undefined,
+        ]);
+        return { report: { verdict, reasons: ['why'] }, failure: null };
+      },
+      signal,
+    );
+    expect(verification).toEqual({ verdict, reasons: ['why'], reportDir: 'verify-fix' });
+    const report = { ...patch.report, verification };
+    expect(patchLines(report, 'report').join('\n')).toContain(text);
+    expect(patchMarkdown(report).replaceAll('\\', '')).toContain(text);
+  });
+
+  test('a second run that cannot start is an error of the verification alone', async () => {
+    const { plan, patch } = await failedRun();
+    const refuse = () => Promise.reject(new UsageError('no cluster'));
+    expect(await verifyPatch(plan, patch, refuse, signal)).toEqual({
+      verdict: 'error',
+      reasons: ['no cluster'],
+    });
+  });
+
+  test('is refused with --keep', async () => {
+    const { plan } = await failedRun();
+    expect(() => requireVerifiable({ ...plan, keep: 'on-failure' })).toThrow('needs keep never');
+  });
+});

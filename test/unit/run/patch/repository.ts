@@ -1,0 +1,63 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { expect, onTestFinished } from 'vitest';
+import { parseArguments } from '../../../../src/cli/arguments.ts';
+import type { Finding } from '../../../../src/model/finding.ts';
+import { redactor } from '../../../../src/run/evidence/redact.ts';
+import { secretsOf } from '../../../../src/run/evidence/secrets.ts';
+import { patchFor } from '../../../../src/run/patch/patch.ts';
+import { planFrom } from '../../../../src/run/setup/plan-from.ts';
+import { prepareSetup } from '../../../../src/run/setup/prepare.ts';
+
+/** A git repository with these manifests, and the patch for a run of them. */
+export async function patchedRepository(
+  files: Readonly<Record<string, string>>,
+  checks: readonly Finding[],
+  flags: readonly string[] = [],
+  duringRun: (root: string) => void = () => {},
+) {
+  const root = mkdtempSync(join(tmpdir(), 'rkc-patch-'));
+  onTestFinished(() => rmSync(root, { recursive: true, force: true }));
+  const env = { PATH: process.env.PATH, GIT_CONFIG_NOSYSTEM: '1' };
+  const git = (args: readonly string[], input = '') =>
+    execFileSync('git', args, { cwd: root, env, input, stdio: 'pipe' });
+  git(['init']);
+  const names = Object.keys(files);
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, name)), { recursive: true });
+    writeFileSync(join(root, name), text);
+  }
+  const read = () =>
+    Object.fromEntries(names.map((name) => [name, readFileSync(join(root, name), 'utf8')]));
+  const manifests = names.flatMap((name) => ['--manifests', join(root, name)]);
+  const invocation = parseArguments(['run', '--provider', 'embedded', ...manifests, ...flags]);
+  if (invocation.command !== 'run') throw new Error('no run');
+  const plan = await planFrom(null, invocation.flags, 'auto');
+  const prepare = () => prepareSetup(plan, 'rtest', { namespace: 'ns', clusterScoped: 'allow' });
+  const setup = await prepare();
+  duringRun(root);
+  const before = read();
+  const redact = redactor(secretsOf(setup.objects, [setup.password]));
+  const patch = patchFor({ plan, setup, redact }, checks);
+  expect(read()).toEqual(before);
+  return {
+    plan,
+    patch,
+    /** The files after `git apply`. They are what a verification runs, and still valid. */
+    async applied() {
+      git(['apply'], patch?.diff);
+      for (const [file, text] of patch?.texts ?? []) expect(readFileSync(file, 'utf8')).toBe(text);
+      await prepare();
+      return read();
+    },
+  };
+}
+
+export function failedFor(...causes: readonly string[]): readonly Finding[] {
+  return causes.map((id) => ({
+    ...{ id: 'data-kept', verdict: 'fail', expected: '', observed: '', evidence: [] },
+    cause: { id },
+  }));
+}
