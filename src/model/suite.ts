@@ -24,15 +24,15 @@ const row = (fault: FaultName, cost: number) => ({ id: fault, fault, hold: 'auto
 /** The standard faults, the most telling first: common events, and those that find most defects. */
 export const battery: readonly BatteryEntry[] = [
   { ...row('master-delete', 1), id: 'held-delete', repeated: true },
-  { ...row('master-delete', 0.8), id: 'plain-delete', hold: 'none', risksData: true },
-  row('rolling-restart', 1.5),
+  { ...row('master-delete', 0.7), id: 'plain-delete', hold: 'none', risksData: true },
+  row('rolling-restart', 1.2),
   row('partition', 1),
-  { ...row('process-kill', 0.8), risksData: true },
-  row('node-drain', 1.1),
-  row('node-stop', 1.5),
-  row('zone-outage', 1.5),
-  row('stall', 0.8),
-  { ...row('all-delete', 2.5), risksData: true },
+  { ...row('process-kill', 0.7), risksData: true },
+  row('node-drain', 1),
+  row('node-stop', 1.2),
+  row('zone-outage', 1.2),
+  row('stall', 0.6),
+  { ...row('all-delete', 3), risksData: true },
 ];
 
 export const batteryIds = battery.map(({ id }) => id);
@@ -90,8 +90,8 @@ export interface SuiteRow extends Pick<BatteryEntry, 'id' | 'fault' | 'hold'> {
 /** Each number is null when it was not measured. */
 export interface RowFigures {
   readonly outageMs: number | null;
-  /** False when writes had not resumed at the end, so that `outageMs` is a lower bound. */
-  readonly writesResumed: boolean;
+  /** False when a shard had not recovered at the end, so that `outageMs` is a lower bound. */
+  readonly outageExact: boolean;
   readonly lost: number | null;
   readonly lostExact: boolean;
   /** Whether keys other than the load's are gone. */

@@ -32,9 +32,9 @@ export function outcomeText(row: SuiteRow): string {
 /** The cells of the last three columns. */
 export function figureCells({ figures }: SuiteRow): readonly string[] {
   if (figures === null) return ['–', '–', '–'];
-  const { outageMs, writesResumed, degradedMs, recovered } = figures;
+  const { outageMs, outageExact, degradedMs, recovered } = figures;
   return [
-    outageMs === null ? notMeasured : `${writesResumed ? '' : 'at least '}${formatMs(outageMs)}`,
+    outageMs === null ? notMeasured : `${outageExact ? '' : 'at least '}${formatMs(outageMs)}`,
     lostText(figures),
     degradedMs !== null ? formatMs(degradedMs) : recovered ? notMeasured : 'not recovered',
   ];
@@ -74,7 +74,9 @@ export function suiteText(report: SuiteReport, reportDir: string): string {
   const widths = heads.map((_, at) => Math.max(...cells.map((line) => line[at]?.length ?? 0)));
   const notes = [
     ...otherReasons(report),
-    ...rows.flatMap(({ id, outcome, detail }) => (outcome === 'pass' ? [] : `${id}: ${detail}`)),
+    ...rows.flatMap(({ id, outcome, detail, figures }) =>
+      outcome === 'pass' && !figures?.lost ? [] : `${id}: ${detail}`,
+    ),
   ];
   return `${[
     `${verdict.toUpperCase()}  ${countsText(report)}`,

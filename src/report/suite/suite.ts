@@ -1,4 +1,4 @@
-import { type FaultRecord, silentFromMs } from '../../model/fault.ts';
+import { silentFromMs } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
 import type { RowFigures, SuiteReport, SuiteRow } from '../../model/suite.ts';
 import type { Verdict } from '../../model/verdict.ts';
@@ -34,7 +34,7 @@ export function rowOf(head: RowHead, report: Report): SuiteRow {
       ? [verdict, reasons[0] ?? '']
       : excused && !head.claimed
         ? (['fail', `${excused.id}: ${excused.observed}`] as const)
-        : [verdict, recoveryText(faults)];
+        : [verdict, recoveryText(report)];
   const wasNotHeld = head.hold === 'auto' && report.plan.faults.hold === 'none';
   return {
     ...emptyRow(head, outcome, wasNotHeld ? `these pods cannot be held; ${detail}` : detail),
@@ -43,9 +43,12 @@ export function rowOf(head: RowHead, report: Report): SuiteRow {
   };
 }
 
-function recoveryText(faults: readonly FaultRecord[]): string {
+function recoveryText({ faults, operations }: Report): string {
   const names = faults.map(outcomeName);
-  return new Set(names).size === 1 ? (names[0] ?? '') : countedText(names);
+  const text = new Set(names).size === 1 ? (names[0] ?? '') : countedText(names);
+  return operations.lost > 0
+    ? `${text}; this fault may lose such writes, unless --loss strict`
+    : text;
 }
 
 function figuresOf(report: Report): RowFigures {
@@ -60,23 +63,22 @@ function figuresOf(report: Report): RowFigures {
   const { count, exact } = lostTally(report);
   return {
     outageMs: isTimed ? operations.longestOutageMs : null,
-    writesResumed: unrecovered.every(
-      ({ target, timeline }) => target.role !== 'master' || timeline.firstOkMs !== null,
-    ),
+    outageExact: unrecovered.every(({ target }) => target.role !== 'master'),
     // A loss that is proven but cannot be counted is at least one write.
     lost: lost === null ? null : Math.max(count, Number(lost)),
     lostExact: lost !== null && exact && lost === count > 0,
     otherKeysLost: has('data-kept', 'fail'),
-    degradedMs: isTimed && isRestored ? degradedMs(faults) : null,
+    degradedMs: isTimed && isRestored ? degradedMs(report) : null,
     recovered,
   };
 }
 
 /**
  * From the loss of a fault's first victim until writes are served, the replicas are in sync and
- * every victim is ready; the longest of the run's faults.
+ * every victim is ready; the longest of the run's faults. It is never less than the write outage,
+ * which may begin before the victim exits and is all that a short freeze shows.
  */
-function degradedMs(faults: readonly FaultRecord[]): number | null {
+function degradedMs({ faults, operations }: Report): number | null {
   const spans = [...Map.groupBy(faults, ({ id }) => id).values()].flatMap((victims) => {
     const begins = victims.flatMap(({ timeline }) => silentFromMs(timeline) ?? []);
     const ends = victims.flatMap(({ timeline: t }) =>
@@ -84,7 +86,7 @@ function degradedMs(faults: readonly FaultRecord[]): number | null {
     );
     return begins.length === 0 ? [] : [Math.max(0, Math.max(...ends) - Math.min(...begins))];
   });
-  return spans.length === 0 ? null : Math.max(...spans);
+  return spans.length === 0 ? null : Math.max(...spans, operations.longestOutageMs ?? 0);
 }
 
 interface SuiteInput extends Pick<SuiteReport, 'tool' | 'suite'> {

@@ -27,7 +27,7 @@ const excused: Partial<Report> = {
   checks: [
     findingOf({ id: 'slots-covered', verdict: 'fail', expectedRed: true, observed: 'down' }),
   ],
-  faults: [{ ...faultOf({ stoppedMs: 1000 }), mode: 'unrecovered' }],
+  faults: [{ ...faultOf({ stoppedMs: 1000, firstOkMs: 2000 }), mode: 'unrecovered' }],
 };
 
 const head = (id: string, claimed = true) =>
@@ -68,6 +68,7 @@ describe('the figures of a row', () => {
     ['no recovery', excused, ['at least 7.2s', 'not measured', 'not recovered']],
     ['a stalled host', { checks: [kept, stalled] }, ['not measured', '0', 'not measured']],
     ['victims in turn', { faults: rolled }, ['7.2s', '0', '24.0s']],
+    ['a short freeze', { faults: [faultOf({ injectedMs: 900 })] }, ['7.2s', '0', '7.2s']],
     ['no fault', { faults: [] }, ['–', '–', '–']],
   ])('%s', (_, changes, cells) => {
     expect(figureCells(ran('a', changes).row)).toEqual(cells);
@@ -127,6 +128,11 @@ describe('the table', () => {
       'c: its reason',
       'd: slots-covered: down',
     ]);
+  });
+
+  test('says why a row passed although it lost writes', () => {
+    const allowed = suiteOf([ran('a', { operations: { ...operations, lost: 80 } })]);
+    expect(suiteText(allowed, 'out')).toContain('a: replica took over; this fault may lose');
   });
 
   test('links the rows that ran, and keeps text as text', () => {

@@ -163,7 +163,7 @@ describe('running the rows', () => {
     const rows = rowsOf({}, {}, ['held-delete', 'rolling-restart', 'stall']);
     expect(await outcomes(rows, {}, { budgetMs: 420_000, creationMs: 300_000 })).toEqual([
       pass,
-      'over-budget: it needs about 1m30s, and 1m0s of the budget was left',
+      'over-budget: it needs about 1m12s, and 1m0s of the budget was left',
       pass,
     ]);
   });
