@@ -2,6 +2,8 @@ import type { KubeConnection } from '../../kube/client/connection.ts';
 import { deleteObject } from '../../kube/client/delete.ts';
 import { listResource } from '../../kube/client/read.ts';
 import type { Resource } from '../../kube/client/resource.ts';
+import { InfrastructureError } from '../../model/errors.ts';
+import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { waitFor } from '../../platform/wait.ts';
 
@@ -31,7 +33,7 @@ export async function takeInventory(
  * Deletes what the namespace and the cluster have gained since the inventory, of whatever kind, and
  * waits until it is gone. Only for a cluster that is ours as a whole. The namespace itself stays,
  * because `default` cannot be deleted and manifests name it.
- * @throws DeadlineError naming what is left
+ * @throws InfrastructureError naming what is left, or what keeps data on a node
  */
 export async function emptyCluster(
   connection: KubeConnection,
@@ -42,12 +44,16 @@ export async function emptyCluster(
   const what = 'the previous deployment to be gone';
   await waitFor({ what, timeoutMs: emptyTimeoutMs, everyMs: 500, signal }, async () => {
     const left = (await listEverything(connection, namespace, signal)).filter(
-      ({ object }) => !before.has(object.metadata.uid) && !isMadeForNamespace(object),
+      ({ object }) => !before.has(object.metadata.uid) && !isHarmless(object),
     );
     if (left.length === 0) return { done: true, value: null };
+    const lasting = left.find(({ object }) => keepsDataOnNode(object))?.object;
+    if (lasting) {
+      throw new InfrastructureError(
+        `${lasting.kind} ${lasting.metadata.name} keeps data on a node`,
+      );
+    }
     for (const { resource, object } of left) {
-      // Only its provisioner deletes a volume's data. One that stays makes the cluster unusable.
-      if (object.kind === 'PersistentVolume') continue;
       const { name, uid = '' } = object.metadata;
       // Not 0, with which a pod's object would be gone before its processes are.
       const graceSeconds = object.kind === 'Pod' ? 1 : null;
@@ -58,9 +64,21 @@ export async function emptyCluster(
   });
 }
 
-/** Kubernetes adds this to every namespace, possibly after the inventory, and restores it. */
-function isMadeForNamespace({ kind, metadata }: KubeObject): boolean {
-  return kind === 'ConfigMap' && metadata.name === 'kube-root-ca.crt';
+/**
+ * Kubernetes restores the ConfigMap in every namespace. A provisioned volume is never bound again,
+ * and its provisioner may take minutes to delete it after a node was lost.
+ */
+export function isHarmless({ kind, metadata }: KubeObject): boolean {
+  if (kind === 'ConfigMap') return metadata.name === 'kube-root-ca.crt';
+  return (
+    kind === 'PersistentVolume' && 'pv.kubernetes.io/provisioned-by' in asMap(metadata.annotations)
+  );
+}
+
+/** Whether the next deployment would find its files: a static volume, or a pod with a hostPath. */
+export function keepsDataOnNode(object: KubeObject): boolean {
+  if (object.kind === 'PersistentVolume') return !isHarmless(object);
+  return asList(asMap(object.spec).volumes).some((volume) => 'hostPath' in asMap(volume));
 }
 
 async function listEverything(
