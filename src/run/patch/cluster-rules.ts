@@ -64,6 +64,9 @@ export const correctRewrite: Rule = (server) => {
   // A command that does more than one substitution would lose the rest.
   const [script = '', ...files] = step.words.slice(1).filter((word) => !word.startsWith('-'));
   if (files.length !== 1 || !/^(\/[^/]*\/\s*)?s\/[^/]+\/[^/]*\/g?$/.test(script)) return null;
+  // Within `sh -c "…"` the new command would need other quotes.
+  const [before = ''] = lineAt(step.origin)?.split(step.text.trim()) ?? [];
+  if (/["'`]/.test(before.replaceAll(/"[^"]*"|'[^']*'/g, ''))) return null;
   const { name, edits } = podIpVariable(server.container);
   const command = String.raw`sed -i -E "/myself/s/^([^ ]+) [^ ,]*:([0-9]+)/\1 $${name}:\2/" ${step.file}`;
   return change(
@@ -119,8 +122,9 @@ function claimVolume({ container, workload }: Server, path: string): readonly Ed
     spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: sizeLimit } } },
   };
   const origin = { object: workload, path: ['spec', 'volumeClaimTemplates'] };
+  const isOnly = asList(container.pod.volumes).length === 1;
   return [
-    { kind: 'remove', origin: mount.origin },
+    { kind: 'remove', origin: isOnly ? below(container.podOrigin, 'volumes') : mount.origin },
     { kind: 'append', origin, item },
   ];
 }

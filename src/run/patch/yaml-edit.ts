@@ -22,7 +22,7 @@ export interface YamlEdit {
   readonly document: number;
   /** Its last step may be a new key, or the index after a list's last item. */
   readonly path: YamlPath;
-  /** Undefined removes an item of a list. */
+  /** Undefined removes it. */
   readonly value: unknown;
 }
 
@@ -79,8 +79,9 @@ function spliced(
   const inline = (like: unknown) =>
     isJson ? JSON.stringify(value) : key === 'defaultMode' ? octal(value) : flowText(value, like);
   if (value === undefined) {
-    if (!isSeq(parent) || parent.flow || !isNode(node)) return null;
-    const [from, to] = [lineStart(text, rangeOf(node)[0]), lineEnd(text, endOf(node))];
+    const first = isMap(parent) ? parent.items.find((pair) => pair.value === node)?.key : node;
+    if (parent.flow || !isNode(first)) return null;
+    const [from, to] = [lineStart(text, rangeOf(first)[0]), lineEnd(text, endOf(node))];
     return replace(text.lastIndexOf(eol, from), to, '');
   }
   if (isScalar(node)) {

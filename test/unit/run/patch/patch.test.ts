@@ -100,6 +100,35 @@ test.each([
   expect(await applied()).toEqual({ 'a.yaml': text(after) });
 });
 
+test('a claim replaces the list of volumes if its emptyDir was the only one', async () => {
+  const head = `${service}---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: cache }
+spec:
+  selector: { matchLabels: { app: cache } }
+  template:
+    metadata: { labels: { app: cache } }
+    spec:
+`;
+  const volumes = '      volumes:\n        - name: state\n          emptyDir: { sizeLimit: 5Gi }\n';
+  const containers = `      containers:
+        - name: redis
+          image: redis:8.0
+          args: [--cluster-enabled, 'yes']
+          volumeMounts: [{ name: state, mountPath: /data }]
+`;
+  const { applied } = await patchedRepository(
+    { 'a.yaml': `${head}${volumes}${containers}` },
+    failedFor('nodes-conf-lost'),
+  );
+  const [kept, claims = ''] = (await applied())['a.yaml']?.split('  volumeClaimTemplates:\n') ?? [];
+  expect(kept).toBe(`${head}${containers}`);
+  expect(parse(claims)).toMatchObject([
+    { metadata: { name: 'state' }, spec: { resources: { requests: { storage: '5Gi' } } } },
+  ]);
+});
+
 test('a List in JSON stays JSON', async () => {
   const list = (line: string) => {
     const items = [service, workload(), config(line)].map((text) => parse(text));
@@ -133,6 +162,25 @@ describe('there is no patch', () => {
   ])('%s', async (_, container, checks) => {
     const text = joined(cluster, workload(container));
     expect((await patchedRepository({ 'a.yaml': text }, checks)).patch).toBeNull();
+  });
+
+  test('for a sed command within the quotes of another', async () => {
+    const start = (line: string) =>
+      joined(
+        cluster,
+        workload(`      command:
+      - sh
+      - -c
+      - |
+        ${line}
+        exec redis-server /conf/redis.conf
+`),
+      );
+    const patchOf = async (line: string) =>
+      (await patchedRepository({ 'a.yaml': start(line) }, failedFor('placeholder-address'))).patch;
+    const sed = 'sed -i s/old/POD_IP/ /data/nodes.conf';
+    expect(await patchOf(sed)).not.toBeNull();
+    expect(await patchOf(`sh -c "${sed}"`)).toBeNull();
   });
 
   test('for a value that was changed during the run', async () => {

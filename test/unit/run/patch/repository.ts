@@ -43,7 +43,9 @@ export async function patchedRepository(
   const patch = patchFor({ plan, setup, redact }, checks);
   expect(read()).toEqual(before);
   return {
+    root,
     plan,
+    setup,
     patch,
     /** The files after `git apply`. They are what a verification runs, and still valid. */
     async applied() {
