@@ -95,7 +95,7 @@ export async function buildEntries(outDir: string): Promise<void> {
     target: 'node22.19',
     banner: { js: "const bundleUrl=require('node:url').pathToFileURL(__filename).href;" },
     define: { 'import.meta.url': 'bundleUrl', 'import.meta.dirname': '__dirname' },
-    plugins: [withoutHttpClient, withOwnDispatcher],
+    plugins: [withoutHttpClient, withOwnGlobals],
   });
   for (const { stub, run } of entries) {
     await writeFile(join(outDir, stub), stubText(run));
@@ -145,13 +145,20 @@ const withoutHttpClient = leaveOut('@actions/http-client', /^@actions\/http-clie
  * undici keeps its default dispatcher in a global that Node's `fetch` shares. Under a name of our
  * own, the API neither replaces the dispatcher of its caller nor goes through that one's proxy or mock.
  */
-const withOwnDispatcher: Plugin = {
-  name: 'own dispatcher',
+const withOwnGlobals: Plugin = {
+  name: 'own globals',
   setup({ onLoad }) {
     onLoad({ filter: /undici[\\/]lib[\\/]global\.js$/ }, async ({ path }) => ({
       contents: (await readFile(path, 'utf8')).replaceAll(
         'undici.globalDispatcher',
         'redis-k8s-chaos.dispatcher',
+      ),
+    }));
+    // tslib would copy its helpers to the global object too.
+    onLoad({ filter: /tslib[\\/]tslib\.js$/ }, async ({ path }) => ({
+      contents: (await readFile(path, 'utf8')).replaceAll(
+        'createExporter(root',
+        'createExporter({}',
       ),
     }));
   },
