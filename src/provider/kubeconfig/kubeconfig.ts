@@ -1,7 +1,7 @@
 import { demandRights } from '../../kube/client/access.ts';
 import { connectKube, type KubeConnection, readKubeConfig } from '../../kube/client/connection.ts';
 import { type Forward, forwardPort } from '../../kube/client/forward.ts';
-import { getObject, listObjects, serverVersion } from '../../kube/client/read.ts';
+import { listObjects, serverVersion } from '../../kube/client/read.ts';
 import { findResource } from '../../kube/client/resource.ts';
 import { ownImage } from '../../kube/images.ts';
 import { runLabel } from '../../kube/labels.ts';
@@ -21,7 +21,7 @@ import { ownershipOf } from './ownership.ts';
 import { podRuns } from './pod-runs.ts';
 import { createReaper } from './reaper.ts';
 import { openReleases } from './releases.ts';
-import { type ObjectType, otherTypesOf, removeSelected } from './removal.ts';
+import { getAfterRemoval, type ObjectType, otherTypesOf, removeSelected } from './removal.ts';
 import { helmRights, optionalRights, runRights } from './run-rights.ts';
 import { serviceForwards } from './service-forward.ts';
 
@@ -208,7 +208,13 @@ async function refuseForeign(
         );
       }
       const resource = await findResource(connection, object, signal);
-      const found = await getObject(connection, namespace, resource, metadata.name, signal);
+      const found = await getAfterRemoval(
+        connection,
+        { namespace, runId },
+        resource,
+        metadata.name,
+        signal,
+      );
       if (!found || found.metadata.labels?.[runLabel] === runId) return;
       throw new ForeignObjectError(
         `${kind} ${metadata.name} exists already in namespace ${namespace} and does not belong to this run: choose another --namespace, or delete it`,

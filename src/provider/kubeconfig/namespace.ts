@@ -4,7 +4,9 @@ import { KubeApiError } from '../../kube/client/errors.ts';
 import { getObject, knownResource } from '../../kube/client/read.ts';
 import { resourcePath } from '../../kube/client/resource.ts';
 import { runLabel } from '../../kube/labels.ts';
+import type { KubeObject } from '../../model/kube-object.ts';
 import { waitFor } from '../../platform/wait.ts';
+import { getAfterRemoval } from './removal.ts';
 
 /**
  * Creates the namespace with the run's label if it does not exist. Then waits for its default
@@ -17,7 +19,8 @@ export async function ensureNamespace(
   signal: AbortSignal,
 ): Promise<void> {
   const resource = knownResource('Namespace');
-  if (!(await isThere(connection, name, signal))) {
+  const existing = getAfterRemoval(connection, { namespace: '', runId }, resource, name, signal);
+  if (!(await isThere(existing))) {
     try {
       await connection.sendPersistently(
         {
@@ -47,13 +50,9 @@ export async function ensureNamespace(
 }
 
 /** On the user's cluster we may not be allowed to read namespaces. It must then exist already. */
-async function isThere(
-  connection: KubeConnection,
-  name: string,
-  signal: AbortSignal,
-): Promise<boolean> {
+async function isThere(namespace: Promise<KubeObject | null>): Promise<boolean> {
   try {
-    return (await getObject(connection, '', knownResource('Namespace'), name, signal)) !== null;
+    return (await namespace) !== null;
   } catch (error) {
     if (error instanceof KubeApiError && error.status === 403) return true;
     throw error;
@@ -71,7 +70,7 @@ export async function deleteOwnNamespace(
   signal: AbortSignal,
 ): Promise<boolean> {
   const resource = knownResource('Namespace');
-  if (!(await isThere(connection, name, signal))) return false;
+  if (!(await isThere(getObject(connection, '', resource, name, signal)))) return false;
   const found = await getObject(connection, '', resource, name, signal).catch(() => null);
   if (!found || found.metadata.labels?.[runLabel] !== runId) return false;
   const uid = found.metadata.uid ?? '';

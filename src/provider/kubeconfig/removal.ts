@@ -1,10 +1,12 @@
 import type { KubeConnection } from '../../kube/client/connection.ts';
 import { deleteObject } from '../../kube/client/delete.ts';
 import { KubeApiError } from '../../kube/client/errors.ts';
-import { knownResource, listResource } from '../../kube/client/read.ts';
-import { findResource, removableKinds } from '../../kube/client/resource.ts';
+import { getObject, knownResource, listResource } from '../../kube/client/read.ts';
+import { findResource, type Resource, removableKinds } from '../../kube/client/resource.ts';
+import { runLabel } from '../../kube/labels.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
+import { waitFor } from '../../platform/wait.ts';
 
 export type ObjectType = Pick<KubeObject, 'apiVersion' | 'kind'>;
 
@@ -54,4 +56,28 @@ export async function removeSelected(
         deleteObject(connection, namespace, resource, object, null, signal),
       ),
   );
+}
+
+/** A cloud takes minutes to remove a load balancer, and its Service and namespace wait for that. */
+const removalTimeoutMs = 300_000;
+
+/**
+ * Reads an object that this run is about to create. If an earlier run's is still being deleted, as
+ * between the rows of a suite, it waits until that is gone.
+ */
+export function getAfterRemoval(
+  connection: KubeConnection,
+  { namespace, runId }: { readonly namespace: string; readonly runId: string },
+  resource: Resource,
+  name: string,
+  signal: AbortSignal,
+): Promise<KubeObject | null> {
+  const what = `${resource.plural} ${name} of an earlier run to be gone`;
+  return waitFor({ what, timeoutMs: removalTimeoutMs, everyMs: 250, signal }, async () => {
+    const found = await getObject(connection, namespace, resource, name, signal);
+    const owner = found?.metadata.labels?.[runLabel] ?? runId;
+    return found?.metadata.deletionTimestamp && owner !== runId
+      ? { done: false, seen: 'it is still being deleted' }
+      : { done: true, value: found };
+  });
 }
