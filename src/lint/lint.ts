@@ -6,15 +6,13 @@ import { UsageError } from '../model/errors.ts';
 import type { KubeObject } from '../model/kube-object.ts';
 import { isShipped, type Plan } from '../model/plan.ts';
 import { planField } from '../plan/fields.ts';
-import { parsePlan } from '../plan/parse.ts';
 import { emptySource, type PlanSource } from '../plan/plan-source.ts';
 import { sourceFieldIds } from '../plan/source-fields.ts';
-import { inputLabel, readInputText } from '../platform/input-text.ts';
 import { shellWord } from '../report/replay.ts';
 import { hideChartSecrets } from '../run/evidence/chart-secrets.ts';
 import { redactor } from '../run/evidence/redact.ts';
 import { secretsOf } from '../run/evidence/secrets.ts';
-import { planFrom } from '../run/setup/plan-from.ts';
+import { planFrom, readPlan } from '../run/setup/plan-from.ts';
 import { serverWorkloads } from '../run/setup/servers/workloads.ts';
 import { objectsOf } from '../run/setup/source.ts';
 import { prepareSteps } from '../run/setup/steps/prepare-steps.ts';
@@ -53,15 +51,13 @@ export async function lint(
       `${source}: no workload runs a Redis server; lint cannot see the pods that an operator creates`,
     );
   }
-  return result;
+  const isNamed = !isShipped(setup) || planPath !== null || flags.values.topology !== undefined;
+  return isNamed ? result : { ...result, isDefaultSource: true };
 }
 
 /** The plan without its provider and faults, whose demands do not apply where nothing runs. */
 async function sourcePlan(planPath: string | null, flags: PlanSource, signal: AbortSignal) {
-  const file =
-    planPath === null
-      ? emptySource
-      : parsePlan(await readInputText(planPath, 'the plan', signal), inputLabel(planPath));
+  const file = planPath === null ? emptySource : await readPlan(planPath, signal);
   const given = { ...file.values, ...flags.values };
   const isOwn = given.manifests !== undefined || given.chart !== undefined;
   if (given.existing ?? (given.assertOnly && given.provider === 'kubeconfig' && !isOwn)) {

@@ -25,4 +25,6 @@ export interface LintResult {
   readonly findings: readonly LintFinding[];
   /** The findings that an annotation suppresses. */
   readonly suppressed: readonly LintFinding[];
+  /** No source was named, so the default shipped manifests were read. */
+  readonly isDefaultSource?: true;
 }

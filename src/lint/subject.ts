@@ -173,6 +173,11 @@ export function isReplicated(server: Subject): boolean {
   return follows || server.sentinels.length > 0 || (server.isCluster && hasSeveralPods(server));
 }
 
+/** Whether its pods are always replicas: they follow a fixed master, and no Sentinel promotes them. */
+export function isOnlyReplica(server: Subject): boolean {
+  return server.setting('replicaof').state === 'set' && server.sentinels.length === 0;
+}
+
 export function hasSeveralPods({ replicas }: Server): boolean {
   return replicas !== null && replicas > 1;
 }

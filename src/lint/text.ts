@@ -8,7 +8,12 @@ export function adviceLines({ fix: { place: _, ...fix }, confirm }: LintFinding)
 }
 
 /** The counts, and what could not be checked. */
-export function totalLines({ servers, findings, suppressed }: LintResult): string[] {
+export function totalLines({
+  servers,
+  findings,
+  suppressed,
+  isDefaultSource,
+}: LintResult): string[] {
   const ignored = suppressed.length > 0 ? `, ${suppressed.length} suppressed` : '';
   return [
     ...servers
@@ -19,6 +24,9 @@ export function totalLines({ servers, findings, suppressed }: LintResult): strin
       ),
     ...(servers.length === 0
       ? ['note: no server could be read; an operator or an unknown image starts them']
+      : []),
+    ...(isDefaultSource
+      ? ["note: these are the tool's own manifests; name yours with --manifests or --chart"]
       : []),
     `${plural(findings.length, 'warning')} in ${plural(servers.length, 'server')}${ignored}`,
   ];

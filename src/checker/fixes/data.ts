@@ -70,7 +70,7 @@ export const dataFixes = {
       'If the old set-up survives --fault rolling-restart, look for a change of dir, dbfilename, the volume or appendonly; a server that starts with appendonly newly on ignores its RDB file, so run CONFIG SET appendonly yes before the rollout',
     snippet: shell(
       'redis-cli config set appendonly yes',
-      'redis-cli info persistence | grep aof_rewrite # roll out once these are 0',
+      "redis-cli info persistence | grep -E 'aof_rewrite_(in_progress|scheduled)' # roll out once both are 0",
     ),
     // The recorded places are those of the set-up before the upgrade.
     at: [],
@@ -79,11 +79,7 @@ export const dataFixes = {
   'empty-replica-promoted': {
     summary:
       'Let replicas keep their data on a volume, and let a pod become ready only once it is in sync, so that a rollout waits for it',
-    snippet: snippets.inContainer(
-      'readinessProbe:',
-      '  exec: # with a password, set REDISCLI_AUTH in env',
-      '    command: [sh, -c, \'redis-cli info replication | grep -qE "^(role:master|master_link_status:up)"\']',
-    ),
+    snippet: snippets.readyInSync,
     at: inWorkload,
   },
   'master-restarted-empty': {
@@ -128,12 +124,7 @@ export const dataFixes = {
     },
     withSentinels: {
       summary: pauseWrites,
-      snippet: shell(
-        '# needs Redis 6.2; the shipped sentinel-handover.yaml has a whole hook',
-        'redis-cli client pause 60000 write',
-        "# once every replica has reached the master's offset:",
-        'redis-cli -h "$OTHER_POD" -p 26379 sentinel failover mymaster',
-      ),
+      snippet: snippets.pausedHandover,
       at: inHook,
       inVictim: true,
     },

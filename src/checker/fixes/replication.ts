@@ -138,7 +138,7 @@ export const replicationFixes = {
     withPassword: {
       summary:
         "Set masterauth on every server to the password of requirepass; if it is set, the replica's log says why the sync fails",
-      snippet: redisConf('requirepass PASSWORD', 'masterauth PASSWORD'),
+      snippet: snippets.samePassword,
       at: ['requirepass-without-masterauth', ...inWorkload],
     },
   },

@@ -120,6 +120,29 @@ export const sameMaxmemory = redisConf(
   'maxmemory-policy noeviction',
 );
 
+export const readyInSync = inContainer(
+  'readinessProbe:',
+  '  exec: # with a password, set REDISCLI_AUTH in env',
+  '    command: [sh, -c, \'redis-cli info replication | grep -qE "^(role:master|master_link_status:up)"\']',
+);
+
+export const pausedHandover = shell(
+  '# needs Redis 6.2; the shipped sentinel-handover.yaml has a whole hook',
+  'redis-cli client pause 60000 write',
+  "# once every replica has reached the master's offset:",
+  'redis-cli -h "$OTHER_POD" -p 26379 sentinel failover mymaster',
+);
+
+export const ownVolume = inPodSpec('securityContext:', '  runAsUser: 999', '  fsGroup: 999');
+
+export const samePassword = redisConf('requirepass PASSWORD', 'masterauth PASSWORD');
+
+export const exporterPassword = inContainer(
+  'env:',
+  '  - name: REDIS_PASSWORD',
+  '    valueFrom: { secretKeyRef: { name: redis-auth, key: password } }',
+);
+
 export const execServer = shell('exec redis-server /conf/redis.conf');
 
 export const previousLog = shell('kubectl logs POD --container CONTAINER --previous');
@@ -133,7 +156,7 @@ export const spreadOver = (...keys: readonly ('node' | 'zone')[]): Snippet =>
   inPodSpec(
     'topologySpreadConstraints:',
     ...keys.flatMap((key) => [
-      `  - topologyKey: ${key === 'node' ? 'kubernetes.io/hostname' : 'topology.kubernetes.io/zone'}`,
+      `  - topologyKey: ${key === 'node' ? 'kubernetes.io/hostname' : 'topology.kubernetes.io/zone # a node without this label gets no pod'}`,
       '    maxSkew: 1',
       '    whenUnsatisfiable: DoNotSchedule',
       "    labelSelector: { matchLabels: { app: redis } } # these pods' own labels",

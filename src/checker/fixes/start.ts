@@ -17,7 +17,7 @@ export const startFixes = {
   },
   'cannot-save': {
     summary: "Make sure that the volume has free space and is writable by the server's user",
-    snippet: snippets.inPodSpec('securityContext:', '  runAsUser: 999', '  fsGroup: 999'),
+    snippet: snippets.ownVolume,
     at: inWorkload,
   },
   'min-replicas-unmet': {
@@ -110,7 +110,7 @@ export const startFixes = {
   },
   'protected-mode': {
     summary: 'Give the servers a password (requirepass), or set protected-mode no',
-    snippet: redisConf('requirepass PASSWORD', 'masterauth PASSWORD'),
+    snippet: snippets.samePassword,
     at: atSetting('protected-mode'),
   },
   'server-not-listening': {
@@ -149,11 +149,7 @@ export const startFixes = {
     at: ['exporter', ...inWorkload],
     withPassword: {
       summary: "Give the exporter the servers' password, and check the address that it is given",
-      snippet: snippets.inContainer(
-        'env:',
-        '  - name: REDIS_PASSWORD',
-        '    valueFrom: { secretKeyRef: { name: redis-auth, key: password } }',
-      ),
+      snippet: snippets.exporterPassword,
       at: ['exporter', ...inWorkload],
     },
   },

@@ -176,7 +176,8 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
     }
     for (const { words, origin } of flags)
       if (words.join() !== 'sentinel') add(words, origin, true, launch.wordOrigins !== undefined);
-    if (traces.at(-1)?.trace.isComplete === false) blind();
+    // With `-`, the server reads more directives from standard input.
+    if (rest.includes('-') || traces.at(-1)?.trace.isComplete === false) blind();
   }
   for (const { trace } of traces) {
     for (const step of trace.steps) {

@@ -53,6 +53,8 @@ export function environmentOf({ spec }: Container): Map<string, string> {
 }
 
 /** `$(NAME)`, which the kubelet replaces in a container's command. */
+/** The kubelet defines these for each Service of the namespace, and expands them too. */
+const serviceVariable = /_SERVICE_(HOST|PORT)|_PORT_\d+_(TCP|UDP|SCTP)/;
 const reference = /(?<!\$)\$\(([A-Za-z_]\w*)\)/g;
 
 function bounded(value: string): string {
@@ -67,7 +69,8 @@ export function traceStart(container: Container, entrypoint: readonly string[] =
     asList(spec[field]).map((word, index) => ({
       word: String(word).replaceAll(
         reference,
-        (whole, name) => env.get(name) ?? (spec.envFrom ? computed : whole),
+        (whole, name) =>
+          env.get(name) ?? (spec.envFrom || serviceVariable.test(name) ? computed : whole),
       ),
       origin: { ...below(origin, field, index), line: 0 },
     })),

@@ -1,8 +1,10 @@
+import * as snippets from '../../checker/fixes/snippets.ts';
 import { type Server, settingValue } from '../../kube/server/server.ts';
 import { redisConf, sentinelConf, yaml } from '../../model/fix.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { isMasterServiceName } from '../../rules/master-service.ts';
+import { exporterPorts } from '../../run/evidence/exporters.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
 import { hasSeveralPods, isReplicated, type Subject } from '../subject.ts';
 
@@ -76,9 +78,7 @@ export const accessRules: readonly LintRule[] = [
     description: 'replicated servers have requirepass but no masterauth',
     fix: {
       summary: 'Give masterauth the same password as requirepass',
-      snippet: yaml(
-        'args: [redis-server, --requirepass, $(REDIS_PASSWORD), --masterauth, $(REDIS_PASSWORD)]',
-      ),
+      snippet: snippets.samePassword,
     },
     confirm: '--fault master-delete',
     of: 'data',
@@ -139,20 +139,18 @@ export const accessRules: readonly LintRule[] = [
     description: 'the server has a password, and the exporter beside it gets none',
     fix: {
       summary: 'Give the exporter the password from the Secret',
-      snippet: yaml(
-        'env:',
-        '  - name: REDIS_PASSWORD',
-        '    valueFrom: {secretKeyRef: {name: redis, key: password}}',
-      ),
+      snippet: snippets.exporterPassword,
     },
     confirm: '--fault noop',
     of: 'data',
     check(server) {
-      const exporter = server.containers.find(
-        ({ name, spec }) =>
-          name === 'exporter' || /(redis|valkey)[-_]exporter/.test(`${name} ${spec.image}`),
+      if (!hasPassword(server)) return null;
+      const { workload, containers, container } = server;
+      const exporters = exporterPorts([workload]);
+      const exporter = containers.find(({ name }) =>
+        exporters.has(`${workload.metadata.name}/${name}`),
       );
-      if (!exporter || exporter === server.container || !hasPassword(server)) return null;
+      if (!exporter || exporter === container) return null;
       const { command, args, env, envFrom, volumeMounts } = exporter.spec;
       const given = JSON.stringify([command, args, env, volumeMounts]);
       const isScripted = [...exporter.files.keys()].some((path) => given.includes(`"${path}"`));
@@ -168,7 +166,7 @@ export const accessRules: readonly LintRule[] = [
     description: 'a Service leads to a server that listens only on the loopback address',
     fix: {
       summary: "Listen on the pod's address, and set a password",
-      snippet: redisConf('bind * -::*'),
+      snippet: redisConf('# before Redis 6.2: bind 0.0.0.0', 'bind * -::*'),
     },
     confirm: '--fault noop',
     of: 'both',
@@ -196,7 +194,7 @@ export const accessRules: readonly LintRule[] = [
     fix: {
       summary:
         'Select by a role label that a sidecar keeps current, or let clients ask the Sentinels',
-      snippet: yaml('selector:', '  app: redis', '  redis-role: master'),
+      snippet: snippets.selectMaster,
     },
     confirm: '--fault master-delete',
     of: 'data',

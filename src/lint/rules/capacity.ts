@@ -1,3 +1,4 @@
+import * as snippets from '../../checker/fixes/snippets.ts';
 import { below } from '../../kube/server/pod.ts';
 import { settingValue } from '../../kube/server/server.ts';
 import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
@@ -41,7 +42,7 @@ export const capacityRules: readonly LintRule[] = [
     description: 'maxmemory is over 80 % of the memory limit of a server that forks',
     fix: {
       summary: 'Set the memory limit to 1.5 to 2 times maxmemory',
-      snippet: yaml('resources:', '  limits: {memory: 2Gi} # for maxmemory 1gb'),
+      snippet: snippets.inContainer('resources:', '  limits: { memory: 2Gi } # for maxmemory 1gb'),
     },
     confirm: '--data 1Gi --data-churn 5000',
     of: 'data',
@@ -61,7 +62,7 @@ export const capacityRules: readonly LintRule[] = [
     description: 'the container has a memory limit, and the server no maxmemory',
     fix: {
       summary: 'Set maxmemory to between half and two thirds of the memory limit',
-      snippet: redisConf('maxmemory 1gb'),
+      snippet: redisConf('# for a limit of 2Gi', 'maxmemory 1gb'),
     },
     confirm: '--data 1Gi --data-churn 5000',
     of: 'data',
@@ -80,13 +81,7 @@ export const capacityRules: readonly LintRule[] = [
     description: 'replicated servers or Sentinels have no anti-affinity and no spread constraint',
     fix: {
       summary: 'Spread the pods over the nodes',
-      snippet: yaml(
-        'topologySpreadConstraints:',
-        '  - maxSkew: 1',
-        '    topologyKey: kubernetes.io/hostname',
-        '    whenUnsatisfiable: DoNotSchedule',
-        '    labelSelector: {matchLabels: {app: redis}}',
-      ),
+      snippet: snippets.spreadOver('node'),
     },
     confirm: '--nodes 4 --fault node-stop',
     of: 'both',

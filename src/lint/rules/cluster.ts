@@ -1,8 +1,9 @@
 import { posix } from 'node:path';
+import * as snippets from '../../checker/fixes/snippets.ts';
 import { below, isPersistent, mountAt } from '../../kube/server/pod.ts';
 import { dataFolderOf, settingValue } from '../../kube/server/server.ts';
 import { podAddress } from '../../kube/server/shell.ts';
-import { redisConf, shell, yaml } from '../../model/fix.ts';
+import { redisConf } from '../../model/fix.ts';
 import { isDefault, type LintRule, originOf } from '../rule.ts';
 import { sedEdit } from '../sed.ts';
 import { hasSeveralPods, type Subject } from '../subject.ts';
@@ -23,12 +24,6 @@ function keptStateFile(server: Subject): string | null {
 }
 
 const meets = /\bcluster\W+meet\b/i;
-const announceAddress = yaml(
-  'args: [redis-server, /conf/redis.conf, --cluster-announce-ip, $(POD_IP)]',
-  'env:',
-  '  - name: POD_IP',
-  '    valueFrom: {fieldRef: {fieldPath: status.podIP}}',
-);
 
 const [oldIp, peerIp, newIp] = ['10.11.12.13', '10.11.12.14', '10.21.22.23'];
 const nodeLine = (ip: string, flags: string) =>
@@ -39,7 +34,10 @@ export const clusterRules: readonly LintRule[] = [
   {
     id: 'address-not-announced',
     description: "a cluster node neither announces its pod's address nor rewrites it in nodes.conf",
-    fix: { summary: "Announce the pod's IP address at every start", snippet: announceAddress },
+    fix: {
+      summary: "Announce the pod's IP address at every start",
+      snippet: snippets.announcePodIp,
+    },
     confirm: '--fault master-delete',
     of: 'data',
     check(server) {
@@ -64,7 +62,7 @@ export const clusterRules: readonly LintRule[] = [
       "the sed command for nodes.conf writes a wrong address, or changes other nodes' too",
     fix: {
       summary: 'Replace the whole address, and only in the line with the flag myself',
-      snippet: shell('sed -E -i "/myself/ s/ [0-9.]*:/ $POD_IP:/" /data/nodes.conf'),
+      snippet: snippets.rewriteOwnAddress,
     },
     confirm: '--fault master-delete',
     of: 'data',
@@ -118,11 +116,7 @@ export const clusterRules: readonly LintRule[] = [
     description: 'a start script with set -e reads nodes.conf, which the first start does not have',
     fix: {
       summary: 'Read nodes.conf only if it exists',
-      snippet: shell(
-        'if [ -s /data/nodes.conf ]; then',
-        '  sed -E -i "/myself/ s/ [0-9.]*:/ $POD_IP:/" /data/nodes.conf',
-        'fi',
-      ),
+      snippet: snippets.rewriteOwnAddress,
     },
     confirm: '--fault noop',
     of: 'data',
@@ -151,9 +145,7 @@ export const clusterRules: readonly LintRule[] = [
     fix: {
       summary:
         'After each start, send CLUSTER MEET to the peers by their DNS names, as the shipped cluster-dns.yaml does',
-      snippet: shell(
-        'for peer in $PEERS; do redis-cli -h "$peer" cluster meet "$POD_IP" 6379; done',
-      ),
+      snippet: snippets.meetPeers,
     },
     confirm: '--fault all-delete --claims one-pod,all',
     of: 'data',
@@ -178,7 +170,7 @@ export const clusterRules: readonly LintRule[] = [
       'a cluster has fewer than the six pods that three masters with a replica each need',
     fix: {
       summary: 'Run at least three masters with one replica each',
-      snippet: yaml('replicas: 6'),
+      snippet: snippets.inSpecOf('StatefulSet', 'replicas: 6'),
     },
     confirm: '--fault master-delete',
     of: 'data',

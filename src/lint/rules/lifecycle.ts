@@ -1,10 +1,10 @@
+import * as snippets from '../../checker/fixes/snippets.ts';
 import { below } from '../../kube/server/pod.ts';
 import { type Server, settingValue } from '../../kube/server/server.ts';
 import { type Step, traceHandler } from '../../kube/server/trace.ts';
-import { shell, yaml } from '../../model/fix.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import type { LintRule } from '../rule.ts';
-import { hasSeveralPods, isReplicated } from '../subject.ts';
+import { hasSeveralPods, isOnlyReplica, isReplicated } from '../subject.ts';
 import { persistentFolder, persists } from './storage.ts';
 
 /** A liveness probe that waits this long is taken for a deliberate allowance for loading. */
@@ -45,12 +45,7 @@ export const lifecycleRules: readonly LintRule[] = [
     fix: {
       summary:
         'Add a startup probe that outlasts the load, or let the liveness probe accept LOADING',
-      snippet: yaml(
-        'startupProbe:',
-        `  exec: {command: [sh, -c, '[ "$(redis-cli ping)" = PONG ]']}`,
-        '  periodSeconds: 1',
-        '  failureThreshold: 600',
-      ),
+      snippet: snippets.patientStartup,
     },
     confirm: '--fault master-delete --data 1Gi',
     of: 'data',
@@ -81,11 +76,7 @@ export const lifecycleRules: readonly LintRule[] = [
       'a replica counts as ready before it has the data, so a rollout moves on too early',
     fix: {
       summary: 'Make a replica ready only once its link to the master is up',
-      snippet: yaml(
-        'readinessProbe:',
-        '  exec:',
-        `    command: [sh, -c, 'redis-cli info replication | grep -qE "^(role:master|master_link_status:up)"']`,
-      ),
+      snippet: snippets.readyInSync,
     },
     confirm: '--fault rolling-restart --data 256Mi',
     of: 'data',
@@ -93,6 +84,7 @@ export const lifecycleRules: readonly LintRule[] = [
       const { container, containers, workload } = server;
       const { minReadySeconds, updateStrategy } = asMap(workload.spec);
       if (!isReplicated(server) || !hasSeveralPods(server) || minReadySeconds) return null;
+      if (isOnlyReplica(server)) return null;
       if (asMap(updateStrategy).type === 'OnDelete' || container.pod.readinessGates) return null;
       // With `no`, a replica without its link answers PING with an error.
       if (settingValue(server, 'replica-serve-stale-data', 'yes') !== 'yes') return null;
@@ -115,7 +107,7 @@ export const lifecycleRules: readonly LintRule[] = [
     description: 'a shell starts the server without exec and does not pass SIGTERM on',
     fix: {
       summary: 'Start the server with exec',
-      snippet: shell('exec redis-server /conf/redis.conf'),
+      snippet: snippets.execServer,
     },
     confirm: '--fault master-delete',
     of: 'both',
@@ -141,10 +133,7 @@ export const lifecycleRules: readonly LintRule[] = [
     description: 'a preStop hook runs SENTINEL FAILOVER while the master still takes writes',
     fix: {
       summary: 'Pause writes before the failover, as the shipped sentinel-handover.yaml does',
-      snippet: shell(
-        'redis-cli client pause 30000 write',
-        'redis-cli -p 26379 sentinel failover mymaster',
-      ),
+      snippet: snippets.pausedHandover,
     },
     confirm: '--fault master-delete --loss strict',
     of: 'data',
@@ -168,10 +157,7 @@ export const lifecycleRules: readonly LintRule[] = [
     description: 'a preStop hook stops writes and waits, but starts no failover',
     fix: {
       summary: 'Start a failover right after stopping writes, or remove the hook',
-      snippet: shell(
-        'redis-cli client pause 30000 write',
-        'redis-cli -p 26379 sentinel failover mymaster',
-      ),
+      snippet: snippets.pausedHandover,
     },
     confirm: '--fault master-delete',
     of: 'data',

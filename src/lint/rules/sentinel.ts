@@ -1,6 +1,7 @@
+import * as snippets from '../../checker/fixes/snippets.ts';
 import { isPersistent } from '../../kube/server/pod.ts';
 import { settingValue } from '../../kube/server/server.ts';
-import { redisConf, sentinelConf, shell } from '../../model/fix.ts';
+import { sentinelConf } from '../../model/fix.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
 
 const resets = /\bsentinel\W+reset\b/i;
@@ -13,7 +14,7 @@ export const sentinelRules: readonly LintRule[] = [
     description: 'the loss of one Sentinel leaves too few for the quorum or for a majority',
     fix: {
       summary: 'Run at least three Sentinels, with a quorum of a bare majority',
-      snippet: sentinelConf('sentinel monitor mymaster redis-0.redis 6379 2'),
+      snippet: snippets.quorumOfTwo,
     },
     confirm: '--fault master-delete',
     of: 'sentinel',
@@ -38,7 +39,7 @@ export const sentinelRules: readonly LintRule[] = [
     description: 'a Sentinel comes back with a new id and a new address',
     fix: {
       summary: "Derive the Sentinel's id from the pod's name",
-      snippet: shell('echo "sentinel myid $(hostname | sha1sum | cut -c 1-40)" >> sentinel.conf'),
+      snippet: snippets.stableSentinelId,
     },
     confirm: '--fault master-delete',
     of: 'sentinel',
@@ -83,9 +84,7 @@ export const sentinelRules: readonly LintRule[] = [
     fix: {
       summary:
         'Ask the Sentinels for the master before the start, as the shipped sentinel.yaml does',
-      snippet: shell(
-        'master=$(redis-cli -h redis-sentinel -p 26379 sentinel get-master-addr-by-name mymaster | head -n 1)',
-      ),
+      snippet: snippets.askSentinelsAtStart,
     },
     confirm: '--fault master-delete --hold none',
     of: 'data',
@@ -111,7 +110,7 @@ export const sentinelRules: readonly LintRule[] = [
     description: 'a master that Sentinels can replace takes writes without any replica',
     fix: {
       summary: 'Let a master refuse writes once no replica follows it',
-      snippet: redisConf('min-replicas-to-write 1', 'min-replicas-max-lag 5'),
+      snippet: snippets.fence,
     },
     confirm: '--fault process-pause',
     of: 'data',

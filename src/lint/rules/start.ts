@@ -1,8 +1,9 @@
+import * as snippets from '../../checker/fixes/snippets.ts';
 import { crlfFiles } from '../../kube/crlf-scripts.ts';
 import { meantDirective } from '../../kube/server/directive-names.ts';
 import { settingValue } from '../../kube/server/server.ts';
 import { fileAt } from '../../kube/server/trace.ts';
-import { redisConf, shell, yaml } from '../../model/fix.ts';
+import { redisConf, shell } from '../../model/fix.ts';
 import { asList } from '../../model/json-value.ts';
 import { type LintRule, originOf } from '../rule.ts';
 
@@ -14,7 +15,6 @@ export const startRules: readonly LintRule[] = [
     description: 'a directive is one letter away from a common one',
     fix: {
       summary: 'Correct the name of the directive',
-      snippet: redisConf('cluster-require-full-coverage no'),
     },
     confirm: '--fault noop',
     of: 'both',
@@ -35,12 +35,7 @@ export const startRules: readonly LintRule[] = [
     description: 'a directive has a variable that nothing replaces',
     fix: {
       summary: "Pass the setting in the container's args as $(NAME), with NAME defined in env",
-      snippet: yaml(
-        'args: [redis-server, /conf/redis.conf, --cluster-announce-ip, $(POD_IP)]',
-        'env:',
-        '  - name: POD_IP',
-        '    valueFrom: {fieldRef: {fieldPath: status.podIP}}',
-      ),
+      snippet: snippets.announcePodIp,
     },
     confirm: '--fault master-delete',
     of: 'both',
@@ -64,7 +59,11 @@ export const startRules: readonly LintRule[] = [
     description: "a container's command is a mounted file without the execute bit",
     fix: {
       summary: 'Mount the script with an executable mode',
-      snippet: yaml('configMap:', '  name: redis', '  defaultMode: 0555'),
+      snippet: snippets.inPodSpec(
+        'volumes:',
+        '  - name: scripts',
+        '    configMap: { name: redis, defaultMode: 365 } # 0555',
+      ),
     },
     confirm: '--fault noop',
     of: 'both',

@@ -1,8 +1,10 @@
+import * as snippets from '../../checker/fixes/snippets.ts';
 import { below, isPersistent, mountAt } from '../../kube/server/pod.ts';
 import { dataFolderOf, type Server, settingValue } from '../../kube/server/server.ts';
-import { redisConf, yaml } from '../../model/fix.ts';
+import { redisConf } from '../../model/fix.ts';
 import { asMap } from '../../model/json-value.ts';
 import { isDefault, type LintRule, originOf } from '../rule.ts';
+import { isOnlyReplica } from '../subject.ts';
 
 /** Whether the server writes its data to disk; null when that is not known. */
 export function persists(server: Server): boolean | null {
@@ -27,7 +29,7 @@ export const storageRules: readonly LintRule[] = [
     of: 'data',
     check(server) {
       const folder = persistentFolder(server);
-      if (folder === null || persists(server) !== false) return null;
+      if (folder === null || persists(server) !== false || isOnlyReplica(server)) return null;
       // A hook or a sidecar may ask for snapshots.
       if (/-cli\b.*\b(bg)?save\b/i.test(server.inPod.text)) return null;
       return {
@@ -41,13 +43,7 @@ export const storageRules: readonly LintRule[] = [
     description: 'persistence is configured, but the data folder is lost with the pod',
     fix: {
       summary: 'Mount a volume from volumeClaimTemplates at the data folder',
-      snippet: yaml(
-        'volumeClaimTemplates:',
-        '  - metadata: {name: data}',
-        '    spec:',
-        '      accessModes: [ReadWriteOnce]',
-        '      resources: {requests: {storage: 1Gi}}',
-      ),
+      snippet: snippets.dataClaim,
     },
     confirm: '--fault all-delete --claims one-pod,all',
     of: 'data',
@@ -89,7 +85,7 @@ export const storageRules: readonly LintRule[] = [
     description: 'runAsUser without fsGroup on a claim',
     fix: {
       summary: "Set the pod's fsGroup, so that the kubelet makes the volume writable",
-      snippet: yaml('securityContext:', '  runAsUser: 999', '  fsGroup: 999'),
+      snippet: snippets.ownVolume,
     },
     confirm: '--provider kubeconfig --allow-context CONTEXT --fault noop',
     of: 'data',

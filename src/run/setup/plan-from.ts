@@ -1,5 +1,7 @@
 import { randomInt } from 'node:crypto';
+import { stat } from 'node:fs/promises';
 import { findFault } from '../../fault/catalogue.ts';
+import { UsageError } from '../../model/errors.ts';
 import type { Plan } from '../../model/plan.ts';
 import { parsePlan } from '../../plan/parse.ts';
 import type { PlanSource } from '../../plan/plan-source.ts';
@@ -16,8 +18,7 @@ export async function planFrom(
   provider: 'auto' | 'kind',
   signal?: AbortSignal,
 ): Promise<Plan> {
-  const text = planPath === null ? null : await readInputText(planPath, 'the plan', signal);
-  const file = text === null || planPath === null ? null : parsePlan(text, inputLabel(planPath));
+  const file = planPath === null ? null : await readPlan(planPath, signal);
   return resolvePlan(file, flags, {
     seed: randomInt(2 ** 32),
     provider,
@@ -26,4 +27,14 @@ export async function planFrom(
       overlaps: (fault) => findFault(fault).overlaps,
     },
   });
+}
+
+/** @throws UsageError for a folder, and for a file that is no plan */
+export async function readPlan(path: string, signal?: AbortSignal): Promise<PlanSource> {
+  if ((await stat(path).catch(() => null))?.isDirectory()) {
+    throw new UsageError(
+      `cannot read the plan ${path}: it is a folder; use --manifests for manifests, or --chart for a chart`,
+    );
+  }
+  return parsePlan(await readInputText(path, 'the plan', signal), inputLabel(path));
 }

@@ -116,6 +116,19 @@ describe('the source', () => {
     expect(finding?.confirm).toContain('run --topology cluster-dns --fault');
   });
 
+  test('is said to be the shipped one when none is named', async () => {
+    await lint('--topology', 'cluster');
+    expect(runner.log()).not.toContain("the tool's own manifests");
+    await lint();
+    expect(runner.log()).toContain("note: these are the tool's own manifests; name yours with");
+  });
+
+  test('is refused as a folder in the place of the plan, with the flags that take one', async () => {
+    const linted = lint(runner.dir);
+    await expect(linted).rejects.toThrow(UsageError);
+    await expect(linted).rejects.toThrow('it is a folder; use --manifests');
+  });
+
   test('may be a chart: the place is its template, and no password is repeated', async () => {
     standIn('helm', '---\n# Source: cache/templates/config.yaml\n');
     write('cache/Chart.yaml', 'apiVersion: v2\nname: cache\nversion: 1.0.0\n');

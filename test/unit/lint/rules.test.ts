@@ -69,6 +69,7 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
     ],
     right: [
       { container: { args: ['--cluster-announce-ip', '$(POD_IP)'] } },
+      { container: { args: ['--replicaof', '$(REDIS_MASTER_SERVICE_HOST)', '6379'] } },
       { conf: ['requirepass pa$$WORD'] },
       {
         conf: ['bind $POD_IP'],
@@ -108,6 +109,8 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
       { conf: ['save ""'], container: { lifecycle: { preStop: shell('redis-cli save') } } },
       { conf: ['save ""'], others: [job('redis-cli -h redis config set appendonly yes')] },
       { conf: ['save ""', 'dir /run/redis'] },
+      { conf: ['save ""', 'replicaof master 6379'] },
+      { script: ['exec redis-server --save "" - <<EOF', 'appendonly yes', 'EOF'] },
       { conf: ['save ""'], ...opaque },
     ],
   },
@@ -259,6 +262,7 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
     wrong: [{ conf: [password], sidecar: exporter }],
     right: [
       { sidecar: exporter },
+      { conf: [password], sidecar: { name: 'exporter', image: 'prom/node-exporter' } },
       {
         conf: [password],
         sidecar: { ...exporter, env: [{ name: 'REDIS_PASSWORD', value: 'example' }] },
@@ -306,6 +310,7 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
       { ...watched(), container: { readinessProbe: { exec: { command: ['/opt/ready.sh'] } } } },
       { ...watched(), container: { readinessProbe: pong }, conf: ['replica-serve-stale-data no'] },
       { container: { readinessProbe: pong } },
+      { conf: ['replicaof master 6379'], replicas: 2 },
     ],
   },
   'shell-swallows-sigterm': {
@@ -390,6 +395,19 @@ describe.each(Object.entries(cases))('%s', (id, { wrong, right }) => {
     expect(servers).not.toEqual([]);
     expect(findings.filter((one) => one.id === id)).toEqual([]);
   });
+});
+
+test("the fix for a misspelt directive shows no other directive's line", () => {
+  const [finding] = found({ conf: ['apendonly yes'] }, 'misspelt-directive');
+  expect(finding?.message).toContain('did you mean appendonly?');
+  expect(finding?.fix.snippet).toBeUndefined();
+});
+
+test('the fix for a wrong sed command causes no finding of its own', () => {
+  const [finding] = found(sed('"s/ [0-9.]*:/ $POD_IP:/"'), 'address-rewrite-wrong');
+  const script = ['set -e', ...(finding?.fix.snippet?.text.split('\n') ?? []), start];
+  const ids = lintObjects(objectsWith({ ...cluster(), script })).findings.map(({ id }) => id);
+  expect(ids.filter((id) => /^(address|nodes-conf)-/.test(id))).toEqual([]);
 });
 
 test('no finding quotes a password', () => {

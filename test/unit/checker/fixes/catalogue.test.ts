@@ -8,11 +8,16 @@ import { warningCatalogue } from '../../../../src/checker/warnings/catalogue.ts'
 import { parseArguments } from '../../../../src/cli/arguments.ts';
 import { parseManifests } from '../../../../src/kube/manifest-text.ts';
 import { validateManifests } from '../../../../src/kube/validate.ts';
+import { lintRules } from '../../../../src/lint/catalogue.ts';
 import type { Snippet } from '../../../../src/model/fix.ts';
 import { planFrom } from '../../../../src/run/setup/plan-from.ts';
 
 function snippetsIn(...languages: readonly Snippet['language'][]): readonly string[] {
-  const texts = everyAdvice.flatMap(({ snippet }) =>
+  // These two lint rules show an object of their own kind.
+  const ofLint = lintRules.filter(
+    ({ id }) => !['no-disruption-budget', 'labeller-misses-pods'].includes(id),
+  );
+  const texts = [...everyAdvice, ...ofLint.map(({ fix }) => fix)].flatMap(({ snippet }) =>
     snippet && languages.includes(snippet.language) ? snippet.text : [],
   );
   expect(texts).not.toEqual([]);
@@ -91,4 +96,11 @@ test.each([
     encoding: 'utf8',
   });
   expect(stdout).toBe(nodes(after));
+});
+
+test('the snippet that waits for the first AOF rewrite shows only figures that return to 0', () => {
+  const command = causeFixes['empty-after-upgrade'].snippet?.text.split(' | ').at(-1) ?? '';
+  const input = 'aof_rewrite_in_progress:0\naof_rewrite_scheduled:0\naof_rewrites:1\n';
+  const { stdout } = spawnSync('sh', ['-c', command], { input, encoding: 'utf8' });
+  expect(stdout).toBe('aof_rewrite_in_progress:0\naof_rewrite_scheduled:0\n');
 });
