@@ -52,9 +52,9 @@ export interface RunContext {
 interface Installation extends AsyncDisposable {
   /** The objects that exist now, by `nameOf`. They must not be applied again. */
   readonly created: ReadonlySet<string>;
-  /** Waits for the `post-install` hooks, which may need running servers. */
+  /** Waits for the hooks after the installation or the latest upgrade, which may need the servers. */
   finished(): Promise<void>;
-  /** Rolls out the objects of the upgrade with Helm; left out when they are applied. */
+  /** Starts the upgrade's rollout with Helm; left out when they are applied. */
   readonly upgrade?: (objects: readonly KubeObject[]) => Promise<void>;
 }
 

@@ -10,7 +10,8 @@ export function upgradeFinding(
   { events }: Pick<RunIndex, 'events'>,
   fault: Pick<IndexedFault, 'id'>,
 ): Finding | null {
-  const upgrade = ofKind(events, 'rollout').find(({ faultId }) => faultId === fault.id);
+  // A second event says that Helm failed after the rollout had begun.
+  const [upgrade, failed] = ofKind(events, 'rollout').filter(({ faultId }) => faultId === fault.id);
   if (!upgrade) return null;
   const { refusal, changes, restarted, newPassword } = upgrade;
   const result = (
@@ -30,6 +31,7 @@ export function upgradeFinding(
     const refused = result('fail', `${who} refused the change: ${refusal}`);
     return { ...refused, symptoms: [{ kind: 'change-refused' }] };
   }
+  if (failed) return result('fail', `the rollout began, but Helm failed: ${failed.refusal}`);
   const logins = ofKind(events, 'login').filter(({ faultId }) => faultId === fault.id);
   const rejections = logins
     .filter(({ accepted }) => accepted === false)

@@ -50,7 +50,10 @@ export interface Resize {
   readonly removed: readonly string[];
 }
 
-/** The API server's answer to the new set-up of an upgrade. */
+/**
+ * The API server's answer to the new set-up of an upgrade. A second one, with a refusal, follows if
+ * Helm fails after the rollout has begun.
+ */
 export interface UpgradeEvent {
   readonly kind: 'rollout';
   readonly faultId: string;

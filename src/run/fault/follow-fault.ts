@@ -11,6 +11,7 @@ import { awaitLandingAndPromotion } from './hold-down.ts';
 import { injectFault } from './inject.ts';
 import type { InjectedFault } from './injected.ts';
 import { releaseHolds } from './release.ts';
+import { awaitUpgradeEnd } from './upgrade.ts';
 
 /** The state of the load when a fault is injected. */
 interface UnderLoad {
@@ -62,7 +63,10 @@ export async function followFault(
     }
   };
   try {
-    await step('observe', () => awaitLandingAndPromotion(context, fault, load, injectOverlapping));
+    await step('observe', async () => {
+      await awaitLandingAndPromotion(context, fault, load, injectOverlapping);
+      await awaitUpgradeEnd(context, fault.id);
+    });
   } finally {
     await step('heal', () => releaseHolds(context, fault));
   }

@@ -1,5 +1,6 @@
 import type { Fault, Hold, Injection } from '../../fault/fault.ts';
 import { UpgradeRefused } from '../../fault/pods/upgrade.ts';
+import { UsageError } from '../../model/errors.ts';
 import type { LoginEvent, UpgradeEvent } from '../../model/event/fault.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
@@ -44,6 +45,22 @@ export async function injectAndRecordUpgrade(
       `${installation?.upgrade ? 'Helm' : 'the API server'} refused the upgrade: ${error.message}`,
     );
   }
+}
+
+/** Waits for the end of this fault's `helm upgrade`, and records it if that fails after all. */
+export async function awaitUpgradeEnd(
+  context: Pick<TopologyContext, 'recorder' | 'installation'>,
+  faultId: string,
+): Promise<void> {
+  const { installation, recorder } = context;
+  const applied = appliedUpgrade(context);
+  if (!installation?.upgrade || applied?.faultId !== faultId) return;
+  await installation.finished().catch((error: unknown) => {
+    if (!(error instanceof UsageError || error instanceof SetupBroken)) throw error;
+    const { kind, changes, restarted, resize, newPassword } = applied;
+    const refusal = error.message;
+    recorder.record({ kind, faultId, changes, restarted, resize, newPassword, refusal });
+  });
 }
 
 function appliedUpgrade({ recorder }: Pick<TopologyContext, 'recorder'>): UpgradeEvent | null {

@@ -2,6 +2,7 @@ import { mapImages } from '../../../kube/images.ts';
 import { addRunLabels } from '../../../kube/labels.ts';
 import type { RenderedChart } from '../../../kube/render/chart.ts';
 import { hookEvents } from '../../../kube/render/chart-hooks.ts';
+import { asMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { RunContext } from '../../context.ts';
 import { prepareSetup } from '../prepare.ts';
@@ -66,10 +67,10 @@ export async function installChart(context: RunContext, where: Where): Promise<R
     return { ...context, setup, installation };
   }
   const objects = releaseObjects(chart, setup.applied, finish);
-  const run = await installer.start('install', chart, objects);
+  let run = await installer.start('install', chart, objects);
   try {
     // An upgrade is rendered against the finished release, and our pods need its passwords.
-    await run.wait(nextOffline ? undefined : () => workloadsExist(context, objects));
+    await run.wait(nextOffline ? undefined : () => workloadsApplied(context, objects));
     const next = nextOffline && (await installer.render('upgrade', nextOffline));
     if (nextOffline && next) {
       await prepare(
@@ -84,8 +85,9 @@ export async function installChart(context: RunContext, where: Where): Promise<R
         rolledOut.filter((object) => !names.has(nameOf(object))),
         signal,
       );
-      await using upgrading = await installer.start('upgrade', to, ofRelease);
-      await upgrading.wait();
+      run = await installer.start('upgrade', to, ofRelease);
+      // The fault begins with the rollout, and a post-upgrade hook may outlast all of it.
+      await run.wait(() => workloadsApplied(context, ofRelease));
     };
     return {
       ...context,
@@ -103,8 +105,11 @@ export async function installChart(context: RunContext, where: Where): Promise<R
   }
 }
 
-/** From then on the pods are watched, and explain a failure better than a hook that waits for them. */
-async function workloadsExist(
+/**
+ * Whether the workloads exist with their pods' annotations, which every rollout changes. From then
+ * on the pods are watched, and explain a failure better than a hook that waits for them.
+ */
+async function workloadsApplied(
   { provider, signal }: ChartContext,
   objects: readonly KubeObject[],
 ): Promise<boolean> {
@@ -117,5 +122,13 @@ async function workloadsExist(
       (await provider.list(kind, null, signal)).map((object) => ({ ...object, kind })),
     ),
   );
-  return workloads.length > 0 && among(workloads, found.flat()).length === workloads.length;
+  const annotations = (workload: KubeObject) =>
+    asMap(valueAt(workload, ['spec', 'template', 'metadata', 'annotations']));
+  const isApplied = (wanted: KubeObject) =>
+    among(found.flat(), [wanted]).some((live) =>
+      Object.entries(annotations(wanted)).every(
+        ([key, value]) => annotations(live)[key] === (value ?? ''),
+      ),
+    );
+  return workloads.length > 0 && workloads.every(isApplied);
 }
