@@ -24,7 +24,9 @@ test('a failed run writes its patch and the result of the second run, and keeps 
     ['--auth', 'secret:redis-cluster-auth/password'],
   );
   const { root, setup } = given;
-  const plan = { ...given.plan, reportDir: join(root, 'report') };
+  // Choosing the embedded provider would probe this machine.
+  const provider = { ...given.plan.provider, name: 'kind' } as const;
+  const plan = { ...given.plan, provider, reportDir: join(root, 'report') };
   const records = openRecords({ plan, setup, clock: systemClock, progress, baseline: null });
   const recording = brotliDecompressSync(readFileSync(join(recordingsFolder, `${name}.json.br`)));
   const events: string = JSON.parse(recording.toString())['events.ndjson'];
