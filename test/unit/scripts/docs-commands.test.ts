@@ -104,6 +104,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   ],
   // Takes minutes, so only the script's name is checked.
   'npm run bench:fill -- 100Mi 1Gi': ['package.json', '"bench:fill"'],
+  'npm run bench:clients': ['package.json', '"bench:clients"'],
   'run --client ioredis --client ioredis:tuned': [
     'test/integration/clients.test.ts',
     "'ioredis:tuned'",
