@@ -68,7 +68,7 @@ function decode(bytes: Buffer): string {
 }
 
 /** By the byte order mark, or else by the zero byte of a first character that is ASCII (YAML 1.2, 5.2). */
-function encodingOf([first, second]: Buffer): 'utf-8' | 'utf-16le' | 'utf-16be' {
+export function encodingOf([first, second]: Buffer): 'utf-8' | 'utf-16le' | 'utf-16be' {
   if ((first === 0xff && second === 0xfe) || second === 0) return 'utf-16le';
   return (first === 0xfe && second === 0xff) || first === 0 ? 'utf-16be' : 'utf-8';
 }

@@ -8,6 +8,7 @@ import { serversOf } from '../../kube/server/server.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
+import { encodingOf } from '../../platform/input-text.ts';
 
 /** Something in a repository that deploys Redis. Paths start at the repository's root. */
 export interface Candidate {
@@ -43,7 +44,10 @@ const { basename, dirname } = posix;
 
 /** Reads the files as text: nothing is rendered, run or downloaded. */
 export function findCandidates(root: string, files: readonly string[]): Candidate[] {
-  const read = (file: string) => readFileSync(join(root, file), 'utf8');
+  const read = (file: string) => {
+    const bytes = readFileSync(join(root, file));
+    return new TextDecoder(encodingOf(bytes)).decode(bytes);
+  };
   const packages = new Map<string, Package>();
   for (const file of files) {
     if (basename(file) === 'Chart.yaml') packages.set(dirname(file), chartOf(file, files, read));

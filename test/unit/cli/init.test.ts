@@ -33,7 +33,7 @@ const redis = workload('store', 'redis:8.0');
 const app = `${workload('web', 'shop/web:1')}# connects to redis\n`;
 const chart = (name: string, more = '') => `apiVersion: v2\nname: ${name}\nversion: 1.0.0\n${more}`;
 
-function repository(files: Readonly<Record<string, string>>) {
+function repository(files: Readonly<Record<string, string | Buffer>>) {
   const root = mkdtempSync(join(tmpdir(), 'rkc-init-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   for (const [name, text] of Object.entries(files)) {
@@ -216,4 +216,10 @@ test('a name is never read as a flag or as two paths', async () => {
   const { setup } = await repository({ '-/redis.yaml': redis }).written();
   expect(setup).toEqual({ manifests: ['./-'] });
   expect(await repository({ 'a\nb/redis.yaml': redis }).refusal()).toContain('line break');
+});
+
+test('manifests in UTF-16, as PowerShell saves them, are found', async () => {
+  const saved = Buffer.from(`\ufeff${redis.replaceAll('\n', '\r\n')}`, 'utf16le');
+  const { found } = await repository({ 'k8s/redis.yaml': saved }).written();
+  expect(found).toBe('manifests k8s (StatefulSet store)');
 });
