@@ -1,11 +1,13 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
-import { mountedFiles } from '../find/config-texts.ts';
+import { mountedFiles, withoutComments } from '../find/config-texts.ts';
 import { outlivesPod } from '../setup/servers/data-volume.ts';
 
 /** Script commands that may destroy a server's data: removing files, NOSAVE, a flush. */
 const destroysData = /(^|[\s;&|("'])rm\s|\bnosave\b|\bflush(all|db)\b/i;
+/** Settings that name a command in order to forbid it: `rename-command` and an ACL's `-command`. */
+const forbiddenCommand = /(rename-command[\s"',\\]+|[\s"']-)flush(all|db)\b/gi;
 
 /** A server's persistence settings. */
 interface Disk {
@@ -36,5 +38,7 @@ export function mayLoseDataOnRestart(
   if (workload === undefined) return false;
   const pod = valueAt(workload, podTemplatePath(workload) ?? []);
   const texts = [JSON.stringify(pod), ...mountedFiles(objects, workload).map(({ text }) => text)];
-  return texts.some((text) => destroysData.test(text));
+  return texts.some((text) =>
+    destroysData.test(withoutComments(text).replaceAll(forbiddenCommand, '')),
+  );
 }

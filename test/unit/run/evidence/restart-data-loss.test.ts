@@ -39,6 +39,17 @@ describe('mayLoseDataOnRestart', () => {
     expect(forgets()).toBe(false);
     expect(forgets({ script: 'platform=arm; exec redis-server' })).toBe(false);
   });
+  test.each([
+    'rename-command FLUSHDB ""\nrename-command "FLUSHALL" ""',
+    'redis-server --rename-command FLUSHALL ""',
+    'user app on +@all -flushall -flushdb',
+  ])('is false when a flush is only forbidden: %s', (text) => {
+    expect(forgets({ command: text })).toBe(false);
+    expect(forgets({ script: text })).toBe(false);
+  });
+  test('is false when only a comment mentions a deletion', () => {
+    expect(forgets({ script: '# never rm the data\nexec redis-server' })).toBe(false);
+  });
   test('is true with RDB snapshots only, which a killed server does not write', () => {
     expect(forgets({ aof: false })).toBe(true);
     expect(forgets({ aof: null })).toBeNull();
@@ -54,6 +65,7 @@ describe('mayLoseDataOnRestart', () => {
     'rm -f /data/*.aof; redis-server',
     'redis-cli shutdown NOSAVE',
     '[ -f x ] && rm x',
+    'redis-server --rename-command FLUSHDB "" & redis-cli flushall',
   ])('is true when a script may delete the data: %s', (text) => {
     expect(forgets({ command: text })).toBe(true);
     expect(forgets({ script: text })).toBe(true);
