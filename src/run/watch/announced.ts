@@ -18,6 +18,8 @@ export function dialAnnounced(context: TopologyContext): Disposable {
 
   const dial = async (uid: string, pod: string, announced: string) => {
     const answer = await observer.ask(dialable(announced), topology.announced.ask);
+    // An observer that did not answer says nothing about the address, so the last result stands.
+    if (!answer.ok && answer.error.class === 'observer') return;
     const answeredId = answer.ok ? topology.announced.identity(answer.reply) : null;
     const error = answer.ok ? null : answer.error.message;
     const key = `${uid} ${announced}`;
