@@ -84,6 +84,23 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'test/integration/chart.test.ts',
     "'--chart'",
   ],
+  // Public charts need their registries, so each form of address is tested against one on loopback.
+  ...Object.fromEntries(
+    [
+      'oci://registry-1.docker.io/bitnamicharts/redis',
+      'oci://registry-1.docker.io/cloudpirates/redis',
+      'oci://registry-1.docker.io/cloudpirates/valkey',
+      'redis-ha --repo https://dandydeveloper.github.io/charts',
+      'redis --repo https://groundhog2k.github.io/helm-charts',
+      'valkey --repo https://valkey.io/valkey-helm',
+    ].map((chart) => [
+      `run --provider kind --chart ${chart} -f values.yaml`,
+      [
+        'test/unit/kube/helm/chart-source.test.ts',
+        chart.startsWith('oci:') ? 'comes from an OCI registry' : 'comes from a repository',
+      ] as const,
+    ]),
+  ),
   'run --image redis:8.0=valkey/valkey:8.1': ['test/integration/valkey.test.ts', "'--image'"],
   'run --manifests redis.yaml --data 100Mi --project-to 20Gi': [
     'test/integration/projection.test.ts',
