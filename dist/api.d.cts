@@ -1,0 +1,725 @@
+// Generated from src/api.ts.
+
+export type AbortOptions = {
+  /** Aborting it rejects the call with an InterruptedError; a run heals and cleans up first. */
+  readonly signal?: AbortSignal | undefined;
+};
+
+/** The base class of this tool's errors. A message says what was tried, on what, what was expected, what happened, and the next step. The original error is the `cause`. */
+export declare class ChaosError extends Error {
+  constructor(message?: string | undefined);
+}
+
+export type CheckId = "app-consumers-resume" | "auth-enforced" | "client-survives" | "consumers-resume" | "counter-continuity" | "data-kept" | "endpoint-follows-master" | "expected-failure" | "fault-landed" | "identity-kept" | "ip-rewrite" | "jobs-processed" | "linearizable" | "load-sufficient" | "metrics" | "no-duplicates" | "no-ghosts" | "one-owner" | "outage-within-budget" | "promotion" | "replication-restored" | "sentinels-agree" | "single-master" | "slots-covered" | "subscribers-resume" | "topology-converged" | "topology-formed" | "upgrade-accepted";
+
+/** The result of one check. */
+export type CheckResult = {
+  readonly id: CheckId;
+  readonly verdict: "fail" | "inconclusive" | "pass";
+  readonly expected: string;
+  readonly observed: string;
+  readonly evidence: ReadonlyArray<string>;
+  readonly faultId?: string | undefined;
+  readonly client?: string | undefined;
+  readonly cause?: undefined | {
+    readonly id: string;
+  };
+  readonly why?: string | undefined;
+  readonly explanation?: string | undefined;
+  readonly fix?: undefined | {
+    readonly summary: string;
+    readonly snippet?: undefined | {
+      readonly language: "redis.conf" | "sentinel.conf" | "shell" | "yaml";
+      readonly text: string;
+    };
+    readonly place?: undefined | {
+      readonly object: string;
+      readonly file?: string | undefined;
+      readonly line?: number | undefined;
+      readonly value?: string | undefined;
+    };
+  };
+  readonly note?: string | undefined;
+  readonly adjustments?: ReadonlyArray<{
+    readonly step: "claims" | "earlier-damage" | "expected-failure" | "host-stall" | "missing-evidence";
+    readonly from: "excused" | "fail" | "inconclusive" | "pass";
+    readonly to: "excused" | "fail" | "inconclusive" | "pass";
+  }> | undefined;
+  readonly contradiction?: "possible" | "sure" | undefined;
+  readonly unanswered?: boolean | undefined;
+  readonly starved?: boolean | undefined;
+  readonly expectedRed?: boolean | undefined;
+  readonly asPlanned?: boolean | undefined;
+};
+
+export type FaultName = "all-delete" | "blackhole" | "bus-partition" | "delete-with-claim" | "dns" | "image-upgrade" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage";
+
+/** A flag's value. A list stands for a repeated flag. */
+export type FlagValue = ReadonlyArray<string> | boolean | number | string;
+
+/** The cluster, an image, the disk or the tool itself failed: exit 3, never 1. */
+export declare class InfrastructureError extends ChaosError {
+  constructor(message?: string | undefined);
+}
+
+/** The user (or CI) asked us to stop: exit 130 once healed. */
+export declare class InterruptedError extends ChaosError {
+  constructor(message?: string | undefined);
+}
+
+export type LintFinding = {
+  /** The id of the rule. */
+  readonly id: string;
+  readonly message: string;
+  readonly fix: {
+    readonly summary: string;
+    readonly snippet?: undefined | {
+      readonly language: "redis.conf" | "sentinel.conf" | "shell" | "yaml";
+      readonly text: string;
+    };
+    readonly place: {
+      readonly object: string;
+      readonly file?: string | undefined;
+      readonly line?: number | undefined;
+      readonly value?: string | undefined;
+    };
+  };
+  /** The command that would show the effect in a running set-up. */
+  readonly confirm: string;
+};
+
+/** What `lint --json` prints. */
+export type LintResult = {
+  readonly servers: ReadonlyArray<{
+    /** `StatefulSet redis` */
+    readonly workload: string;
+    readonly container: string;
+    readonly kind: "data" | "sentinel";
+    /** Its configuration comes from where the manifests do not show it, so most rules say nothing. */
+    readonly settingsHidden: boolean;
+  }>;
+  /** Ordered by file and line. */
+  readonly findings: ReadonlyArray<LintFinding>;
+  /** The findings that an annotation suppresses. */
+  readonly suppressed: ReadonlyArray<LintFinding>;
+  /** No source was named, so the default shipped manifests were read. */
+  readonly isDefaultSource?: true | undefined;
+};
+
+/** A place in a user's file; line and column count from 1. */
+export type Position = {
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+};
+
+/** The content of report.json. Its fields are declared and described in `schema/`. */
+export type Report = {
+  readonly tool: {
+    readonly version: string;
+    readonly checks?: ReadonlyArray<CheckId> | undefined;
+  };
+  readonly run: {
+    readonly id: string;
+    readonly seed: number;
+    readonly startedAt: string;
+    readonly wallMs: number;
+  };
+  readonly environment: {
+    readonly provider: "embedded" | "kind" | "kubeconfig";
+    readonly kubernetes: string;
+    readonly redis: string;
+    readonly topology: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-proxy" | "standalone" | "unknown";
+    readonly charts?: ReadonlyArray<{
+      readonly name: string;
+      readonly version: string;
+      readonly appVersion: null | string;
+      readonly release: string;
+    }> | undefined;
+    readonly fidelity: ReadonlyArray<string>;
+    readonly host: {
+      readonly platform: string;
+      readonly cpus: number;
+      readonly node: string;
+    };
+    readonly clockErrorMs: null | number;
+  };
+  readonly verdict: "error" | "fail" | "inconclusive" | "pass";
+  readonly reasons: ReadonlyArray<string>;
+  readonly checks: ReadonlyArray<CheckResult>;
+  readonly faults: ReadonlyArray<{
+    readonly id: string;
+    readonly name: FaultName;
+    readonly hold: "auto" | "none";
+    readonly target: {
+      readonly pod: string;
+      readonly uid: string;
+      readonly container?: string | undefined;
+      readonly server?: string | undefined;
+      readonly shard?: null | string | undefined;
+      readonly members?: ReadonlyArray<string> | undefined;
+      readonly runId?: string | undefined;
+      readonly nodeId: null | string;
+      readonly ip: string;
+      readonly role: "master" | "proxy" | "sentinel" | "slave";
+      readonly slots: ReadonlyArray<string> | null;
+    };
+    readonly mode: "drifted" | "promoted" | "restarted" | "unrecovered" | "wiped";
+    readonly handover?: boolean | undefined;
+    readonly timeline: {
+      readonly injectedMs: null | number;
+      readonly lastAckMs: null | number;
+      readonly stoppedMs: null | number;
+      readonly suspectedMs: null | number;
+      readonly failedMs: null | number;
+      readonly promotedMs: null | number;
+      readonly switchedMs: null | number;
+      readonly firstAckMs: null | number;
+      readonly firstOkMs: null | number;
+      readonly endpointMs: null | number;
+      readonly podReadyMs: null | number;
+      readonly redundantMs: null | number;
+    };
+    readonly predictedMs: null | {
+      readonly lowMs: number;
+      readonly highMs: number;
+    };
+    readonly oldIp: null | string;
+    readonly newIp: null | string;
+    readonly verdict?: "fail" | "inconclusive" | "pass" | undefined;
+    readonly draws?: ReadonlyArray<{
+      readonly of: string;
+      readonly among: ReadonlyArray<string>;
+      readonly drawn: string;
+    }> | undefined;
+  }>;
+  readonly operations: {
+    readonly attempted: number;
+    readonly ok: number;
+    readonly rejected: number;
+    readonly indeterminate: number;
+    readonly lost: number;
+    readonly lostExact?: boolean | undefined;
+    readonly phantom: number;
+    readonly duplicate: number;
+    readonly duplicateExact?: boolean | undefined;
+    readonly stale: number;
+    readonly finalCounter: null | number;
+    readonly latencyUs: {
+      readonly p50: null | number;
+      readonly p95: null | number;
+      readonly p99: null | number;
+      readonly max: null | number;
+    };
+    readonly longestOutageMs: null | number;
+    readonly jobs?: undefined | {
+      readonly processed: number;
+      readonly redelivered: number;
+      readonly unprocessed: number;
+      readonly longestPauseMs: null | number;
+    };
+    readonly missedMessages?: number | undefined;
+  };
+  readonly warnings?: ReadonlyArray<Warning> | undefined;
+  readonly schemaVersion: 1;
+  readonly plan: {
+    readonly provider: {
+      readonly name: "auto" | "embedded" | "kind" | "kubeconfig";
+      readonly nodes: number;
+      readonly zones?: number | undefined;
+      readonly notReadyAfterMs: null | number;
+      readonly evictAfterMs: null | number;
+      readonly nodeImage: null | string;
+      readonly kindVersion: null | string;
+      readonly kubeconfig: null | string;
+      readonly context: null | string;
+      readonly allowContext: null | string;
+      readonly namespace: null | string;
+      readonly loadImages: ReadonlyArray<string>;
+      readonly expose?: ReadonlyArray<"app" | "redis"> | undefined;
+      readonly sourceRanges?: ReadonlyArray<string> | undefined;
+      readonly serviceAnnotations?: ReadonlyArray<string> | undefined;
+    };
+    readonly setup: {
+      readonly repo?: string | undefined;
+      readonly chartVersion?: string | undefined;
+      readonly set?: ReadonlyArray<string> | undefined;
+      readonly setString?: ReadonlyArray<string> | undefined;
+      readonly setFile?: ReadonlyArray<string> | undefined;
+      readonly releaseName?: string | undefined;
+      readonly topology: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-proxy" | "standalone" | null;
+      readonly manifests: null | string;
+      readonly chart: null | string;
+      readonly values: ReadonlyArray<string>;
+      readonly images: ReadonlyArray<{
+        readonly from: string;
+        readonly to: string;
+      }>;
+      readonly nodeTimeoutMs: null | number;
+      readonly storageClass?: string | undefined;
+      readonly form: "auto" | "self" | "tool";
+      readonly auth: null | {
+        readonly kind: "env";
+        readonly variable: string;
+      } | {
+        readonly kind: "secret";
+        readonly name: string;
+        readonly key: string;
+      };
+      readonly authUser?: null | string | undefined;
+      readonly sentinelAuth?: null | undefined | {
+        readonly kind: "env";
+        readonly variable: string;
+      } | {
+        readonly kind: "secret";
+        readonly name: string;
+        readonly key: string;
+      };
+      readonly tls?: null | undefined | {
+        readonly kind: "auto";
+      } | {
+        readonly kind: "file";
+        readonly path: string;
+      } | {
+        readonly kind: "secret";
+        readonly name: string;
+        readonly key: string;
+      };
+      readonly tlsClient?: null | undefined | {
+        readonly kind: "file";
+        readonly certificate: string;
+        readonly key: string;
+      } | {
+        readonly kind: "secret";
+        readonly name: string;
+        readonly certificate: string;
+        readonly key: string;
+      };
+      readonly selector: null | string;
+      readonly container?: null | string | undefined;
+      readonly port?: null | number | undefined;
+      readonly existing?: boolean | undefined;
+      readonly steps?: ReadonlyArray<{
+        readonly repo?: string | undefined;
+        readonly chartVersion?: string | undefined;
+        readonly set?: ReadonlyArray<string> | undefined;
+        readonly setString?: ReadonlyArray<string> | undefined;
+        readonly setFile?: ReadonlyArray<string> | undefined;
+        readonly releaseName?: string | undefined;
+        readonly manifests?: string | undefined;
+        readonly chart?: string | undefined;
+        readonly command?: string | undefined;
+        readonly namespace?: string | undefined;
+        readonly values?: ReadonlyArray<string> | undefined;
+        readonly waitFor?: ReadonlyArray<{
+          readonly kind: string;
+          readonly name: string;
+          readonly condition: string;
+        }> | undefined;
+      }> | undefined;
+    };
+    readonly faults: {
+      readonly name: FaultName;
+      readonly hold: "auto" | "none";
+      readonly awayMs: null | number;
+      readonly graceSeconds: null | number;
+      readonly failovers: null | number;
+      readonly assertOnly: boolean;
+      readonly claims: ReadonlyArray<"all" | "majority" | "one-pod" | "shard">;
+      readonly target?: null | undefined | {
+        readonly kind: "any-master";
+      } | {
+        readonly kind: "any-replica";
+      } | {
+        readonly kind: "each-master";
+      } | {
+        readonly kind: "master-of";
+        readonly key: string;
+      } | {
+        readonly kind: "master-of-slot";
+        readonly slot: number;
+      } | {
+        readonly kind: "pod";
+        readonly name: string;
+      } | {
+        readonly kind: "random";
+      } | {
+        readonly kind: "replica-of";
+        readonly key: string;
+      } | {
+        readonly kind: "replica-of-slot";
+        readonly slot: number;
+      } | {
+        readonly kind: "sentinel";
+      };
+      readonly steps?: ReadonlyArray<{
+        readonly fault: FaultName;
+        readonly target: null | {
+          readonly kind: "any-master";
+        } | {
+          readonly kind: "any-replica";
+        } | {
+          readonly kind: "each-master";
+        } | {
+          readonly kind: "master-of";
+          readonly key: string;
+        } | {
+          readonly kind: "master-of-slot";
+          readonly slot: number;
+        } | {
+          readonly kind: "pod";
+          readonly name: string;
+        } | {
+          readonly kind: "random";
+        } | {
+          readonly kind: "replica-of";
+          readonly key: string;
+        } | {
+          readonly kind: "replica-of-slot";
+          readonly slot: number;
+        } | {
+          readonly kind: "sentinel";
+        };
+        readonly hold: "auto" | "none";
+        readonly awayMs: null | number;
+        readonly graceSeconds: null | number;
+        readonly pauseMs: number;
+        readonly mustFail: ReadonlyArray<CheckId>;
+        readonly overlap?: boolean | undefined;
+      }> | undefined;
+      readonly repetitions?: number | undefined;
+      readonly minutes?: null | number | undefined;
+      readonly jitterMs?: number | undefined;
+      readonly toImages?: ReadonlyArray<{
+        readonly from: string;
+        readonly to: string;
+      }> | undefined;
+      readonly toManifests?: string | undefined;
+      readonly toChart?: string | undefined;
+      readonly toChartVersion?: string | undefined;
+      readonly toValues?: ReadonlyArray<string> | undefined;
+      readonly toSet?: ReadonlyArray<string> | undefined;
+      readonly operator?: null | string | undefined;
+      readonly keepGoing?: boolean | undefined;
+    };
+    readonly load: {
+      readonly workload?: "bullmq" | "counter" | "pubsub" | "queue" | undefined;
+      readonly rate: number;
+      readonly requestTimeoutMs: number;
+      readonly maxInFlight: number;
+      readonly service: null | string;
+      readonly pattern: null | string;
+      readonly port: null | string;
+      readonly path: null | string;
+      readonly key: null | string;
+      readonly through?: string | undefined;
+      readonly waitReplicas?: number | undefined;
+      readonly pods?: number | undefined;
+      readonly clients?: ReadonlyArray<{
+        readonly name: string;
+        readonly tuned: boolean;
+        readonly version?: string | undefined;
+        readonly options?: undefined | {
+          readonly [key: string]: unknown;
+        };
+        readonly informational?: boolean | undefined;
+      }> | undefined;
+      readonly dataBytes?: number | undefined;
+      readonly dataChurn?: number | undefined;
+    };
+    readonly assert: {
+      readonly outageBudgetMs: null | number;
+      readonly greenWithinMs?: null | number | undefined;
+      readonly projectToBytes?: number | undefined;
+      readonly loss: "strict" | "window";
+      readonly mustFail?: ReadonlyArray<CheckId> | undefined;
+    };
+    readonly seed: number;
+    readonly reportDir: string;
+    readonly keep: "always" | "never" | "on-failure";
+  };
+  readonly data?: undefined | {
+    readonly keys: number;
+    readonly bytes: number;
+    readonly churnedKeys?: number | undefined;
+    readonly reason?: string | undefined;
+  };
+  readonly clients?: ReadonlyArray<{
+    readonly outageMs: null | number;
+    readonly redisOutageMs: null | number;
+    readonly recovered: boolean | null;
+    readonly healthyShardsStalled: boolean | null;
+    readonly lost: null | number;
+    readonly duplicates: null | number;
+    readonly appliedLate: null | number;
+    readonly id: string;
+    readonly name: string;
+    readonly version: string;
+    readonly preset: "custom" | "defaults" | "tuned";
+    readonly options: {
+      readonly [key: string]: unknown;
+    };
+    readonly informational: boolean;
+    readonly verdict: "fail" | "inconclusive" | "pass";
+    readonly reason: string;
+    readonly missedMessages?: number | undefined;
+    readonly faults: ReadonlyArray<{
+      readonly outageMs: null | number;
+      readonly redisOutageMs: null | number;
+      readonly recovered: boolean | null;
+      readonly healthyShardsStalled: boolean | null;
+      readonly lost: null | number;
+      readonly duplicates: null | number;
+      readonly appliedLate: null | number;
+      readonly id: string;
+      readonly name: string;
+      readonly verdict: "fail" | "inconclusive" | "pass";
+      readonly budgetMs: null | number;
+    }>;
+    readonly topError: null | {
+      readonly error: string;
+      readonly count: number;
+      readonly message: null | string;
+    };
+    readonly symptoms: ReadonlyArray<{
+      readonly id: "consumer-stuck" | "dead-socket" | "offline-queue" | "retry-after-timeout" | "stale-slot-map" | "subscriber-not-listening";
+      readonly evidence: string;
+    }>;
+    readonly advice?: string | undefined;
+    readonly fix?: null | undefined | {
+      readonly [key: string]: unknown;
+    };
+  }> | undefined;
+  readonly statistics: null | {
+    readonly confidence: number;
+    readonly failovers: number;
+    readonly red: {
+      readonly count: number;
+      readonly of: number;
+      readonly upper: number;
+    };
+    readonly lossy: {
+      readonly count: number;
+      readonly of: number;
+      readonly upper: number;
+    };
+    readonly outageMs: {
+      readonly p50: null | {
+        readonly value: number;
+        readonly low: null | number;
+        readonly high: null | number;
+      };
+      readonly p95: null | {
+        readonly value: number;
+        readonly low: null | number;
+        readonly high: null | number;
+      };
+      readonly max: null | number;
+    };
+    readonly stages?: ReadonlyArray<{
+      readonly stage: "failed" | "promoted" | "served" | "silence" | "suspected";
+      readonly count: number;
+      readonly meanMs: number;
+      readonly spreadMs: number;
+      readonly trendMs: null | number;
+    }> | undefined;
+  };
+  readonly trials: {
+    readonly failovers: number;
+    readonly red: {
+      readonly count: number;
+      readonly of: number;
+    };
+    readonly lossy: {
+      readonly count: number;
+      readonly of: number;
+    };
+    readonly outagesMs: ReadonlyArray<number>;
+    readonly stages?: ReadonlyArray<{
+      readonly stage: "failed" | "promoted" | "served" | "silence" | "suspected";
+      readonly samples: ReadonlyArray<{
+        readonly number: number;
+        readonly ms: number;
+      }>;
+    }> | undefined;
+  };
+  readonly beside?: null | undefined | {
+    readonly graceful: {
+      readonly faults: ReadonlyArray<FaultName>;
+      readonly modes: ReadonlyArray<"drifted" | "promoted" | "restarted" | "unrecovered" | "wiped">;
+      readonly count: number;
+      readonly totalMs: null | number;
+      readonly beforeMs: null | number;
+      readonly farewellMs: null | number;
+    };
+    readonly abrupt: {
+      readonly faults: ReadonlyArray<FaultName>;
+      readonly modes: ReadonlyArray<"drifted" | "promoted" | "restarted" | "unrecovered" | "wiped">;
+      readonly count: number;
+      readonly totalMs: null | number;
+      readonly beforeMs: null | number;
+      readonly farewellMs: null | number;
+    };
+    readonly hooks: ReadonlyArray<string>;
+    readonly hookMs: null | number;
+  };
+  readonly projection?: undefined | {
+    readonly targetBytes: number;
+    readonly measuredBytes: number;
+    readonly shardBytes: number;
+    readonly save: null | {
+      readonly pod: string;
+      readonly measuredBytes: number;
+      readonly measuredMs: number;
+      readonly fixedMs: number;
+      readonly projectedMs: number;
+    };
+    readonly load: null | {
+      readonly pod: string;
+      readonly measuredBytes: number;
+      readonly measuredMs: number;
+      readonly fixedMs: number;
+      readonly projectedMs: number;
+    };
+    readonly syncLoad: null | {
+      readonly pod: string;
+      readonly measuredBytes: number;
+      readonly measuredMs: number;
+      readonly fixedMs: number;
+      readonly projectedMs: number;
+    };
+    readonly fullSync: null | {
+      readonly pod: string;
+      readonly measuredBytes: number;
+      readonly measuredMs: number;
+      readonly fixedMs: number;
+      readonly projectedMs: number;
+    };
+    readonly residentBytes: null | number;
+    readonly copyOnWriteBytes: null | number;
+    readonly replicationBytesPerSecond: null | number;
+    readonly busyHost: boolean;
+    readonly unmeasured: ReadonlyArray<string>;
+  };
+  readonly patch?: undefined | {
+    readonly file: string;
+    readonly files: ReadonlyArray<string>;
+    readonly changes: ReadonlyArray<{
+      readonly cause: string;
+      readonly summary: string;
+    }>;
+    readonly verification?: undefined | {
+      readonly verdict: "error" | "fail" | "inconclusive" | "pass";
+      readonly reasons: ReadonlyArray<string>;
+      readonly reportDir?: string | undefined;
+    };
+  };
+  readonly untested?: ReadonlyArray<string> | undefined;
+  readonly notApplicable?: ReadonlyArray<CheckId> | undefined;
+  readonly evidence: ReadonlyArray<{
+    readonly file: string;
+    readonly sha256: string;
+  }>;
+  readonly phases: ReadonlyArray<{
+    readonly name: string;
+    readonly beginMs: number;
+    readonly endMs: number;
+  }>;
+  readonly time: {
+    readonly redisMs: number;
+    readonly windowsMs: number;
+    readonly clusterMs: number;
+    readonly toolMs: number;
+  };
+};
+
+export type RunOptions = {
+  readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
+  readonly fault?: "all-delete" | "blackhole" | "bus-partition" | "delete-with-claim" | "dns" | "image-upgrade" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
+  readonly failovers?: number | undefined;
+  /** Requests per second. */
+  readonly rate?: number | undefined;
+  readonly loss?: "strict" | "window" | undefined;
+  /** A duration with its unit, such as `10s`. */
+  readonly outageBudget?: string | undefined;
+  readonly seed?: number | undefined;
+  /** By default `report`. Runs at the same time need a folder each. */
+  readonly reportDir?: string | undefined;
+  /** Gets each line of progress. If it throws, the run is stopped. */
+  readonly onProgress?: ((line: string) => void) | undefined;
+  /** Aborting it rejects the call with an InterruptedError; a run heals and cleans up first. */
+  readonly signal?: AbortSignal | undefined;
+  /** The path of a plan file, which the other options override. */
+  readonly plan?: string | undefined;
+  readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-proxy" | "standalone" | undefined;
+  readonly manifests?: ReadonlyArray<string> | string | undefined;
+  readonly chart?: string | undefined;
+  readonly repo?: string | undefined;
+  readonly chartVersion?: string | undefined;
+  readonly values?: ReadonlyArray<string> | string | undefined;
+  readonly set?: ReadonlyArray<string> | string | undefined;
+  /** Any other flag of the plan, without its dashes: `{ 'node-timeout': '2s' }`. */
+  readonly flags?: undefined | {
+    readonly [key: string]: ReadonlyArray<string> | boolean | number | string | undefined;
+  };
+};
+
+/** What is tested. Each option is the flag of its name; paths start at the working folder. */
+export type SetupOptions = {
+  /** The path of a plan file, which the other options override. */
+  readonly plan?: string | undefined;
+  readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-proxy" | "standalone" | undefined;
+  readonly manifests?: ReadonlyArray<string> | string | undefined;
+  readonly chart?: string | undefined;
+  readonly repo?: string | undefined;
+  readonly chartVersion?: string | undefined;
+  readonly values?: ReadonlyArray<string> | string | undefined;
+  readonly set?: ReadonlyArray<string> | string | undefined;
+  /** Any other flag of the plan, without its dashes: `{ 'node-timeout': '2s' }`. */
+  readonly flags?: undefined | {
+    readonly [key: string]: ReadonlyArray<string> | boolean | number | string | undefined;
+  };
+  /** Aborting it rejects the call with an InterruptedError; a run heals and cleans up first. */
+  readonly signal?: AbortSignal | undefined;
+};
+
+/** A wrong flag, plan or manifest: exit 64, and nothing was touched. */
+export declare class UsageError extends ChaosError {
+  constructor(message: string, options?: {
+    readonly position?: Position | undefined;
+    readonly cause?: unknown;
+  });
+  readonly position: Position | null;
+}
+
+/** The verdict of a run. The worst one wins: error > fail > inconclusive > pass. */
+export type Verdict = "error" | "fail" | "inconclusive" | "pass";
+
+/** A risk that the run saw but did not provoke. It never changes the verdict. */
+export type Warning = {
+  readonly id: string;
+  readonly message: string;
+  readonly evidence: ReadonlyArray<string>;
+  readonly fix?: undefined | {
+    readonly summary: string;
+    readonly snippet?: undefined | {
+      readonly language: "redis.conf" | "sentinel.conf" | "shell" | "yaml";
+      readonly text: string;
+    };
+    readonly place?: undefined | {
+      readonly object: string;
+      readonly file?: string | undefined;
+      readonly line?: number | undefined;
+      readonly value?: string | undefined;
+    };
+  };
+};
+
+/** Judges the evidence in a report folder again, offline. Rejects with a UsageError when the folder holds no report. */
+export declare function check(reportDir: string, options?: AbortOptions): Promise<Report>;
+
+/** Finds Redis mistakes in manifests or a chart, without a cluster. Rejects with a UsageError for bad input, and when no workload runs a Redis server. */
+export declare function lint(options?: SetupOptions): Promise<LintResult>;
+
+/** Runs a test and writes its report folder. Resolves with the report, whatever its verdict. Rejects with a UsageError for bad input. */
+export declare function run(options?: RunOptions): Promise<Report>;
