@@ -49,7 +49,6 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'test/integration/fresh-clone.test.ts',
     'clone',
   ],
-  'git apply': ['test/unit/run/patch/repository.ts', "'apply'"],
   'git apply report/fix.patch': ['test/unit/run/patch/repository.ts', "'apply'"],
   'npm install --global .': ['test/bundle/pack.test.ts', "'--global'"],
   'npm start -- --manifests k8s/': ['test/integration/start/never-formed.test.ts', "'--manifests'"],
