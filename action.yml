@@ -195,6 +195,9 @@ inputs:
   max-in-flight:
     description: 'highest number of requests in flight; when it is reached, the generator falls behind (default: 10000)'
     required: false
+  generators:
+    description: 'send the load from this many pods in the cluster; they share the rate and the requests in flight (default: none: this process sends the load)'
+    required: false
   through:
     description: 'the built-in app connects only to this Service, such as redis-master, and not to the Sentinels (default: the proxy, else the Sentinels, else a Service of the servers)'
     required: false

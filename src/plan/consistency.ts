@@ -47,6 +47,7 @@ export function checkConsistency(values: PlanValues, origins: Origins): void {
   }
   checkFault(values, refuse);
   checkWorkload(values, refuse);
+  checkGenerators(values, refuse);
   checkUpgrade(values, refuse);
   checkExisting(values, own, refuse);
   checkSetupSteps(values, own, origins, refuse);
@@ -104,6 +105,14 @@ function checkWorkload(values: PlanValues, refuse: Refuse): void {
   }
   if ((values.loadPods ?? 1) > 1 && hasJobs(workload)) {
     refuse('loadPods', `the ${workload} workload runs in one pod`);
+  }
+}
+
+function checkGenerators({ generators, maxInFlight, assertOnly }: PlanValues, refuse: Refuse) {
+  if (generators === undefined) return;
+  if (assertOnly) refuse('generators', 'assert-only changes nothing, so it has no load');
+  if (maxInFlight !== undefined && maxInFlight < generators) {
+    refuse('maxInFlight', `it is the total over ${generators} generators, and each needs one`);
   }
 }
 

@@ -87,6 +87,7 @@ export interface PlanValues {
   readonly rate?: number;
   readonly requestTimeoutMs?: number;
   readonly maxInFlight?: number;
+  readonly generators?: number;
   readonly service?: string;
   readonly pattern?: string;
   readonly port?: string;

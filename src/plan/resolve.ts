@@ -123,6 +123,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       port: values.port ?? null,
       path: values.path ?? null,
       key: values.key ?? null,
+      ...(values.generators && { generators: values.generators }),
       ...(values.through && { through: values.through }),
       ...(values.waitReplicas && { waitReplicas: values.waitReplicas }),
       ...(values.loadPods && { pods: values.loadPods }),

@@ -43,6 +43,16 @@ export const workloadFields = {
       'highest number of requests in flight; when it is reached, the generator falls behind',
     of: (plan) => plan.load.maxInFlight,
   },
+  generators: {
+    path: 'workload.generators',
+    flag: 'generators',
+    placeholder: 'N',
+    codec: integer(1, 64),
+    defaultText: 'none: this process sends the load',
+    description:
+      'send the load from this many pods in the cluster; they share the rate and the requests in flight',
+    of: (plan) => plan.load.generators ?? null,
+  },
   through: {
     path: 'workload.through',
     flag: 'through',

@@ -210,6 +210,7 @@ export const plan = object('The plan as carried out', {
     port: migrated(orNull(text('Port of that Service, name or number; null: found'))),
     path: migrated(orNull(text('Path of the user’s page; null: /'))),
     key: migrated(orNull(text('Key that the user’s page counts under; null: found'))),
+    generators: optional(count('Pods that send the load, number; absent: the run sends it')),
     through: optional(text('Service at which our own app is a plain client')),
     waitReplicas: optional(count('Replicas that our own app waits for, number')),
     pods: optional(count('Pods of our own app, number')),
