@@ -1,0 +1,34 @@
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+/** The release that the benchmarks compare with. */
+export const baselineRelease = '11f00d1b';
+
+export interface Release extends Disposable {
+  /** Its command, to be run with `node`. */
+  readonly cli: string;
+}
+
+/**
+ * Unpacks the runnable files of a commit from git into a temporary folder, which disposing removes.
+ * @throws Error when this clone lacks the commit
+ */
+export function unpackRelease(commit: string = baselineRelease): Release {
+  const dir = mkdtempSync(join(tmpdir(), 'rkc-release-'));
+  const remove = () => rmSync(dir, { recursive: true, force: true });
+  const archive = join(dir, 'release.tar');
+  const options = { cwd: join(import.meta.dirname, '..'), timeout: 60_000 };
+  try {
+    const files = ['dist', 'manifests', 'package.json'];
+    execFileSync('git', ['archive', '--output', archive, commit, ...files], options);
+    execFileSync('tar', ['-xf', archive, '-C', dir], options);
+  } catch (cause) {
+    remove();
+    throw new Error(`cannot unpack ${commit}; in a shallow clone, run git fetch --unshallow`, {
+      cause,
+    });
+  }
+  return { cli: join(dir, 'dist', 'cli.cjs'), [Symbol.dispose]: remove };
+}
