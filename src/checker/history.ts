@@ -13,7 +13,8 @@ const maxNames = 65_536;
 
 /**
  * The requests of a run in columns, sorted by start. Each takes about 60 bytes, so that ten million
- * fit into memory, which objects would not. Times are µs since run start.
+ * fit into memory, which objects would not. Times are µs since run start. The interval of a
+ * generator pod's request is widened by its clock error at both ends, so it contains the true one.
  */
 export interface History {
   readonly size: number;
@@ -36,6 +37,15 @@ export interface History {
   readonly error: Uint16Array;
   readonly errors: readonly (string | null)[];
   readonly ids: OpIds;
+  /** Null when the run sent every request itself. */
+  readonly generators: GeneratorColumns | null;
+}
+
+interface GeneratorColumns {
+  /** The index of the generator pod. */
+  readonly index: Uint16Array;
+  /** By how much each end of the interval was moved outwards, in whole µs. */
+  readonly clockErrorUs: Uint32Array;
 }
 
 /** Collects operations one by one, in any order. */
@@ -63,6 +73,8 @@ export function buildHistory(expected: number): HistoryBuilder {
   let key = new Uint16Array(capacity);
   let node = new Uint16Array(capacity);
   let error = new Uint16Array(capacity);
+  let generators: { index: Uint16Array<ArrayBuffer>; errorUs: Uint32Array<ArrayBuffer> } | null =
+    null;
   const keys = internedNames<string>();
   const nodes = internedNames<string | null>();
   const errors = internedNames<string | null>();
@@ -79,12 +91,23 @@ export function buildHistory(expected: number): HistoryBuilder {
     key = new Uint16Array(key.buffer.transfer(capacity * 2));
     node = new Uint16Array(node.buffer.transfer(capacity * 2));
     error = new Uint16Array(error.buffer.transfer(capacity * 2));
+    generators &&= {
+      index: new Uint16Array(generators.index.buffer.transfer(capacity * 2)),
+      errorUs: new Uint32Array(generators.errorUs.buffer.transfer(capacity * 4)),
+    };
   };
   return {
     add(operation) {
       if (size === capacity) grow();
-      startUs[size] = operation.startUs;
-      endUs[size] = operation.endUs;
+      let clockErrorUs = 0;
+      if (operation.generator !== undefined) {
+        generators ??= { index: new Uint16Array(capacity), errorUs: new Uint32Array(capacity) };
+        clockErrorUs = Math.min(maxLatencyUs, Math.ceil(operation.clockErrorUs ?? 0));
+        generators.index[size] = operation.generator;
+        generators.errorUs[size] = clockErrorUs;
+      }
+      startUs[size] = operation.startUs - clockErrorUs;
+      endUs[size] = operation.endUs + clockErrorUs;
       value[size] = operation.value ?? Number.NaN;
       latencyUs[size] = Math.min(
         maxLatencyUs,
@@ -122,6 +145,10 @@ export function buildHistory(expected: number): HistoryBuilder {
         error,
         errors: errors.names,
         ids: ids.finish(order),
+        generators: generators && {
+          index: put(generators.index),
+          clockErrorUs: put(generators.errorUs),
+        },
       };
     },
   };

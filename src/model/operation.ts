@@ -28,6 +28,13 @@ export interface Operation {
    * did not name it.
    */
   readonly node: string | null;
+  /** The index of the generator pod that had its slot; left out when the run sent it itself. */
+  readonly generator?: number;
+  /**
+   * With `generator`: how far its times may be off. All three were moved to the run's clock by one
+   * and the same offset, so their differences are exact. They are not widened; the checker does that.
+   */
+  readonly clockErrorUs?: number;
 }
 
 /** The error class of a rate limit (HTTP 429). */
@@ -36,6 +43,12 @@ export const rateLimited = 'http-429';
 export const serviceUnavailable = 'http-503-retry-after';
 /** The error class of a request that the load could not send in time. */
 export const notSent = 'generator-late';
+/**
+ * The error class of a slot that a lost generator never reported. The run writes a line for each
+ * such slot up to the drain: `indeterminate`, all three times the slot's, `worker` 0, and the
+ * generator's largest `clockErrorUs`.
+ */
+export const notReported = 'generator-lost';
 /** The error class of a message that was published, and that the app's subscriber missed. */
 export const notHeard = 'not-heard';
 

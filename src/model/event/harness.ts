@@ -1,5 +1,12 @@
 /** How well the run itself worked: its clocks, its load and its host. */
-export type HarnessEvent = ClockEvent | BlindEvent | GeneratorEvent | HostEvent;
+export type HarnessEvent =
+  | ClockEvent
+  | BlindEvent
+  | GeneratorEvent
+  | GeneratorsEvent
+  | GeneratorClockEvent
+  | GeneratorLostEvent
+  | HostEvent;
 
 /** One echo that compares the observer's clock with ours. */
 interface ClockEvent {
@@ -20,13 +27,48 @@ interface BlindEvent {
   readonly toUs: number;
 }
 
-/** How late the load generator was over the past second. */
+/**
+ * How late the load generator was over the past second. A generator pod's sample counts its own
+ * slots, and `atUs` is when the pod took it, converted like the times of its operations.
+ */
 export interface GeneratorEvent {
   readonly kind: 'generator';
+  /** The index of the generator pod; left out when the run sends the load itself. */
+  readonly generator?: number;
   readonly scheduled: number;
   readonly started: number;
   readonly maxLagUs: number;
   readonly inFlight: number;
+}
+
+/** The load comes from pods: pod i sends slots i, i + count, … Recorded before the first slot. */
+interface GeneratorsEvent {
+  readonly kind: 'generators';
+  readonly count: number;
+  /** The open requests at which one pod makes its next one wait. */
+  readonly maxInFlight: number;
+}
+
+/**
+ * A generator pod's clock compared with ours: our time = its time + `offsetUs`. Recorded before its
+ * first slot, every few seconds, and after its last operation, so that a step shows.
+ */
+interface GeneratorClockEvent {
+  readonly kind: 'generator-clock';
+  readonly generator: number;
+  readonly offsetUs: number;
+  readonly errorUs: number;
+}
+
+/**
+ * The run gave up a generator pod; recorded once, at that moment. Its slots without a report are in
+ * the history as `notReported`. The run stops the pod before it reads the final state.
+ */
+interface GeneratorLostEvent {
+  readonly kind: 'generator-lost';
+  readonly generator: number;
+  /** What the run saw, as a clause: `its pod was deleted`. */
+  readonly reason: string;
 }
 
 /**
