@@ -94,8 +94,13 @@ export async function buildEntries(outDir: string): Promise<void> {
     outfile: join(outDir, 'index.cjs'),
     target: 'node22.19',
     banner: { js: "const bundleUrl=require('node:url').pathToFileURL(__filename).href;" },
-    define: { 'import.meta.url': 'bundleUrl', 'import.meta.dirname': '__dirname' },
-    plugins: [withoutHttpClient, withOwnGlobals],
+    define: {
+      'import.meta.url': 'bundleUrl',
+      'import.meta.dirname': '__dirname',
+      // undici's switch for bundles: drops its second, experimental HTTP parser of 170 KB.
+      esbuildDetection: '"bundled"',
+    },
+    plugins: [withoutHttpClient, withoutApiClients, withOwnGlobals],
   });
   for (const { stub, run } of entries) {
     await writeFile(join(outDir, stub), stubText(run));
@@ -142,6 +147,16 @@ const withoutHttpClient = leaveOut('@actions/http-client', /^@actions\/http-clie
 ]);
 
 /**
+ * KubeConfig needs client-node's generated code only for `makeApiClient`, which nothing here calls; it
+ * would bring 370 KB of models.
+ */
+const withoutApiClients = leaveOut(
+  'the API clients of @kubernetes/client-node',
+  /^\.\/gen\/index\.js$/,
+  ['createConfiguration', 'ServerConfiguration'],
+);
+
+/**
  * undici keeps its default dispatcher in a global that Node's `fetch` shares. Under a name of our
  * own, the API neither replaces the dispatcher of its caller nor goes through that one's proxy or mock.
  */
@@ -169,8 +184,9 @@ function leaveOut(what: string, filter: RegExp, names: readonly string[]): Plugi
   return {
     name: `without ${what}`,
     setup({ onResolve, onLoad }) {
-      onResolve({ filter }, () => ({ path: what, namespace: 'left-out' }));
-      onLoad({ filter: /.*/, namespace: 'left-out' }, () => ({
+      const namespace = `without ${what}`;
+      onResolve({ filter }, () => ({ path: what, namespace }));
+      onLoad({ filter: /.*/, namespace }, () => ({
         contents: `class LeftOut {
   constructor() { throw new Error(${JSON.stringify(`${what}: left out of this bundle`)}); }
 }

@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import {
   copyFileSync,
   mkdirSync,
@@ -16,6 +16,7 @@ import { buildApi, buildEntries, buildPod } from '../../scripts/build.ts';
 import { licenceNotices } from '../../scripts/licence-notices.ts';
 import { ratioOf } from '../support/performance/figure.ts';
 import { helpFigure } from '../support/performance/start-up.ts';
+import { refuse, scriptedApi } from '../unit/kube/client/scripted-api.ts';
 
 /**
  * Goal: the committed bundles are what the source makes, small, and run with Node alone.
@@ -120,6 +121,19 @@ describe('without node_modules', () => {
     expect(plan.stderr).toBe('');
     expect(plan.stdout).toContain('seed: 5');
     expect(plan.stdout).toContain('StatefulSet/redis-cluster');
+  });
+  test('a request reaches the API server of a kubeconfig with its token', async () => {
+    const api = await scriptedApi({
+      answer: ({ headers }, response) =>
+        refuse(response, 403, 'Forbidden', `signed in: ${headers.authorization !== undefined}`),
+    });
+    onTestFinished(api.close);
+    const flags = ['--kubeconfig', api.kubeconfig, '--allow-context', 'scripted'];
+    const args = [join(place, 'dist', 'cli.cjs'), 'run', '--provider', 'kubeconfig', ...flags];
+    const printed = await new Promise((resolve) =>
+      execFile(process.execPath, args, { cwd: place }, (_, out, err) => resolve(out + err)),
+    );
+    expect(printed).toContain('signed in: true');
   });
   test('bad input ends with 64', () => {
     expect(cli('run', '--nonsense').status).toBe(64);
