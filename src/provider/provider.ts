@@ -79,6 +79,19 @@ export interface Releases {
   admit(release: string, objects: readonly KubeObject[], signal: AbortSignal): Promise<void>;
 }
 
+/** For a cluster on which a LoadBalancer may never get an address that this host reaches. */
+export interface WithoutLoadBalancer {
+  /**
+   * Waits until the Service can be reached, or until the evidence says that it will not be.
+   * @returns why it cannot be reached; null when it can, or is no LoadBalancer
+   */
+  whyUnreachable(service: string, signal: AbortSignal): Promise<string | null>;
+  /** The rights that we lack to create and remove these objects, as `VERB RESOURCE`. */
+  missingRights(objects: readonly KubeObject[], signal: AbortSignal): Promise<readonly string[]>;
+  /** Like the provider's `endpoint`, but by port-forward whatever the Service's type. */
+  readonly endpoint: Provider['endpoint'];
+}
+
 /** What every provider is opened with. */
 export interface ProviderOptions {
   /** The only namespace that the run works in. */
@@ -233,15 +246,17 @@ export interface Provider {
     servicePort?: number,
   ): Promise<{ readonly host: string; readonly port: number }>;
   /**
-   * Opens a port on this host that leads to one of our pods through the API server, once the pod
-   * runs. It is for connections that are not measured and need no address of their own. Missing
-   * where pods cannot be reached like this.
+   * Opens a port on this host that leads to one of our pods, on a real cluster through the API
+   * server and once the pod is ready. It is for connections that are not measured and need no
+   * address of their own. Missing where pods cannot be reached like this.
    */
   forward?(
     pod: string,
     port: number,
     signal: AbortSignal,
   ): Promise<{ readonly host: string; readonly port: number }>;
+  /** Left out where every LoadBalancer gets an address that this host reaches. */
+  readonly withoutLoadBalancer?: WithoutLoadBalancer;
   /**
    * From now on `dispose` heals and closes, but leaves what was created to the user. Its undo stays
    * in the journal, so that `clean` finds it. Has no effect where everything ends with the tool.

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createServer } from 'node:net';
+import { createServer, type Server } from 'node:net';
 import { InfrastructureError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { waitFor } from '../../platform/wait.ts';
@@ -25,20 +25,8 @@ export function loadBalancerPorts(
 ): Provider['endpoint'] {
   const opened = new Map<string, Promise<number>>();
 
-  /** Listens on the host and passes the socket to the node. No connection can arrive in between. */
-  const open = async (service: string, portName: string): Promise<number> => {
-    const server = createServer();
-    server.listen(0, '127.0.0.1', 511);
-    await once(server, 'listening');
-    const address = server.address();
-    const port = typeof address === 'object' && address ? address.port : 0;
-    try {
-      await agent.call('serve', { service, portName }, ended, { handle: server });
-    } finally {
-      server.close();
-    }
-    return port;
-  };
+  const open = (service: string, portName: string) =>
+    hostPort((handle) => agent.call('serve', { service, portName }, ended, { handle }));
 
   return async (name, signal, wantedPort) => {
     const { ports = [] } = (await loadBalancer(name, list, signal)).spec as BalancerSpec;
@@ -52,6 +40,21 @@ export function loadBalancerPorts(
     }
     return { host: '127.0.0.1', port: await port };
   };
+}
+
+/** Listens on the host and passes the socket to the node. No connection can arrive in between. */
+export async function hostPort(handOver: (server: Server) => Promise<unknown>): Promise<number> {
+  const server = createServer();
+  server.listen(0, '127.0.0.1', 511);
+  await once(server, 'listening');
+  const address = server.address();
+  const port = typeof address === 'object' && address ? address.port : 0;
+  try {
+    await handOver(server);
+  } finally {
+    server.close();
+  }
+  return port;
 }
 
 /** @throws InfrastructureError for a Service of another type */

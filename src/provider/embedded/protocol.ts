@@ -60,6 +60,8 @@ export interface AgentCalls {
   healNode: { request: { node: string }; reply: null };
   /** The message carries a listening server as its handle. */
   serve: { request: { service: string; portName: string }; reply: null };
+  /** The same for the port of one pod. */
+  servePod: { request: { pod: string; port: number }; reply: null };
 }
 
 export type CallName = keyof AgentCalls;

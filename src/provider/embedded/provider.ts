@@ -4,7 +4,7 @@ import type { Provider, ProviderOptions } from '../provider.ts';
 import { type NodeLossTimings, realNodeLoss } from './agent/machines.ts';
 import { fidelityOf } from './fidelity.ts';
 import { listingByVersion } from './listing.ts';
-import { loadBalancerPorts } from './load-balancer-ports.ts';
+import { hostPort, loadBalancerPorts } from './load-balancer-ports.ts';
 import { NodeProcess } from './node-process.ts';
 
 export interface EmbeddedOptions extends ProviderOptions {
@@ -106,6 +106,10 @@ export async function openEmbedded(options: EmbeddedOptions): Promise<Provider> 
       await agent.call('release', hold, abort);
     },
     endpoint: loadBalancerPorts(agent, list, signal),
+    forward: async (pod, port, abort) => ({
+      host: '127.0.0.1',
+      port: await hostPort((handle) => agent.call('servePod', { pod, port }, abort, { handle })),
+    }),
     keep() {}, // the node ends with the tool, whatever the plan says
     dispose: async () => {
       if (disposed) return;

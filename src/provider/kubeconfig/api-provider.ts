@@ -4,6 +4,7 @@ import { deleteObject } from '../../kube/client/delete.ts';
 import { KubeApiError } from '../../kube/client/errors.ts';
 import { evictPod } from '../../kube/client/evict.ts';
 import { execInPod } from '../../kube/client/exec.ts';
+import { type Forward, forwardPort } from '../../kube/client/forward.ts';
 import { podLogs } from '../../kube/client/logs.ts';
 import { knownResource, listObjects } from '../../kube/client/read.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -17,6 +18,7 @@ import { createHolds } from './hold.ts';
 import type { Endpoint } from './load-balancer.ts';
 import { type NodeAccess, nodeFaults } from './node-faults.ts';
 import { ownPods, type PodOwnership } from './own-pods.ts';
+import { podRuns } from './pod-runs.ts';
 import type { Reaper } from './reaper.ts';
 import { removeSelected } from './removal.ts';
 import { createScaling } from './scaling.ts';
@@ -49,8 +51,8 @@ interface ApiProviderOptions extends PodOwnership {
   ) => Promise<Endpoint>;
   /** Releases holds when we no longer can; left out when the cluster ends with us. */
   readonly reaper?: Reaper;
-  /** As in Provider; left out when every pod that is asked has a Service. */
-  readonly forward?: NonNullable<Provider['forward']>;
+  /** As in Provider; left out where every LoadBalancer gets an address. */
+  readonly withoutLoadBalancer?: NonNullable<Provider['withoutLoadBalancer']>;
   /** What can be done on the pods' nodes; left out when we must not enter them. */
   readonly node?: NodeAccess;
   /**
@@ -83,6 +85,7 @@ export function createApiProvider(options: ApiProviderOptions): ApiProvider {
   });
   const leftOut: string[] = [];
   const others = new Map<string, ApiProvider>();
+  const forwards: Forward[] = [];
   let kept = false;
   let disposing: Promise<void> | null = null;
 
@@ -118,6 +121,7 @@ export function createApiProvider(options: ApiProviderOptions): ApiProvider {
       for (const other of others.values()) await other.dispose();
     } finally {
       options.reaper?.close();
+      await Promise.all(forwards.map((forward) => forward[Symbol.asyncDispose]()));
       await options.end(kept, signal).finally(() => connection.close());
     }
   }
@@ -190,7 +194,13 @@ export function createApiProvider(options: ApiProviderOptions): ApiProvider {
     ...(capabilities.has('workload-scale') && { scale: scaling.scale }),
     release: (hold, signal) => holds.release(hold, signal),
     endpoint: options.endpoint,
-    ...(options.forward && { forward: options.forward }),
+    async forward(pod, port, signal) {
+      await podRuns(connection, namespace, pod, signal);
+      const forward = await forwardPort(connection, { namespace, pod, port }, signal);
+      forwards.push(forward);
+      return forward;
+    },
+    ...(options.withoutLoadBalancer && { withoutLoadBalancer: options.withoutLoadBalancer }),
     keep() {
       kept = true;
     },

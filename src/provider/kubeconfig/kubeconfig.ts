@@ -1,6 +1,5 @@
 import { demandRights } from '../../kube/client/access.ts';
 import { connectKube, type KubeConnection, readKubeConfig } from '../../kube/client/connection.ts';
-import { type Forward, forwardPort } from '../../kube/client/forward.ts';
 import { listObjects, serverVersion } from '../../kube/client/read.ts';
 import { findResource } from '../../kube/client/resource.ts';
 import { ownImage } from '../../kube/images.ts';
@@ -18,7 +17,6 @@ import { type ApiProvider, createApiProvider } from './api-provider.ts';
 import { awaitEndpoint } from './load-balancer.ts';
 import { deleteOwnNamespace, ensureNamespace } from './namespace.ts';
 import { ownershipOf } from './ownership.ts';
-import { podRuns } from './pod-runs.ts';
 import { createReaper } from './reaper.ts';
 import { openReleases } from './releases.ts';
 import { getAfterRemoval, type ObjectType, otherTypesOf, removeSelected } from './removal.ts';
@@ -82,7 +80,6 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
     const undoId = await options.undo.record(record);
     if (!adopted) await ensureNamespace(connection, namespace, runId, signal);
     const ofRun = ownershipOf(connection, namespace, runId);
-    const forwards: Forward[] = [];
     const internal = serviceForwards(connection, namespace);
     const fidelity: string[] = [];
     const image = options.podImage ?? ownImage;
@@ -118,12 +115,6 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
       releases,
       owns: async (pod, during) => (adopted?.breakable && adopted.has(pod)) || ofRun(pod, during),
       ...(adopted && { sees: adopted.has }),
-      async forward(pod, port, during) {
-        await podRuns(connection, namespace, pod, during);
-        const forward = await forwardPort(connection, { namespace, pod, port }, during);
-        forwards.push(forward);
-        return forward;
-      },
       narrow: (selector) => `${selector},${runLabel}=${runId}`,
       endpoint: async (service, during, servicePort) =>
         (await internal.open(service, during, servicePort)) ??
@@ -142,7 +133,7 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
           during,
         ),
       end: async (kept, during) => {
-        await Promise.all([...forwards, internal].map((forward) => forward[Symbol.asyncDispose]()));
+        await internal[Symbol.asyncDispose]();
         if (kept) return; // its undo stays in the journal
         await releases.uninstall(during);
         await removeRun(connection, record, during);

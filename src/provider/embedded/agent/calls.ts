@@ -13,7 +13,7 @@ import { youngerOptionsIn } from './image/younger-options.ts';
 import type { Kubelet } from './kubelet/kubelet.ts';
 import type { NodeContext } from './kubelet/node-context.ts';
 import { listSince, removeMatching } from './listing.ts';
-import { serveLoadBalancer } from './network/load-balancer.ts';
+import { serveLoadBalancer, servePod } from './network/load-balancer.ts';
 import { deleteClaimsOf, deletePodByUid, findPod, releaseHold } from './pod-deletion.ts';
 import type { PodSpec } from './store/pod-objects.ts';
 import type { ObjectStore } from './store/store.ts';
@@ -142,6 +142,10 @@ export function callHandlers(
     },
     serve: ({ service, portName }, { handle }) => {
       serveLoadBalancer(store, handle as Server, service, portName);
+      return null;
+    },
+    servePod: ({ pod, port }, { handle }) => {
+      servePod(store, handle as Server, pod, port);
       return null;
     },
   };

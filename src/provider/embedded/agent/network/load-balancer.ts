@@ -20,10 +20,24 @@ export function serveLoadBalancer(
   portName: string,
 ): void {
   const pick = targetPicker(store, service);
+  passOn(server, (client) => pick(readyTargets(store, service, portName), client));
+}
+
+/** Serves one pod's port to the host in the same way, as a port-forward does. */
+export function servePod(store: ObjectStore, server: Server, name: string, port: number): void {
+  passOn(server, () => {
+    const ip = store.get('Pod', name)?.status.podIP;
+    return ip === undefined ? undefined : { ip, port };
+  });
+}
+
+function passOn(
+  server: Server,
+  targetFor: (client: string) => Pick<Target, 'ip' | 'port'> | undefined,
+): void {
   server.on('connection', (client: Socket) => {
     client.on('error', () => client.destroy());
-    const targets = readyTargets(store, service, portName);
-    const target = pick(targets, client.remoteAddress ?? '');
+    const target = targetFor(client.remoteAddress ?? '');
     if (!target) return reset(client);
     const pod = connect({
       host: target.ip,

@@ -67,6 +67,9 @@ export interface Job extends Stored<'Job'> {
     completions?: number;
     parallelism?: number;
     backoffLimit?: number;
+    completionMode?: string;
+    backoffLimitPerIndex?: number;
+    maxFailedIndexes?: number;
   };
   status: { conditions?: Condition[] } & Record<string, unknown>;
 }
