@@ -13,6 +13,7 @@ import type { ProviderContext, RunOptions } from './run-options.ts';
 import { runScenario } from './scenario.ts';
 import { installChart, needsInstallation } from './setup/chart/install-chart.ts';
 import { helmObjects } from './setup/chart/release-steps.ts';
+import { generatorJob } from './setup/harness/generator-job.ts';
 import { partOfPod } from './setup/servers/part.ts';
 import type { Setup } from './setup/setup.ts';
 import { afterSteps } from './setup/steps/after-steps.ts';
@@ -104,7 +105,9 @@ function contextOf(
   const ofClients = clients.flatMap((client) =>
     access ? clientObjects(client, {}, { plan, runId, setup, access, provider: 'kubeconfig' }) : [],
   );
-  const applied = [...setup.applied, ...(upgrade?.objects ?? []), ...ofClients];
+  const { generators } = plan.load;
+  const job = generators && setup.observerPod ? [generatorJob(setup, plan, generators)] : [];
+  const applied = [...setup.applied, ...(upgrade?.objects ?? []), ...ofClients, ...job];
   const isServerPod = (pod: KubeObject) => ['redis', 'sentinel'].includes(partOfPod(pod, setup));
   const adopted = { has: isServerPod, breakable: !plan.faults.assertOnly };
   const released = setup.chart && [setup.chart, upgrade?.chart ?? []].flat().flatMap(helmObjects);

@@ -5,7 +5,7 @@ import { asGiven, existingKinds } from '../../kube/existing-objects.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { allowedContext } from './kubeconfig.ts';
-import { optionalRights } from './run-rights.ts';
+import { generatorRights, optionalRights } from './run-rights.ts';
 
 export interface ExistingOptions {
   readonly kubeconfig: string | null;
@@ -17,6 +17,8 @@ export interface ExistingOptions {
   readonly secrets: readonly string[];
   /** Whether the run injects faults; false for assert-only. */
   readonly breaks: boolean;
+  /** Whether the plan has load generators. */
+  readonly generators?: boolean;
 }
 
 /** What runs on the user's cluster, without the objects that others of them created. */
@@ -39,7 +41,7 @@ export async function readExisting(
   try {
     const namespace =
       options.namespace ?? connection.config.getContextObject(context)?.namespace ?? 'default';
-    const optional = optionalRights({ holds: options.breaks });
+    const optional = optionalRights({ holds: options.breaks, load: options.breaks });
     await demandRights(connection, namespace, existingRights(options), signal, optional);
     const lists = await Promise.all(
       existingKinds.map((kind) => listObjects(connection, namespace, kind, null, signal)),
@@ -69,7 +71,7 @@ export async function readExisting(
  * The rights that a run needs for an existing set-up: to read it, to create its own pods, and to
  * break one.
  */
-function existingRights({ breaks }: ExistingOptions): readonly Right[] {
+function existingRights({ breaks, generators }: ExistingOptions): readonly Right[] {
   const own = ['get', 'list', 'create', 'patch', 'delete'] as const;
   return [
     ...rights('', 'pods', ...own),
@@ -88,5 +90,6 @@ function existingRights({ breaks }: ExistingOptions): readonly Right[] {
           ...rights('apps', 'deployments', 'get', 'create', 'patch', 'delete'),
         ]
       : []),
+    ...(generators ? generatorRights : []),
   ];
 }

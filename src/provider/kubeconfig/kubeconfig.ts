@@ -1,4 +1,4 @@
-import { demandRights } from '../../kube/client/access.ts';
+import { demandRights, missingRights } from '../../kube/client/access.ts';
 import { connectKube, type KubeConnection, readKubeConfig } from '../../kube/client/connection.ts';
 import { listObjects, serverVersion } from '../../kube/client/read.ts';
 import { findResource } from '../../kube/client/resource.ts';
@@ -20,8 +20,9 @@ import { ownershipOf } from './ownership.ts';
 import { createReaper } from './reaper.ts';
 import { openReleases } from './releases.ts';
 import { getAfterRemoval, type ObjectType, otherTypesOf, removeSelected } from './removal.ts';
-import { helmRights, optionalRights, runRights } from './run-rights.ts';
+import { helmRights, optionalRights, ownerRights, runRights } from './run-rights.ts';
 import { serviceForwards } from './service-forward.ts';
+import { whyUnreachable } from './unreachable.ts';
 
 export interface KubeconfigOptions extends ProviderOptions {
   /** The kubeconfig file; null for `$KUBECONFIG` or `~/.kube/config`. */
@@ -86,8 +87,15 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
     const reaper = createReaper(connection, { namespace, runId, image });
     // The reaper starts while the set-up does. If it fails, the first hold reports that.
     if (options.holds) reaper.start(signal).catch(() => {});
-    const admit = (objects: readonly KubeObject[], during: AbortSignal) =>
-      refuseForeign(connection, namespace, runId, objects, during);
+    const addressTimeoutMs = options.addressTimeoutMs ?? defaultAddressTimeoutMs;
+    const openedMs = performance.now();
+    const servicesCreatedMs = new Map<string, number>();
+    const admit = async (objects: readonly KubeObject[], during: AbortSignal) => {
+      await refuseForeign(connection, namespace, runId, objects, during);
+      for (const { kind, metadata } of objects) {
+        if (kind === 'Service') servicesCreatedMs.set(metadata.name, performance.now());
+      }
+    };
     const { undo, log } = options;
     const releases = openReleases(connection, { ...target, namespace, runId, undo, log, admit });
     options.log(`using context ${context} (${kubernetes}), namespace ${namespace}`);
@@ -124,14 +132,27 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
             namespace,
             service,
             servicePort,
-            timeoutMs: options.addressTimeoutMs ?? defaultAddressTimeoutMs,
+            timeoutMs: addressTimeoutMs,
             unreachable:
-              'the load balancer may be internal or may not admit this host: see --service-annotation and --source-range',
+              'the load balancer may be internal or may not admit this host: see --service-annotation and --source-range, or do without it: --generators 1',
             assign: async () =>
-              'the cluster has not given it an address: that takes a load balancer controller (a cloud, MetalLB, k3s)',
+              'the cluster has not given it an address: that takes a load balancer controller (a cloud, MetalLB, k3s); --generators 1 needs none',
           },
           during,
         ),
+      withoutLoadBalancer: {
+        endpoint: internal.openAny,
+        whyUnreachable: (service, during) => {
+          const createdMs = servicesCreatedMs.get(service) ?? openedMs;
+          const watched = { connection, namespace, service, createdMs };
+          return whyUnreachable({ ...watched, timeoutMs: addressTimeoutMs }, during);
+        },
+        async missingRights(objects, during) {
+          const wanted = await ownerRights(connection, objects, during);
+          const missing = await missingRights(connection, namespace, wanted, during);
+          return missing.map(({ verb, resource }) => `${verb} ${resource}`);
+        },
+      },
       end: async (kept, during) => {
         await internal[Symbol.asyncDispose]();
         if (kept) return; // its undo stays in the journal

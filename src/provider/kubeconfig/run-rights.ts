@@ -8,6 +8,8 @@ import type { KubeObject } from '../../model/kube-object.ts';
 
 const own = ['get', 'list', 'create', 'patch', 'delete'] as const;
 
+export const generatorRights = rights('batch', 'jobs', ...own);
+
 /**
  * The rights that a run needs to create its set-up in the user's namespace: to create, change and
  * remove each kind of its objects, and to read pods, execute commands in them, forward ports to
@@ -19,7 +21,7 @@ export async function runRights(
   signal: AbortSignal,
 ): Promise<readonly Right[]> {
   const all = [
-    ...(await rightsTo(connection, objects, own, signal)),
+    ...(await ownerRights(connection, objects, signal)),
     // A StatefulSet leaves its claims behind, so we delete them.
     ...(objects.some(hasClaimTemplates)
       ? rights('', 'persistentvolumeclaims', 'list', 'delete')
@@ -46,6 +48,15 @@ export async function helmRights(
     ...rights('', 'secrets', ...own, 'update'),
     ...(await rightsTo(connection, hooks, [...own, 'watch'], signal)),
   ];
+}
+
+/** The rights to create, change and remove each kind of these objects. */
+export function ownerRights(
+  connection: KubeConnection,
+  objects: readonly KubeObject[],
+  signal: AbortSignal,
+): Promise<readonly Right[]> {
+  return rightsTo(connection, objects, own, signal);
 }
 
 async function rightsTo(
@@ -76,9 +87,16 @@ function hasClaimTemplates({ spec }: KubeObject): boolean {
 
 /**
  * Rights that the printed Role includes but a run does not demand: Events tell why a pod does not
- * start, and the reaper releases held pods if the run dies.
+ * start, a Job sends the load when no LoadBalancer can be reached, and the reaper releases held pods
+ * if the run dies.
  */
-export function optionalRights({ holds }: { readonly holds: boolean }): readonly Right[] {
+export function optionalRights({
+  holds,
+  load = true,
+}: {
+  readonly holds: boolean;
+  readonly load?: boolean;
+}): readonly Right[] {
   const reaper = [
     ...['serviceaccounts', 'configmaps'].flatMap((resource) => rights('', resource, ...own)),
     ...rights('coordination.k8s.io', 'leases', ...own),
@@ -86,5 +104,9 @@ export function optionalRights({ holds }: { readonly holds: boolean }): readonly
       rights('rbac.authorization.k8s.io', resource, ...own),
     ),
   ];
-  return [...rights('', 'events', 'list'), ...(holds ? reaper : [])];
+  return [
+    ...rights('', 'events', 'list'),
+    ...(load ? generatorRights : []),
+    ...(holds ? reaper : []),
+  ];
 }

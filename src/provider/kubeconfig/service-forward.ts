@@ -12,6 +12,8 @@ export interface ServiceForwards extends AsyncDisposable {
    * for a Service that does not exist. `servicePort` is by default the first.
    */
   open(service: string, signal: AbortSignal, servicePort?: number): Promise<Forward | null>;
+  /** The same for a Service of any type. @throws InfrastructureError when it does not exist */
+  openAny(service: string, signal: AbortSignal, servicePort?: number): Promise<Forward>;
 }
 
 /** How long a list of ready pods is used for new connections. */
@@ -37,22 +39,30 @@ export function serviceForwards(connection: KubeConnection, namespace: string): 
     };
     return forwardPort(connection, next, signal);
   };
+  const find = (service: string, signal: AbortSignal) =>
+    getObject(connection, namespace, knownResource('Service'), service, signal);
+  const forwardTo = ({ metadata, spec }: KubeObject, signal: AbortSignal, servicePort?: number) => {
+    const service = metadata.name;
+    const port = asList(asMap(spec).ports)
+      .map(asMap)
+      .find((one) => servicePort === undefined || one.port === servicePort);
+    if (!port) throw new InfrastructureError(`Service ${service} has no port ${servicePort ?? ''}`);
+    const portName = String(port.name ?? '');
+    const key = `${service}:${portName}`;
+    const forward = forwards.get(key) ?? start(service, portName, signal);
+    forwards.set(key, forward);
+    return forward;
+  };
   return {
     async open(service, signal, servicePort) {
-      const resource = knownResource('Service');
-      const found = await getObject(connection, namespace, resource, service, signal);
-      const { type, ports } = asMap(found?.spec);
-      if (!found || type === 'LoadBalancer') return null;
-      const port = asList(ports)
-        .map(asMap)
-        .find((one) => servicePort === undefined || one.port === servicePort);
-      if (!port)
-        throw new InfrastructureError(`Service ${service} has no port ${servicePort ?? ''}`);
-      const portName = String(port.name ?? '');
-      const key = `${service}:${portName}`;
-      const forward = forwards.get(key) ?? start(service, portName, signal);
-      forwards.set(key, forward);
-      return forward;
+      const found = await find(service, signal);
+      if (!found || asMap(found.spec).type === 'LoadBalancer') return null;
+      return forwardTo(found, signal, servicePort);
+    },
+    async openAny(service, signal, servicePort) {
+      const found = await find(service, signal);
+      if (!found) throw new InfrastructureError(`Service ${service} does not exist`);
+      return forwardTo(found, signal, servicePort);
     },
     async [Symbol.asyncDispose]() {
       await Promise.allSettled(

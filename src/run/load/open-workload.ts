@@ -5,8 +5,15 @@ import type { TopologyContext } from '../context.ts';
 import { readServices } from '../evidence/audit.ts';
 import { awaitOtherPods } from '../setup/start/ready.ts';
 import { readyAfterForming, restartApps } from './apps-after-forming.ts';
+import { chooseLoadRoute, type Generators } from './load-route.ts';
 import { throwIfWritesRefused } from './refused-writes.ts';
 import { untriedApps } from './untried-apps.ts';
+
+/** A session, and who sends its load. */
+export interface OpenWorkload extends Session {
+  /** Null when this process sends it. */
+  readonly generators: Generators | null;
+}
 
 /**
  * Waits for the app, lets the workload's driver find it, and records what it found.
@@ -15,13 +22,15 @@ import { untriedApps } from './untried-apps.ts';
 export async function openWorkload(
   context: TopologyContext,
   formedByUs: boolean,
-): Promise<Session> {
+): Promise<OpenWorkload> {
   await (formedByUs ? readyAfterForming(context) : awaitOtherPods(context));
   const { app, objects, shipped, existing } = context.setup;
   const { own, service } = app;
   const restartApp = formedByUs ? () => restartApps(context, 'answered with errors') : null;
   const open = drivers[workloadFor(app, context.plan).name];
-  const session = await open(context, { ...readServices(context), restartApp }).catch(
+  using route = await chooseLoadRoute(context);
+  const routed = { ...context, provider: route };
+  const session = await open(routed, { ...readServices(context), restartApp }).catch(
     async (error: unknown) => {
       if (!own) await throwIfWritesRefused(context);
       throw error;
@@ -30,5 +39,5 @@ export async function openWorkload(
   const untried = own && !shipped && existing === null ? untriedApps(objects) : [];
   const beside = untried.length > 0 ? { untried } : {};
   context.recorder.record({ kind: 'app', own, service, ...session.discovered, ...beside });
-  return session;
+  return { ...session, generators: await route.generators(session.origin) };
 }

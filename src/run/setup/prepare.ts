@@ -14,7 +14,13 @@ import { withBullmq } from './harness/bullmq-app.ts';
 import { awayFromLostNodes } from './harness/control-plane.ts';
 import { type Credentials, credentialsOf, type OpenQuestions } from './harness/credentials.ts';
 import { renamedForExisting } from './harness/existing-names.ts';
-import { mayExpose, shippedExposure, withLoadBalancerSettings } from './harness/exposure.ts';
+import {
+  loadStaysInside,
+  mayExpose,
+  shippedExposure,
+  withLoadBalancerSettings,
+  withoutLoadBalancers,
+} from './harness/exposure.ts';
 import { loadEntry, userAppService } from './harness/load-entry.ts';
 import { harnessNetworkPolicies } from './harness/network-policies.ts';
 import { harnessObjects } from './harness/objects.ts';
@@ -123,6 +129,7 @@ async function prepareOne(
       ? await ownAppObjects(appInput)
           .then((own) => (plan.load.workload === 'bullmq' ? withBullmq(own, search) : own))
           .then((own) => awayFromLostNodes(own, plan))
+          .then((own) => (loadStaysInside(plan) ? withoutLoadBalancers(own) : own))
       : app.entry;
   const forwarded = plan.provider.name === 'kubeconfig';
   const access = newAccess(runId, shipped, userObjects);
@@ -219,17 +226,15 @@ interface AppUnderLoad {
   readonly own: boolean;
   /** The Service that the load goes through. */
   readonly service: string;
-  /** The LoadBalancer that we add where the app has none: one Service, or none. */
+  /** The Service that we add where the load cannot use the app's own: one, or none. */
   readonly entry: readonly KubeObject[];
   /** The LoadBalancer of the user's app, if we may admit the load through their NetworkPolicies. */
   readonly admitted: KubeObject | null;
   readonly remarks: readonly string[];
 }
 
-function appUnderLoad(
-  { load, faults, provider }: Plan,
-  userObjects: readonly KubeObject[],
-): AppUnderLoad {
+function appUnderLoad(plan: Plan, userObjects: readonly KubeObject[]): AppUnderLoad {
+  const { load, faults, provider } = plan;
   const service = load.service ?? defaultAppService;
   const userApp = userAppService(userObjects, service, load);
   if (userApp !== null && (load.through ?? load.waitReplicas ?? load.pods) !== undefined) {
@@ -245,9 +250,14 @@ function appUnderLoad(
   const unchanged = { own: userApp === null, service, entry: [], admitted: null, remarks: [] };
   if (userApp === null || faults.assertOnly) return unchanged;
   const entry = loadEntry(userApp);
+  if (loadStaysInside(plan)) {
+    // A headless Service has no address of its own.
+    if (entry === null || asMap(userApp.spec).clusterIP !== 'None') return unchanged;
+    return { ...unchanged, service: entry.metadata.name, entry: withoutLoadBalancers([entry]) };
+  }
   if (!mayExpose(provider, 'app')) {
     if (entry === null) return unchanged;
-    const remark = `Service ${service} is not a LoadBalancer, so the load reaches its pods by port-forward: latencies include the API server, and the Service's own routing is not tested; --expose app adds a LoadBalancer`;
+    const remark = `Service ${service} is not a LoadBalancer, so the load reaches its pods by port-forward: latencies include the API server, and the Service's own routing is not tested; --generators 1 sends it from a pod, and --expose app adds a LoadBalancer`;
     return { ...unchanged, remarks: [remark] };
   }
   if (entry === null) {

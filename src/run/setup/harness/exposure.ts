@@ -1,7 +1,7 @@
 import { withSourceOf } from '../../../kube/manifest-source.ts';
 import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
-import type { Exposable, ProviderPlan } from '../../../model/plan.ts';
+import type { Exposable, Plan, ProviderPlan } from '../../../model/plan.ts';
 
 /**
  * Whether we may put a LoadBalancer in front of this. On the user's cluster it may be reachable from
@@ -13,6 +13,20 @@ export function mayExpose({ name, expose = [] }: ProviderPlan, what: Exposable):
 
 export function isLoadBalancer({ kind, spec }: KubeObject): boolean {
   return kind === 'Service' && asMap(spec).type === 'LoadBalancer';
+}
+
+/** Whether generators send the load on the user's cluster, and nobody asked for a LoadBalancer. */
+export function loadStaysInside({ load, provider }: Plan): boolean {
+  return load.generators !== undefined && !mayExpose(provider, 'app');
+}
+
+/** The objects with each LoadBalancer turned into a ClusterIP Service. */
+export function withoutLoadBalancers(objects: readonly KubeObject[]): readonly KubeObject[] {
+  return objects.map((object) =>
+    isLoadBalancer(object)
+      ? withSourceOf({ ...object, spec: { ...asMap(object.spec), type: 'ClusterIP' } }, object)
+      : object,
+  );
 }
 
 /** Gives the LoadBalancers among our objects the plan's source ranges and annotations. */
@@ -52,10 +66,8 @@ export function shippedExposure(
   if (names.length === 0 || mayExpose(provider, 'redis')) {
     return { objects: withLoadBalancerSettings(objects, provider), remarks: [] };
   }
-  const internal = (service: KubeObject) =>
-    withSourceOf({ ...service, spec: { ...asMap(service.spec), type: 'ClusterIP' } }, service);
   return {
-    objects: objects.map((object) => (isLoadBalancer(object) ? internal(object) : object)),
+    objects: withoutLoadBalancers(objects),
     remarks: [
       `Services ${names.join(', ')} are of type ClusterIP on this cluster; --expose redis makes them LoadBalancers`,
     ],

@@ -1,16 +1,19 @@
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
-import { partLabel } from '../servers/part.ts';
+import { generatorPart, partLabel } from '../servers/part.ts';
 
 const apiVersion = 'networking.k8s.io/v1';
 const kind = 'NetworkPolicy';
 const ourPods = {
-  matchExpressions: [{ key: partLabel, operator: 'In', values: ['app', 'observer'] }],
+  matchExpressions: [
+    { key: partLabel, operator: 'In', values: ['app', 'observer', generatorPart] },
+  ],
 };
 
 /**
- * A user's NetworkPolicy admits their clients, but not the observer or the built-in app. Policies
- * are additive, so these admit the two to the same pods and change nothing for other traffic.
+ * A user's NetworkPolicy admits their clients, but not the observer, the built-in app or the load
+ * generators. Policies are additive, so these admit ours to the same pods and change nothing for
+ * other traffic.
  * @param app the LoadBalancer of the user's app, when the load has to be admitted to its pods too
  */
 export function harnessNetworkPolicies(

@@ -14,6 +14,9 @@ import { redisContainer, runsServer, sentinelContainer } from './server-containe
  */
 export const partLabel = 'redis-k8s-chaos/part';
 
+/** The part label's value on load generators, whose pods are in no event. */
+export const generatorPart = 'generator';
+
 /** On the pod of a client library; its value is the name of the client's Deployment. */
 export const clientLabel = 'redis-k8s-chaos/client';
 

@@ -75,12 +75,32 @@ async function refusals(context: Cluster, workloads: readonly KubeObject[]): Pro
     const found = await context.provider.list(kind, null, context.signal);
     return found.filter(({ metadata }) => names.includes(metadata.name));
   };
-  const [sets, ...others] = await Promise.all([
+  const [sets, jobs, ...others] = await Promise.all([
     live('StatefulSet'),
+    live('Job'),
     live('Deployment'),
     live('ReplicaSet'),
   ]);
-  return [...(await statefulSetRefusals(context, sets)), ...others.flat().flatMap(replicaFailure)];
+  return [
+    ...(await statefulSetRefusals(context, sets)),
+    ...(await jobRefusals(context, jobs)),
+    ...others.flat().flatMap(replicaFailure),
+  ];
+}
+
+/** A Job has only Events too. One counts while the Job has fewer pods than it runs at once. */
+async function jobRefusals(context: Cluster, jobs: readonly KubeObject[]): Promise<Refusal[]> {
+  const incomplete = jobs.filter(
+    ({ spec, status }) => Number(asMap(status).active ?? 0) < Number(asMap(spec).parallelism ?? 1),
+  );
+  if (incomplete.length === 0) return [];
+  const events = (await listEvents(context)) ?? [];
+  return incomplete.flatMap(({ metadata }) => {
+    const last = events.findLast(
+      ({ uid, reason }) => uid === metadata.uid && reason === 'FailedCreate',
+    );
+    return last ? [{ workload: `Job ${metadata.name}`, message: last.message }] : [];
+  });
 }
 
 function replicaFailure({ kind, metadata, status }: KubeObject): Refusal[] {
