@@ -1,8 +1,7 @@
 import { printable, printableJson } from '../model/printable.ts';
 import { exitCodes } from '../model/verdict.ts';
 import { stateDir } from '../platform/state-dir.ts';
-import { journalDir } from '../run/launch.ts';
-import { findJournals } from '../run/undo/journal.ts';
+import { findJournals, journalDir } from '../run/undo/journal.ts';
 import { undoJournal } from '../run/undo/undo-journal.ts';
 
 /**

@@ -250,5 +250,5 @@ function checkCluster(values: PlanValues, origins: Origins, refuse: Refuse): voi
     misplaced(['notReadyAfterMs', 'evictAfterMs'], 'embedded');
   }
   if (provider === 'kind' || provider === 'auto') return;
-  misplaced(['nodeImage', 'kindVersion', 'loadImages'], 'kind');
+  misplaced(['nodeImage', 'kindVersion', 'loadImages', 'reuseCluster'], 'kind');
 }

@@ -30,6 +30,7 @@ export interface PlanValues {
   readonly evictAfterMs?: number;
   readonly nodeImage?: string;
   readonly kindVersion?: string;
+  readonly reuseCluster?: string;
   readonly kubeconfig?: string;
   readonly context?: string;
   readonly allowContext?: string;

@@ -2,7 +2,7 @@ import { maxZones } from '../model/placement.ts';
 import { exposables, providerNames } from '../model/plan.ts';
 import { choice, duration, integer, listOf, text } from './codec/codec.ts';
 import { annotations, sourceRange } from './codec/services.ts';
-import { dnsLabel } from './codec/setup.ts';
+import { dnsLabel, isDnsLabel } from './codec/setup.ts';
 import type { PlanFieldId, PlanFieldsOf } from './plan-values.ts';
 
 /** The plan's settings for where it runs. */
@@ -72,6 +72,20 @@ export const providerFields = {
     defaultText: 'the one on PATH',
     description: 'version of kind to use',
     of: (plan) => plan.provider.kindVersion,
+  },
+  reuseCluster: {
+    path: 'provider.reuseCluster',
+    flag: 'reuse-cluster',
+    placeholder: 'NAME',
+    // A node's host name is `rkc-NAME-control-plane`, in at most 63 characters.
+    codec: text({
+      expected: 'a name of at most 40 lower-case letters, digits and dashes',
+      test: (name) => isDnsLabel(name) && name.length <= 40,
+    }),
+    defaultText: null,
+    description:
+      'kind cluster to create once and keep for later runs, each in a fresh namespace; `clean` removes it',
+    of: (plan) => plan.provider.reuseCluster ?? null,
   },
   kubeconfig: {
     path: 'provider.kubeconfig',

@@ -30,7 +30,9 @@ export function resolvePlan(
   const { values: fromFile, origins: fileOrigins } = file ?? emptySource;
   const origins: Origins = { ...fileOrigins, ...flags.origins };
   const given: PlanValues = { ...fromFile, ...flags.values };
-  const values = { ...given, provider: given.provider ?? defaults.provider };
+  const asked = given.provider ?? defaults.provider;
+  const provider = asked === 'auto' && given.reuseCluster !== undefined ? 'kind' : asked;
+  const values = { ...given, provider };
   checkConsistency(values, origins);
   checkClients(values, origins);
   const plan = planOf(values, values.provider, defaults.seed);
@@ -56,6 +58,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       evictAfterMs: values.evictAfterMs ?? null,
       nodeImage: values.nodeImage ?? null,
       kindVersion: values.kindVersion ?? null,
+      ...(provider === 'kind' && values.reuseCluster && { reuseCluster: values.reuseCluster }),
       kubeconfig: values.kubeconfig ?? null,
       context: values.context ?? null,
       allowContext: values.allowContext ?? null,

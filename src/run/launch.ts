@@ -1,5 +1,4 @@
 import { randomInt } from 'node:crypto';
-import { join } from 'node:path';
 import type { Plan } from '../model/plan.ts';
 import { systemClock } from '../platform/clock.ts';
 import { keepYoungGenerationSmall } from '../platform/memory.ts';
@@ -10,6 +9,7 @@ import { runPlan } from './run.ts';
 import type { RunResult } from './run-options.ts';
 import { chooseProvider, openProvider, whereOf } from './setup/open-provider.ts';
 import type { Where } from './setup/source.ts';
+import { journalDir } from './undo/journal.ts';
 import type { Progress } from './watch/progress.ts';
 
 /** `r` and eight characters. It is a valid DNS label, so it fits into names and label values. */
@@ -37,11 +37,6 @@ interface LaunchOptions {
   readonly onSecondRun?: (runId: string) => void;
   /** Stands in for the manifests' files. */
   readonly read?: Where['read'];
-}
-
-/** The folder with the journals of runs that used this state folder. */
-export function journalDir(stateDir: string): string {
-  return join(stateDir, 'journal');
 }
 
 /**
@@ -76,9 +71,10 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<RunRes
       context.chose(name);
       progress.say(`provider ${name}`);
       refuseUnsupportedFault(plan, name);
-      const provider = await open(name, plan, { runId, stateDir }, context);
+      const say = (line: string) => progress.say(line);
+      const provider = await open(name, plan, { runId, stateDir, say }, context);
       if (name !== 'embedded') return provider;
-      return withStandInNotices(provider, plan.setup.images, (line) => progress.say(line));
+      return withStandInNotices(provider, plan.setup.images, say);
     },
   });
   progress.end();

@@ -1,9 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { readApiEnums } from '../../scripts/api-enums.ts';
+import { cleanCommand } from '../../src/cli/clean-command.ts';
 import apiEnums from '../../src/kube/api-enums.json' with { type: 'json' };
 import { connectKube, type KubeConnection } from '../../src/kube/client/connection.ts';
 import { KubeApiError } from '../../src/kube/client/errors.ts';
@@ -16,6 +18,8 @@ import { undoKindCluster } from '../../src/provider/kind/cluster.ts';
 import type { openKind } from '../../src/provider/kind/kind.ts';
 import { holdFinalizer, undoHold } from '../../src/provider/kubeconfig/hold.ts';
 import { openKubeconfig, undoKubeconfigRun } from '../../src/provider/kubeconfig/kubeconfig.ts';
+import type { Provider } from '../../src/provider/provider.ts';
+import { openReusedCluster } from '../../src/run/setup/reused-cluster.ts';
 import { invalidCases, validCases } from '../support/object-cases.ts';
 import type { Deeds } from './disturb-and-wait.ts';
 import { containersOf, findLab, type LabCluster, memoryJournal, openLabCluster } from './lab.ts';
@@ -461,22 +465,13 @@ describe.skipIf(lab.missing !== null)('kind cluster that is not finished', () =>
     await expect(undoKindCluster(undo, signal)).resolves.toBeUndefined();
   });
 
-  test('where the nodes are out of reach, node ports on this host serve; what is kept is undone from the journal', async () => {
-    const cluster = await openLabCluster(lab, { access: 'mapped' });
+  test('what is kept is not taken for a reused cluster, and is undone from the journal', async () => {
+    const cluster = await openLabCluster(lab);
     try {
-      const web = [...webService('one', 'first'), ...webService('two', 'second')];
-      await cluster.provider.apply(web, signal);
-      for (const [name, text] of [
-        ['one', 'first'],
-        ['two', 'second'],
-      ] as const) {
-        const { host, port } = await cluster.provider.endpoint(name, signal);
-        expect(host).toBe('127.0.0.1');
-        expect(await (await fetch(`http://${host}:${port}/`)).text()).toBe(text);
-      }
       cluster.provider.keep();
       await cluster.provider.dispose();
       const name = cluster.context.replace(/^kind-/, '');
+      await expect(reusable(name)('r1')).rejects.toThrow(/did not create it with --reuse-cluster/);
       expect(containersOf(name)).toHaveLength(1);
       const [undo] = [...cluster.journal.pending.values()];
       if (!undo) throw new Error('no undo');
@@ -488,4 +483,86 @@ describe.skipIf(lab.missing !== null)('kind cluster that is not finished', () =>
       await cluster.close();
     }
   });
+
+  test('where the nodes are out of reach, node ports on this host serve, in each run on a reused cluster', async () => {
+    const name = `rkc-e2e-reuse-${process.pid}`;
+    const openRun = reusable(name);
+    const serves = async (provider: Provider, texts: readonly string[]) => {
+      await provider.apply(
+        texts.flatMap((text) => webService(text, text)),
+        signal,
+      );
+      for (const text of texts) {
+        const { host, port } = await provider.endpoint(text, signal);
+        expect(host).toBe('127.0.0.1');
+        expect(await (await fetch(`http://${host}:${port}/`)).text()).toBe(text);
+      }
+    };
+    const uidsOf = async (provider: Provider, kind: string) =>
+      (await provider.list(kind, null, signal))
+        .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+        .map(({ metadata }) => metadata.uid);
+
+    const first = await openRun('r1');
+    const nodes = await uidsOf(first, 'Node');
+    const namespaces = await uidsOf(first, 'Namespace');
+    await first.apply([widgetDefinition], signal);
+    await serves(first, ['first', 'second']);
+    await first.apply([heldWidget], signal);
+    await expect(openRun('r2')).rejects.toThrow(/in use by run r1/);
+    await first.dispose();
+    await expect(openRun('r3', { nodes: 2 })).rejects.toThrow(/has --nodes 1.*needs --nodes 2/);
+
+    const next = await openRun('r4');
+    expect(await uidsOf(next, 'Node')).toEqual(nodes);
+    expect(await uidsOf(next, 'Namespace')).toHaveLength(namespaces.length);
+    expect(await next.list('CustomResourceDefinition', null, signal)).toEqual([]);
+    await serves(next, ['third']);
+    await clean();
+    expect(containersOf(name)).toHaveLength(1);
+    await next.dispose();
+    await clean();
+    expect(containersOf(name)).toEqual([]);
+  });
 });
+
+const clean = () => cleanCommand({ json: false, quiet: true }, AbortSignal.timeout(90_000));
+
+/** Opens runs on one reused cluster, with a state folder that is cleaned when the test ends. */
+function reusable(name: string) {
+  const stateDir = mkdtempSync(join(tmpdir(), 'rkc-e2e-'));
+  const opened: Provider[] = [];
+  vi.stubEnv('XDG_STATE_HOME', stateDir);
+  onTestFinished(async () => {
+    await Promise.allSettled(opened.map((provider) => provider.dispose()));
+    await clean().finally(() => vi.unstubAllEnvs());
+    rmSync(stateDir, { recursive: true, force: true });
+  });
+  return async (runId: string, over: { nodes?: number } = {}) => {
+    const provider = await openReusedCluster(name, {
+      ...{ runId, namespace: `rkc-${runId}`, nodes: 1, nodeImage: lab.nodeImage, stateDir, signal },
+      ...{ kindVersion: null, loadImages: [], undo: memoryJournal(), runsCommands: false },
+      ...{ access: 'mapped', log: () => {}, say: () => {}, ...over },
+    });
+    opened.push(provider);
+    return provider;
+  };
+}
+
+const widgetDefinition = {
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
+  metadata: { name: 'widgets.example.test' },
+  spec: {
+    ...{ group: 'example.test', scope: 'Namespaced', names: { kind: 'Widget', plural: 'widgets' } },
+    versions: [
+      { name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } },
+    ],
+  },
+};
+/** No operator is there to remove its finalizer. */
+const heldWidget = {
+  apiVersion: 'example.test/v1',
+  kind: 'Widget',
+  metadata: { name: 'held', finalizers: ['example.test/operator'] },
+};

@@ -5,7 +5,7 @@ import type { KubeConnection } from './connection.ts';
 import { isNotFound, lacksAccount, objectRefusal } from './errors.ts';
 import { findResource, type Resource, resourcePath } from './resource.ts';
 
-const fieldManager = 'redis-k8s-chaos';
+export const fieldManager = 'redis-k8s-chaos';
 
 /**
  * The order in which kinds are applied, so that objects exist before others refer to them. Kinds

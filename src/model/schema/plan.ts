@@ -122,6 +122,7 @@ export const plan = object('The plan as carried out', {
     evictAfterMs: orNull(number('From NotReady to the deletion of its pods, ms; null: 300 s')),
     nodeImage: orNull(text('kind node image')),
     kindVersion: orNull(text('kind version')),
+    reuseCluster: optional(text('Name of the kind cluster that is kept for later runs')),
     kubeconfig: orNull(text('Path of the kubeconfig')),
     context: orNull(text('Context used')),
     allowContext: orNull(text('Context that the user allowed')),

@@ -34,7 +34,12 @@ export interface KindClusterUndo extends Undo {
   readonly name: string;
   readonly provider: ContainerRuntime['program'];
   readonly kubeconfig: string;
+  /** One of its containers, for a cluster whose name the user chose. */
+  readonly nodeId?: string | undefined;
 }
+
+/** Where a reused cluster's state is kept between runs. */
+export const stateFileOf = (kubeconfig: string) => `${kubeconfig}.state.json`;
 
 /** @throws UsageError unless the name has our prefix and is free */
 export async function refuseTakenName(
@@ -74,12 +79,15 @@ export function refuseCgroupV1(
   );
 }
 
-/** @throws InfrastructureError with kind's last message */
+/**
+ * @param onStep is told each step that kind has finished, in kind's words
+ * @throws InfrastructureError with kind's last message
+ */
 export async function createKindCluster(
   kind: KindProgram,
   runtime: ContainerRuntime,
   cluster: KindCluster,
-  log: (line: string) => void,
+  onStep: (step: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const args = ['create', 'cluster', '--name', cluster.name, '--config', '-'];
@@ -92,7 +100,7 @@ export async function createKindCluster(
     env: { ...process.env, KIND_EXPERIMENTAL_PROVIDER: runtime.program },
     onStderr: (text) => {
       for (const [, step = ''] of text.matchAll(/✓ ([^\n]*)\n/g)) {
-        log(`kind: ${step.replace(/[^\x20-\x7e≤]/gu, '').trim()}`);
+        onStep(step.replace(/[^\x20-\x7e≤]/gu, '').trim());
       }
     },
   });
@@ -153,7 +161,7 @@ export async function deleteKindCluster(
       return { done: false, seen: `${left.map((node) => node.name).join(', ')}: ${said}` };
     },
   );
-  await rm(kubeconfig, { force: true });
+  for (const file of [kubeconfig, stateFileOf(kubeconfig)]) await rm(file, { force: true });
   await giveUpAddresses(name);
 }
 
@@ -174,12 +182,17 @@ export async function deleteHalfMadeCluster(
 
 /** Deletes a cluster from the journal. It is no error when it is already gone. */
 export async function undoKindCluster(undo: Undo, signal: AbortSignal): Promise<void> {
-  const { kind, name, provider, kubeconfig } = undo as KindClusterUndo;
+  const { kind, name, provider, kubeconfig, nodeId } = undo as KindClusterUndo;
   if (kind !== 'kind-cluster' || !name.startsWith(clusterPrefix)) {
     throw new InfrastructureError(`not a kind cluster of ours: ${JSON.stringify(undo)}`);
   }
   if (provider !== 'docker' && provider !== 'podman') {
     throw new InfrastructureError(`unknown container program in ${JSON.stringify(undo)}`);
+  }
+  if (nodeId !== undefined) {
+    const nodes = await nodeContainers(provider, name, signal);
+    // Ours is gone, and somebody has created another of its name.
+    if (nodes.length > 0 && nodes.every(({ id }) => id !== nodeId)) return;
   }
   await deleteKindCluster(provider, name, kubeconfig, signal);
 }

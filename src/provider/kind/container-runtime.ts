@@ -111,9 +111,10 @@ function remedy(failures: readonly string[]): string {
     : 'Install one (Debian, Ubuntu: `apt-get install docker.io`) and start it, or use --provider embedded';
 }
 
-interface NodeContainer {
+export interface NodeContainer {
   readonly id: string;
   readonly name: string;
+  readonly running: boolean;
 }
 
 /**
@@ -128,12 +129,12 @@ export async function nodeContainers(
   const filter = `label=io.x-k8s.kind.cluster=${clusterName}`;
   const { stdout } = await runOrThrow(
     program,
-    ['ps', '--all', '--no-trunc', '--filter', filter, '--format', '{{.ID}} {{.Names}}'],
+    ['ps', '--all', '--no-trunc', '--filter', filter, '--format', '{{.ID}} {{.Names}} {{.State}}'],
     { timeoutMs: 20_000, signal },
   );
   const lines = stdout.toString('utf8').split('\n').filter(Boolean);
   return lines.map((line) => {
-    const [id = '', name = ''] = line.split(' ');
-    return { id, name };
+    const [id = '', name = '', state = ''] = line.split(' ');
+    return { id, name, running: /^(running|Up)$/.test(state) }; // older Podman says `Up`
   });
 }

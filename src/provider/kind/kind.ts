@@ -13,6 +13,7 @@ import {
   createKindCluster,
   deleteHalfMadeCluster,
   deleteKindCluster,
+  type KindCluster,
   type KindClusterUndo,
   refuseCgroupV1,
   refuseTakenName,
@@ -20,7 +21,7 @@ import {
 import { type ContainerRuntime, findContainerRuntime } from './container-runtime.ts';
 import { emptyCluster, type Inventory, takeInventory } from './empty-cluster.ts';
 import { reachCluster } from './host-access.ts';
-import { innerUndos } from './inner-undos.ts';
+import { type InnerUndos, innerUndos } from './inner-undos.ts';
 import { findKind, type KindProgram } from './kind-program.ts';
 import { createLoadBalancing, mappedNodePorts } from './load-balancer.ts';
 import { loadImages, refuseMissingImages } from './load-images.ts';
@@ -28,6 +29,7 @@ import { createNodeDisturbances, onNode } from './node-disturbance.ts';
 import { createNodePower } from './node-power.ts';
 import { killFirstScript } from './node-scripts.ts';
 import { podOnNode } from './pod-on-node.ts';
+import { imagesByNode, startPrefetch } from './prefetch.ts';
 
 export interface KindOptions extends ProviderOptions {
   /** A unique name that starts with `rkc-`. */
@@ -62,57 +64,123 @@ const addressTimeoutMs = 60_000;
 const nodesTimeoutMs = 90_000;
 const cleanupTimeoutMs = 90_000;
 
+/** The programs that a cluster needs, and its undo. */
+export interface KindHost {
+  readonly runtime: ContainerRuntime;
+  readonly kind: KindProgram;
+  readonly record: KindClusterUndo;
+}
+
+/** What depends on whether the cluster ends with the run. */
+export interface Attachment {
+  /** Called before the run's namespace is created. */
+  prepare?(connection: KubeConnection): Promise<void>;
+  end(
+    run: {
+      readonly connection: KubeConnection;
+      readonly kept: boolean;
+      readonly inner: InnerUndos;
+    },
+    signal: AbortSignal,
+  ): Promise<void>;
+}
+
 /**
- * Creates a kind cluster, which `dispose` deletes. The undo is in the journal before the cluster is
- * created, and if anything fails on the way, the cluster is deleted at once.
+ * Creates a kind cluster, which `dispose` deletes.
  * @throws InfrastructureError; UsageError for a name that is taken or an image that does not exist
  */
 export async function openKind(options: KindOptions): Promise<KindProvider> {
-  const { clusterName, signal, log } = options;
+  const { clusterName, undo, signal } = options;
+  const host = await findKindHost(options);
+  await refuseTakenName(host.runtime, clusterName, signal);
+  return withNewCluster(options, host, undo, (undoId) =>
+    attach(options, host, {
+      async end({ kept, inner }, during) {
+        if (kept) return; // its undo stays in the journal
+        await deleteKindCluster(host.runtime.program, clusterName, host.record.kubeconfig, during);
+        await inner.goneWithCluster();
+        await undo.done(undoId);
+      },
+    }),
+  );
+}
+
+/** @throws InfrastructureError; UsageError for an image that does not exist */
+export async function findKindHost(options: KindOptions): Promise<KindHost> {
+  const { clusterName: name, signal, log } = options;
   const runtime = await findContainerRuntime(signal); // first: without it nothing is downloaded
   const kind = await findKind(options.kindVersion, log, signal);
   refuseCgroupV1(kind, runtime, options.nodeImage);
-  await refuseTakenName(runtime, clusterName, signal);
   await refuseMissingImages(runtime, options.loadImages, signal);
   const folder = join(options.stateDir, 'kind');
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  const kubeconfig = join(folder, `${clusterName}.kubeconfig`);
-  const record: KindClusterUndo = {
-    kind: 'kind-cluster',
-    name: clusterName,
-    provider: runtime.program,
-    kubeconfig,
-  };
-  const undoId = await options.undo.record(record);
+  const kubeconfig = join(folder, `${name}.kubeconfig`);
+  const record = { kind: 'kind-cluster', name, provider: runtime.program, kubeconfig } as const;
+  return { runtime, kind, record };
+}
+
+/**
+ * Creates the cluster and then calls `open`. The undo is in `journal` first, and if anything fails
+ * on the way, the cluster is deleted at once.
+ */
+export async function withNewCluster<T>(
+  options: KindOptions,
+  host: KindHost,
+  journal: UndoLog,
+  open: (undoId: string) => Promise<T>,
+): Promise<T> {
+  const { clusterName, loadImages: images, log, signal } = options;
+  const { runtime, kind, record } = host;
+  const undoId = await journal.record(record);
   try {
-    return await start(options, runtime, kind, kubeconfig, undoId);
+    await create(options, host);
+    await loadImages(kind, runtime, clusterName, images, log, signal);
+    return await open(undoId);
   } catch (error) {
     const until = AbortSignal.timeout(cleanupTimeoutMs);
-    await deleteHalfMadeCluster(runtime.program, clusterName, kubeconfig, until).then(
-      () => options.undo.done(undoId),
+    await deleteHalfMadeCluster(runtime.program, clusterName, record.kubeconfig, until).then(
+      () => journal.done(undoId),
       (cause) => log(`the cluster ${clusterName} is left for \`clean\`: ${String(cause)}`),
     );
     throw error;
   }
 }
 
-async function start(
-  options: KindOptions,
-  runtime: ContainerRuntime,
-  kind: KindProgram,
-  kubeconfig: string,
-  undoId: string,
-): Promise<KindProvider> {
-  const { clusterName, nodes, zones, nodeImage, namespace, signal, log, undo } = options;
-  const expectDirect = options.access !== 'mapped' && runtime.direct;
-  const mappedPorts = expectDirect ? [] : mappedNodePorts;
+function clusterOf(options: KindOptions, { runtime, record }: KindHost): KindCluster {
+  const { clusterName: name, nodes, zones, nodeImage } = options;
+  const mappedPorts = options.access !== 'mapped' && runtime.direct ? [] : mappedNodePorts;
+  return { name, nodes, zones, nodeImage, kubeconfig: record.kubeconfig, mappedPorts };
+}
+
+async function create(options: KindOptions, host: KindHost): Promise<void> {
+  const { clusterName, nodes, applied = [], signal, log } = options;
+  const { runtime, kind } = host;
   log(
     `creating kind cluster ${clusterName} (kind ${kind.version} at ${kind.path}, ${runtime.program} ${runtime.version}, ${nodes} ${nodes === 1 ? 'node' : 'nodes'})`,
   );
-  const cluster = { name: clusterName, nodes, zones, nodeImage, kubeconfig, mappedPorts };
-  await createKindCluster(kind, runtime, cluster, log, signal);
-  await loadImages(kind, runtime, clusterName, options.loadImages, log, signal);
+  const cluster = clusterOf(options, host);
+  const images = imagesByNode(cluster, applied, options.loadImages);
+  let prefetch: Disposable | undefined;
+  const onStep = (step: string) => {
+    log(`kind: ${step}`);
+    if (step.startsWith('Preparing nodes'))
+      prefetch ??= startPrefetch(runtime.program, images, log);
+  };
+  await createKindCluster(kind, runtime, cluster, onStep, signal).finally(() =>
+    prefetch?.[Symbol.dispose](),
+  );
+}
 
+/** A provider on a cluster that runs. */
+export async function attach(
+  options: KindOptions,
+  host: KindHost,
+  attachment: Attachment,
+): Promise<KindProvider> {
+  const { clusterName, nodes, namespace, signal, log, undo } = options;
+  const { runtime } = host;
+  const cluster = clusterOf(options, host);
+  const { kubeconfig, mappedPorts } = cluster;
   const access = await reachCluster(runtime, cluster, undo, log, signal);
   const direct = options.access !== 'mapped' && access.direct;
   if (!direct && mappedPorts.length === 0) {
@@ -125,6 +193,7 @@ async function start(
   const connection = await connectKube(target);
   try {
     const kubernetes = await serverVersion(connection, signal);
+    await attachment.prepare?.(connection);
     await ensureNamespace(connection, namespace, options.runId, signal);
     if (nodes > 1) await nodesReady(connection, nodes, signal);
     const inner = innerUndos(undo);
@@ -171,11 +240,7 @@ async function start(
       });
     };
     const owner = providerOn(connection, async (kept, during) => {
-      await access.end(during);
-      if (kept) return; // its undo stays in the journal
-      await deleteKindCluster(runtime.program, clusterName, kubeconfig, during);
-      await inner.goneWithCluster();
-      await undo.done(undoId);
+      await attachment.end({ connection, kept, inner }, during).finally(() => access.end(during));
     });
     let inventory: Inventory | null = null;
     const lend = async (during: AbortSignal) => {

@@ -8,9 +8,9 @@ import {
   type ProxiedEndpoint,
   readyNodes,
 } from '../kubeconfig/load-balancer.ts';
-import { claimAddress } from './address-claim.ts';
+import { claimAddress, giveUpAddresses } from './address-claim.ts';
 import { inspectNetwork } from './container-network.ts';
-import type { ContainerRuntime } from './container-runtime.ts';
+import { type ContainerRuntime, nodeContainers } from './container-runtime.ts';
 
 /**
  * Node ports that are mapped to the host's loopback address where the container network cannot be
@@ -115,6 +115,22 @@ async function giveAddress(
     signal,
   );
   return `it got ${address}, on node ${node}`;
+}
+
+/** Takes back the addresses that earlier runs on this cluster gave their Services. */
+export async function removeAddresses(
+  { program }: ContainerRuntime,
+  clusterName: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const script = `ip -o -4 address show dev eth0 | grep -oE '[0-9.]+/32' | xargs -r -I{} ip address delete {} dev eth0`;
+  const nodes = await nodeContainers(program, clusterName, signal);
+  await Promise.all(
+    nodes.map(({ name }) =>
+      runOrThrow(program, ['exec', name, 'sh', '-c', script], { timeoutMs: 20_000, signal }),
+    ),
+  );
+  await giveUpAddresses(clusterName);
 }
 
 /**

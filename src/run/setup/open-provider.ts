@@ -37,8 +37,10 @@ export async function whereOf(plan: Plan, runId: string, signal: AbortSignal): P
 }
 
 async function placeOf(plan: Plan, runId: string, signal: AbortSignal): Promise<Where> {
-  const { name, kubeconfig, context, allowContext, namespace } = plan.provider;
-  if (name !== 'kubeconfig') return { namespace: 'default', clusterScoped: 'allow' };
+  const { name, kubeconfig, context, allowContext, namespace, reuseCluster } = plan.provider;
+  if (name !== 'kubeconfig') {
+    return { namespace: reuseCluster ? `rkc-${runId}` : 'default', clusterScoped: 'allow' };
+  }
   const clusterScoped = 'refuse';
   if (!plan.setup.existing) return { namespace: `rkc-${runId}`, clusterScoped };
   const { auth, sentinelAuth, tls, tlsClient } = plan.setup;
@@ -59,7 +61,7 @@ async function placeOf(plan: Plan, runId: string, signal: AbortSignal): Promise<
 export async function openProvider(
   name: ProviderName,
   plan: Plan,
-  run: { readonly runId: string; readonly stateDir: string },
+  run: { readonly runId: string; readonly stateDir: string; readonly say: (line: string) => void },
   context: ProviderContext,
 ): Promise<Provider> {
   const { runId } = run;
@@ -75,8 +77,7 @@ export async function openProvider(
       });
     }
     case 'kind': {
-      const { openKind } = await import('../../provider/kind/kind.ts');
-      return openKind({
+      const options = {
         clusterName: `rkc-${runId}`,
         runId,
         nodes: plan.provider.nodes,
@@ -85,8 +86,16 @@ export async function openProvider(
         kindVersion: plan.provider.kindVersion,
         loadImages: [...plan.provider.loadImages, ...(context.clientImages ?? [])],
         stateDir: run.stateDir,
+        say: run.say,
         ...context,
-      });
+      };
+      const { reuseCluster } = plan.provider;
+      if (reuseCluster === undefined) {
+        return (await import('../../provider/kind/kind.ts')).openKind(options);
+      }
+      const { openReusedCluster } = await import('./reused-cluster.ts');
+      const runsCommands = plan.setup.steps?.some(({ command }) => command !== undefined) ?? false;
+      return openReusedCluster(reuseCluster, { ...options, runsCommands });
     }
     case 'kubeconfig': {
       const { openKubeconfig } = await import('../../provider/kubeconfig/kubeconfig.ts');

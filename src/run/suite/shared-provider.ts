@@ -13,9 +13,12 @@ export interface SharedProvider {
   dispose(): Promise<void>;
 }
 
-/** Steps install operators and run commands, whose effects only a new cluster is sure to be rid of. */
-const needsNewCluster = (name: ProviderName, { setup }: Plan) =>
-  name !== 'kind' || setup.steps !== undefined;
+/**
+ * Steps install operators and run commands, whose effects only a new cluster is sure to be rid of. A
+ * reused cluster is shared already.
+ */
+const opensItsOwn = (name: ProviderName, { provider, setup }: Plan) =>
+  name !== 'kind' || setup.steps !== undefined || provider.reuseCluster !== undefined;
 
 /**
  * Gives every row an empty place to deploy to. On kind that is one cluster, emptied between rows;
@@ -36,7 +39,7 @@ export function shareProvider(
     async open(name, plan, run, rowContext) {
       const context = { ...rowContext, undo };
       const { signal } = context;
-      if (needsNewCluster(name, plan)) return openProvider(name, plan, run, context);
+      if (opensItsOwn(name, plan)) return openProvider(name, plan, run, context);
       if (cluster !== null) {
         try {
           return await cluster.lend(signal);

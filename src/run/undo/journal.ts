@@ -31,9 +31,15 @@ export interface FoundJournal {
 }
 
 type Line =
-  | { readonly run: string; readonly owner: ProcessIdentity }
+  | { readonly run: string; readonly owner: ProcessIdentity; readonly claim?: string }
+  | { readonly released: string }
   | { readonly id: string; readonly undo: Undo }
   | { readonly done: string };
+
+/** The folder with the journals of runs that used this state folder. */
+export function journalDir(stateDir: string): string {
+  return join(stateDir, 'journal');
+}
 
 /**
  * Reports a failed write to `onFailure`. Recording an undo then also throws, so that the action
@@ -47,23 +53,7 @@ export function openJournal(
   onFailure: (error: WriteError) => void = () => {},
 ): Journal {
   const path = join(dir, `${runId}.ndjson`);
-  const pending = new Map<string, Undo>();
-  let next = 0;
-  let torn = false;
-  const append = (line: Line) => {
-    try {
-      // The flag `as` writes each line to disk before the call returns, so that even a SIGKILL
-      // cannot lose it.
-      const text = `${torn ? '\n' : ''}${JSON.stringify(line)}\n`;
-      appendFileSync(path, text, { flag: 'as', mode: 0o600 });
-      torn = false;
-    } catch (cause) {
-      torn = true; // a partial line may exist, so the next starts with a newline
-      const error = new WriteError(path, cause);
-      onFailure(error);
-      throw error;
-    }
-  };
+  const append = appenderTo(path, onFailure);
   try {
     mkdirSync(dir, { recursive: true, mode: 0o700 });
     append({ run: runId, owner: identify(process.pid) });
@@ -71,10 +61,69 @@ export function openJournal(
     removeQuietly(path); // there is nothing to undo yet
     throw cause instanceof WriteError ? cause : new WriteError(dir, cause);
   }
+  return journalOn(path, append, new Map(), 'u');
+}
+
+/**
+ * Takes a journal that runs use in turn, until `close` or the end of this process. Every run appends
+ * its claim, and the first claim that still stands wins, so two runs never both get it.
+ * @throws WriteError
+ */
+export function claimJournal(
+  dir: string,
+  name: string,
+  runId: string,
+): Journal | { readonly heldBy: string } {
+  const path = join(dir, `${name}.ndjson`);
+  const append = appenderTo(path, () => {}, true);
+  try {
+    mkdirSync(dir, { recursive: true, mode: 0o700 });
+  } catch (cause) {
+    throw new WriteError(dir, cause);
+  }
+  append({ run: name, owner: identify(process.pid), claim: runId });
+  const { holder, pending } = readLines(path);
+  if (holder?.claim !== runId) {
+    append({ released: runId });
+    return { heldBy: holder ? `run ${holder.claim} (process ${holder.pid})` : 'another run' };
+  }
+  const journal = journalOn(path, append, pending, `${runId}-`);
+  return {
+    ...journal,
+    close: () => (pending.size === 0 ? journal.close() : append({ released: runId })),
+  };
+}
+
+/** @param torn whether the file may end in a partial line */
+function appenderTo(path: string, onFailure: (error: WriteError) => void, torn = false) {
+  let isTorn = torn;
+  return (line: Line) => {
+    try {
+      // The flag `as` writes each line to disk before the call returns, so that even a SIGKILL
+      // cannot lose it.
+      const text = `${isTorn ? '\n' : ''}${JSON.stringify(line)}\n`;
+      appendFileSync(path, text, { flag: 'as', mode: 0o600 });
+      isTorn = false;
+    } catch (cause) {
+      isTorn = true; // a partial line may exist, so the next starts with a newline
+      const error = new WriteError(path, cause);
+      onFailure(error);
+      throw error;
+    }
+  };
+}
+
+function journalOn(
+  path: string,
+  append: (line: Line) => void,
+  pending: Map<string, Undo>,
+  idPrefix: string,
+): Journal {
+  let next = 0;
   return {
     path,
     async record(undo) {
-      const id = `u${++next}`;
+      const id = `${idPrefix}${++next}`;
       append({ id, undo });
       pending.set(id, undo);
       return id;
@@ -120,24 +169,26 @@ export function findJournals(dir: string): readonly FoundJournal[] {
 }
 
 export function readJournal(path: string): FoundJournal {
+  const { runId, holder, pending } = readLines(path);
+  return { path, runId, ownerAlive: holder !== null, pending: newestFirst(pending) };
+}
+
+function readLines(path: string) {
   const pending = new Map<string, Undo>();
+  const owners = new Map<string, ProcessIdentity>();
   let runId = '';
-  let owner: ProcessIdentity | null = null;
   for (const text of readFileSync(path, 'utf8').split('\n')) {
     const line = parseLine(text);
     if (line === null) continue;
     if ('run' in line) {
       runId = line.run;
-      owner = line.owner;
-    } else if ('undo' in line) pending.set(line.id, line.undo);
+      owners.set(line.claim ?? line.run, line.owner);
+    } else if ('released' in line) owners.delete(line.released);
+    else if ('undo' in line) pending.set(line.id, line.undo);
     else pending.delete(line.done);
   }
-  return {
-    path,
-    runId,
-    ownerAlive: owner !== null && isAlive(owner),
-    pending: newestFirst(pending),
-  };
+  const first = [...owners].find(([, owner]) => isAlive(owner));
+  return { runId, pending, holder: first ? { claim: first[0], pid: first[1].pid } : null };
 }
 
 /** Marks undos in another run's journal as done; removes the file with the last one. */

@@ -25,6 +25,15 @@ function resolve(
 }
 
 describe('resolvePlan', () => {
+  it('runs on kind when a cluster is to be reused, unless a flag overrides the plan file', () => {
+    const file = 'provider: {reuseCluster: dev}';
+    expect(resolve({}, file).provider).toMatchObject({ name: 'kind', reuseCluster: 'dev' });
+    expect(resolve({ provider: 'embedded' }, file).provider).not.toHaveProperty('reuseCluster');
+    for (const reuseCluster of ['../dev', 'a'.repeat(41)]) {
+      expect(() => resolve({ reuseCluster })).toThrow('at most 40 lower-case letters');
+    }
+  });
+
   it('fills in the documented defaults', () => {
     expect(resolvePlan(null, emptySource, defaults)).toEqual({
       provider: {
@@ -167,6 +176,12 @@ describe('resolvePlan', () => {
       { provider: 'embedded', nodeImage: 'a' },
       '',
       '--nodeImage: it is for the kind provider',
+    ],
+    [
+      'a reused cluster on embedded',
+      { provider: 'embedded', reuseCluster: 'dev' },
+      '',
+      '--reuseCluster: it is for the kind provider',
     ],
     [
       "nodes on somebody's cluster",

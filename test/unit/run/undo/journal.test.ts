@@ -12,7 +12,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { WriteError } from '../../../../src/model/errors.ts';
-import { findJournals, markUndone, openJournal } from '../../../../src/run/undo/journal.ts';
+import {
+  claimJournal,
+  findJournals,
+  markUndone,
+  openJournal,
+} from '../../../../src/run/undo/journal.ts';
 
 let dir: string;
 beforeEach(() => {
@@ -92,4 +97,30 @@ test('reports and throws when an undo cannot be written, so that its action does
 test('leaves no file behind when the journal cannot be created', () => {
   writeFileSync(join(dir, 'file'), '');
   expect(() => openJournal(join(dir, 'file', 'below'), 'r1')).toThrow(/cannot write/);
+});
+
+function claimed(runId: string) {
+  const journal = claimJournal(dir, 'rkc-dev', runId);
+  if ('heldBy' in journal) throw new Error(`held by ${journal.heldBy}`);
+  return journal;
+}
+
+test('runs have a claimed journal in turn, and `clean` only between them', async () => {
+  const first = claimed('r1');
+  await first.record({ kind: 'kind-cluster', name: 'rkc-dev' });
+  expect(claimJournal(dir, 'rkc-dev', 'r2')).toEqual({ heldBy: `run r1 (process ${process.pid})` });
+  expect(findJournals(dir)).toMatchObject([{ runId: 'rkc-dev', ownerAlive: true }]);
+  first.close();
+  expect(findJournals(dir)).toMatchObject([{ ownerAlive: false, pending: [{ id: 'r1-1' }] }]);
+  const third = claimed('r3');
+  expect(third.pending()).toEqual(first.pending());
+  await third.done('r1-1');
+  third.close();
+  expect(readdirSync(dir)).toEqual([]);
+});
+
+test('the claim of a dead run does not stand, even if its last line is incomplete', () => {
+  const dead = { run: 'rkc-dev', owner: { pid: process.pid, startTicks: 0 }, claim: 'r1' };
+  writeFileSync(join(dir, 'rkc-dev.ndjson'), `${JSON.stringify(dead)}\n{"id":"r1-1","un`);
+  expect(claimed('r2').pending()).toEqual([]);
 });
