@@ -1,0 +1,52 @@
+# Copy to .github/workflows/. Two runs share one kind cluster, and downloads are kept between jobs.
+#
+# Cached: the kind and kustomize programs where they had to be downloaded, the client libraries, and
+# the builds of the Go and Java clients.
+# Not cached: the cluster, which is running containers and ends with a hosted runner (on a self-hosted
+# one it stays for the next job, until `redis-k8s-chaos clean`); and the node image and the pods'
+# images, which are in Docker's and the nodes' own stores. The pods' images are pulled while the
+# cluster is being created, and the second run finds them there.
+name: redis-chaos-cached
+on:
+  pull_request:
+    paths: ['deploy/redis/**']
+permissions:
+  contents: read
+concurrency:
+  group: redis-chaos-cached-${{ github.ref }}
+  cancel-in-progress: true
+jobs:
+  chaos:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          path: ~/.cache/redis-k8s-chaos
+          # The workflow names the Action's version and the clients, which decide what is downloaded.
+          key: redis-k8s-chaos-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('.github/workflows/cached.yml') }}
+      - name: Delete a master
+        uses: org/redis-k8s-chaos@0123456789abcdef0123456789abcdef01234567 # v1
+        with:
+          manifests: deploy/redis
+          reuse-cluster: ci
+          report-dir: reports/delete
+      - name: Take real clients through a delete, a silent loss and a stall
+        if: ${{ !cancelled() }}
+        uses: org/redis-k8s-chaos@0123456789abcdef0123456789abcdef01234567 # v1
+        with:
+          manifests: deploy/redis
+          reuse-cluster: ci
+          clients: |
+            ioredis:tuned
+            go-redis:tuned
+          report-dir: reports/clients
+      - if: always()
+        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        with:
+          name: redis-chaos-reports
+          path: reports
+          if-no-files-found: ignore
