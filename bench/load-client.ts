@@ -3,7 +3,7 @@ import type { Operation } from '../src/model/operation.ts';
 import { systemClock } from '../src/platform/clock.ts';
 import { openNdjson } from '../src/platform/ndjson/writer.ts';
 import { hitCounterProtocol } from '../src/workload/hit-counter.ts';
-import { openHttpTarget } from '../src/workload/http-target.ts';
+import { openHttpTarget } from '../src/workload/undici-target.ts';
 
 /** One client in closed loop: as many requests in flight as connections, all the time. */
 export interface ClientRun {

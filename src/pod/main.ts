@@ -2,6 +2,7 @@ import { describeError, UsageError } from '../model/errors.ts';
 import { exitCodes } from '../model/verdict.ts';
 import { exitProcess } from '../platform/exit.ts';
 import { startExporter } from './exporter.ts';
+import { startGenerator } from './generator/generator.ts';
 import { startHitCounter } from './hit-counter/hit-counter.ts';
 import type { HttpService } from './http.ts';
 import { startObserver } from './observer/observer.ts';
@@ -11,7 +12,7 @@ import { startRoleLabeller } from './role-labeller.ts';
 
 /**
  * The programs that run inside the cluster: `node pod.cjs
- * hit-counter|observer|role-labeller|exporter|proxy|reaper`. They exit with 0 on SIGTERM.
+ * hit-counter|observer|role-labeller|exporter|proxy|reaper|generator`. They exit with 0 on SIGTERM.
  */
 const programs: Readonly<Record<string, (env: NodeJS.ProcessEnv) => Promise<HttpService>>> = {
   'hit-counter': startHitCounter,
@@ -20,6 +21,7 @@ const programs: Readonly<Record<string, (env: NodeJS.ProcessEnv) => Promise<Http
   exporter: (env) => startExporter(env),
   proxy: (env) => startProxy(env),
   reaper: (env) => startReaper(env),
+  generator: (env) => startGenerator(env),
 };
 
 /**

@@ -1,8 +1,7 @@
-import { type Dispatcher, Pool } from 'undici';
 import { afterSockets } from '../platform/after-sockets.ts';
 import { classifyFailure, type HttpAnswer, type HttpResponse } from './http-answer.ts';
 
-/** The app behind its LoadBalancer. */
+/** The app behind its Service. */
 export interface HttpTarget {
   /** Sends one request and never repeats it; `end` is called exactly once. */
   hit(key: string, opId: string, end: (answer: HttpAnswer) => void): void;
@@ -17,13 +16,26 @@ export interface HttpRequest {
 
 /** A workload's operations as HTTP. The target adds `x-op-id` to each request. */
 export interface HttpProtocol {
+  readonly spec: ProtocolSpec;
   request(key: string): HttpRequest;
   answer(response: HttpResponse, body: Buffer): HttpAnswer;
   /** The request that follows a response after so many redirects; null when it is the answer. */
   redirect?(sent: HttpRequest, response: HttpResponse, redirects: number): HttpRequest | null;
 }
 
-interface HttpTargetOptions {
+/** A protocol as JSON, from which a generator pod builds the same one (protocols.ts). */
+export type ProtocolSpec = { readonly headers: HttpRequest['headers'] } & (
+  | { readonly kind: 'hit-counter' | 'jobs' }
+  | {
+      readonly kind: 'page';
+      readonly path: string;
+      readonly pattern: string;
+      readonly isUserPattern: boolean;
+      readonly namesServer: boolean;
+    }
+);
+
+export interface HttpTargetOptions {
   readonly origin: string;
   readonly timeoutMs: number;
   readonly protocol: HttpProtocol;
@@ -34,21 +46,34 @@ interface HttpTargetOptions {
  * slow request never delays the next. Without this limit, a stall at thousands of requests a
  * second would open as many connections at once and overload the generator.
  */
-const maxConnections = 1024;
+export const maxConnections = 1024;
+/** An idle connection is closed after this long. */
+export const keepAliveMs = 10_000;
 
-/**
- * Uses undici's lowest interface without a promise and a stream for each request, which takes less
- * CPU time than `pool.request`.
- */
-export function openHttpTarget(options: HttpTargetOptions): HttpTarget {
-  const pool = new Pool(options.origin, {
-    connections: maxConnections,
-    pipelining: 1,
-    keepAliveTimeout: 10_000,
-    connect: { timeout: options.timeoutMs },
-    headersTimeout: 0,
-    bodyTimeout: 0,
-  });
+/** The connections to the app: undici's pool in the run, and node:http in a generator pod. */
+export interface Transport {
+  dispatch(request: HttpRequest & { readonly body?: string }, handler: Exchange): void;
+  destroy(): Promise<void>;
+}
+
+/** What a transport reports of one request; the methods are those of undici's dispatch handler. */
+export interface Exchange {
+  /** Whether its time is up, so that it needs no connection any more. */
+  readonly isLate: boolean;
+  /** It is connected and about to be sent, unless this throws. */
+  onRequestStart(controller: Controller): void;
+  onResponseStart(controller: Controller, status: number, headers: Headers): void;
+  onResponseData(controller: Controller, chunk: Buffer): void;
+  onResponseEnd(): void;
+  onResponseError(controller: Controller | null, error: Error): void;
+}
+
+interface Controller {
+  abort(reason: Error): void;
+}
+
+/** Timeouts, redirects and outcomes, which are the same over every transport. */
+export function httpTarget(pool: Transport, options: HttpTargetOptions): HttpTarget {
   return {
     hit(key, opId, end) {
       const { method, path, headers } = options.protocol.request(key);
@@ -60,7 +85,7 @@ export function openHttpTarget(options: HttpTargetOptions): HttpTarget {
 
 type Headers = HttpResponse['headers'];
 
-class RequestTimeout extends Error {
+export class RequestTimeout extends Error {
   readonly code: 'timeout' | 'connect-timeout';
   constructor(code: RequestTimeout['code']) {
     super(code);
@@ -69,20 +94,20 @@ class RequestTimeout extends Error {
 }
 
 /** One request, with its redirects. Its time includes the wait for a connection. */
-class Hit implements Dispatcher.DispatchHandler {
+class Hit implements Exchange {
   readonly #options: HttpTargetOptions;
-  readonly #pool: Pool;
+  readonly #pool: Transport;
   #sent: HttpRequest | null = null;
   #redirects = 0;
   #end: ((answer: HttpAnswer) => void) | null;
   readonly #timer: NodeJS.Timeout;
-  #controller: Dispatcher.DispatchController | null = null;
-  #isLate = false;
+  #controller: Controller | null = null;
+  isLate = false;
   #status = 0;
   #headers: Headers = {};
   #body: Buffer[] = [];
 
-  constructor(options: HttpTargetOptions, end: (answer: HttpAnswer) => void, pool: Pool) {
+  constructor(options: HttpTargetOptions, end: (answer: HttpAnswer) => void, pool: Transport) {
     this.#options = options;
     this.#pool = pool;
     this.#end = end;
@@ -100,7 +125,7 @@ class Hit implements Dispatcher.DispatchHandler {
    * late generator would fail and need a new connection, which would make it even later.
    */
   expire(): void {
-    this.#isLate = true;
+    this.isLate = true;
     afterSockets(giveUp, this);
   }
 
@@ -112,19 +137,19 @@ class Hit implements Dispatcher.DispatchHandler {
     this.#controller?.abort(timeout);
   }
 
-  onRequestStart(controller: Dispatcher.DispatchController): void {
+  onRequestStart(controller: Controller): void {
     this.#controller = controller;
     // Thrown and not aborted, because that would close the connection, which the next request can
     // use.
-    if (this.#isLate) throw new RequestTimeout('connect-timeout');
+    if (this.isLate) throw new RequestTimeout('connect-timeout');
   }
 
-  onResponseStart(_: Dispatcher.DispatchController, status: number, headers: Headers): void {
+  onResponseStart(_: Controller, status: number, headers: Headers): void {
     this.#status = status;
     this.#headers = headers;
   }
 
-  onResponseData(_: Dispatcher.DispatchController, chunk: Buffer): void {
+  onResponseData(_: Controller, chunk: Buffer): void {
     this.#body.push(chunk);
   }
 
@@ -139,7 +164,7 @@ class Hit implements Dispatcher.DispatchHandler {
     } else this.#finish(protocol.answer(response, Buffer.concat(this.#body)));
   }
 
-  onResponseError(_: Dispatcher.DispatchController, error: Error): void {
+  onResponseError(_: Controller | null, error: Error): void {
     this.#finish(classifyFailure(error));
   }
 

@@ -6,13 +6,29 @@ import type { HttpTarget } from './http-target.ts';
 /**
  * What the generator itself did during the past second. Its own delay must not be blamed on Redis.
  */
-export type GeneratorSample = Omit<GeneratorEvent, 'kind'>;
+export type GeneratorSample = Omit<GeneratorEvent, 'kind' | 'generator'>;
+
+/** One generator's part of a schedule that several share. Slots are numbered from 0. */
+export interface Share {
+  /** It sends the slots `index`, `index + count`, … */
+  readonly index: number;
+  readonly count: number;
+  /** When slot 0 is due, on the clock of `nowUs`. */
+  readonly startUs: number;
+  /** Whether the schedule ends before this slot. */
+  isPastEnd(slot: number): boolean;
+  /** Whether this slot must wait, as at the limit of requests in flight. */
+  isHeld(slot: number): boolean;
+}
 
 interface OpenLoopOptions {
   readonly target: HttpTarget;
   /** The keys, taken in turn, so that each gets `ratePerSecond / keys.length`. */
   readonly keys: readonly string[];
+  /** Of the whole schedule. */
   readonly ratePerSecond: number;
+  /** Left out: every slot, from now on. */
+  readonly share?: Share;
   /**
    * When this many requests are under way the next one waits; the generator is then late, and
    * reports it.
@@ -25,17 +41,32 @@ interface OpenLoopOptions {
   readonly latestMs: number;
   /** The prefix of the operation ids, unique to the run. */
   readonly idPrefix: string;
-  /** The run's clock: µs since run start. */
+  /** The clock of the operations' times, µs. */
   readonly nowUs: () => number;
   readonly onOperation: (operation: Operation) => void;
   readonly onSample: (sample: GeneratorSample) => void;
 }
 
-interface OpenLoop {
+export interface OpenLoop {
+  /** The first of its slots that has not started. */
+  readonly nextSlot: number;
   /** The number of acknowledged requests so far, by key. */
   readonly acknowledged: ReadonlyMap<string, number>;
   /** Starts no more requests and resolves when the last one has ended. */
   drain(): Promise<void>;
+}
+
+/** The id and the key of a slot's operation, whoever sends it. */
+export function slotOperation(
+  { idPrefix, keys }: Pick<OpenLoopOptions, 'idPrefix' | 'keys'>,
+  slot: number,
+): Pick<Operation, 'id' | 'key'> {
+  return { id: `${idPrefix}${slot.toString(36)}`, key: keys[slot % keys.length] ?? '' };
+}
+
+/** The inverse of `slotOperation`. */
+export function slotOfId(idPrefix: string, id: string): number {
+  return Number.parseInt(id.slice(idPrefix.length), 36);
 }
 
 const tooLate: HttpAnswer = { outcome: 'rejected', value: null, error: notSent, node: null };
@@ -50,20 +81,21 @@ const tooLate: HttpAnswer = { outcome: 'rejected', value: null, error: notSent, 
  */
 export function startOpenLoop(options: OpenLoopOptions): OpenLoop {
   const intervalUs = 1_000_000 / options.ratePerSecond;
-  const startedUs = options.nowUs();
+  const { share } = options;
+  const startedUs = share?.startUs ?? options.nowUs();
+  const stride = share?.count ?? 1;
   const acknowledged = new Map<string, number>(options.keys.map((key) => [key, 0]));
   const freeLanes: number[] = [];
   let lanes = 0;
-  let next = 0;
+  let next = share?.index ?? 0;
   let inFlight = 0;
   let stopped = false;
   let drained: (() => void) | null = null;
   let sample = { scheduled: 0, started: 0, maxLagUs: 0 };
 
-  const start = (index: number, intendedUs: number) => {
-    const key = options.keys[index % options.keys.length] ?? '';
+  const start = (slot: number, intendedUs: number) => {
+    const { id, key } = slotOperation(options, slot);
     const worker = freeLanes.pop() ?? lanes++;
-    const id = `${options.idPrefix}${index.toString(36)}`;
     const startUs = options.nowUs();
     inFlight++;
     sample.started++;
@@ -92,13 +124,14 @@ export function startOpenLoop(options: OpenLoopOptions): OpenLoop {
     const now = options.nowUs();
     for (;;) {
       const intendedUs = startedUs + next * intervalUs;
-      if (intendedUs > now) break;
-      if (inFlight >= options.maxInFlight) {
+      if (intendedUs > now || share?.isPastEnd(next)) break;
+      if (inFlight >= options.maxInFlight || share?.isHeld(next)) {
         sample.maxLagUs = Math.max(sample.maxLagUs, now - intendedUs);
         break;
       }
       sample.scheduled++;
-      start(next++, intendedUs);
+      start(next, intendedUs);
+      next += stride;
     }
     const untilNextMs = (startedUs + next * intervalUs - options.nowUs()) / 1000;
     timer = setTimeout(tick, Math.max(0, Math.min(untilNextMs, 50)));
@@ -111,6 +144,9 @@ export function startOpenLoop(options: OpenLoopOptions): OpenLoop {
 
   return {
     acknowledged,
+    get nextSlot() {
+      return next;
+    },
     async drain() {
       stopped = true;
       clearTimeout(timer);

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { hitCounterProtocol } from './hit-counter.ts';
-import { openHttpTarget } from './http-target.ts';
+import type { HttpTarget, HttpTargetOptions } from './http-target.ts';
 import { startOpenLoop } from './open-loop.ts';
 
 /** Below this many requests a second, code that runs for the first time is still fast enough. */
@@ -18,7 +18,11 @@ const ratePerSecond = 5000;
  * is slow.
  * @throws the system's error when there is no free loopback port
  */
-export async function warmUp(wantedRate: number, nowUs: () => number): Promise<void> {
+export async function warmUp(
+  wantedRate: number,
+  nowUs: () => number,
+  openTarget: (options: HttpTargetOptions) => HttpTarget,
+): Promise<void> {
   if (wantedRate < fastRate) return;
   const server = createServer((_, response) => {
     response.setHeader('x-outcome', 'ok').setHeader('x-node', 'warm-up');
@@ -27,7 +31,7 @@ export async function warmUp(wantedRate: number, nowUs: () => number): Promise<v
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
   const origin = `http://127.0.0.1:${port}`;
-  const target = openHttpTarget({ origin, timeoutMs: 1000, protocol: hitCounterProtocol() });
+  const target = openTarget({ origin, timeoutMs: 1000, protocol: hitCounterProtocol() });
   await new Promise<void>((resolve) => {
     let ended = 0;
     const loop = startOpenLoop({

@@ -16,6 +16,7 @@ const layers: readonly (readonly string[])[] = [
   ['action', 'cli'],
   ['lint'],
   ['run'],
+  ['pod/generator'], // it runs a workload's load
   ['fault', 'workload'],
   ['topology/cluster', 'topology/replication', 'topology'],
   ['provider'],
@@ -75,6 +76,7 @@ function importsOf(file: string): Import[] {
 }
 
 function rankOf(file: string): number {
+  if (file === 'pod/main.ts') return 0; // the entry point of its bundle
   const folder = pureWorkload.test(file) ? 'checker' : dirname(file);
   const rank = layers.findIndex((names) =>
     names.some((name) => folder === name || folder.startsWith(`${name}/`)),
@@ -130,6 +132,7 @@ test('only the catalogue imports the folder of a workload', () => {
   expect([...new Set(entering.map(({ from }) => from))].sort()).toEqual([
     'workload/catalogue.ts',
     'workload/drivers.ts',
+    'workload/protocols.ts',
   ]);
 });
 

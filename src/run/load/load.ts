@@ -102,7 +102,7 @@ export async function awaitBaselineLoad(context: RunContext, load: Load): Promis
 
 /**
  * Waits until every key has as many new acknowledged requests as the checker needs, and returns
- * whether that happened in time.
+ * whether that happened in time. It does not wait for a key whose generators are lost.
  */
 export async function awaitAcknowledgedLoad(context: RunContext, load: Load): Promise<boolean> {
   const before = new Map(load.acknowledged);
@@ -112,11 +112,14 @@ export async function awaitAcknowledgedLoad(context: RunContext, load: Load): Pr
   const timeoutMs = 15_000 + (3 * beforePerKey * load.acknowledged.size * 1000) / plan.load.rate;
   const what = `${beforePerKey} acknowledged requests a key`;
   return waitExcludingStalls(context, { what, timeoutMs, everyMs: 50 }, () => {
-    const counts = [...load.acknowledged].map(([key, count]) => count - (before.get(key) ?? 0));
-    const least = Math.min(...counts);
+    const counts = [...load.acknowledged].map(([key, count]) => ({
+      key,
+      count: count - (before.get(key) ?? 0),
+    }));
+    const least = Math.min(...counts.map(({ count }) => count));
     context.progress.status(`${least} of ${beforePerKey} acknowledged requests a key`);
-    return least >= beforePerKey
-      ? { done: true, value: true }
+    return counts.every(({ key, count }) => count >= beforePerKey || load.starved?.has(key))
+      ? { done: true, value: least >= beforePerKey }
       : { done: false, seen: `${least} acknowledged` };
   }).catch((error: unknown) => {
     if (!(error instanceof DeadlineError)) throw error;

@@ -1,9 +1,10 @@
-import type { WriteError } from '../../model/errors.ts';
+import type { UsageError, WriteError } from '../../model/errors.ts';
 import type { Operation } from '../../model/operation.ts';
 import type { LoadPlan } from '../../model/plan.ts';
 import { openNdjson } from '../../platform/ndjson/writer.ts';
-import { type HttpProtocol, openHttpTarget } from '../../workload/http-target.ts';
+import type { HttpProtocol } from '../../workload/http-target.ts';
 import { type GeneratorSample, startOpenLoop } from '../../workload/open-loop.ts';
+import { openHttpTarget } from '../../workload/undici-target.ts';
 import { warmUp } from '../../workload/warm-up.ts';
 
 /** A load that is running, with its history on disk. */
@@ -12,11 +13,15 @@ export interface Load extends AsyncDisposable {
   readonly acknowledged: ReadonlyMap<string, number>;
   /** The same for each client library that counts for the verdict. */
   readonly ofClients?: () => readonly ReadonlyMap<string, number>[];
+  /** The keys that get no more requests, because their generator pods are lost. */
+  readonly starved?: ReadonlySet<string>;
+  /** Why the history must not be judged, as a generator pod found; null without a reason. */
+  invalid?(): UsageError | null;
   /** Ends the load; resolves when the last request has ended and the history file is complete. */
   drain(): Promise<void>;
 }
 
-interface RecordedLoadOptions {
+export interface RecordedLoadOptions {
   readonly origin: string;
   readonly load: Pick<LoadPlan, 'rate' | 'requestTimeoutMs' | 'maxInFlight'>;
   readonly protocol: HttpProtocol;
@@ -36,7 +41,7 @@ interface RecordedLoadOptions {
 /** The load generator with its HTTP target and its history, usable without a run. */
 export async function startRecordedLoad(options: RecordedLoadOptions): Promise<Load> {
   const { protocol, load } = options;
-  await warmUp(load.rate, options.nowUs);
+  await warmUp(load.rate, options.nowUs, openHttpTarget);
   const history = openNdjson(options.historyPath, options.onWriteFailure);
   const target = openHttpTarget({
     origin: options.origin,

@@ -37,7 +37,7 @@ export function startClockOffset(): {
   let boot: string | null = null;
   const at = (nowUs: number) => ({
     offsetUs: best.offsetUs,
-    errorUs: Math.ceil(best.errorUs + (Math.max(0, nowUs - best.atUs) / 1e6) * best.driftUs),
+    errorUs: Math.ceil(best.errorUs + (Math.abs(nowUs - best.atUs) / 1e6) * best.driftUs),
   });
   return {
     add(sample) {
@@ -74,7 +74,8 @@ function sharedClock({ kernels }: EchoSample): OffsetEstimate | null {
   };
 }
 
-function agree(one: OffsetEstimate, other: OffsetEstimate): boolean {
+/** Whether some offset fits both estimates. */
+export function agree(one: OffsetEstimate, other: OffsetEstimate): boolean {
   return Math.abs(one.offsetUs - other.offsetUs) <= one.errorUs + other.errorUs;
 }
 

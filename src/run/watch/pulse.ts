@@ -37,7 +37,8 @@ export function announceOutages(progress: Pick<Progress, 'say'>, budgetMs: numbe
   const overBudget = new Set<string>();
   return ({ key, outcome, endUs }: Pick<Operation, 'key' | 'outcome' | 'endUs'>): void => {
     if (outcome === 'ok') {
-      lastAckUs.set(key, endUs);
+      // The operations of several generators arrive out of order.
+      lastAckUs.set(key, Math.max(endUs, lastAckUs.get(key) ?? endUs));
       overBudget.delete(key);
     } else if (budgetMs !== null && endUs - (lastAckUs.get(key) ?? endUs) > budgetMs * 1000) {
       if (overBudget.size === 0) {

@@ -2,7 +2,6 @@ import { ofKind } from '../../checker/run-index.ts';
 import { ledgerKey } from '../../redis/ledger-key.ts';
 import { counterReads } from '../counter-reads.ts';
 import type { Driver, DriverContext, RunServices, Session } from '../driver.ts';
-import type { HttpProtocol } from '../http-target.ts';
 import { announceRepeat, watchRepeatedValues } from '../repeated-values.ts';
 import { appService, portText } from '../service-ports.ts';
 import { idleGrowth, idleMs } from './page/counter-keys.ts';
@@ -47,10 +46,9 @@ export function pageSession(
   const { key, pattern } = page;
   const reads = counterReads(context, services, [key]);
   const repeated = watchRepeatedValues();
-  const protocol = pageProtocol(page);
   return {
     origin: page.origin,
-    protocol: ledger?.namesServer === false ? withoutNode(protocol) : protocol,
+    protocol: pageProtocol(page, ledger?.namesServer),
     keys: [key],
     ownKeys: [],
     aim: key,
@@ -71,13 +69,5 @@ export function pageSession(
     contradiction: () => (isTooSlow(pattern) ? '--pattern takes too long' : repeated.first),
     // Pages that were not searched would look like an outage.
     validate: () => throwIfTooSlow(pattern),
-  };
-}
-
-/** An `x-node` that means something else would turn an allowed loss into a forbidden one. */
-function withoutNode(protocol: HttpProtocol): HttpProtocol {
-  return {
-    ...protocol,
-    answer: (response, body) => ({ ...protocol.answer(response, body), node: null }),
   };
 }

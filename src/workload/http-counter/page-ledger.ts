@@ -4,8 +4,8 @@ import { ledgerKey } from '../../redis/ledger-key.ts';
 import { hashTag } from '../../redis/slot.ts';
 import type { DriverContext, RunServices } from '../driver.ts';
 import type { HttpAnswer } from '../http-answer.ts';
-import { openHttpTarget } from '../http-target.ts';
 import { ledgerReads } from '../ledger-reads.ts';
+import { openHttpTarget } from '../undici-target.ts';
 import { pageProtocol } from './page/page-request.ts';
 import type { CountingPage } from './page/try-page.ts';
 

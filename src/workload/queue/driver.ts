@@ -3,8 +3,7 @@ import { authorityOf } from '../../redis/address.ts';
 import { streamEntries, streamKey } from '../../redis/queue-keys.ts';
 import { keySlot } from '../../redis/slot.ts';
 import type { Driver, DriverContext, RunServices } from '../driver.ts';
-import { hitCounterProtocol } from '../hit-counter.ts';
-import { classifyAnswer } from '../http-answer.ts';
+import { jobProtocol } from '../hit-counter.ts';
 import { watchDeliveries } from './deliveries.ts';
 
 /** Where a queue keeps its jobs in Redis. */
@@ -51,11 +50,7 @@ function driverOf(layout: Layout): Driver {
     const deliveries = watchDeliveries(context, origin, keys);
     return {
       origin,
-      protocol: {
-        request: hitCounterProtocol(tokenHeader(setup.token)).request,
-        // A job has no number.
-        answer: (response) => ({ ...classifyAnswer(response, 0), value: null }),
-      },
+      protocol: jobProtocol(tokenHeader(setup.token)),
       keys,
       ownKeys: keys.flatMap(layout.ownKeys),
       aim: 'hits',

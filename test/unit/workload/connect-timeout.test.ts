@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { expect, test, vi } from 'vitest';
 import { hitCounterProtocol } from '../../../src/workload/hit-counter.ts';
 import type { HttpAnswer } from '../../../src/workload/http-answer.ts';
-import { openHttpTarget } from '../../../src/workload/http-target.ts';
+import { openHttpTarget } from '../../../src/workload/undici-target.ts';
 
 /**
  * Goal: a request whose connection is not made in time was never sent, and says so; one that was sent

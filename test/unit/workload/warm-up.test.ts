@@ -1,6 +1,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
 import { expect, test } from 'vitest';
+import { openHttpTarget } from '../../../src/workload/undici-target.ts';
 import { warmUp } from '../../../src/workload/warm-up.ts';
 
 /** Goal: only a fast load is warmed up, and nothing of it stays. Its effect: test/integration/workload. */
@@ -24,13 +25,15 @@ const servers = () =>
 test('a slow load begins at once', async () => {
   // before anything else that was to be done could be
   const next = new Promise<string>((resolve) => setImmediate(resolve, 'later'));
-  expect(await Promise.race([warmUp(200, nowUs).then(() => 'at once'), next])).toBe('at once');
+  expect(await Promise.race([warmUp(200, nowUs, openHttpTarget).then(() => 'at once'), next])).toBe(
+    'at once',
+  );
 });
 
 test('a fast one runs its code first, and leaves no socket', async () => {
   const before = servers();
   const begin = performance.now();
-  const made = await socketsMadeBy(() => warmUp(5000, nowUs));
+  const made = await socketsMadeBy(() => warmUp(5000, nowUs, openHttpTarget));
   expect(performance.now() - begin).toBeGreaterThan(90); // 500 at 5,000 a second
   expect(made.length).toBeGreaterThan(1);
   await expect.poll(() => made.filter(({ destroyed }) => !destroyed)).toEqual([]);

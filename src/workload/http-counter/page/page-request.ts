@@ -1,6 +1,7 @@
 import { classifyAnswer } from '../../http-answer.ts';
 import type { HttpProtocol, HttpRequest } from '../../http-target.ts';
 import { numberOn } from './page-number.ts';
+import { UserPattern } from './page-pattern.ts';
 import { pageText } from './page-text.ts';
 
 /** A page is named by its path, or by `POST /visits` where only a POST counts. */
@@ -51,18 +52,34 @@ export function cookiesAfter(sent: string, set: string | string[] | undefined): 
   return [...jar.values()].join('; ');
 }
 
-/** Requests a page as a browser without cookies would, and reads the number on it. */
-export function pageProtocol(page: {
-  readonly origin: string;
-  readonly path: string;
-  readonly pattern: RegExp;
-  readonly headers: HttpRequest['headers'];
-}): HttpProtocol {
+/**
+ * Requests a page as a browser without cookies would, and reads the number on it.
+ * @param namesServer false ignores `x-node`: one that means something else would turn an allowed
+ * loss into a forbidden one
+ */
+export function pageProtocol(
+  page: {
+    readonly origin: string;
+    readonly path: string;
+    readonly pattern: RegExp;
+    readonly headers: HttpRequest['headers'];
+  },
+  namesServer = true,
+): HttpProtocol {
   return {
+    spec: {
+      kind: 'page',
+      path: page.path,
+      headers: page.headers,
+      pattern: page.pattern.source,
+      isUserPattern: page.pattern instanceof UserPattern,
+      namesServer,
+    },
     request: () => ({ ...pageRequest(page.path), headers: page.headers }),
     answer(response, body) {
       const text = pageText(body, response.headers['content-encoding']);
-      return classifyAnswer(response, numberOn(text, page.pattern));
+      const answer = classifyAnswer(response, numberOn(text, page.pattern));
+      return namesServer ? answer : { ...answer, node: null };
     },
     redirect({ path, headers }, response, redirects) {
       const at = { origin: page.origin, path, host: headers.host };

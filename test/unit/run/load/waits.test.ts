@@ -36,6 +36,7 @@ function countingTo(most: number) {
 const readFinal = (context: TopologyContext, acknowledged: number) =>
   pageSession(context, { ...readServices(context), restartApp: null }, {
     key: 'hits',
+    pattern: /(\d+)/,
   } as CountingPage).readFinal(new Map([['hits', acknowledged]]));
 
 test('the fault waits for 200 acknowledged requests', async () => {
@@ -47,6 +48,14 @@ test('the fault waits for 200 acknowledged requests', async () => {
 test('with one less there is no fault', async () => {
   const { stage: context, load } = countingTo(199);
   await expect(awaitBaselineLoad(context, load)).rejects.toThrow(InsufficientLoad);
+});
+
+test('a key whose generator is lost is too little load, and nobody waits for it', async () => {
+  const { stage: context, load } = countingTo(2000);
+  (load.acknowledged as Map<string, number>).set('other', 0);
+  const withLoss = { ...load, starved: new Set(['other']) };
+  await expect(awaitBaselineLoad(context, withLoss)).rejects.toThrow(InsufficientLoad);
+  expect(load.acknowledged.get('hits')).toBe(100); // what each of two keys needs
 });
 
 test('the audit reads a counter once late increments have landed', async () => {
