@@ -5,12 +5,18 @@ import type { Session } from '../../workload/driver.ts';
 import { InsufficientLoad, type RunContext, type TopologyContext } from '../context.ts';
 import { writeCanaries } from '../evidence/audit.ts';
 import { timingOf } from '../fault/fault-timing.ts';
+import { startGeneratorPods } from '../setup/start/generator-pods.ts';
 import { awaitSteadyPods } from '../setup/start/settle.ts';
 import { announceOutages, startPulse } from '../watch/pulse.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
+import { startPodLoad } from './generators/pod-load.ts';
 import { armKeyCleanup, type RunKeys } from './keys.ts';
-import { type Load, startRecordedLoad } from './recorded-load.ts';
+import type { Generators } from './load-route.ts';
+import { type Load, type RecordedLoadOptions, startRecordedLoad } from './recorded-load.ts';
 import { throwIfWritesRefused } from './refused-writes.ts';
+
+/** Without generators, this process sends the load. */
+type RoutedSession = Session & { readonly generators?: Generators | null };
 
 /** The load of a run, watched for contradictions while it goes on. */
 export interface RunLoad extends Load {
@@ -25,7 +31,7 @@ export interface RunLoad extends Load {
 export async function steadyLoad(
   context: TopologyContext,
   keys: RunKeys,
-  session: Session,
+  session: RoutedSession,
 ): Promise<RunLoad> {
   await armKeyCleanup(context, keys);
   await context.observer.setProbes(keys.probes);
@@ -47,18 +53,16 @@ export async function steadyLoad(
   return load;
 }
 
-/**
- * Starts the plan's load through the LoadBalancer and writes its history into the report folder.
- */
+/** Starts the plan's load and writes its history into the report folder. */
 export async function startLoad(
   context: RunContext,
-  session: Session,
+  session: RoutedSession,
   outageBudgetMs: number | null = null,
 ): Promise<RunLoad> {
   const { plan, recorder } = context;
   const pulse = startPulse(context.progress, () => recorder.world);
   const announceOutage = announceOutages(context.progress, outageBudgetMs);
-  const load = await startRecordedLoad({
+  const options: RecordedLoadOptions = {
     origin: session.origin,
     load: plan.load,
     protocol: session.protocol,
@@ -75,6 +79,14 @@ export async function startLoad(
       announceOutage(operation);
     },
     onSample: (sample) => recorder.record({ kind: 'generator', ...sample }),
+  };
+  const { generators } = session;
+  const load = await (generators
+    ? startInPods(context, generators, options)
+    : startRecordedLoad(options)
+  ).catch((error: unknown) => {
+    pulse[Symbol.dispose]();
+    throw error;
   });
   const stop = () => {
     pulse[Symbol.dispose]();
@@ -83,9 +95,44 @@ export async function startLoad(
   return {
     ...load,
     [Symbol.asyncDispose]: stop,
-    drain: () => stop().then(session.validate),
-    contradiction: session.contradiction,
+    async drain() {
+      await stop();
+      session.validate?.();
+      const invalid = load.invalid?.();
+      if (invalid) throw invalid;
+    },
+    contradiction: () => load.invalid?.()?.message ?? session.contradiction(),
   };
+}
+
+/** Starts the generators' Job and the load in it. The drain deletes the Job. */
+async function startInPods(
+  context: RunContext,
+  { count, appOrigin }: Generators,
+  options: RecordedLoadOptions,
+): Promise<Load> {
+  const { recorder, progress, history } = context;
+  const job = await startGeneratorPods(context, count);
+  const load = await startPodLoad({
+    ...options,
+    origin: appOrigin,
+    pods: job.pods,
+    token: context.setup.token,
+    signal: context.signal,
+    record: recorder.record,
+    onUnreported: history.add,
+    say: (text) => progress.say(text, 'open'),
+  }).catch(async (error: unknown) => {
+    await job[Symbol.asyncDispose]();
+    throw error;
+  });
+  progress.say(`the load comes from ${count} generator ${count === 1 ? 'pod' : 'pods'}`);
+  let drained: Promise<void> | null = null;
+  const drain = () => {
+    drained ??= load.drain().finally(job[Symbol.asyncDispose]);
+    return drained;
+  };
+  return { ...load, drain, [Symbol.asyncDispose]: drain };
 }
 
 /**
