@@ -1,4 +1,4 @@
-import { choice, duration, listOf, size } from './codec/codec.ts';
+import { choice, duration, listOf, size, text } from './codec/codec.ts';
 import { checksThatFail } from './codec/steps.ts';
 import type { PlanFieldId, PlanFieldsOf } from './plan-values.ts';
 
@@ -40,6 +40,16 @@ export const assertFields = {
     defaultText: null,
     description: 'checks that are expected to fail (a list); the run passes only if they do',
     of: (plan) => plan.assert.mustFail ?? null,
+  },
+  subscribers: {
+    path: 'assert.subscribers',
+    flag: 'subscribers',
+    placeholder: 'CHANNELS',
+    codec: listOf(text({ expected: 'a channel, a prefix with *, or none' })),
+    defaultText: 'inconclusive if one is gone',
+    description:
+      'channels on which your app must subscribe again after a fault (a list of names or PREFIX*), or none',
+    of: (plan) => plan.assert.subscribers ?? null,
   },
   projectToBytes: {
     path: 'assert.projectTo',

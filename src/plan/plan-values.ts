@@ -102,6 +102,7 @@ export interface PlanValues {
   readonly dataChurn?: number;
   readonly outageBudgetMs?: number;
   readonly greenWithinMs?: number;
+  readonly subscribers?: readonly string[];
   readonly projectToBytes?: number;
   readonly loss?: Plan['assert']['loss'];
   readonly mustFail?: readonly CheckId[];

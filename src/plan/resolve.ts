@@ -137,6 +137,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
     assert: {
       outageBudgetMs: values.outageBudgetMs ?? null,
       greenWithinMs: values.greenWithinMs ?? null,
+      ...(values.subscribers?.length ? { subscribers: values.subscribers } : {}),
       ...(values.projectToBytes ? { projectToBytes: values.projectToBytes } : {}),
       loss: values.loss ?? 'window',
       mustFail: values.mustFail ?? [],

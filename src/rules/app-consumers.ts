@@ -1,5 +1,6 @@
 import type { ConsumerSample, GroupSample } from '../model/event/consumers.ts';
 import type { FaultTarget } from '../model/fault.ts';
+import type { Plan } from '../model/plan.ts';
 
 /** So many polls, a second apart, show whether a consumer keeps up. */
 export const baselineSamples = 5;
@@ -7,6 +8,8 @@ export const baselineSamples = 5;
 const lagSamples = 2;
 /** A batch job that happens to run during the baseline advances only once. */
 const minAdvances = 2;
+/** The value of `--subscribers` for an app all of whose subscribers may leave. */
+export const noSubscribers = 'none';
 
 /** A consumer group or subscription that kept up before a fault. */
 export type Consumer =
@@ -17,6 +20,8 @@ export type Consumer =
       /** How many subscribers must be back. */
       readonly subscribers: number;
       readonly pods: readonly string[];
+      /** Whether `--subscribers` has its full name, so that no other channel can replace it. */
+      readonly isNamed: boolean;
     };
 
 /**
@@ -34,14 +39,29 @@ export function isLater(id: string | null, than: string | null): boolean {
   return value(id) > value(than);
 }
 
+/** Whether an entry of `--subscribers`, a channel or a prefix with `*`, covers a subscription. */
+export function covers(entry: string, subscription: string): boolean {
+  if (entry === noSubscribers) return false;
+  const channel = channelOf(subscription);
+  return entry.endsWith('*') ? channel.startsWith(entry.slice(0, -1)) : channel === entry;
+}
+
+/** A subscription as `--subscribers` names it. */
+export function channelOf(subscription: string): string {
+  return subscription.replace(/^(shard )?channel /, '');
+}
+
 /**
- * The groups that got new entries promptly, and the channels that had a subscriber in every poll.
- * @param isShared whether outside clients may come and go, so that their number says nothing
+ * The groups that got new entries promptly, and the channels that had a subscriber in every poll;
+ * with `--subscribers`, only the channels that it covers.
  */
 export function steadyConsumers(
   baseline: readonly ConsumerSample[],
-  isShared: boolean,
+  plan: Plan,
 ): readonly Consumer[] {
+  // Outside clients may come and go, so their number says nothing.
+  const isShared = plan.setup.existing === true;
+  const declared = plan.assert.subscribers;
   const [first] = baseline;
   if (first === undefined || baseline.length < baselineSamples) return [];
   const groups = first.groups.flatMap(({ name }): Consumer[] => {
@@ -54,11 +74,13 @@ export function steadyConsumers(
     return keptUp ? [{ kind: 'group', name }] : [];
   });
   const subscriptions = first.subscriptions.flatMap(({ name }): Consumer[] => {
+    if (declared && !declared.some((entry) => covers(entry, name))) return [];
     const polls = baseline.map((sample) => named(sample.subscriptions, name));
     const counts = new Set(polls.map((poll) => poll?.subscribers ?? 0));
     if (counts.has(0)) return [];
     const subscribers = counts.size === 1 && !isShared ? Math.min(...counts) : 1;
-    return [{ kind: 'subscription', name, subscribers, pods: polls.at(-1)?.pods ?? [] }];
+    const isNamed = declared?.includes(channelOf(name)) === true;
+    return [{ kind: 'subscription', name, subscribers, pods: polls.at(-1)?.pods ?? [], isNamed }];
   });
   return [...groups, ...subscriptions];
 }
@@ -79,7 +101,7 @@ export function stateAfter(
   if (!targets.some(({ pod, role }) => role === 'proxy' || consumer.pods.includes(pod))) {
     return { state: 'unjudged', text: `${name}: not judged, the fault did not hit its shard` };
   }
-  if (most === 0 && samples.some(({ newChannel }) => newChannel)) {
+  if (most === 0 && !consumer.isNamed && samples.some(({ newChannel }) => newChannel)) {
     return { state: 'unjudged', text: `${name}: not judged, a new channel may have replaced it` };
   }
   const polls = samples.filter(({ allListed }) => allListed);

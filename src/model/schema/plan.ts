@@ -230,6 +230,9 @@ export const plan = object('The plan as carried out', {
         ),
       ),
     ),
+    subscribers: optional(
+      list(text('Channel, or prefix with *'), 'Subscriptions that must resume'),
+    ),
     projectToBytes: optional(count('Size of the data to project the measured rates to, bytes')),
     loss: oneOf(['strict', 'window'], 'Whether any acknowledged write may be lost'),
     mustFail: optional(list(oneOf(checkIds, 'Check'), 'Checks that must fail for the run to pass')),

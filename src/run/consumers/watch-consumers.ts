@@ -88,7 +88,7 @@ export async function watchConsumers(
     recorder.record({ kind: 'note', text });
     progress.say(text);
   }
-  const consumers = steadyConsumers(baseline, plan.setup.existing === true).slice(0, maxConsumers);
+  const consumers = steadyConsumers(baseline, plan).slice(0, maxConsumers);
   if (consumers.length === 0) return null;
   const names = new Set(consumers.map(({ name }) => name));
   const steadyOnly = (sample: ConsumerSample): ConsumerSample => ({

@@ -104,14 +104,70 @@ const channel = (subscribers: number, pods = ['redis-0', 'redis-3']) => ({
 const one: Poll = () => channel(1);
 const none: Poll = () => channel(0);
 
+const declaring = (...subscribers: string[]): ScriptOptions => ({
+  plan: (plan) => ({ ...plan, assert: { ...plan.assert, subscribers } }),
+});
+
 describe('a subscriber', () => {
   test.each([
     [1, 0],
     [2, 1],
-  ])('fails the run when %i were there throughout and %i come back', (before, after) => {
+  ])('is inconclusive when %i were there and %i come back, and names the flag', (before, after) => {
     const evaluation = polled(
       () => channel(before),
       () => channel(after),
+    );
+    expect([failedChecks(evaluation), evaluation.verdict]).toEqual([[], 'inconclusive']);
+    expect(check(evaluation, id).observed).toMatch(/left on purpose.*--subscribers news;/);
+  });
+
+  test.each(['news', 'ne*', '*'])('must stay with --subscribers %s', (entry) => {
+    expect(finding(one, none, declaring(entry))?.verdict).toBe('fail');
+    expect(finding(one, one, declaring(entry))?.verdict).toBe('pass');
+  });
+
+  test('may leave with --subscribers none', () => {
+    const evaluation = polled(one, none, declaring('none'));
+    expect(evaluation.verdict).toBe('pass');
+    expect(evaluation.findings.map((found) => found.id)).not.toContain(id);
+  });
+
+  test('may leave when --subscribers lists only another channel', () => {
+    const jobs = { name: 'shard channel jobs', subscribers: 1, pods: ['redis-0'] };
+    const both: Poll = () => ({ subscriptions: [...channel(1).subscriptions, jobs] });
+    expect(finding(both, () => ({ subscriptions: [jobs] }), declaring('jobs'))).toMatchObject({
+      verdict: 'pass',
+      observed: '1 resumed',
+    });
+  });
+
+  test.each([[['nwes']], [['news', 'nwes']]])('is inconclusive for a typo in %j', (entries) => {
+    expect(finding(one, one, declaring(...entries))).toMatchObject({
+      verdict: 'inconclusive',
+      observed: expect.stringContaining('--subscribers nwes: no subscriber was seen'),
+    });
+  });
+
+  test('can be replaced by a new channel only if it was given by a prefix', () => {
+    const renamed: Poll = () => ({ newChannel: true });
+    expect(finding(one, renamed, declaring('news'))?.verdict).toBe('fail');
+    expect(finding(one, renamed, declaring('ne*'))).toBeUndefined();
+  });
+
+  test('that is undecided does not hide a group that stopped', () => {
+    const found = finding((second) => ({ ...keepsUp(second), ...one(second) }), stopped);
+    expect(found?.verdict).toBe('fail');
+    expect(found?.observed).toContain('group workers of stream orders');
+  });
+
+  test.each([
+    [1, 0],
+    [2, 1],
+  ])('fails the run when %i must stay and %i come back', (before, after) => {
+    const evaluation = polled(
+      () => channel(before),
+      () => channel(after),
+      declaring('news'),
     );
     expect(failedChecks(evaluation)).toEqual([id]);
     const { observed, cause } = check(evaluation, id);
@@ -136,6 +192,8 @@ describe('a subscriber', () => {
   });
 
   test('is inconclusive when a server did not list its channels', () => {
-    expect(finding(one, () => ({ allListed: false }))?.verdict).toBe('inconclusive');
+    expect(finding(one, () => ({ allListed: false }), declaring('news'))?.verdict).toBe(
+      'inconclusive',
+    );
   });
 });
