@@ -8,6 +8,7 @@ import { deletionContract } from './deletion.ts';
 import { disturbanceContract } from './disturbances.ts';
 import { evictionContract } from './eviction.ts';
 import { execContract } from './exec.ts';
+import { indexedJobContract } from './indexed-jobs.ts';
 import { nameContract } from './names.ts';
 import { networkContract } from './network.ts';
 import { roleLabelContract } from './role-labels.ts';
@@ -33,6 +34,7 @@ export function providerContract(name: string, open: () => Promise<Provider>): v
       await bench.provider?.dispose();
     });
     controllerContract(bench);
+    indexedJobContract(bench);
     deletionContract(bench);
     evictionContract(bench);
     disturbanceContract(bench);

@@ -1,9 +1,11 @@
+import { KubeApiError } from '../../kube/client/errors.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import { asList, asMap } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube-object.ts';
 import type { Provider, WithoutLoadBalancer } from '../../provider/provider.ts';
 import { authorityOf } from '../../redis/address.ts';
 import type { RunContext } from '../context.ts';
-import { mayExpose } from '../setup/harness/exposure.ts';
+import { isLoadBalancer, mayExpose, withoutLoadBalancers } from '../setup/harness/exposure.ts';
 import { generatorJob } from '../setup/harness/generator-job.ts';
 
 /** The load generators in the cluster that send the load. */
@@ -32,7 +34,7 @@ type RouteContext = Pick<
  */
 export async function chooseLoadRoute(context: RouteContext): Promise<LoadRoute> {
   const { plan, provider } = context;
-  const inside = mayExpose(plan.provider, 'app') ? undefined : provider.withoutLoadBalancer;
+  const inside = fallback(context);
   const disposed = new AbortController();
   const count =
     plan.load.generators ??
@@ -51,6 +53,39 @@ export async function chooseLoadRoute(context: RouteContext): Promise<LoadRoute>
         : { count, appOrigin: await originInCluster(context, servicePorts.get(origin)) },
     [Symbol.dispose]: () => disposed.abort(),
   };
+}
+
+/** Undefined where the load must go through the LoadBalancer. */
+function fallback({ plan, provider }: RouteContext): WithoutLoadBalancer | undefined {
+  return mayExpose(plan.provider, 'app') ? undefined : provider.withoutLoadBalancer;
+}
+
+/**
+ * Applies the objects. If a quota or policy refuses the LoadBalancer of the built-in app and a
+ * generator can replace it, the app gets a ClusterIP Service instead.
+ */
+export async function applyWithFallback(
+  context: RouteContext,
+  objects: readonly KubeObject[],
+): Promise<void> {
+  const { plan, setup, provider, signal } = context;
+  const isOurs = (object: KubeObject) =>
+    setup.app.own && object.metadata.name === setup.app.service && isLoadBalancer(object);
+  try {
+    await provider.apply(objects, signal);
+  } catch (error) {
+    const inside = fallback(context);
+    const isRefused =
+      error instanceof KubeApiError &&
+      error.status < 500 &&
+      error.message.startsWith(`apply Service ${setup.app.service}:`);
+    if (!inside || !isRefused || !objects.some(isOurs)) throw error;
+    if ((await inside.missingRights([generatorJob(setup, plan, 1)], signal)).length > 0)
+      throw error;
+    context.progress.say(error.message);
+    const internal = objects.flatMap((one) => (isOurs(one) ? withoutLoadBalancers([one]) : one));
+    await provider.apply(internal, signal);
+  }
 }
 
 /** Whether one generator replaces the LoadBalancer. The progress and the report then say so. */
@@ -76,7 +111,10 @@ async function fallsBack(
     return false;
   }
   progress.status(`waiting for the address of Service ${setup.app.service}`);
-  const why = await inside.whyUnreachable(setup.app.service, signal);
+  const isRefused = setup.app.own && (await liveService(context)).type === 'ClusterIP';
+  const why = isRefused
+    ? `the cluster refuses LoadBalancer Service ${setup.app.service}`
+    : await inside.whyUnreachable(setup.app.service, signal);
   if (why === null) return false;
   const remark = `${why}, so the load comes from a pod in the cluster, as with --generators 1; --expose app insists on the LoadBalancer`;
   progress.say(remark);
@@ -87,14 +125,19 @@ async function fallsBack(
   return true;
 }
 
+/** The spec of the app's Service in the cluster. */
+async function liveService({ provider, setup, signal }: RouteContext) {
+  const services = await provider.list('Service', null, signal);
+  return asMap(services.find(({ metadata }) => metadata.name === setup.app.service)?.spec);
+}
+
 /** By cluster IP, so that no request depends on the cluster's DNS, which a node fault may stop. */
 async function originInCluster(
-  { provider, setup, signal }: RouteContext,
+  context: RouteContext,
   servicePort: number | undefined,
 ): Promise<string> {
-  const name = setup.app.service;
-  const services = await provider.list('Service', null, signal);
-  const { clusterIP, ports } = asMap(services.find((one) => one.metadata.name === name)?.spec);
+  const name = context.setup.app.service;
+  const { clusterIP, ports } = await liveService(context);
   const port = servicePort ?? asMap(asList(ports)[0]).port;
   if (typeof clusterIP !== 'string' || clusterIP === 'None' || typeof port !== 'number') {
     throw new InfrastructureError(`Service ${name} has no cluster IP and port for the generators`);

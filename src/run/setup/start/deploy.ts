@@ -4,6 +4,7 @@ import { authorityOf } from '../../../redis/address.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
 import { liveServerPods } from '../../../topology/state.ts';
 import type { ObservedContext, RunContext } from '../../context.ts';
+import { applyWithFallback } from '../../load/load-route.ts';
 import { type ObserverClient, openObserver } from '../../watch/observer-client.ts';
 import { type PodWatch, startPodWatch } from '../../watch/pod-watch.ts';
 import { type RedisServer, sentinelOf, serverOf } from '../../watch/world.ts';
@@ -16,7 +17,7 @@ import { observerStarted } from './ready.ts';
 
 /** Applies all objects and saves them in the report, without the values of secrets. */
 export async function deploy(context: RunContext): Promise<void> {
-  const { setup, provider, signal, folder, redact } = context;
+  const { setup, folder, redact } = context;
   const shown = [...(setup.before ?? []), ...setup.applied].map((object) => {
     if (object.kind === 'Secret')
       return { ...object, data: '(left out)', stringData: '(left out)' };
@@ -37,7 +38,7 @@ export async function deploy(context: RunContext): Promise<void> {
     (object) =>
       !(setup.login && awaitsLogin(object)) && !context.installation?.created.has(nameOf(object)),
   );
-  await provider.apply(now, signal);
+  await applyWithFallback(context, now);
   // A pod that fails to start may print a generated password.
   await withLiveSecrets(context);
 }

@@ -126,3 +126,52 @@ test('a Job retries with back-off, gives up at its limit, and completes when a p
   expect(lucky.status.conditions?.map(({ type }) => type)).toEqual(['Complete']);
   expect(lucky.status).toMatchObject({ succeeded: 1, failed: 1 });
 });
+
+function indexedJob(spec: object) {
+  const cluster = fakeCluster();
+  const job = cluster.store.create({
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata: { name: 'j' },
+    spec: { template: template(), completionMode: 'Indexed', ...spec },
+    status: {},
+  });
+  cluster.settle();
+  const pending = () => cluster.store.list('Pod').filter((pod) => pod.status.phase === 'Pending');
+  const end = (index: number, phase: 'Succeeded' | 'Failed') => {
+    for (const pod of pending()) if (pod.spec.hostname === `j-${index}`) cluster.finish(pod, phase);
+    cluster.settle();
+  };
+  const wait = (ms: number) => {
+    cluster.pass(ms);
+    cluster.settle();
+  };
+  return { job, end, wait, running: () => pending().map(({ spec }) => spec.hostname) };
+}
+
+test('an indexed Job backs off one index while the others go on, and gives it up at its limit', () => {
+  const { job, end, wait, running } = indexedJob({ completions: 4, backoffLimitPerIndex: 1 });
+  end(0, 'Failed');
+  for (const index of [1, 2, 3]) {
+    expect(running()).toEqual([`j-${index}`]);
+    end(index, 'Succeeded');
+  }
+  expect(running()).toEqual([]);
+  wait(10_001);
+  expect(running()).toEqual(['j-0']);
+  end(0, 'Failed');
+  expect(job.status).toMatchObject({
+    ...{ completedIndexes: '1-3', failedIndexes: '0' },
+    conditions: [{ type: 'Failed', reason: 'FailedIndexes' }],
+  });
+});
+
+test.each([
+  [{ backoffLimit: 0 }, 'BackoffLimitExceeded'],
+  [{ backoffLimitPerIndex: 0, maxFailedIndexes: 0 }, 'MaxFailedIndexesExceeded'],
+])('with %j one failed index ends the whole Job', (limits, reason) => {
+  const { job, end, running } = indexedJob({ completions: 2, parallelism: 2, ...limits });
+  end(1, 'Failed');
+  expect(job.status.conditions).toMatchObject([{ type: 'Failed', reason }]);
+  expect(running()).toEqual([]);
+});

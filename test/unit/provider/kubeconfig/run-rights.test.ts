@@ -53,6 +53,6 @@ test('the printed Role includes optional rights, which are not demanded', async 
   const optional = optionalRights({ holds: true });
   await expect(
     demandRights(connection, 'shop', rights('', 'pods', 'get'), signal, optional),
-  ).rejects.toThrow(/\(get pods\);[\s\S]*events[\s\S]*leases[\s\S]*rolebindings/);
+  ).rejects.toThrow(/\(get pods\);[\s\S]*events[\s\S]*jobs[\s\S]*leases[\s\S]*rolebindings/);
   await connection.close();
 });

@@ -48,18 +48,23 @@ spec: {selector: {app: shop}, ports: [{port: 80}]}
 ---
 apiVersion: v1
 kind: Service
+metadata: {name: headless}
+spec: {clusterIP: None, selector: {app: shop}, ports: [{port: 80}]}
+---
+apiVersion: v1
+kind: Service
 metadata: {name: elsewhere}
 spec: {type: ExternalName, externalName: db.example}
 `,
   'running.yaml',
 );
-const existing = (service: string | null, settings: Settings = {}) =>
+const existing = (service: string | null, settings: Settings = {}, load: object = {}) =>
   prepareSetup(
     {
       ...plan,
       provider: provider(settings),
       setup: { ...plan.setup, topology: null, existing: true, nodeTimeoutMs: null },
-      load: { ...plan.load, service },
+      load: { ...plan.load, service, ...load },
     },
     'r1',
     { ...where, existing: running },
@@ -99,6 +104,19 @@ test("the user's internal app is reached by port-forward unless exposed", async 
   expect(publicNames(await existing('shop', { expose: ['app'] }))).toEqual(['shop-rkc-load']);
 });
 
+test('with generators no LoadBalancer is added unless it is asked for', async () => {
+  const load = { generators: 2 };
+  for (const service of [null, 'shop', 'headless']) {
+    const setup = await existing(service, {}, load);
+    expect(publicNames(setup)).toEqual([]);
+    expect(setup.remarks.join()).not.toContain('port-forward');
+  }
+  expect((await existing('headless', {}, load)).app.service).toBe('headless-rkc-load');
+  expect(publicNames(await existing(null, { expose: ['app'] }, load))).toEqual([
+    'hit-counter-lb-r1',
+  ]);
+});
+
 test('every LoadBalancer that we add has the source ranges and the annotations', async () => {
   const settings: Settings = {
     expose: ['app', 'redis'],
@@ -129,7 +147,7 @@ test("beside the user's data our app has no public page, and the observer no ext
   expect(textOf(setup, 'hit-counter-r1')).toContain('{"name":"RKC_PAGE","value":"none"}');
   expect(textOf(setup, 'hit-counter-r1')).toContain('{"name":"rkc-token-r1","key":"token"}');
   expect(textOf(setup, 'rkc-observer-r1')).toContain(
-    '{"name":"RKC_SERVICES","value":"cache,shop"}',
+    '{"name":"RKC_SERVICES","value":"cache,shop,headless"}',
   );
   expect(textOf(await shipped(), 'hit-counter')).toContain('{"name":"RKC_PAGE","value":"public"}');
 });

@@ -21,7 +21,7 @@ test('admits our pods only to pods that a policy isolates', () => {
   const added = harnessNetworkPolicies([policy('in', { podSelector, ingress: [] }), egressOnly]);
   expect(added.map(({ metadata }) => metadata.name)).toEqual(['rkc-door-0', 'rkc-own']);
   expect(added[0]?.spec).toMatchObject({ podSelector, ingress: [{ from: [{}] }] });
-  expect(JSON.stringify(added[0]?.spec)).toContain('"values":["app","observer"]');
+  expect(JSON.stringify(added[0]?.spec)).toContain('"values":["app","observer","generator"]');
 });
 
 test("the load is admitted to the app's target ports, on those of its pods that are isolated", () => {
