@@ -166,9 +166,9 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     return await runIn(workspace, ['--manifests', path, '--form', 'tool']);
   }
 
-  async function runIn(workspace: Workspace, flags: readonly string[]) {
+  async function runIn(workspace: Workspace, flags: readonly string[], { hasCloud = true } = {}) {
     const namespace = `rkc-run-${++runs}`;
-    cloud.serve(namespace);
+    if (hasCloud) cloud.serve(namespace);
     const where = ['--kubeconfig', cluster.kubeconfig, '--namespace', namespace];
     const allowed = ['--context', cluster.context, '--allow-context', cluster.context];
     const args = ['run', '--provider', 'kubeconfig', ...where, ...allowed, ...flags];
@@ -209,6 +209,7 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     const refused = await runTool(workspace, args);
     expect(refused.exitCode, refused.stderr).toBe(64);
     const role = parse(/^apiVersion:.*\n(?:.+\n)+/m.exec(refused.stderr)?.[0] ?? '') as KubeObject;
+    expect(role.rules).toContainEqual(expect.objectContaining({ resources: ['jobs'] }));
     const binding = {
       ...{ apiVersion: role.apiVersion, kind: 'RoleBinding', metadata: { name } },
       roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: role.metadata.name },
@@ -261,12 +262,13 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     },
   );
 
-  test('Sentinels: one is promoted, and the Service of the master leads to it', async () => {
+  test('Sentinels without a load balancer controller: a generator sends the load, one is promoted, and the Service of the master leads to it', async () => {
     using workspace = openWorkspace();
     const once = ['--topology', 'sentinel', '--failovers', '1', '--away', '1s'];
-    const { report, exitCode, output } = await runIn(workspace, once);
+    const { report, exitCode, output } = await runIn(workspace, once, { hasCloud: false });
     expect(redChecks(report), output).toEqual([]);
     expect(exitCode, output).toBe(0);
+    expect(report.environment.fidelity.join()).toMatch(/no controller gives .* --generators 1/);
     expect(report.faults.map(({ mode }) => mode)).toEqual(['promoted']);
     for (const id of ['sentinels-agree', 'no-ghosts', 'endpoint-follows-master'] as const) {
       expect(finding(report, id).verdict, output).toBe('pass');

@@ -51,6 +51,7 @@ async function placeOf(plan: Plan, runId: string, signal: AbortSignal): Promise<
       ...{ kubeconfig, context, allowContext, namespace },
       secrets: sources.flatMap((source) => (source.kind === 'secret' ? [source.name] : [])),
       breaks: !plan.faults.assertOnly,
+      generators: plan.load.generators !== undefined,
     },
     signal,
   );
