@@ -1,12 +1,13 @@
 import type { RunEvent } from '../model/event.ts';
 import type { Plan } from '../model/plan.ts';
-import { hostStalls } from '../rules/host-stall.ts';
+import { hostStalls, merged } from '../rules/host-stall.ts';
 import { topologyOf } from '../topology/catalogue.ts';
 import type { WorldState } from '../topology/state.ts';
 import type { Settings, Topology } from '../topology/topology.ts';
 import { acknowledgedTimes } from './acknowledged.ts';
 import { takeovers } from './availability/takeovers.ts';
 import { type Ledgers, openLedgers } from './counter/ledgers.ts';
+import { indexGenerators, withClockSteps } from './generators.ts';
 import { coverageOf } from './guards/coverage.ts';
 import { missingEvents } from './guards/whole-events.ts';
 import { missingRequests } from './guards/whole-history.ts';
@@ -38,7 +39,7 @@ export function indexEvidence(evidence: Evidence): RunIndex {
     timingKnown: settings.known,
     endUs,
     allowance: ofKind(events, 'allowance')[0] ?? { podMs: 0, allMs: 0, ordered: false },
-    stalls: hostStalls(events),
+    stalls: merged([...hostStalls(events), ...(ofLoad.generators?.stalls ?? [])]),
     coverage: coverageOf(events, endUs),
     eventsIncomplete: missingEvents(recorded),
     takeovers: takeovers({ events, faults, topology, load: ofLoad.load }),
@@ -50,17 +51,20 @@ export function indexLoad(
   evidence: Pick<Evidence, 'plan' | 'events' | 'operations' | 'ledgers'>,
   topology: Topology,
 ) {
-  const { events } = evidence;
-  const history = isHistory(evidence.operations)
-    ? evidence.operations
-    : historyOf(evidence.operations);
+  const { events, plan, operations } = evidence;
+  const history = withClockSteps(
+    isHistory(operations) ? operations : historyOf(operations),
+    events,
+  );
   const initial = ofKind(events, 'initial');
   const page = ofKind(events, 'app').at(-1)?.page;
   const home = page?.master === undefined ? undefined : page;
   const slotOf = new Map(initial.map(({ key, slot }) => [key, slot]));
   const load = loadPeriod(events, history);
+  const generators = indexGenerators({ events, history, plan, load });
   return {
     history,
+    generators,
     ledgers: evidence.ledgers ?? ledgersOf(history, events),
     slotOf,
     covers: (shard: string, key: string) =>
@@ -69,7 +73,7 @@ export function indexLoad(
     keys: [...new Set([...initial.map(({ key }) => key), ...history.keys])].sort(),
     acknowledgedUs: acknowledgedTimes(history),
     load,
-    historyIncomplete: missingRequests({ events, history, plan: evidence.plan }),
+    historyIncomplete: missingRequests({ events, history, plan, generators }),
   };
 }
 

@@ -88,6 +88,32 @@ export interface Takeover {
   readonly text: string;
 }
 
+/** What the evidence says about one generator pod. Times are µs since run start. */
+export interface Generator {
+  readonly index: number;
+  /** Its lines in the history, and how many of them it never reported. */
+  readonly slots: number;
+  readonly unreported: number;
+  /** When its first and its last line were due; null when it has none. */
+  readonly schedule: { readonly firstUs: number; readonly lastUs: number } | null;
+  /** Every slot that was due before this moment was reported. */
+  readonly reportedUntilUs: number;
+  /** Why the run gave it up; null when it did not. */
+  readonly lost: string | null;
+  /** Its lines end well before the load did. */
+  readonly endsEarly: boolean;
+  readonly keys: ReadonlySet<string>;
+}
+
+/** The generator pods of a run. */
+export interface Generators {
+  readonly pods: readonly Generator[];
+  /** The largest error of any request's times. */
+  readonly clockErrorUs: number;
+  /** When a pod was behind its schedule. No host sample shows that, as it may run elsewhere. */
+  readonly stalls: readonly HostStall[];
+}
+
 /** The evidence in order, with everything that several checks need from it. */
 export interface RunIndex {
   readonly plan: Plan;
@@ -97,6 +123,8 @@ export interface RunIndex {
   /** Sorted by time. */
   readonly events: readonly RunEvent[];
   readonly history: History;
+  /** Null when the run sent the load itself. */
+  readonly generators: Generators | null;
   readonly ledgers: Ledgers;
   readonly faults: readonly IndexedFault[];
   readonly timing: Timing;
@@ -111,7 +139,7 @@ export interface RunIndex {
   covers(shard: string, key: string): boolean;
   /** The load's keys, sorted. */
   readonly keys: readonly string[];
-  /** When the acknowledged requests of a key ended, ascending. */
+  /** When the acknowledged requests of a key ended at the latest, ascending. */
   acknowledgedUs(key: string): Float64Array;
   /** From the first scheduled request to the beginning of the drain; null without load. */
   readonly load: Span | null;

@@ -1,3 +1,4 @@
+import { isUnreported } from '../checker/generators.ts';
 import { type History, outcomeCodes } from '../checker/history.ts';
 import type { Span } from '../model/duration.ts';
 
@@ -17,7 +18,7 @@ export function rateSlices(history: History, span: Span, slices: number): RateSl
   const counts = [0, 1, 2].map(() => new Float64Array(slices));
   for (let index = 0; index < size; index++) {
     const slice = Math.floor(((endUs[index] ?? 0) - span.fromUs) / widthUs);
-    if (slice < 0 || slice >= slices) continue;
+    if (slice < 0 || slice >= slices || isUnreported(history, index)) continue;
     const column = counts[outcome[index] ?? 0];
     if (column) column[slice] = (column[slice] ?? 0) + 1;
   }

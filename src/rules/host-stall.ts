@@ -15,7 +15,7 @@ export interface HostStall {
 }
 
 /** A sample counts as fully stalled when the load generator or our event loop lagged more, ms. */
-const maxLagMs = 250;
+export const maxLagMs = 250;
 /** The share of all CPU time that the hypervisor gave to others. */
 const maxStealShare = 0.2;
 /**
@@ -75,7 +75,9 @@ function measuredStalls(events: readonly RunEvent[]): readonly HostStall[] {
   const underPressure = sustainedPressure(hosts);
   return merged([
     ...spans(hosts, (host, index) => shareOfHost(host, underPressure[index] ?? false)),
-    ...spans(generators, ({ maxLagUs }) => (maxLagUs > maxLagMs * 1000 ? 1 : 0)),
+    ...[...Map.groupBy(generators, ({ generator }) => generator).values()].flatMap((samples) =>
+      spans(samples, ({ maxLagUs }) => (maxLagUs > maxLagMs * 1000 ? 1 : 0)),
+    ),
     ...spans(observers, ({ runDelay }) => runDelayShare(runDelay)),
   ]);
 }

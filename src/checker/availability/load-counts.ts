@@ -1,5 +1,6 @@
 import { masteredShards } from '../../model/fault.ts';
 import { firstFrom } from '../ascending.ts';
+import { isUnreported } from '../generators.ts';
 import { outcomeCodes } from '../history.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
 import type { Recovery } from '../structure/convergence.ts';
@@ -41,8 +42,11 @@ function during(run: RunIndex, fault: IndexedFault, recovery: Recovery): LoadCou
   const end = Math.max(first, firstFrom(history.startUs, toUs, true));
   const shards = masteredShards(fault.targets);
   const isVictim = history.keys.map((key) => shards.some((shard) => run.covers(shard, key)));
+  let started = 0;
   let victims = 0;
   for (let index = first; index < end; index++) {
+    if (isUnreported(history, index)) continue;
+    started++;
     if (isVictim[history.key[index] ?? 0]) victims++;
   }
   // The load follows a schedule whatever the servers do, so its rate tells how many requests there
@@ -51,7 +55,7 @@ function during(run: RunIndex, fault: IndexedFault, recovery: Recovery): LoadCou
   const share = isVictim.filter(Boolean).length / Math.max(1, isVictim.length);
   return {
     scheduled,
-    started: end - first,
+    started,
     victims: shards.length === 0 ? null : victims,
     victimsScheduled: scheduled * share,
   };

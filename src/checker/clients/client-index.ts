@@ -9,6 +9,9 @@ const ofReference: ReadonlySet<string> = new Set([
   'counter-read',
   'ledger',
   'generator',
+  'generators',
+  'generator-clock',
+  'generator-lost',
   'idle-growth',
   'deliveries',
 ]);

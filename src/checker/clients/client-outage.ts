@@ -7,6 +7,7 @@ import { budgetOf } from '../availability/outage/budget.ts';
 import { type Gap, longestGaps } from '../availability/outage/longest-gaps.ts';
 import { openGaps } from '../availability/outage/open-end.ts';
 import { victimKeys } from '../availability/outage/victim-downtime.ts';
+import { unloadedKeys } from '../generators.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
 import { requireCoverage } from '../guards/require-coverage.ts';
 import { concurrentFaults, during, isOwnApp, ofKind, type RunIndex } from '../run-index.ts';
@@ -128,10 +129,14 @@ function restartUs({ events }: RunIndex, fault: FaultAccount['fault']): number |
 
 /**
  * How long Redis took no writes, on any shard and on those that the fault did not hit. A user's app
- * is no reference, so there the observer's own writes tell.
+ * is no reference, nor is a load that lost a key, so there the observer's own writes tell.
  */
 function redisOutage(reference: RunIndex, { fault, victims }: FaultAccount, span: Span) {
-  if (!isOwnApp(reference) || reference.load === null) {
+  if (
+    !isOwnApp(reference) ||
+    reference.load === null ||
+    unloadedKeys(reference, span.toUs).length > 0
+  ) {
     const outages = victims.map(({ moments: { lastAckUs, firstAckUs } }) =>
       lastAckUs === null ? 0 : lengthMs({ fromUs: lastAckUs, toUs: firstAckUs ?? span.toUs }),
     );

@@ -5,6 +5,7 @@ import {
   isDuring,
   type LossWindow,
 } from '../data/loss-window.ts';
+import { wideningUs } from '../generators.ts';
 import { describe, type History, isAcknowledged, type OpIndex } from '../history.ts';
 import type { RunIndex } from '../run-index.ts';
 import { type Storage, storageOf } from '../structure/storage.ts';
@@ -91,11 +92,16 @@ export function lossesOf(
     ).length;
     if (count > 0) unlooked.push(`${count} acknowledged increments were lost when ${doubt.text}`);
   }
-  const known = errorUs !== null && errorUs <= maxClockErrorUs;
+  // The window is on the observer's clock and the write on its generator's, so both errors count.
+  const bothUs = [...windowOf.keys()].reduce(
+    (most, index) => Math.max(most, (errorUs ?? 0) + wideningUs(run.history, index)),
+    0,
+  );
+  const known = errorUs !== null && bothUs <= maxClockErrorUs;
   const clockText =
     errorUs === null
       ? "the observer's clock was never compared with ours, so the window of loss is not known"
-      : `the clocks may differ by ${errorUs / 1000} ms, more than the ${maxClockErrorUs / 1000} ms that the window of loss allows`;
+      : `the clocks may differ by ${bothUs / 1000} ms, more than the ${maxClockErrorUs / 1000} ms that the window of loss allows`;
   return {
     windows,
     allowed: new Set(windowOf.keys()),

@@ -145,6 +145,12 @@ export const warningFixes = {
   },
   'projected-memory': raiseMemoryLimit,
   'projected-maxmemory': raiseMaxmemory,
+  'generator-lost': {
+    summary:
+      'Find out from the events what ended the pod or cut it off, and run again where nothing evicts it, or without --generators',
+    snippet: shell('kubectl get events --all-namespaces --field-selector involvedObject.kind=Pod'),
+    at: [],
+  },
 } satisfies Record<string, Advice>;
 
 /** A warning can be added to the catalogue only once it has a fix here. */

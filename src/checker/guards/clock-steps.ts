@@ -1,5 +1,5 @@
 import type { Span } from '../../model/duration.ts';
-import { ofKind, type RunIndex } from '../run-index.ts';
+import { type EventOf, ofKind, type RunIndex } from '../run-index.ts';
 
 /** Between two echoes, one of the two clocks was set or stopped; `errorUs` says by how much. */
 interface ClockStep extends Span {
@@ -11,7 +11,24 @@ interface ClockStep extends Span {
  * echoes of the same process.
  */
 export function clockSteps({ events }: Pick<RunIndex, 'events'>): readonly ClockStep[] {
-  const echoes = ofKind(events, 'clock');
+  return stepsIn(ofKind(events, 'clock'));
+}
+
+/**
+ * The same for the clocks of the generator pods. The true offset may lie at the far end of either
+ * echo's error, so that is a part of the step.
+ */
+export function generatorClockSteps({ events }: Pick<RunIndex, 'events'>): readonly ClockStep[] {
+  const byPod = Map.groupBy(ofKind(events, 'generator-clock'), ({ generator }) => generator);
+  return [...byPod.values()].flatMap((echoes) =>
+    stepsIn(echoes).map((step) => {
+      const ends = echoes.filter(({ atUs }) => atUs === step.fromUs || atUs === step.toUs);
+      return { ...step, errorUs: step.errorUs + Math.max(...ends.map(({ errorUs }) => errorUs)) };
+    }),
+  );
+}
+
+function stepsIn(echoes: readonly Omit<EventOf<'clock'>, 'kind'>[]): readonly ClockStep[] {
   return echoes.flatMap((echo, index) => {
     const before = echoes[index - 1];
     if (!before || before.boot !== echo.boot) return [];

@@ -4,6 +4,7 @@ import type { Plan } from '../../model/plan.ts';
 import { firstFrom } from '../ascending.ts';
 import { type LoadCounts, loadCounts } from '../availability/load-counts.ts';
 import { errorsInGap } from '../availability/outage/gap-errors.ts';
+import { unloadedKeys } from '../generators.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { type Recovery, recoveryMs } from '../structure/convergence.ts';
 import { stalledDuring, stalledMs, stallText } from './host-stalls.ts';
@@ -44,6 +45,7 @@ export function loadFinding(run: RunIndex, fault: IndexedFault, recovery: Recove
   const needs = loadNeeds(run.plan, run.keys.length);
   const counts = loadCounts(run, fault, recovery);
   const unmet = [
+    ...unloadedGuards(run, fault.endUs),
     ...beforeGuards(counts.before, needs),
     ...duringGuards(counts, needs),
     ...afterGuards(run, fault, recovery, counts, needs),
@@ -94,7 +96,11 @@ export function loadWithoutFault(run: RunIndex): Finding | null {
     answers.length === 0
       ? stallMs >= 1000
       : mostlyLate(run, toUs) && stalledDuring(run, run.load.fromUs, toUs);
-  const reason = [...(starved ? [stallText(stallMs)] : []), ...answers];
+  const reason = [
+    ...unloadedGuards(run, toUs),
+    ...(starved ? [stallText(stallMs)] : []),
+    ...answers,
+  ];
   return {
     id: 'load-sufficient',
     verdict: 'inconclusive',
@@ -145,6 +151,13 @@ function loadEvidence(run: RunIndex, recovery: Recovery, counts: LoadCounts): re
     `the generator was at most ${formatMs(lagUs / 1000)} late in ${samples.length} samples, with at most ${inFlight} requests at a time`,
     `the observer was silent for at most ${formatMs(blindUs / 1000)}`,
   ];
+}
+
+function unloadedGuards(run: RunIndex, toUs: number): string[] {
+  return unloadedKeys(run, toUs).map(
+    ({ key, last }) =>
+      `${key} had no load from ${momentText(last.reportedUntilUs)} on, because generator ${last.index} ${last.lost === null ? 'stopped' : `was lost: ${last.lost}`}`,
+  );
 }
 
 function beforeSymptoms(before: LoadCounts['before'], needs: LoadNeeds): Pick<Finding, 'symptoms'> {
@@ -220,13 +233,19 @@ function generatorGuards(run: RunIndex): string[] {
   const { load } = run;
   if (load === null) return [];
   const samples = ofKind(run.events, 'generator');
-  const { maxInFlight } = run.plan.load;
+  const { maxInFlight } = ofKind(run.events, 'generators')[0] ?? run.plan.load;
+  const errorMs = (run.generators?.clockErrorUs ?? 0) / 1000;
   const full = samples.find(
     ({ inFlight, atUs }) => inFlight >= maxInFlight && atUs <= load.toUs + sampleUs,
   );
   return [
     ...(samples.length === 0 ? ['the generator did not report how late it was'] : []),
     ...(run.historyIncomplete === null ? [] : [run.historyIncomplete]),
+    ...(errorMs > maxBlindMs
+      ? [
+          `a generator's clock and ours may differ by ${formatMs(errorMs)}, so the times of the requests are not known`,
+        ]
+      : []),
     ...(full
       ? [
           `the generator had ${maxInFlight} requests open at ${momentText(full.atUs)} and had to wait, so it is not known whether the others would have been acknowledged`,

@@ -1,7 +1,9 @@
 import { traitsOf } from '../../fault/catalogue.ts';
+import { momentText } from '../../model/duration.ts';
 import type { CheckId, Finding } from '../../model/finding.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
+import { unloadedKeys } from '../generators.ts';
 import { type IndexedFault, ofKind, type RunIndex, worldAt } from '../run-index.ts';
 import { missingRefusals } from '../structure/auth.ts';
 import { missingMetrics } from '../structure/metrics.ts';
@@ -38,17 +40,17 @@ const missing: Readonly<Record<CheckId, Missing>> = {
   'counter-continuity': uncounted,
   'no-duplicates': uncounted,
   linearizable: uncounted,
-  'outage-within-budget': nothing, // judged by the load, which load-sufficient counts for each shard
+  'outage-within-budget': unloaded, // load-sufficient counts the load of each shard
   'data-kept': unplanted,
   'auth-enforced': missingRefusals,
   'single-master': nothing,
   'sentinels-agree': nothing,
   'no-ghosts': nothing,
   'endpoint-follows-master': nothing,
-  'app-consumers-resume': nothing, // a server showed each one at work
-  'subscribers-resume': nothing, // judged by the load, like the outage
-  'jobs-processed': nothing, // each job was seen to be processed
-  'consumers-resume': nothing, // an unobserved delivery only makes a pause longer
+  'app-consumers-resume': unloaded, // a server showed each one at work
+  'subscribers-resume': unloaded, // judged by the load, like the outage
+  'jobs-processed': unloaded, // each job was seen to be processed
+  'consumers-resume': unloaded, // an unobserved delivery only makes a pause longer
   metrics: missingMetrics,
   'upgrade-accepted': nothing, // the API server answered
   'client-survives': nothing, // each of its parts was asked
@@ -177,9 +179,18 @@ function uncounted(run: RunIndex): readonly string[] {
       .map(({ key }) => key),
   );
   const ours = ownApp(run);
-  return run.keys.flatMap((key) => [
+  const unread = run.keys.flatMap((key) => [
     ...(begun.has(key) ? [] : [`${key} before the load`]),
     ...(read.has(key) ? [] : [`${key} after the load`]),
     ...(ours && run.ledgers.entriesOf(key) === null ? [`the whole ledger of ${key}`] : []),
   ]);
+  return [...unread, ...unloaded(run, null)];
+}
+
+/** Keys whose generators were all gone before the end of the fault's span, or of the load. */
+function unloaded(run: RunIndex, fault: IndexedFault | null): readonly string[] {
+  return unloadedKeys(run, fault?.endUs).map(
+    ({ key, last }) =>
+      `${key} under load after ${momentText(last.reportedUntilUs)}, when generator ${last.index} stopped reporting`,
+  );
 }

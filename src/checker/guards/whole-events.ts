@@ -49,8 +49,10 @@ export function missingEvents(events: readonly RunEvent[]): string | null {
 
 function backwards(inOrder: readonly RunEvent[]): string | null {
   const latest = new Map<RunEvent['kind'], number>();
-  for (const { kind, atUs } of inOrder) {
-    if (!beats.has(kind)) continue;
+  for (const event of inOrder) {
+    const { kind, atUs } = event;
+    // The samples of generator pods are recorded when they arrive.
+    if (!beats.has(kind) || 'generator' in event) continue;
     const beforeUs = latest.get(kind) ?? atUs;
     if (beforeUs - atUs > mostBackUs) {
       return `according to the record it was ${momentText(atUs)} after it had been ${momentText(beforeUs)}: a clock was set, so the order of events is not known`;

@@ -1,10 +1,11 @@
 import { momentText } from '../../model/duration.ts';
 import { firstFrom } from '../ascending.ts';
+import { clockSlackUs, isUnreported } from '../generators.ts';
 import type { History } from '../history.ts';
-import { ofKind, type RunIndex } from '../run-index.ts';
+import { type Generators, ofKind, type RunIndex } from '../run-index.ts';
 import { isNumbered } from './whole-events.ts';
 
-type Counted = Pick<RunIndex, 'events' | 'history' | 'plan'>;
+type Counted = Pick<RunIndex, 'events' | 'history' | 'plan' | 'generators'>;
 
 /**
  * The generator's samples and the history use the same clock, so they cannot differ by more than
@@ -19,7 +20,8 @@ const apartS = 0.05;
  * acknowledgement. Null when everything agrees.
  */
 export function missingRequests(run: Counted): string | null {
-  const { events, history, plan } = run;
+  const { events, history, plan, generators } = run;
+  if (generators !== null) return missingOfPods(run, generators);
   const samples = ofKind(events, 'generator');
   const started = samples.reduce((sum, sample) => sum + sample.started, 0);
   // Only for numbered events, because older versions lack the samples and had requests outside the
@@ -39,6 +41,57 @@ export function missingRequests(run: Counted): string | null {
     return `by ${momentText(sample.atUs)} the generator had counted ${counted} started requests and the history has ${held}: lines are missing, or their times come from different clocks`;
   }
   return null;
+}
+
+/** The same for each generator pod. Its times are only as exact as its clock. */
+function missingOfPods(run: Counted, { pods }: Generators): string | null {
+  const rate = run.plan.load.rate / pods.length;
+  const slackUs = clockSlackUs(run);
+  const samples = ofKind(run.events, 'generator');
+  for (const { index, slots, schedule, endsEarly } of pods) {
+    if (schedule === null) return `the history has no request of generator ${index}`;
+    const own = samples.filter(({ generator }) => generator === index);
+    const wanted = Math.max(
+      own.reduce((sum, { started }) => sum + started, 0),
+      Math.round(((schedule.lastUs - schedule.firstUs - slackUs) * rate) / 1e6) + 1,
+    );
+    if (slots < wanted) {
+      return `the history has ${slots} of the ${wanted} requests that generator ${index} started, so what happened to the others is not known`;
+    }
+    if (endsEarly) {
+      return `the requests of generator ${index} end at ${momentText(schedule.lastUs)}, before the load did, so what happened to the others is not known`;
+    }
+  }
+  const slack = Math.max(2, rate * apartS);
+  const [surely, possibly] = [
+    startedCounter(run.history, true),
+    startedCounter(run.history, false),
+  ];
+  const counted = pods.map(() => 0);
+  for (const { generator = 0, started, atUs } of samples) {
+    const count = (counted[generator] ?? 0) + started;
+    counted[generator] = count;
+    // The sample's own time has an error too.
+    const least = surely(generator, atUs - 1.5 * slackUs);
+    const most = possibly(generator, atUs + 0.5 * slackUs);
+    if (count >= least - slack && count <= most + slack) continue;
+    return `by ${momentText(atUs)} generator ${generator} had counted ${count} started requests and the history has ${count < least ? least : most}: lines are missing, or their times come from different clocks`;
+  }
+  return null;
+}
+
+/** Counts a pod's requests whose intervals begin by a moment. The moments must ascend. */
+function startedCounter(history: History, onlyReported: boolean) {
+  const counts: number[] = [];
+  let next = 0;
+  return (generator: number, byUs: number): number => {
+    for (; next < history.size && (history.startUs[next] ?? 0) <= byUs; next++) {
+      if (onlyReported && isUnreported(history, next)) continue;
+      const pod = history.generators?.index[next] ?? 0;
+      counts[pod] = (counts[pod] ?? 0) + 1;
+    }
+    return counts[generator] ?? 0;
+  };
 }
 
 /** How many requests the schedule has between the first and the last one in the history. */

@@ -1,5 +1,6 @@
 import type { FaultTarget } from '../../model/fault.ts';
 import type { Contradiction, Finding } from '../../model/finding.ts';
+import { wideningUs } from '../generators.ts';
 import { isAcknowledged, type OpIndex } from '../history.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
@@ -65,7 +66,8 @@ export function storageOf(run: RunIndex): Storage {
   return {
     ofWrite(account, lost) {
       if (oldestUs(account.key) < (history.startUs[lost] ?? 0)) return 'sure';
-      return contradictionSince(history.endUs[lost] ?? 0, ownerOf(account.key));
+      const earliestUs = (history.endUs[lost] ?? 0) - 2 * wideningUs(history, lost);
+      return contradictionSince(earliestUs, ownerOf(account.key));
     },
     ofKey: (key) => contradictionSince(Number.NEGATIVE_INFINITY, ownerOf(key)),
   };

@@ -18,6 +18,7 @@ import { unfitReplicas } from '../profile/replica-differences.ts';
 import type { RunIndex } from '../run-index.ts';
 import { appRestarts, staleSentinelReplicas, unpersistedMasters } from './detectors.ts';
 import { emptyMasterServices, unpromotableReplicas } from './failover.ts';
+import { generatorLosses } from './generators.ts';
 import { notSpread } from './placement.ts';
 import { failedHooks, hooksOverGrace } from './stop-hooks.ts';
 
@@ -150,5 +151,9 @@ export const warningCatalogue: Readonly<Record<WarningId | Risk['id'], WarningEn
   'projected-maxmemory': {
     summary: "projection: a shard's data exceeds maxmemory",
     detect: projected(dataAgainstMaxmemory),
+  },
+  'generator-lost': {
+    summary: 'a generator pod stopped reporting, so its remaining requests are indeterminate',
+    detect: generatorLosses,
   },
 };

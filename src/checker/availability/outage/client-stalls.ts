@@ -1,6 +1,7 @@
 import type { Span } from '../../../model/duration.ts';
 import { masteredShards } from '../../../model/fault.ts';
 import { type HostStall, merged } from '../../../rules/host-stall.ts';
+import { loadedUntilUs } from '../../generators.ts';
 import { isUnderCpuPressure } from '../../guards/host-stalls.ts';
 import { type IndexedFault, isOwnApp, ofKind, type RunIndex } from '../../run-index.ts';
 import { eachGap } from './gaps.ts';
@@ -28,9 +29,13 @@ export function withClientStalls(
   const silentUs = Math.max(leastSilentUs, leastRequests * everyUs);
   for (const key of run.keys) {
     if (!run.slotOf.has(key) || hit.some((shard) => run.covers(shard, key))) continue;
-    const span = { fromUs, toUs, startUs: run.load.fromUs };
+    const span = {
+      fromUs,
+      toUs: Math.min(toUs, loadedUntilUs(run, key)),
+      startUs: run.load.fromUs,
+    };
     // The end of the span closes the last gap.
-    eachGap([run.acknowledgedUs(key), Float64Array.of(toUs)], span, (previousUs, endUs) => {
+    eachGap([run.acknowledgedUs(key), Float64Array.of(span.toUs)], span, (previousUs, endUs) => {
       const gap = { fromUs: previousUs, toUs: endUs };
       if (endUs - previousUs < silentUs) return;
       if (isUnderCpuPressure(run, gap) && takesWrites(run, hit, gap))

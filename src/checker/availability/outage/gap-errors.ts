@@ -1,5 +1,5 @@
 import type { Span } from '../../../model/duration.ts';
-import { rateLimited } from '../../../model/operation.ts';
+import { notReported, rateLimited } from '../../../model/operation.ts';
 import { firstFrom } from '../../ascending.ts';
 import type { History } from '../../history.ts';
 import type { RunIndex } from '../../run-index.ts';
@@ -33,6 +33,6 @@ function* errorsIn(history: History, { key, fromUs, toUs }: Gap) {
   for (let index = firstFrom(history.startUs, fromUs); index < end; index++) {
     if (key !== null && history.keys[history.key[index] ?? 0] !== key) continue;
     const error = history.errors[history.error[index] ?? 0];
-    if (error) yield { error, startUs: history.startUs[index] ?? 0 };
+    if (error && error !== notReported) yield { error, startUs: history.startUs[index] ?? 0 };
   }
 }

@@ -2,6 +2,7 @@ import { traitsOf } from '../../../fault/catalogue.ts';
 import type { Span } from '../../../model/duration.ts';
 import { masteredShards } from '../../../model/fault.ts';
 import { firstFrom } from '../../ascending.ts';
+import { loadedUntilUs } from '../../generators.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { eachGap } from './gaps.ts';
 
@@ -33,10 +34,10 @@ export function longestGaps(
     };
     const ends = keys.map((name) => run.acknowledgedUs(name));
     // Requests that are acknowledged during the drain end no outage; the end of the load does.
-    const span = { fromUs, toUs: Math.min(toUs, load.toUs - 1), startUs: load.fromUs };
-    eachGap(ends, span, visit);
-    if (load.toUs > fromUs && load.toUs <= toUs)
-      visit(Math.max(lastUs, before(ends, fromUs)), load.toUs);
+    const loadedUs = Math.min(load.toUs, loadedUntilUs(run, key));
+    eachGap(ends, { fromUs, toUs: Math.min(toUs, loadedUs - 1), startUs: load.fromUs }, visit);
+    if (loadedUs > fromUs && loadedUs <= toUs)
+      visit(Math.max(lastUs, before(ends, fromUs)), loadedUs);
     return longest;
   });
 }

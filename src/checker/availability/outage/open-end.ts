@@ -1,7 +1,8 @@
 import { formatMs } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
-import { notSent, rateLimited } from '../../../model/operation.ts';
+import { notReported, notSent, rateLimited } from '../../../model/operation.ts';
 import { firstFrom } from '../../ascending.ts';
+import { loadedUntilUs } from '../../generators.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { errorsInGap } from './gap-errors.ts';
 import type { Gap } from './longest-gaps.ts';
@@ -34,13 +35,13 @@ export function withOpenEnd(
 export function openGaps(run: RunIndex): readonly Gap[] {
   const { load, keys, acknowledgedUs } = run;
   if (load === null) return [];
-  const { toUs } = load;
   const gaps = keys
     .map((key): Gap => {
+      const toUs = Math.min(load.toUs, loadedUntilUs(run, key));
       const ends = acknowledgedUs(key);
       return { key, fromUs: ends[firstFrom(ends, toUs, true) - 1] ?? load.fromUs, toUs };
     })
-    .filter(({ fromUs }) => toUs - fromUs > briefUs);
+    .filter(({ fromUs, toUs }) => toUs - fromUs > briefUs);
   const failures = gaps.reduce((sum, gap) => sum + failuresIn(run, gap), 0);
   return failures >= leastFailures ? gaps.sort((a, b) => a.fromUs - b.fromUs) : [];
 }
@@ -49,7 +50,7 @@ function failuresIn({ history }: RunIndex, { key, fromUs }: Gap): number {
   let count = 0;
   for (let index = firstFrom(history.startUs, fromUs); index < history.size; index++) {
     const error = history.errors[history.error[index] ?? 0] ?? null;
-    const isFailure = error !== null && error !== notSent && error !== rateLimited;
+    const isFailure = error !== null && ![notSent, notReported, rateLimited].includes(error);
     if (isFailure && history.keys[history.key[index] ?? 0] === key) count++;
   }
   return count;

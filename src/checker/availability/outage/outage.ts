@@ -2,6 +2,7 @@ import { formatMs, type Span } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { shortened } from '../../evidence.ts';
+import { clockSlackUs, lostGenerators } from '../../generators.ts';
 import { stalledMs, unexplainedOutageMs } from '../../guards/host-stalls.ts';
 import { isNumbered } from '../../guards/whole-events.ts';
 import { phaseUs } from '../../phases.ts';
@@ -143,7 +144,9 @@ function overBudget(outage: Outage): Finding {
   const longest = `${gapText(worst)}${answers === '' ? '' : ` (answers: ${answers})`}`;
   const stalls = withClientStalls(run, fault, outage.span);
   const excessMs = (gap: Span) =>
-    unexplainedOutageMs({ stalls, timing: run.timing }, gap, budgetMs) - budgetMs;
+    unexplainedOutageMs({ stalls, timing: run.timing }, gap, budgetMs) -
+    budgetMs -
+    clockSlackUs(run) / 1000;
   const election = electionsText(run, fault, moments, (givenMs) =>
     gaps.every(
       (gap) => excessMs(gap) <= seldomMs(run, gap) + (spans(gap, moments.promotedUs) ? givenMs : 0),
@@ -167,6 +170,9 @@ function unmeasuredBecause(
   excessMs: (gap: Span) => number,
 ): string | null {
   if (isNumbered(run.events) && run.historyIncomplete !== null) return run.historyIncomplete;
+  if (clockSlackUs(run) > 0 && gaps.every((gap) => excessMs(gap) <= 0)) {
+    return `the generators' clocks may have added ${formatMs(clockSlackUs(run) / 1000)} to it`;
+  }
   if (gaps.every((gap) => excessMs(gap) <= seldomMs(run, gap))) {
     return `a key had a request only every ${formatMs(everyMs(run, worst))}, and its outage may have been that much shorter at both ends; run again with a higher --rate`;
   }
@@ -181,9 +187,13 @@ function unmeasuredBecause(
 /** Requests that come more often than this measure an outage well enough, ms. */
 const oftenMs = 500;
 
-/** The time from one request of a key to the next, or from any to the next, ms. */
-function everyMs({ keys, plan }: RunIndex, { key }: Gap): number {
-  return (1000 * (key === null ? 1 : keys.length)) / plan.load.rate;
+/**
+ * The time from one request of a key to the next, or from any to the next, ms. Generators take
+ * turns, so each lost one may leave out one more.
+ */
+function everyMs(run: RunIndex, { key }: Gap): number {
+  const slots = (key === null ? 1 : run.keys.length) * (1 + lostGenerators(run).length);
+  return (1000 * slots) / run.plan.load.rate;
 }
 
 /**

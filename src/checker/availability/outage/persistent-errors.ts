@@ -1,7 +1,13 @@
 import { formatMs, type Span } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
 import type { HostDependency } from '../../../model/host-dependency.ts';
-import { isTimeout, notSent, rateLimited, serviceUnavailable } from '../../../model/operation.ts';
+import {
+  isTimeout,
+  notReported,
+  notSent,
+  rateLimited,
+  serviceUnavailable,
+} from '../../../model/operation.ts';
 import type { Symptom } from '../../../model/symptom.ts';
 import { firstFrom } from '../../ascending.ts';
 import { type History, isAcknowledged } from '../../history.ts';
@@ -120,7 +126,7 @@ function requestsIn(history: History, fromUs: number, toUs: number): RequestCoun
   for (let index = firstFrom(history.startUs, fromUs); index < history.size; index++) {
     if ((history.startUs[index] ?? 0) >= toUs) break;
     const error = history.errors[history.error[index] ?? 0] ?? 'refused';
-    if (error === notSent) continue;
+    if (error === notSent || error === notReported) continue;
     asked++;
     if (!isAcknowledged(history, index)) errors.set(error, (errors.get(error) ?? 0) + 1);
   }

@@ -1,6 +1,7 @@
 import { formatMs, momentText } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { firstFrom } from '../../ascending.ts';
+import { clockSlackUs, loadedUntilUs } from '../../generators.ts';
 import { stalledDuring, stalledMs } from '../../guards/host-stalls.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { outageSpan } from './longest-gaps.ts';
@@ -27,13 +28,18 @@ export function servedAgain(
   const served = victimKeys(run, fault).map((key) => {
     const ends = run.acknowledgedUs(key);
     const endUs = ends[firstFrom(ends, firstAckUs)] ?? Number.POSITIVE_INFINITY;
-    return { key, endUs: endUs > untilUs ? null : endUs };
+    const loadedUs = Math.min(untilUs, loadedUntilUs(run, key));
+    return { key, loadedUs, endUs: endUs > loadedUs ? null : endUs };
   });
+  const isTooLate = (us: number) =>
+    (us - firstAckUs - clockSlackUs(run)) / 1000 - stalledMs(run, firstAckUs, us) >= servedAgainMs;
   const expected = 'requests are served again once the master takes writes again';
-  const never = served.filter(({ endUs }) => endUs === null).map(({ key }) => key);
-  const forMs = (untilUs - firstAckUs) / 1000;
-  if (never.length > 0) {
-    if (forMs - stalledMs(run, firstAckUs, untilUs) < servedAgainMs) return null;
+  const unserved = served.filter(({ endUs }) => endUs === null);
+  if (unserved.length > 0) {
+    const proven = unserved.filter(({ loadedUs }) => isTooLate(loadedUs));
+    if (proven.length === 0) return null;
+    const never = proven.map(({ key }) => key);
+    const forMs = (Math.min(...proven.map(({ loadedUs }) => loadedUs)) - firstAckUs) / 1000;
     return {
       verdict: 'fail',
       expected,
@@ -45,7 +51,7 @@ export function servedAgain(
   if (served.length === 0) return null;
   const lastUs = Math.max(...served.map(({ endUs }) => endUs ?? firstAckUs));
   const lateMs = (lastUs - firstAckUs) / 1000;
-  const isLate = lateMs - stalledMs(run, firstAckUs, lastUs) >= servedAgainMs;
+  const isLate = isTooLate(lastUs);
   return {
     verdict: isLate ? 'fail' : 'pass',
     expected,

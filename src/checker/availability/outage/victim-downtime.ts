@@ -4,6 +4,7 @@ import { stepOfFault } from '../../../model/fault-step.ts';
 import { shortenedToMs } from '../../../rules/handover.ts';
 import { holdAfterPromotionMs } from '../../../rules/hold-after-promotion.ts';
 import { firstFrom } from '../../ascending.ts';
+import { clockSlackUs, loadedUntilUs } from '../../generators.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
 import type { Moments } from '../timeline.ts';
 
@@ -89,7 +90,7 @@ export function downtimeTooShort(
  * (`min-replicas-to-write` answers NOREPLICAS), and a slow client is not to blame. Empty otherwise.
  */
 export function unwritableWhileDown(
-  run: Pick<RunIndex, 'keys' | 'covers' | 'acknowledgedUs'>,
+  run: Pick<RunIndex, 'keys' | 'covers' | 'acknowledgedUs' | 'generators'>,
   fault: IndexedFault,
   { lastAckUs, firstAckUs }: VictimDowntime,
   away: Away,
@@ -112,14 +113,15 @@ export function victimKeys(
  * perhaps only its return ended the outage.
  */
 export function unwritableKeys(
-  run: Pick<RunIndex, 'keys' | 'covers' | 'acknowledgedUs'>,
+  run: Pick<RunIndex, 'keys' | 'covers' | 'acknowledgedUs' | 'generators'>,
   fault: IndexedFault,
   away: Away,
 ): readonly string[] {
-  const keys = victimKeys(run, fault);
+  const keys = victimKeys(run, fault).filter((key) => loadedUntilUs(run, key) >= away.toUs);
+  const toUs = away.toUs + clockSlackUs(run);
   const silent = (key: string) => {
     const ends = run.acknowledgedUs(key);
-    return (ends[firstFrom(ends, away.fromUs)] ?? Number.POSITIVE_INFINITY) > away.toUs;
+    return (ends[firstFrom(ends, away.fromUs)] ?? Number.POSITIVE_INFINITY) > toUs;
   };
   return keys.every(silent) ? keys : [];
 }

@@ -1,4 +1,5 @@
 import { firstFrom } from '../../../checker/ascending.ts';
+import { isUnreported } from '../../../checker/generators.ts';
 import type { History, OpIndex } from '../../../checker/history.ts';
 import type { Span } from '../../../model/duration.ts';
 import { secondsOf } from '../../rate-slices.ts';
@@ -45,7 +46,7 @@ export function requestPoints(history: History, span: Span, most: number): Reque
  * there is no room for all.
  */
 function rasterise(
-  { startUs, outcome, latencyUs }: History,
+  history: History,
   at: {
     readonly from: OpIndex;
     readonly to: OpIndex;
@@ -54,10 +55,12 @@ function rasterise(
   },
   drawn: Uint32Array,
 ): number | null {
+  const { startUs, outcome, latencyUs } = history;
   const { from, to, span, coarse } = at;
   const columnUs = (Math.max(1, span.toUs - span.fromUs) / columns) * coarse;
   const taken = new Set<number>();
   for (let index = from; index < to; index++) {
+    if (isUnreported(history, index)) continue;
     const column = Math.floor(((startUs[index] ?? 0) - span.fromUs) / columnUs);
     const row = Math.round(
       ((Math.log10(latencyMs(latencyUs[index])) + 1) * rowsPerDecade) / coarse,

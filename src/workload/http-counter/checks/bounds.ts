@@ -1,4 +1,5 @@
 import type { KeyAccount } from '../../../checker/counter/accounting.ts';
+import { isUnreported } from '../../../checker/generators.ts';
 import { isAcknowledged } from '../../../checker/history.ts';
 import { ofKind, type RunIndex } from '../../../checker/run-index.ts';
 import type { Symptom } from '../../../model/symptom.ts';
@@ -53,6 +54,15 @@ export function boundsProblems(run: RunIndex, accounts: readonly KeyAccount[]): 
     if (more <= 0 && others !== null && others.seen > 0) {
       external.push(
         `${key} is also incremented by others (${others.text}), up to ${others.seen} times meanwhile`,
+      );
+    }
+    const unreported = account.members.reduce(
+      (sum, index) => sum + Number(isUnreported(run.history, index)),
+      0,
+    );
+    if (more <= 0 && more + unreported > 0) {
+      unexplained.push(
+        `${key} grew by ${more + unreported} more than the reported requests explain; a lost generator sent them, or some were applied twice`,
       );
     }
     if (more > 0) {

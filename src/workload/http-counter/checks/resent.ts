@@ -1,5 +1,6 @@
 import { firstFrom } from '../../../checker/ascending.ts';
 import type { KeyAccount } from '../../../checker/counter/accounting.ts';
+import { clockSlackUs, isUnreported } from '../../../checker/generators.ts';
 import { isAcknowledged } from '../../../checker/history.ts';
 import type { IndexedFault, RunIndex } from '../../../checker/run-index.ts';
 
@@ -41,7 +42,10 @@ export function mayBeResent(
   }
   const surplus = skipped - counts.indeterminate;
   if (surplus <= 0) return 'no';
-  const disruptedUs = disrupted.reduce((sum, { fromUs, toUs }) => sum + toUs - fromUs, 0);
+  const disruptedUs = disrupted.reduce(
+    (sum, { fromUs, toUs }) => sum + toUs - fromUs + 2 * clockSlackUs(run),
+    0,
+  );
   const loadUs = (endUs[acked.at(-1) ?? -1] ?? 0) - (startUs[acked[0] ?? -1] ?? 0);
   const share = disruptedUs / Math.max(1, loadUs - disruptedUs);
   const byOthers = Math.ceil((skippedElsewhere + chance) * share);
@@ -53,7 +57,8 @@ function disruptedUntil({ history }: RunIndex, fault: IndexedFault): number {
   let lastUs = fault.releasedUs ?? fault.injectedUs ?? fault.beginUs;
   const end = firstFrom(history.startUs, fault.endUs);
   for (let index = firstFrom(history.startUs, fault.beginUs); index < end; index++) {
-    if (!isAcknowledged(history, index)) lastUs = Math.max(lastUs, history.endUs[index] ?? 0);
+    if (isAcknowledged(history, index) || isUnreported(history, index)) continue;
+    lastUs = Math.max(lastUs, history.endUs[index] ?? 0);
   }
   return lastUs + settledUs;
 }

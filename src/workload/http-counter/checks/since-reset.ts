@@ -1,6 +1,7 @@
 import type { KeyAccount } from '../../../checker/counter/accounting.ts';
 import { faultsCausingRollback } from '../../../checker/counter/rollback-faults.ts';
 import { staleReads } from '../../../checker/counter/stale.ts';
+import { clockSlackUs, isUnreported } from '../../../checker/generators.ts';
 import { isAcknowledged, outcomeCodes } from '../../../checker/history.ts';
 import type { RunIndex } from '../../../checker/run-index.ts';
 import type { Storage } from '../../../checker/structure/storage.ts';
@@ -27,9 +28,16 @@ export function sinceReset(
   const bornUs = acked
     .filter((i) => (startUs[i] ?? 0) >= fault.beginUs && (value[i] ?? 0) <= highest)
     .reduce((first, index) => Math.min(first, endUs[index] ?? 0), Number.POSITIVE_INFINITY);
+  // The generators' clocks may not tell on which side of the reset a request was.
+  const isUnplaced = (index: number) =>
+    Math.abs((endUs[index] ?? 0) - bornUs) < clockSlackUs(run) &&
+    ((value[index] ?? 0) > highest || (startUs[index] ?? 0) < fault.beginUs);
+  if (acked.some(isUnplaced)) return null;
   // A request without an answer may have waited for the new server since the fault.
   const members = account.members.filter(
-    (index) => (endUs[index] ?? 0) >= (isAcknowledged(history, index) ? bornUs : fault.beginUs),
+    (index) =>
+      isUnreported(history, index) ||
+      (endUs[index] ?? 0) >= (isAcknowledged(history, index) ? bornUs : fault.beginUs),
   );
   const count = (code: number) => members.filter((index) => outcome[index] === code).length;
   const lowest = acked

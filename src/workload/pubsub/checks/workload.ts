@@ -3,6 +3,7 @@ import { budgetOf } from '../../../checker/availability/outage/budget.ts';
 import { servedAgainMs } from '../../../checker/availability/outage/served-again.ts';
 import { shortened } from '../../../checker/evidence.ts';
 import { applies } from '../../../checker/expectations.ts';
+import { clockSlackUs, isUnreported } from '../../../checker/generators.ts';
 import { isAcknowledged } from '../../../checker/history.ts';
 import { concurrentFaults, type IndexedFault, type RunIndex } from '../../../checker/run-index.ts';
 import { formatMs } from '../../../model/duration.ts';
@@ -61,6 +62,7 @@ function silencesOf({ history }: RunIndex, { beginUs, endUs }: IndexedFault) {
   for (let index = firstFrom(history.startUs, beginUs); index < history.size; index++) {
     const atUs = history.startUs[index] ?? 0;
     if (atUs >= endUs) break;
+    if (isUnreported(history, index)) continue;
     const channel = history.keys[history.key[index] ?? 0] ?? '';
     let silence = open.get(channel);
     if (isAcknowledged(history, index)) {
@@ -95,9 +97,10 @@ function subscribersFinding(run: RunIndex, fault: IndexedFault): Finding {
     run.timing.promotion !== null &&
     concurrentFaults(run, fault).every(({ name }) => applies('promotion', name));
   const excessMs = (silence: Silence) =>
-    failsOver
+    (failsOver
       ? Math.min(lengthMs(silence) - budgetMs, silence.deafUs / 1000 - budgetSlackMs)
-      : silence.deafUs / 1000 - budgetMs;
+      : silence.deafUs / 1000 - budgetMs) -
+    clockSlackUs(run) / 1000;
   const { ended, open, heard, missed } = silencesOf(run, fault);
   const silences = [...ended, ...open].sort((a, b) => lengthMs(b) - lengthMs(a));
   const counts = `${missed} of ${heard + missed} published messages were missed`;

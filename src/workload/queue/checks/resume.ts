@@ -7,6 +7,7 @@ import { unknownTimeout } from '../../../checker/availability/promotion.ts';
 import { momentsOf } from '../../../checker/availability/timeline.ts';
 import { shortened } from '../../../checker/evidence.ts';
 import { applies } from '../../../checker/expectations.ts';
+import { clockSlackUs, loadedUntilUs } from '../../../checker/generators.ts';
 import type { IndexedFault, RunIndex } from '../../../checker/run-index.ts';
 import { recoveryOf } from '../../../checker/structure/convergence.ts';
 import { formatMs, type Span } from '../../../model/duration.ts';
@@ -30,6 +31,7 @@ export function pausesOf(run: RunIndex, deliveries: Deliveries, span: Span): rea
   // Two acknowledgements that are further apart than this had an outage between them.
   const steadyUs = Math.max(leastPauseMs * 1000, (2e6 * run.keys.length) / run.plan.load.rate);
   const pauses = run.keys.flatMap((key) => {
+    const loadedUs = Math.max(span.fromUs, Math.min(span.toUs, loadedUntilUs(run, key)));
     const acknowledged = run.acknowledgedUs(key);
     const pause = (fromUs: number, toUs: number): Pause => {
       const ends = acknowledged.subarray(
@@ -40,14 +42,14 @@ export function pausesOf(run: RunIndex, deliveries: Deliveries, span: Span): rea
         const sinceUs = us - (ends[at - 1] ?? us);
         return sinceUs <= steadyUs ? sum + sinceUs : sum;
       }, 0);
-      return { key, fromUs, toUs, fedMs: fedUs / 1000, isOpen: toUs === span.toUs };
+      return { key, fromUs, toUs, fedMs: fedUs / 1000, isOpen: toUs === loadedUs };
     };
     const all = deliveries.processedUs(key);
-    const moments = all.subarray(firstFrom(all, span.fromUs), firstFrom(all, span.toUs));
+    const moments = all.subarray(firstFrom(all, span.fromUs), firstFrom(all, loadedUs));
     const found: Pause[] = [];
     let longestUs = -1;
     for (let at = 0; at <= moments.length; at++) {
-      const [fromUs, toUs] = [moments[at - 1] ?? span.fromUs, moments[at] ?? span.toUs];
+      const [fromUs, toUs] = [moments[at - 1] ?? span.fromUs, moments[at] ?? loadedUs];
       if (toUs - fromUs > Math.min(longestUs, leastPauseMs * 1000)) found.push(pause(fromUs, toUs));
       longestUs = Math.max(longestUs, toUs - fromUs);
     }
@@ -91,7 +93,9 @@ export function resumeFinding(run: RunIndex, fault: IndexedFault, deliveries: De
   const [longest] = pauses;
   if (!longest) return finding('inconclusive', 'no key was under load');
   const fedLimitMs = budgetMs === null ? servedAgainMs : budgetSlackMs;
-  const late = pauses.filter((one) => lengthMs(one) > (budgetMs ?? 0) && one.fedMs > fedLimitMs);
+  const late = pauses.filter(
+    (one) => lengthMs(one) > (budgetMs ?? 0) && one.fedMs > fedLimitMs + clockSlackUs(run) / 1000,
+  );
   if (late[0]) {
     const isGuess =
       budgetMs !== null && run.plan.assert.outageBudgetMs === null && !run.timingKnown;
