@@ -23,8 +23,9 @@ export interface Schedule {
   readonly ratePerSecond: number;
   readonly keys: readonly string[];
   readonly idPrefix: string;
-  /** The app, as a pod reaches it. */
+  /** The app as the run found it, and as a pod reaches it. */
   readonly origin: string;
+  readonly appOrigin: string;
   readonly protocol: ProtocolSpec;
   readonly requestTimeoutMs: number;
   /** For each generator. */

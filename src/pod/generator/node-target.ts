@@ -10,9 +10,14 @@ import {
   RequestTimeout,
 } from '../../workload/http-target.ts';
 
-/** The load's target over node:http, because undici's pool alone is twice the pod bundle's limit. */
-export function openNodeTarget(options: HttpTargetOptions): HttpTarget {
-  const { hostname, port } = new URL(options.origin);
+/**
+ * The load's target over node:http, because undici's pool alone exceeds the pod bundle's limit.
+ * @param via where to connect. `Host` still names the origin, because an app may refuse any other
+ * name than the one under which the run found its page.
+ */
+export function openNodeTarget(options: HttpTargetOptions, via = options.origin): HttpTarget {
+  const { hostname, port } = new URL(via);
+  const named = new URL(options.origin).host;
   const host = hostname.replace(/^\[|\]$/g, '');
   const agent = new Agent({
     keepAlive: true,
@@ -30,7 +35,8 @@ export function openNodeTarget(options: HttpTargetOptions): HttpTarget {
       if (!next || !exchange) return;
       try {
         if (exchange.isLate) throw new RequestTimeout('connect-timeout');
-        const { method, path, headers } = next;
+        const { method, path } = next;
+        const headers = { host: named, ...next.headers };
         const outgoing = request({ host, port, agent, method, path, headers });
         active++;
         outgoing.once('close', () => {

@@ -115,7 +115,7 @@ async function startInPods(
   const job = await startGeneratorPods(context, count);
   const load = await startPodLoad({
     ...options,
-    origin: appOrigin,
+    appOrigin,
     pods: job.pods,
     token: context.setup.token,
     signal: context.signal,

@@ -13,6 +13,8 @@ export interface PodLoadOptions
     Pick<StreamContext, 'record'> {
   readonly pods: readonly GeneratorPod[];
   readonly token: string;
+  /** The app as the pods reach it. */
+  readonly appOrigin: string;
   /** Gets the slots of a lost generator, which say nothing about the app. */
   readonly onUnreported: (operation: Operation) => void;
   readonly say: (text: string) => void;
@@ -31,7 +33,7 @@ const endDelayUs = 150_000;
 
 /**
  * The load of `startRecordedLoad`, sent by pods: pod i has slots i, i + N, … of one schedule.
- * `origin` is the app as they reach it. After the drain none of them can write any more.
+ * After the drain none of them can write any more.
  * @throws InfrastructureError when a pod cannot be started; then none has sent anything
  */
 export async function startPodLoad(options: PodLoadOptions): Promise<Load> {
@@ -44,6 +46,7 @@ export async function startPodLoad(options: PodLoadOptions): Promise<Load> {
     keys,
     idPrefix: options.idPrefix,
     origin: options.origin,
+    appOrigin: options.appOrigin,
     protocol: options.protocol.spec,
     requestTimeoutMs: load.requestTimeoutMs,
     maxInFlight: Math.max(1, Math.floor(load.maxInFlight / count)),

@@ -36,10 +36,15 @@ async function listen(server: Server | ReturnType<typeof createRelay>): Promise<
 }
 
 async function startApp() {
-  const arrivals: { readonly id: string; readonly atUs: number }[] = [];
+  const arrivals: {
+    readonly id: string;
+    readonly atUs: number;
+    readonly host?: string | undefined;
+  }[] = [];
   const origin = await listen(
     createServer((request, response) => {
-      arrivals.push({ id: String(request.headers['x-op-id']), atUs: nowUs() });
+      const { host, 'x-op-id': id } = request.headers;
+      arrivals.push({ id: String(id), atUs: nowUs(), host });
       response.setHeader('x-node', 'n@1');
       response.end(`I have been hit ${arrivals.length} times since deployment.`);
     }),
@@ -99,6 +104,7 @@ async function startOn(pods: PodLoadOptions['pods'], more: Partial<PodLoadOption
   const options = {
     ...{ pods, token, keys, idPrefix, historyPath, nowUs },
     origin: app.origin,
+    appOrigin: app.origin,
     protocol: hitCounterProtocol(),
     load: { rate: 300, requestTimeoutMs: 20_000, maxInFlight: 1000 },
     signal: new AbortController().signal,
@@ -272,6 +278,12 @@ test('a generator needs the token, and starts once', async () => {
   expect([start.status, await start.text()]).toEqual([403, 'this start is for another process\n']);
   await (await startOn([pod])).awaitMore(1);
   await expect(startOn([pod])).rejects.toThrow(/starts only once/);
+});
+
+test('a generator names the host under which the run found the app', async () => {
+  const run = await startOn(await startPods(1), { origin: 'http://localhost:8000' });
+  await run.awaitMore(1);
+  expect(run.arrivals[0]?.host).toBe('localhost:8000');
 });
 
 const page = { origin: '', path: '/', headers: {}, pattern: new UserPattern('hit (\\d+)') };
