@@ -101,6 +101,22 @@ describe('resolvePlan', () => {
     });
   });
 
+  it('takes a number of generators, and has none without one', () => {
+    expect(resolve({}, 'workload: {generators: 4}').load.generators).toBe(4);
+    expect(resolve({}).load).not.toHaveProperty('generators');
+  });
+
+  it.each([
+    [{ generators: '0' }, '1 to 64'],
+    [{ generators: '65' }, '1 to 64'],
+    [{ generators: '1.5' }, '1 to 64'],
+    [{ generators: '4', maxInFlight: '3' }, 'total over 4 generators'],
+    [{ generators: '1', assertOnly: 'true' }, 'no load'],
+  ])('refuses %j', (flags, words) => {
+    expect(() => resolve(flags)).toThrow(UsageError);
+    expect(() => resolve(flags)).toThrow(words);
+  });
+
   it('lets flags override the file, setting by setting', () => {
     const plan = resolve({ rate: '50' }, 'workload: {rate: 9, maxInFlight: 8}\nseed: 3\n');
     expect(plan.load).toMatchObject({ rate: 50, maxInFlight: 8 });
