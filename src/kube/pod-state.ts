@@ -83,9 +83,11 @@ function containerState(entry: JsonMap): ContainerState {
       : 'waiting';
   const detail = asMap(current[state]);
   const last = asMap(entry.lastState).terminated;
+  const imageDigest = /sha256:[0-9a-f]{64}$/.exec(asText(entry.imageID) ?? '')?.[0];
   return {
     name: asText(entry.name) ?? '',
     image: asText(entry.image) ?? '',
+    ...(imageDigest && { imageDigest }),
     state,
     reason: state === 'running' ? null : asText(detail.reason) || null,
     message: asText(detail.message) || null,

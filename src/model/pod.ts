@@ -22,6 +22,8 @@ export interface PodState {
 export interface ContainerState {
   readonly name: string;
   readonly image: string;
+  /** `sha256:…`, once the runtime has the image. It shows that a tag has moved. */
+  readonly imageDigest?: string;
   readonly state: 'waiting' | 'running' | 'terminated';
   /** `CrashLoopBackOff`, `ErrImagePull`, `OOMKilled`, `Completed`…; null while it runs. */
   readonly reason: string | null;

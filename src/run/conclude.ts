@@ -48,6 +48,7 @@ export async function conclude(
     ...{ runId: options.runId, setup, folder, recorder, eventsFile, earlier },
     ...{ environment, chosen, startedAt, wallMs },
     judgement,
+    redact: records.redact,
     ...(patch && { patch }),
   };
   let report = await publish(input);

@@ -69,11 +69,26 @@ const environment = object('What it ran on', {
   redis: text('Version of the servers, as INFO gives it'),
   topology: oneOf([...topologyNames, 'unknown'], 'Topology'),
   charts: optional(list(chart, 'The charts that were installed, in order; left out without any')),
+  images: optional(
+    list(text('NAME:TAG, with @DIGEST where the runtime gave one'), 'The images of the set-up'),
+  ),
+  manifests: optional(
+    list(
+      object('One object', {
+        object: text('KIND/NAME'),
+        sha256: text('SHA-256 of its redacted content, without its metadata and the run id'),
+      }),
+      'The objects of the set-up, except Secrets',
+    ),
+  ),
   fidelity: list(text('One line'), 'Fields without effect, mapped images, missing fidelity'),
   host: object('The machine of the harness', {
     platform: text('Platform'),
     cpus: count('CPUs, number'),
     node: text('Version of Node.js'),
+    stalledShare: optional(
+      number('Share of the time from the faults to the recovery in which it stalled, from 0 to 1'),
+    ),
   }),
   clockErrorMs: orNull(number('Largest possible error between the observer’s clock and ours, ms')),
 });
@@ -114,6 +129,46 @@ export const comparedParts = object('The parts of a report that are compared', {
     faults: object('Faults', { name: text('Fault') }),
     load: object('Load', { rate: number('Requests a second') }),
   }),
+});
+
+/** What a trend needs besides, once a report is migrated. */
+export const trendParts = object('The parts of a report that a trend reads', {
+  plan,
+  trials,
+  clients: optional(list(client, 'The client libraries')),
+});
+
+/** What every version writes into merged.json about its runs. */
+export const mergedRuns = object('A merged report', {
+  runs: list(
+    object('One run', {
+      id: text('Run id'),
+      seed: number('Seed'),
+      startedAt: text('Start, ISO 8601'),
+      verdict: compared.verdict,
+      provider: text('Provider'),
+      redis: text('Version of the servers'),
+      fault: text('Faults'),
+      longestOutageMs: orNull(number('Longest outage, ms')),
+      lost: count('Lost writes, number'),
+      lostExact: optional(flag('False when lost is only a lower bound')),
+      lostWrites: orNull(flag('Whether writes were lost')),
+      reason: orNull(text('Why it did not pass')),
+    }),
+    'The runs',
+  ),
+});
+
+/** What a trend reads of suite.json. */
+export const suiteRows = object('A suite', {
+  rows: list(
+    object('One row', {
+      report: orNull(text('Its folder')),
+      outcome: text('Its outcome'),
+      claimed: flag('Whether it decides the verdict'),
+    }),
+    'The rows',
+  ),
 });
 
 /** The content of report.json. */

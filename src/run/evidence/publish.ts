@@ -19,9 +19,11 @@ import type { Patch } from '../patch/patch.ts';
 import { releasesOf, type Setup } from '../setup/setup.ts';
 import { topologyNow } from '../setup/start/detect-topology.ts';
 import type { Recorder } from '../watch/recorder.ts';
+import { imagesUnderTest, manifestDigests, stalledShare } from './conditions.ts';
 import { digestEvidence } from './evidence-files.ts';
 import { reportPage } from './html-page.ts';
 import { providerOf } from './provider-of.ts';
+import type { Redact } from './redact.ts';
 import type { ReportFolder } from './report-folder.ts';
 
 interface PublishInput {
@@ -37,6 +39,7 @@ interface PublishInput {
   /** The provider that was chosen; null when even the choice failed. */
   readonly chosen: ProviderName | null;
   readonly setup: Setup;
+  readonly redact: Redact;
   readonly startedAt: string;
   readonly wallMs: () => number;
   readonly eventsFile: NdjsonWriter;
@@ -72,7 +75,7 @@ const decisive: ReadonlySet<string> = new Set(['infrastructure', 'leftover']);
 
 function reportOf(input: PublishInput, evaluation: Evaluation): Report {
   const { plan, recorder, folder, runId, startedAt } = input;
-  const environment = environmentOf(input);
+  const environment = environmentOf(input, evaluation);
   return buildReport({
     toolVersion,
     run: { id: runId, seed: plan.seed, startedAt, wallMs: input.wallMs() },
@@ -119,7 +122,8 @@ async function writeAll(input: PublishInput, report: Report): Promise<readonly s
   return unwritten;
 }
 
-function environmentOf({ environment, chosen, recorder, setup, plan }: PublishInput): Environment {
+function environmentOf(input: PublishInput, { faults }: Evaluation): Environment {
+  const { environment, chosen, recorder, setup, plan } = input;
   const versions = new Set<string>();
   let clockErrorUs: number | null = null;
   for (const event of recorder.events) {
@@ -141,12 +145,19 @@ function environmentOf({ environment, chosen, recorder, setup, plan }: PublishIn
     redis: [...versions].sort().join(', ') || 'unknown',
     topology,
     ...(charts.length > 0 && { charts }),
+    images: imagesUnderTest(recorder.events, setup.app.own),
+    manifests: manifestDigests(setup, input.runId, input.redact),
     fidelity: [
       ...setup.remarks,
       ...tooFewFaultsRemarks(topology, plan.faults.failovers),
       ...(environment?.fidelity ?? []),
     ],
-    host: { platform: process.platform, cpus: cpus().length, node: process.version },
+    host: {
+      platform: process.platform,
+      cpus: cpus().length,
+      node: process.version,
+      stalledShare: stalledShare(recorder.events, faults),
+    },
     clockErrorMs: clockErrorUs === null ? null : clockErrorUs / 1000,
   };
 }
