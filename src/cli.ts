@@ -89,6 +89,10 @@ async function main(argv: readonly string[]): Promise<number> {
       const { mergeCommand } = await import('./cli/merge-command.ts');
       return mergeCommand(invocation);
     }
+    case 'trend': {
+      const { trendCommand } = await import('./cli/trend-command.ts');
+      return trendCommand(invocation);
+    }
     case 'compare': {
       const { compareCommand } = await import('./cli/compare-command.ts');
       return compareCommand(invocation);

@@ -1,3 +1,4 @@
+import { parseDurationMs } from '../model/duration.ts';
 import { UsageError } from '../model/errors.ts';
 import type { TopologyName } from '../model/plan.ts';
 import { didYouMean } from '../model/suggestion.ts';
@@ -12,6 +13,7 @@ import {
   type FlagSpec,
   type Shell,
 } from './commands.ts';
+import type { TrendInvocation } from './trend-command.ts';
 
 interface Output {
   readonly json: boolean;
@@ -58,6 +60,7 @@ type Invocation =
       readonly failOn: FailOn;
     } & Output)
   | ({ readonly command: 'clean' | 'doctor' } & Output)
+  | ({ readonly command: 'trend' } & TrendInvocation)
   | { readonly command: 'manifests'; readonly topology: TopologyName }
   | { readonly command: 'explain'; readonly id: string }
   | { readonly command: 'schema'; readonly of: 'plan' | 'report' }
@@ -234,6 +237,17 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
         failOn,
         ...output,
       };
+    case 'trend':
+      return {
+        command,
+        reportDirs: operands,
+        reportDir: onceOf(flags, 'report-dir', 'trend'),
+        thresholdPercent: thresholdOf(flags),
+        nightGapMs: durationOf(flags, 'night-gap', '3h'),
+        markdown: switchOf(flags, 'markdown'),
+        failOn,
+        ...output,
+      };
     case 'clean':
     case 'doctor':
       return { command, ...output };
@@ -274,6 +288,15 @@ function onceOf(flags: Words['flags'], name: string, absent: string): string {
   const [text, again] = flags.get(name) ?? [absent];
   if (again !== undefined) throw new UsageError(`--${name}: given twice; give it once`);
   return text ?? absent;
+}
+
+function durationOf(flags: Words['flags'], name: string, absent: string): number {
+  const text = onceOf(flags, name, absent);
+  const ms = parseDurationMs(text);
+  if (ms !== null) return ms;
+  throw new UsageError(
+    `--${name}: expected a duration with its unit, e.g. ${absent}, got ${JSON.stringify(text)}`,
+  );
 }
 
 function thresholdOf(flags: Words['flags']): number {

@@ -14,6 +14,7 @@ export const commandNames = [
   'explain',
   'compare',
   'merge',
+  'trend',
   'plan',
   'init',
   'clean',
@@ -199,6 +200,23 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
     summary: 'combine the reports of a matrix into one verdict and one set of statistics',
     operands: [{ name: 'REPORT_DIR', optional: false, choices: null, repeated: true }],
     flags: [mergedDir, failOn, json, quiet],
+  },
+  trend: {
+    summary: 'show promotion, outage, loss and verdict over the nights, and mark what moved',
+    operands: [{ name: 'REPORT_DIR', optional: false, choices: null, repeated: true }],
+    flags: [
+      { ...mergedDir, description: 'folder for the page and the table', defaultText: 'trend' },
+      { ...threshold, description: 'how far from its usual value a figure may be' },
+      {
+        ...own('night-gap', 'runs that start less than this apart are one night'),
+        placeholder: 'DURATION',
+        defaultText: '3h',
+      },
+      { ...failOn, description: 'with warning, a latest night with warnings exits with 1' },
+      { ...markdown, description: 'print the result as Markdown, for a job summary' },
+      json,
+      { ...quiet, description: 'print what moved, without the tables' },
+    ],
   },
   plan: {
     summary: 'print what would be done, with the seed, and change nothing',

@@ -1,6 +1,6 @@
-import { resolve, sep } from 'node:path';
-import { describeError, UsageError } from '../model/errors.ts';
+import { describeError } from '../model/errors.ts';
 import { printable, printableJson } from '../model/printable.ts';
+import type { Report } from '../model/report.ts';
 import { exitCodeFor, exitCodes } from '../model/verdict.ts';
 import type { FailOn } from '../model/warning.ts';
 import { type MergedReport, mergeReports } from '../report/merge/merge.ts';
@@ -9,7 +9,7 @@ import { mergedPage } from '../report/merge/merged-page.ts';
 import { failoverLines } from '../report/statistics-lines.ts';
 import { warningLines } from '../report/warning-text.ts';
 import { openReportFolder } from '../run/evidence/report-folder.ts';
-import { reportsBelow } from '../run/evidence/stored-reports.ts';
+import { refuseInputs, reportsBelow } from '../run/evidence/stored-reports.ts';
 
 /**
  * `merge REPORT_DIR…`: merges the reports of a matrix into one verdict, one page and one set of
@@ -24,34 +24,29 @@ export function mergeCommand(invocation: {
   readonly failOn?: FailOn;
 }): number {
   const { reportDirs, reportDir, json } = invocation;
-  refuseInputs(reportDirs, reportDir);
-  const merged = mergeReports(reportDirs.flatMap((folder) => reportsBelow(folder)));
-  const written = writeMerged(merged, reportDir);
+  refuseInputs(reportDirs, reportDir, 'to be merged');
+  const reports = reportDirs.flatMap((folder) => reportsBelow(folder));
+  const merged = mergeReports(reports);
+  const written = writeMerged(merged, reports, reportDir);
   process.stdout.write(json ? printableJson(merged) : printable(mergedText(merged, reportDir)));
   if (written === null) return exitCodeFor(merged, invocation.failOn);
   process.stderr.write(`redis-k8s-chaos: ${written}\n`);
   return exitCodes.error;
 }
 
-/** The output folder is emptied first, so none of the reports to merge may be inside it. */
-function refuseInputs(reportDirs: readonly string[], reportDir: string): void {
-  const target = resolve(reportDir);
-  for (const folder of reportDirs) {
-    const path = resolve(folder);
-    if (path !== target && !path.startsWith(`${target}${sep}`)) continue;
-    throw new UsageError(
-      `--report-dir ${reportDir} holds ${folder}, which is to be merged; name another folder`,
-    );
-  }
-}
-
 /** @returns why the report could not be written; null when it was */
-function writeMerged(merged: MergedReport, reportDir: string): string | null {
+function writeMerged(
+  merged: MergedReport,
+  reports: readonly Report[],
+  reportDir: string,
+): string | null {
   const folder = openReportFolder(reportDir);
   try {
     folder.write('merged.json', `${JSON.stringify(merged, null, 2)}\n`);
     folder.write('summary.md', mergedMarkdown(merged));
     folder.write('report.html', mergedPage(merged));
+    // For `trend`, which needs more of each run than merged.json has.
+    folder.write('reports.json', `${JSON.stringify(reports)}\n`);
     return null;
   } catch (error) {
     return describeError(error);

@@ -152,7 +152,7 @@ function figureChange(
   const baseAtLeast = bases.some((base) => base.atLeast && base.value !== null);
   // Nothing is proven to be worse than a lower bound.
   const top = baseAtLeast ? undefined : known.at(-1);
-  const limit = top === undefined ? null : top + Math.max((top * thresholdPercent) / 100, spread);
+  const limit = top === undefined ? null : limitAbove(top, spread, thresholdPercent);
   return {
     id,
     unit,
@@ -163,6 +163,11 @@ function figureChange(
     ...(baseAtLeast ? { baseAtLeast } : {}),
     ...(atLeast && value !== null ? { headAtLeast: true } : {}),
   };
+}
+
+/** The highest value that is no regression from a base whose worst value is `top`. */
+export function limitAbove(top: number, spread: number, thresholdPercent: number): number {
+  return top + Math.max((top * thresholdPercent) / 100, spread);
 }
 
 function checkChanges(base: readonly Report[], head: Report): readonly CheckChange[] {
@@ -198,16 +203,22 @@ export function verdictOf(
 
 /** How the conditions of two runs differ. */
 export function conditionDifferences(base: Report, head: Report): readonly Difference[] {
-  const pairs = [
-    ['provider', base.environment.provider, head.environment.provider],
-    ['Redis', base.environment.redis, head.environment.redis],
-    ['Kubernetes', base.environment.kubernetes, head.environment.kubernetes],
-    ['tool', base.tool.version, head.tool.version],
-    ['processors', base.environment.host.cpus, head.environment.host.cpus],
-    ['--away', awayText(base), awayText(head)],
-    ['test data', dataText(base), dataText(head)],
-  ] as const;
-  return pairs.filter(([, was, is]) => was !== is);
+  const [was, is] = [conditionsOf(base), conditionsOf(head)];
+  const other = (Object.keys(was) as (keyof typeof was)[]).filter((name) => was[name] !== is[name]);
+  return other.map((name) => [name, was[name], is[name]]);
+}
+
+export function conditionsOf(report: Report) {
+  const { environment, tool } = report;
+  return {
+    provider: environment.provider,
+    Redis: environment.redis,
+    Kubernetes: environment.kubernetes,
+    tool: tool.version,
+    processors: environment.host.cpus,
+    '--away': awayText(report),
+    'test data': dataText(report),
+  };
 }
 
 function differencesOf(base: Report, head: Report): readonly string[] {

@@ -185,7 +185,7 @@ function isHandover({ timeline }: FaultRecord): boolean {
 }
 
 /** Settings that move the figures, and that a regression verdict does not look at. */
-function settingsOf({ plan: { load, faults }, faults: records, clients = [] }: Report) {
+export function settingsOf({ plan: { load, faults }, faults: records, clients = [] }: Report) {
   const predictedMs = highest(records.map((fault) => fault.predictedMs?.highMs ?? null));
   return {
     workload: load.workload ?? 'counter',

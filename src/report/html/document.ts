@@ -2,7 +2,7 @@ import { html, type Markup, trusted } from './markup.ts';
 import { stylesheet } from './stylesheet.ts';
 
 /** A page in a single file that loads nothing and runs no script. */
-export function documentOf(title: string, main: Markup): string {
+export function documentOf(title: string, main: Markup, ownStyles = ''): string {
   return html`<!doctype html>
 <html lang="en">
 <head>
@@ -11,7 +11,7 @@ export function documentOf(title: string, main: Markup): string {
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; img-src data:">
 <link rel="icon" href="data:,">
 <title>${title}</title>
-<style>${trusted(stylesheet)}</style>
+<style>${trusted(stylesheet + ownStyles)}</style>
 </head>
 <body>
 <main>

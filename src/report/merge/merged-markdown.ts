@@ -7,7 +7,7 @@ import { warningsMarkdown } from '../warning-text.ts';
 import type { MergedReport } from './merge.ts';
 import { mergedAnswers } from './merged-answers.ts';
 
-const marks = { pass: '✅', fail: '❌', inconclusive: '❔', error: '💥' } as const;
+export const marks = { pass: '✅', fail: '❌', inconclusive: '❔', error: '💥' } as const;
 
 const maxReasons = 40;
 

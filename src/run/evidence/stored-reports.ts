@@ -1,5 +1,5 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { join, resolve, sep } from 'node:path';
 import { describeError, UsageError } from '../../model/errors.ts';
 import type { Report } from '../../model/report.ts';
 import { firstViolation } from '../../model/schema/nodes.ts';
@@ -57,8 +57,24 @@ const maxDepth = 3;
  * @throws UsageError when there is none
  */
 export function reportsBelow(folder: string): readonly [Report, ...Report[]] {
-  const [first, ...rest] = foldersBelow(folder, 0).map((path) => readWholeReport(path));
-  if (!first) {
+  const [first, ...rest] = foldersBelow(folder, ['report.json']);
+  return [readWholeReport(first), ...rest.map((path) => readWholeReport(path))];
+}
+
+/**
+ * The folders in and below one that hold one of `files`.
+ * @throws UsageError when there is none
+ */
+export function foldersBelow(
+  folder: string,
+  files: readonly string[],
+): readonly [string, ...string[]] {
+  if (!existsSync(folder)) throw new UsageError(`there is no folder ${folder}`);
+  if (!statSync(folder).isDirectory()) {
+    throw new UsageError(`${folder} is a file; name the folder of a report`);
+  }
+  const [first, ...rest] = search(folder, files, 0);
+  if (first === undefined) {
     throw new UsageError(
       `${folder} contains no report.json, neither directly nor in a folder below`,
     );
@@ -66,15 +82,28 @@ export function reportsBelow(folder: string): readonly [Report, ...Report[]] {
   return [first, ...rest];
 }
 
-function foldersBelow(folder: string, depth: number): string[] {
-  if (!existsSync(folder)) throw new UsageError(`there is no folder ${folder}`);
-  if (existsSync(join(folder, 'report.json'))) return [folder];
+function search(folder: string, files: readonly string[], depth: number): string[] {
+  if (files.some((file) => existsSync(join(folder, file)))) return [folder];
   if (depth >= maxDepth) return [];
   return readdirSync(folder, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .map(({ name }) => name)
     .sort()
-    .flatMap((name) => foldersBelow(join(folder, name), depth + 1));
+    .flatMap((name) => search(join(folder, name), files, depth + 1));
+}
+
+/**
+ * The output folder is emptied first, so none of the reports that are read may be inside it.
+ * @throws UsageError, which says that the folder is `purpose`
+ */
+export function refuseInputs(folders: readonly string[], reportDir: string, purpose: string): void {
+  const real = (path: string) => (existsSync(path) ? realpathSync(path) : resolve(path));
+  const target = real(reportDir);
+  const inside = folders.find((folder) => `${real(folder)}${sep}`.startsWith(`${target}${sep}`));
+  if (inside === undefined) return;
+  throw new UsageError(
+    `--report-dir ${reportDir} holds ${inside}, which is ${purpose}; name another folder`,
+  );
 }
 
 /**

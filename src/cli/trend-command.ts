@@ -1,0 +1,32 @@
+import { printable, printableJson } from '../model/printable.ts';
+import { exitCodeFor } from '../model/verdict.ts';
+import type { FailOn } from '../model/warning.ts';
+import type { TrendOptions } from '../report/trend/trend.ts';
+import { trendMarkdown, trendText } from '../report/trend/trend-table.ts';
+import { trendOfFolders, writeTrend } from '../run/evidence/trend-folders.ts';
+
+export interface TrendInvocation extends TrendOptions {
+  readonly reportDirs: readonly string[];
+  readonly reportDir: string;
+  readonly failOn: FailOn;
+  readonly markdown: boolean;
+  readonly json: boolean;
+  readonly quiet: boolean;
+}
+
+/**
+ * `trend REPORT_DIR…`: writes the page, the table and trend.json into `reportDir`. It exits 1 when
+ * the latest night confirms that a figure got worse, and otherwise with that night's worst verdict.
+ * @throws UsageError for a folder without a report, or when `reportDir` cannot be used
+ */
+export function trendCommand(invocation: TrendInvocation): number {
+  const { reportDirs, reportDir, json, markdown, quiet, failOn } = invocation;
+  const trend = trendOfFolders(reportDirs, invocation);
+  writeTrend(trend, reportDir);
+  process.stdout.write(
+    json
+      ? printableJson(trend)
+      : printable(markdown ? trendMarkdown(trend) : trendText(trend, reportDir, quiet)),
+  );
+  return exitCodeFor(trend, failOn);
+}
