@@ -1,6 +1,7 @@
 # Copy to .github/workflows/. Each night: a held delete, which makes the replica take over, and a plain
-# one, after which the same master comes back. Every run has a new seed; to repeat a red one, start the
-# workflow by hand with the seed that its summary shows.
+# one, after which the same master comes back. Every run has a new seed; to repeat a failed one, start
+# the workflow by hand with the seed that its summary shows. The second job adds the night to the history
+# and shows the trend.
 name: redis-chaos-nightly
 on:
   schedule:
@@ -43,3 +44,70 @@ jobs:
           path: ${{ steps.chaos.outputs.report-dir }}
           if-no-files-found: ignore
           retention-days: 30
+  trend:
+    needs: chaos
+    # A failed night belongs in the history too.
+    if: ${{ !cancelled() }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    permissions:
+      actions: read # the history is an artifact of the previous run
+    steps:
+      - name: Find the history
+        id: previous
+        # An error ends the job here, so that one night never replaces the history. A fork's
+        # pull request can upload an artifact of the same name, so those are skipped.
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          gh api "repos/$GITHUB_REPOSITORY/actions/artifacts?name=redis-chaos-history&per_page=100" > artifacts.json
+          jq -r --arg branch "$GITHUB_REF_NAME" '
+            [.artifacts[] | select(.expired | not) | select(.workflow_run
+              | .head_branch == $branch and .head_repository_id == .repository_id)]
+            | "run-id=\(max_by(.created_at).workflow_run.id // "")"' artifacts.json >> "$GITHUB_OUTPUT"
+      - if: steps.previous.outputs.run-id != ''
+        uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: redis-chaos-history
+          path: history
+          run-id: ${{ steps.previous.outputs.run-id }}
+          github-token: ${{ github.token }}
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          pattern: redis-chaos-nightly-*
+          path: tonight
+      - name: Add tonight's reports, and keep 180 days
+        id: history
+        run: |
+          mkdir -p history tonight
+          find tonight -name verify-fix -prune -o -name report.json -print0 | while IFS= read -r -d '' report; do
+            folder=history/$(jq -r '"\(.run.startedAt[:10])/\(.run.id)"' "$report")
+            mkdir -p "$folder"
+            cp "$report" "$folder/"
+          done
+          find history -mindepth 1 -maxdepth 1 | sort | head -n -180 | xargs -r rm -r
+          echo "days=$(find history -mindepth 1 -maxdepth 1 | wc -l)" >> "$GITHUB_OUTPUT"
+      - if: steps.history.outputs.days != '0'
+        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        with:
+          name: redis-chaos-history
+          path: history
+          overwrite: true
+      - id: trend
+        if: steps.history.outputs.days != '0'
+        uses: org/redis-k8s-chaos@0123456789abcdef0123456789abcdef01234567 # v1
+        with:
+          trend: history
+      - id: page
+        if: ${{ !cancelled() && steps.trend.outputs.summary-file != '' }}
+        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        with:
+          name: report.html # what overwrite looks for, when the job is run again
+          path: ${{ steps.trend.outputs.report-dir }}/report.html
+          archive: false
+          overwrite: true
+      - name: Link the page
+        if: ${{ !cancelled() && steps.page.outputs.artifact-url != '' }}
+        env:
+          PAGE: ${{ steps.page.outputs.artifact-url }}
+        run: echo "[The trend, with its charts]($PAGE)" >> "$GITHUB_STEP_SUMMARY"

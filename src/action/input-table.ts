@@ -69,5 +69,9 @@ export const actionInputs: readonly ActionInput[] = [
   own('only', 'with suite, run only these rows (a list)'),
   own('lint', 'only lint the manifests or the chart, and deploy nothing', 'false'),
   own('sarif', 'with lint, the file to write the findings to, as SARIF 2.1.0'),
+  own(
+    'trend',
+    'only show the trend of the reports in these folders, one a line, and deploy nothing',
+  ),
   own('fail-on-inconclusive', 'fail the step when there was not enough evidence', 'true'),
 ];

@@ -19,6 +19,8 @@ export interface ActionInputs {
   /** Lint alone, without a run. */
   readonly lint: boolean;
   readonly sarif: string | null;
+  /** The folders whose trend to show, without a run; null for anything else. */
+  readonly trend: readonly string[] | null;
   /** Null for a single run. */
   readonly suite: SuiteSelection | null;
 }
@@ -44,7 +46,16 @@ export function readInputs(): ActionInputs {
   const verifyFix = switchInput('verify-fix', given('verify-fix'), false);
   if (verifyFix && (lint || isSuite))
     throw new UsageError('input verify-fix: it is for a single run, not for lint or a suite');
+  const trend = core.getMultilineInput('trend').filter((line) => line !== '');
+  const ignored =
+    options.find(({ id }) => id !== 'reportDir')?.label.replace('input ', '') ??
+    ['plan', 'baseline'].find(given) ??
+    (lint ? 'lint' : isSuite ? 'suite' : verifyFix ? 'verify-fix' : null);
+  if (trend.length > 0 && ignored !== null) {
+    throw new UsageError(`input ${ignored}: trend only reads reports; give the run its own step`);
+  }
   return {
+    trend: trend.length > 0 ? trend : null,
     verifyFix,
     suite: suiteInputs(isSuite, given, options),
     lint,

@@ -23,6 +23,7 @@ import { saveRun, saveVerdict } from './state.ts';
 import { logAnnotation, logText, openStepLog } from './step-log.ts';
 import { suiteStep } from './suite-step.ts';
 import { addToSummary, publishSummary } from './summary.ts';
+import { trendStep } from './trend-step.ts';
 
 /** The Action's main step: from inputs to verdict. Sets outputs, summary and annotations itself. */
 export async function mainStep(signal: AbortSignal): Promise<'success' | 'failure'> {
@@ -30,6 +31,7 @@ export async function mainStep(signal: AbortSignal): Promise<'success' | 'failur
   setOutputs({ 'report-dir': resolve(core.getInput('report-dir') || 'report') });
   try {
     const inputs = readInputs();
+    if (inputs.trend) return await trendStep(inputs.trend, inputs);
     if (inputs.lint) return await lintStep(inputs, signal);
     const plan = await planFrom(inputs.planPath, inputs.source, defaultProvider);
     return await run(plan, inputs, signal);

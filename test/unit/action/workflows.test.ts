@@ -60,6 +60,9 @@ const writes: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
+/** What a job may read beyond the contents: the history is an artifact of an earlier run. */
+const reads: Readonly<Record<string, readonly string[]>> = { 'workflows/nightly.yml': ['actions'] };
+
 /** Scopes and runner labels that GitHub has and this actionlint does not know yet. */
 const isTooNew = (message: string) =>
   /^unknown permission scope "(attestations|artifact-metadata)"|^label "ubuntu-2[46]\.04" is unknown/.test(
@@ -74,7 +77,7 @@ function complaints(file: string, text: string): string[] {
       .filter(({ message }) => !isTooNew(message))
       .map(({ line, message }) => `${line}: ${message}`),
     ...unpinned(text),
-    ...permissionsOf(workflow, writes[file] ?? []),
+    ...permissionsOf(workflow, file),
     ...Object.entries(workflow.jobs).flatMap(([name, job]) => [
       ...(job['timeout-minutes'] === undefined ? [`job ${name} has no timeout-minutes`] : []),
       ...job.steps.flatMap(unknownInputs),
@@ -90,11 +93,11 @@ function unpinned(text: string): string[] {
     .map(([line]) => `not pinned to a commit: ${line}`);
 }
 
-function permissionsOf({ permissions, jobs }: Workflow, writable: readonly string[]): string[] {
+function permissionsOf({ permissions, jobs }: Workflow, file: string): string[] {
   if (permissions === undefined) return ['no permissions at the top'];
   const ofJobs = Object.values(jobs)
     .flatMap((job) => Object.entries(job.permissions ?? {}))
-    .filter(([name, access]) => !(access === 'write' && writable.includes(name)));
+    .filter(([name, access]) => !(access === 'write' ? writes : reads)[file]?.includes(name));
   return [...Object.entries(permissions), ...ofJobs]
     .filter(([name, access]) => name !== 'contents' || access !== 'read')
     .map(([name, access]) => `permission ${name}: ${access} is more than needed`);
@@ -113,7 +116,7 @@ function unknownInputs(step: Step): string[] {
 }
 
 function unknownOutputs(text: string): string[] {
-  return [...text.matchAll(/steps\.chaos\.outputs\.([\w-]+)/g)]
+  return [...text.matchAll(/steps\.(?:chaos|trend)\.outputs\.([\w-]+)/g)]
     .map(([, name = '']) => name)
     .filter((name) => !Object.hasOwn(actionOutputs, name))
     .map((name) => `no such output: ${name}`);
@@ -147,7 +150,8 @@ test.each(examples)('%s.yml keeps the report whatever happens, and does not pile
   const text = read(`workflows/${name}.yml`);
   const { jobs, concurrency } = parse(text) as Workflow;
   expect(concurrency).toBeDefined();
-  for (const { steps } of Object.values(jobs)) {
+  const { trend: _, ...running } = jobs;
+  for (const { steps } of Object.values(running)) {
     const last = steps.at(-1);
     expect(last).toMatchObject({
       if: 'always()',

@@ -57,6 +57,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   'npm run measure -- clients': ['test/unit/scripts/measure.test.ts', 'clientRuns('],
   'npm run bench:checker': ['test/integration/checker-scale.test.ts', 'bench/checker.ts'],
   'npm run bench:porcupine': ['test/integration/checker-scale.test.ts', 'bench/porcupine.ts'],
+  'node bench/trend.ts': ['test/unit/report/trend/moves.test.ts', 'bench/trend-series.ts'],
   'npm run bench:lint': ['test/unit/lint/shipped.test.ts', 'bench/lint.ts'],
   init: ['test/unit/cli/init.test.ts', "'init'"],
   'lint --manifests k8s/': ['test/unit/lint/command.test.ts', "'--manifests'"],
@@ -182,7 +183,7 @@ const cheap = new Set([
   'doctor',
   'clean',
 ]);
-const ofReports = new Set(['check', 'compare', 'merge']);
+const ofReports = new Set(['check', 'compare', 'merge', 'trend']);
 const commands = [...new Set(pages.flatMap((page) => commandsOf(read(page))))];
 const words = (command: string) => command.split(' ').slice(1);
 const own = commands.filter((command) => command.startsWith('redis-k8s-chaos '));
