@@ -26,6 +26,13 @@ export interface Candidate {
   readonly isPart?: boolean;
 }
 
+/** A file that may be a part of a Redis set-up, but cannot be parsed. */
+export interface InvalidFile {
+  readonly file: string;
+  /** Begins with file, line and column. */
+  readonly message: string;
+}
+
 type Match = Pick<Candidate, 'description' | 'set' | 'advice'>;
 
 /** A chart or kustomization, and the files and folders that it names. */
@@ -40,19 +47,38 @@ interface Package {
 const redisChart = /^(redis|valkey)(-(ha|cluster|sentinel|replication|stack|stack-server))?$/;
 const redisTemplate =
   /\b(redis|valkey)-(server|sentinel)(\s|["',\]])|\b(image|repository): *["']?(\S*\/)?(redis|valkey)(-cluster)?([:@"'\s]|$)/;
+const redisWord = /redis|valkey/i;
+const manifestStart = /^(apiVersion *:| {0,4}\{? *"apiVersion" *:)/m;
+/** An action of a Go template where YAML expects a key or a value. */
+const templateAction = /(^|[:-] )[ \t]*\{\{/m;
 const { basename, dirname } = posix;
 
 /** Reads the files as text: nothing is rendered, run or downloaded. */
-export function findCandidates(root: string, files: readonly string[]): Candidate[] {
+export function findCandidates(
+  root: string,
+  files: readonly string[],
+): { readonly candidates: Candidate[]; readonly invalid: InvalidFile[] } {
   const read = (file: string) => {
     const bytes = readFileSync(join(root, file));
     return new TextDecoder(encodingOf(bytes)).decode(bytes);
+  };
+  const errors = new Map<string, string>();
+  const load: Load = (file) => {
+    const text = read(file);
+    if (!text.includes('apiVersion')) return null;
+    return unlessInvalid(
+      () => parseManifests(text, file),
+      ({ message }) => {
+        const isManifest = manifestStart.test(text) && text.includes('metadata');
+        if (isManifest && !templateAction.test(text)) errors.set(file, message);
+      },
+    );
   };
   const packages = new Map<string, Package>();
   for (const file of files) {
     if (basename(file) === 'Chart.yaml') packages.set(dirname(file), chartOf(file, files, read));
     else if (kustomizationNames.includes(basename(file))) {
-      packages.set(dirname(file), kustomizationOf(file, files, read));
+      packages.set(dirname(file), kustomizationOf(file, files, read, load));
     }
   }
   const inputsOf = (folder: string) => {
@@ -76,10 +102,23 @@ export function findCandidates(root: string, files: readonly string[]): Candidat
       !charts.some((folder) => isBelow(file, posix.join(folder, 'templates'))),
   );
   const folders = [...Map.groupBy(plain, (file) => dirname(file))];
-  return [...packaged, ...folders.flatMap(([folder, own]) => manifestsIn(folder, own, read))];
+  const candidates = [
+    ...packaged,
+    ...folders
+      .filter(([, own]) => own.some((file) => redisWord.test(read(file))))
+      .flatMap(([folder, own]) => manifestsIn(folder, own, load)),
+  ];
+  const used = candidates.flatMap(({ inputs }) => inputs.filter((path) => files.includes(path)));
+  const isBesideRedis = (file: string) => used.some((one) => dirname(one) === dirname(file));
+  const invalid = [...errors]
+    .filter(([file]) => redisWord.test(read(file)) || isBesideRedis(file))
+    .map(([file, message]) => ({ file, message }));
+  return { candidates, invalid };
 }
 
 type Read = (file: string) => string;
+/** Null for a file that is not a valid manifest. */
+type Load = (file: string) => KubeObject[] | null;
 
 function chartOf(file: string, files: readonly string[], read: Read): Package {
   const folder = dirname(file);
@@ -128,7 +167,7 @@ function dependencyMatch({ name, condition }: JsonMap, values: JsonMap): Match {
   };
 }
 
-function kustomizationOf(file: string, files: readonly string[], read: Read): Package {
+function kustomizationOf(file: string, files: readonly string[], read: Read, load: Load): Package {
   const content = mapOf(read(file));
   const named = ['resources', 'bases', 'components'].flatMap((key) =>
     asList(content[key]).map(String),
@@ -145,17 +184,16 @@ function kustomizationOf(file: string, files: readonly string[], read: Read): Pa
       .filter((name) => isRemote(name) && /redis|valkey/.test(name))
       .map(() => 'a remote base'),
   ];
-  const objects = parts.flatMap((part) => (files.includes(part) && objectsIn(part, read)) || []);
+  const objects = parts.flatMap((part) => (files.includes(part) && load(part)) || []);
   const found =
     redisIn(objects) ?? (outside[0] ? { description: `Redis from ${outside[0]}` } : null);
   return { kind: 'kustomization', parts, found, isDeployable: content.kind !== 'Component' };
 }
 
 /** The folder as a whole if `run` can load it; otherwise its manifests, or each variant alone. */
-function manifestsIn(folder: string, files: readonly string[], read: Read): Candidate[] {
-  if (!files.some((file) => /redis|valkey/i.test(read(file)))) return [];
+function manifestsIn(folder: string, files: readonly string[], load: Load): Candidate[] {
   const loaded = files.flatMap((file) => {
-    const objects = objectsIn(file, read);
+    const objects = load(file);
     return objects === null ? [] : { file, objects };
   });
   const candidate = (paths: readonly string[], objects: readonly KubeObject[]): Candidate[] => {
@@ -179,18 +217,13 @@ function redisIn(objects: readonly KubeObject[]): Match | null {
   };
 }
 
-/** Null for a file that is not a manifest. */
-function objectsIn(file: string, read: Read): KubeObject[] | null {
-  const text = read(file);
-  return text.includes('apiVersion') ? unlessInvalid(() => parseManifests(text, file)) : null;
-}
-
-function unlessInvalid<T>(load: () => T): T | null {
+function unlessInvalid<T>(load: () => T, onInvalid?: (error: UsageError) => void): T | null {
   try {
     return load();
   } catch (error) {
-    if (error instanceof UsageError) return null;
-    throw error;
+    if (!(error instanceof UsageError)) throw error;
+    onInvalid?.(error);
+    return null;
   }
 }
 

@@ -6,7 +6,7 @@ import type { PlanSource } from '../../plan/plan-source.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
 import { toolVersion } from '../../platform/tool-version.ts';
 import { shellWord } from '../../report/replay.ts';
-import { type Candidate, findCandidates } from './candidates.ts';
+import { type Candidate, findCandidates, isBelow } from './candidates.ts';
 import { repositoryFiles, requireRepositoryRoot } from './repository-files.ts';
 import { planPath, planText, workflowPath, workflowText } from './starter-files.ts';
 
@@ -20,6 +20,8 @@ export interface InitOptions {
 export interface InitResult {
   /** The set-up in words. */
   readonly found: string;
+  /** Why files that may belong to a Redis set-up could not be parsed: `FILE:LINE:COLUMN: …`. */
+  readonly invalid: readonly string[];
   readonly written: readonly string[];
   readonly next: readonly string[];
 }
@@ -43,9 +45,11 @@ export async function init(
   }
   requireRepositoryRoot(root);
   for (const path of [planPath, workflowPath]) requireAbsent(root, path);
-  const candidates = findCandidates(root, await repositoryFiles(root, signal));
+  const { candidates, invalid } = findCandidates(root, await repositoryFiles(root, signal));
   const { manifests, chart } = options.flags.values;
-  const source = (manifests ?? chart) === undefined ? sourceOf(onlyOne(candidates)) : {};
+  const isSearched = (manifests ?? chart) === undefined;
+  const messages = invalid.map(({ message }) => message);
+  const source = isSearched ? sourceOf(onlyOne(candidates, messages)) : {};
   const { values, paths } = withCheckedPaths(root, { ...options.flags.values, ...source });
   checkConsistency(values, options.flags.origins);
   const chosen = candidates.filter((one) => one.paths.some((path) => paths.includes(path)));
@@ -59,6 +63,11 @@ export async function init(
   const named = values.chart ?? values.manifests?.replaceAll('\n', ', ');
   return {
     found: chosen.map(describe).join('; ') || `${named}, as given; not checked for Redis`,
+    invalid: invalid
+      .filter(
+        ({ file }) => isSearched || paths.some((path) => file === path || isBelow(file, path)),
+      )
+      .map(({ message }) => message),
     written: [planPath, workflowPath],
     next: [
       ...chosen.flatMap(({ advice }) => advice ?? []),
@@ -72,10 +81,11 @@ export async function init(
   };
 }
 
-export function initText({ found, written, next }: InitResult): string {
+export function initText({ found, invalid, written, next }: InitResult): string {
   const steps = next.map((step, index) => `  ${index + 1}. ${step}`);
   const lines = [
     `Found ${found}`,
+    ...invalidLines(invalid),
     ...written.map((path) => `Wrote ${path}`),
     '',
     'Next:',
@@ -84,15 +94,25 @@ export function initText({ found, written, next }: InitResult): string {
   return `${lines.join('\n')}\n`;
 }
 
+function invalidLines(messages: readonly string[]): string[] {
+  if (messages.length === 0) return [];
+  return [
+    'These files may belong to a Redis set-up, but cannot be parsed, so the search left them out:',
+    ...messages.map((message) => `  ${message}`),
+  ];
+}
+
 function describe({ kind, paths, description }: Candidate): string {
   return `${kind} ${paths.join(', ')} (${description})`;
 }
 
-function onlyOne(candidates: readonly Candidate[]): Candidate {
+function onlyOne(candidates: readonly Candidate[], invalid: readonly string[]): Candidate {
+  const refusal = (...lines: string[]) =>
+    new UsageError([...lines, ...invalidLines(invalid)].join('\n'));
   const whole = candidates.filter(({ isPart }) => !isPart);
   const [first] = whole;
   if (first === undefined) {
-    throw new UsageError(
+    throw refusal(
       'init: found no manifests, kustomization or chart with Redis here; name yours with --manifests PATH or --chart CHART',
     );
   }
@@ -102,9 +122,7 @@ function onlyOne(candidates: readonly Candidate[]): Candidate {
     const flags = paths.map((path) => `${flag} ${shellWord(asArgument(path))}`);
     return `  ${flags.join(' ')}  # ${description.replaceAll('\n', ' ')}`;
   });
-  throw new UsageError(
-    [`init: found ${whole.length} Redis set-ups; choose one with its flag:`, ...lines].join('\n'),
-  );
+  throw refusal(`init: found ${whole.length} Redis set-ups; choose one with its flag:`, ...lines);
 }
 
 function sourceOf({ kind, paths }: Candidate): PlanValues {

@@ -14,7 +14,7 @@ import { createLinter } from 'actionlint';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { parseArguments } from '../../../src/cli/arguments.ts';
-import { init } from '../../../src/cli/init/init.ts';
+import { init, initText } from '../../../src/cli/init/init.ts';
 import { planPath, workflowPath } from '../../../src/cli/init/starter-files.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
@@ -78,6 +78,33 @@ test('writes a plan and a workflow for the one folder with Redis', async () => {
     with: { plan: planPath },
   });
   expect(next).toContain(`Try it: redis-k8s-chaos run ${planPath}`);
+});
+
+const misindented = (text: string) => text.replace('  template:', '\ttemplate:');
+
+test.each([
+  ['a plain manifest', {}],
+  ['a resource of a kustomization', { 'k8s/kustomization.yaml': 'resources: [store.yaml]' }],
+])('names the line at which the only Redis cannot be parsed: %s', async (_, more) => {
+  const { refusal } = repository({ 'k8s/store.yaml': misindented(redis), ...more });
+  expect(await refusal()).toMatch(/cannot be parsed.*\n {2}k8s\/store\.yaml:5:/);
+});
+
+test('names an invalid manifest that it leaves out, but no template and no other YAML', async () => {
+  const { written } = repository({
+    'k8s/redis.yaml': redis,
+    'k8s/beside.yaml': misindented(workload('beside', 'shop/web:1')),
+    'k8s/template.yaml': `{{- if .Values.on }}\n${redis}{{- end }}\n`,
+    'k8s/values.yaml': 'redis: [',
+    'web/web.yaml': misindented(workload('web', 'shop/web:1')),
+    'old/redis.yaml': misindented(redis),
+  });
+  const result = await written();
+  expect(result.setup).toEqual({ manifests: ['k8s/redis.yaml'] });
+  expect(initText(result).match(/\S+\.yaml:\d+/g)).toEqual([
+    'k8s/beside.yaml:5',
+    'old/redis.yaml:5',
+  ]);
 });
 
 test('names the manifests one by one where their folder has other YAML', async () => {
