@@ -65,32 +65,51 @@ const outcomes = {
 } as const;
 
 /** Whether the patch works, in sentences. */
-export function verificationText(verification: Verification | undefined): string {
+function verificationText(verification: Verification | undefined): string {
   if (!verification) return 'It is not tested; --verify-fix runs again on a patched copy.';
   const { verdict, reasons, reportDir } = verification;
   const why = verdict === 'pass' || !reasons[0] ? '' : ` (${reasons[0]})`;
   return `${outcomes[verdict]}${why}.${reportDir ? ` Its report is in ${reportDir}/.` : ''}`;
 }
 
+/** What a partial patch leaves; nothing once a run has shown that those failures went with the rest. */
+function failuresLeft({ notAddressed = [], verification }: PatchReport): string[] {
+  if (verification?.verdict === 'pass') return [];
+  return notAddressed.map(({ check, cause }) => `${check} (${cause ?? 'cause unknown'})`);
+}
+
+export function patchTitle(patch: PatchReport): string {
+  return failuresLeft(patch).length > 0 ? 'Partial patch' : 'Patch';
+}
+
+/** What to expect of the patch, in sentences. */
+export function patchOutlook(patch: PatchReport): string {
+  const left = failuresLeft(patch);
+  const tested = verificationText(patch.verification);
+  return left.length === 0
+    ? tested
+    : `It does not address ${left.join(', ')}: the run will still fail, unless that only follows from what the patch corrects. ${tested}`;
+}
+
 /** The patch for a terminal. */
 export function patchLines(patch: PatchReport | undefined, reportDir: string): string[] {
   if (!patch) return [];
   return [
-    `patch: ${reportDir}/${patch.file}, for git apply in the repository's root`,
+    `${patchTitle(patch).toLowerCase()}: ${reportDir}/${patch.file}, for git apply in the repository's root`,
     ...patch.changes.map(({ summary }) => `  - ${summary}`),
-    `  ${verificationText(patch.verification)}`,
+    `  ${patchOutlook(patch)}`,
   ];
 }
 
 export function patchMarkdown(patch: PatchReport | undefined): string {
   if (!patch) return '';
   return [
-    '### Patch',
+    `### ${patchTitle(patch)}`,
     '',
     `${escapedCell(patch.file)} in the report folder changes ${escapedCell(patch.files.join(', '))}. Apply it with \`git apply\` in the repository's root.`,
     '',
     ...patch.changes.map(({ summary }) => `- ${escapedCell(summary)}`),
     '',
-    escapedCell(verificationText(patch.verification)),
+    escapedCell(patchOutlook(patch)),
   ].join('\n');
 }

@@ -34,7 +34,16 @@ export const patch = object('The fixes that are mechanical edits of the manifest
       cause: text('Id of the cause that it removes'),
       summary: text('One sentence, without a final period'),
     }),
-    'What it changes; other causes of the run stay',
+    'What it changes',
+  ),
+  notAddressed: optional(
+    list(
+      object('One failure', {
+        check: text('Id of the failed check'),
+        cause: optional(text('Id of its cause; left out when none is known')),
+      }),
+      'Failures whose cause it does not correct, or only in part; with any, the patch is partial',
+    ),
   ),
   verification: optional(verification),
 });

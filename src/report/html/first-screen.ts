@@ -7,7 +7,7 @@ import { causesOf } from '../causes.ts';
 import type { Comparison } from '../compare/compare.ts';
 import { environmentText } from '../environment-text.ts';
 import { outcomeName, shownPrediction } from '../fault-text.ts';
-import { verificationText, withFixes } from '../fix-text.ts';
+import { patchOutlook, patchTitle, withFixes } from '../fix-text.ts';
 import { mostRelevant } from '../most-relevant.ts';
 import { beyondTheRun, type NoteSection } from '../projection-text.ts';
 import { detailLines, detailsTitle, failoverLines } from '../statistics-lines.ts';
@@ -77,7 +77,7 @@ function causes(report: Report): Markup {
       ? html`<details><summary>${all.length - fewCauses} more</summary><ul class="plain">${lines.slice(fewCauses)}${more}</ul></details>`
       : nothing;
   const patch = report.patch
-    ? html`<p><b>Patch:</b> <code>${report.patch.file}</code> in the report folder, for <code>git apply</code>. ${verificationText(report.patch.verification)}</p>`
+    ? html`<p><b>${patchTitle(report.patch)}:</b> <code>${report.patch.file}</code> in the report folder, for <code>git apply</code>. ${patchOutlook(report.patch)}</p>`
     : nothing;
   const title = report.verdict === 'pass' ? 'Notes' : 'Why';
   return html`<div class="why ${report.verdict}"><h2>${title}</h2><ul class="plain">${lines.slice(0, fewCauses)}</ul>${others}${patch}</div>`;

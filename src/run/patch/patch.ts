@@ -42,6 +42,8 @@ export function patchFor(
   const servers = serversUnderTest(setup);
   const changes: PatchReport['changes'][number][] = [];
   const done = new Set<string>();
+  /** Causes with an edit in the patch, and causes with one that cannot be made. */
+  const [corrected, withheld] = [new Set<string>(), new Set<string>()];
   let versions: Versions = new Map();
   for (const cause of new Set(failed.flatMap((finding) => finding.cause?.id ?? []))) {
     for (const rule of patchRules[cause as CauseId] ?? []) {
@@ -50,7 +52,10 @@ export function patchFor(
       const edits = new Map(found.flatMap((one) => one.edits).map((edit) => [keyOf(edit), edit]));
       const fresh = [...edits].flatMap(([key, edit]) => (done.has(key) ? [] : edit));
       const next = fresh.reduce<Versions | null>(withEdit, versions);
-      if (fresh.length === 0 || next === null || diffOf(next, redact) === null) continue;
+      if (edits.size === 0) continue;
+      const isMade = next !== null && diffOf(next, redact) !== null;
+      (isMade ? corrected : withheld).add(cause);
+      if (!isMade || fresh.length === 0) continue;
       versions = next;
       for (const key of edits.keys()) done.add(key);
       for (const summary of new Set(found.map((one) => one.summary)))
@@ -60,7 +65,12 @@ export function patchFor(
   const made = changes.length > 0 ? diffOf(versions, redact) : null;
   if (made === null) return null;
   const texts = new Map([...versions].map(([file, all]) => [file, all.at(-1) ?? '']));
-  return { report: { file: 'fix.patch', files: made.files, changes }, diff: made.diff, texts };
+  const left = failed
+    .filter(({ cause }) => !cause || !corrected.has(cause.id) || withheld.has(cause.id))
+    .map(({ id, cause }) => ({ check: id, ...(cause && { cause: cause.id }) }));
+  const notAddressed = [...new Map(left.map((one) => [canonicalJson(one), one])).values()];
+  const report = { file: 'fix.patch', files: made.files, changes, notAddressed };
+  return { report, diff: made.diff, texts };
 }
 
 function keyOf({ origin: { object, ...place }, ...edit }: Edit): string {

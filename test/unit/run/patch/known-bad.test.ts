@@ -44,6 +44,18 @@ const added: Readonly<Record<string, string | null>> = {
   'sentinel-naive-proxy': '    min-replicas-to-write 1',
   'sentinel-exporter-without-password': '          env:\n            - name: REDIS_PASSWORD\n',
 };
+/** The causes that a patch leaves. Only that of the proxy does not follow from the corrected one. */
+const left: Readonly<Record<string, readonly (string | undefined)[]>> = {
+  'every-address': ['all-addresses-changed'],
+  'full-coverage': ['replica-has-old-master-address'],
+  'sentinel-quorum-of-all': [
+    undefined,
+    'replica-follows-dead-master',
+    'no-promotion',
+    'sentinel-failover-missing',
+  ],
+  'sentinel-naive-proxy': ['routed-to-old-master'],
+};
 const inManifests = entries.filter(({ app }) => app === undefined);
 
 test('at least half of the set-ups that are wrong in their manifests get a patch', () => {
@@ -63,6 +75,7 @@ test.each(inManifests)('the patch for the recorded run of $name', async (entry) 
   );
   if (added[name] === null) return expect(patch).toBeNull();
   expect(patch?.report.files).toEqual(['k8s/redis.yaml']);
+  expect(patch?.report.notAddressed?.map(({ cause }) => cause)).toEqual(left[name] ?? []);
   expect(patch?.diff).not.toContain('only-for-tests');
   const after = (await applied())['k8s/redis.yaml'] ?? '';
   expect(text).not.toContain(added[name]);

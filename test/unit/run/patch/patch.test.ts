@@ -231,6 +231,31 @@ stringData: { password: s3cr3t-word }
   });
 });
 
+describe('a patch that leaves a cause', () => {
+  const reportFor = async (text: string, ...causes: string[]) => {
+    const { patch } = await patchedRepository({ 'a.yaml': text }, failedFor(...causes));
+    if (patch === null) throw new Error('there is no patch');
+    return patch.report;
+  };
+  const text = joined(config('appendonly no'), workload());
+
+  test('is labelled as partial, until a run with it passes', async () => {
+    const report = await reportFor(text, 'master-restarted-empty', 'routed-to-old-master');
+    expect(patchLines(report, 'report').join('\n')).toMatch(
+      /^partial patch: .*does not address data-kept \(routed-to-old-master\)/s,
+    );
+    expect(patchMarkdown(report)).toMatch(/^### Partial patch\n.*does not address/s);
+    const verification = { verdict: 'pass', reasons: [] } as const;
+    expect(patchMarkdown({ ...report, verification })).not.toMatch(/Partial|does not address/);
+  });
+
+  test('is not one whose single edit corrects two causes', async () => {
+    const report = await reportFor(text, 'master-restarted-empty', 'only-copy-not-persisted');
+    expect(report.notAddressed).toEqual([]);
+    expect(patchLines(report, 'report')[0]).toMatch(/^patch: /);
+  });
+});
+
 describe('--verify-fix', () => {
   const { signal } = new AbortController();
   async function failedRun() {
