@@ -118,7 +118,7 @@ interface ConsumerSymptom {
 
 /** The new set-up of an upgrade did not take effect. */
 interface UpgradeSymptom {
-  readonly kind: 'change-refused' | 'new-password-rejected';
+  readonly kind: 'change-refused' | 'upgrade-hook-failed' | 'new-password-rejected';
 }
 
 /**

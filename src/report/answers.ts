@@ -23,16 +23,26 @@ import { duplicateTally, lostTally, tallyText } from './tally.ts';
 export function headline(report: Report): string {
   const { faults } = withoutRefusedUpgrade(report);
   const isRefused = faults.length < report.faults.length;
+  const [alone, after] =
+    refusalOf(report)?.cause?.id === 'upgrade-hook-failed'
+      ? ['A Helm hook failed and stopped the upgrade', 'upgrade stopped by a failed Helm hook']
+      : ['The API server refused the upgrade', 'upgrade refused'];
   const done = [...Map.groupBy(faults, ({ id }) => id).values()];
   const [first] = done;
-  if (!first) return isRefused ? 'The API server refused the upgrade' : withoutFault(report);
+  if (!first) return isRefused ? alone : withoutFault(report);
   const text = done.length === 1 ? faultText(first) : faultsText(done);
-  return isRefused ? `${text}; upgrade refused` : text;
+  return isRefused ? `${text}; ${after}` : text;
+}
+
+function refusalOf({ checks }: Report) {
+  return checks.find(
+    ({ cause }) => cause?.id === 'change-refused' || cause?.id === 'upgrade-hook-failed',
+  );
 }
 
 /** A refused upgrade has records for the pods that it would have replaced, but hit none of them. */
 function withoutRefusedUpgrade(report: Report): Report {
-  const refused = report.checks.find(({ cause }) => cause?.id === 'change-refused');
+  const refused = refusalOf(report);
   return { ...report, faults: report.faults.filter(({ id }) => id !== refused?.faultId) };
 }
 

@@ -10,6 +10,13 @@ export const upgradeCauses: readonly Cause[] = [
     matches: anySymptom('change-refused'),
   },
   {
+    id: 'upgrade-hook-failed',
+    checks: ['upgrade-accepted'],
+    evidence: 'Helm reported a failed hook before any rollout was seen',
+    explanation: 'A hook of the new chart failed or did not end, so Helm gave up the upgrade',
+    matches: anySymptom('upgrade-hook-failed'),
+  },
+  {
     id: 'new-password-rejected',
     checks: ['upgrade-accepted'],
     evidence: "After the rollout a server rejected the new set-up's password",

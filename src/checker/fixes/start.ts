@@ -174,6 +174,12 @@ export const startFixes = {
     // The recorded places are those of the set-up before the upgrade.
     at: [],
   },
+  'upgrade-hook-failed': {
+    summary:
+      "Correct what the hook's log names; a pre-upgrade hook runs against the old release, before any new object exists",
+    snippet: shell('helm get hooks RELEASE', 'kubectl logs job/HOOK'),
+    at: [],
+  },
   'new-password-rejected': {
     summary:
       'Roll every workload that reads the Secret, and look for an old password in a configuration or ACL file on the volume',

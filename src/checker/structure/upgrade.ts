@@ -26,6 +26,11 @@ export function upgradeFinding(
     evidence: shortened([...lines, ...changes]),
     faultId: fault.id,
   });
+  if (upgrade.hookFailed) {
+    const stopped = result('fail', `a hook of the chart failed: ${refusal}`);
+    const expected = "the chart's upgrade hooks succeed";
+    return { ...stopped, expected, symptoms: [{ kind: 'upgrade-hook-failed' }] };
+  }
   if (refusal !== null) {
     const who = refusal.startsWith('helm upgrade') ? 'Helm' : 'the API server';
     const refused = result('fail', `${who} refused the change: ${refusal}`);

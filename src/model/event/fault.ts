@@ -59,6 +59,8 @@ export interface UpgradeEvent {
   readonly faultId: string;
   /** The API server's message; null when it accepted every object. */
   readonly refusal: string | null;
+  /** The refusal is Helm's message about a hook of the chart that failed. */
+  readonly hookFailed?: true;
   /** What differs between the two set-ups, one line each and without values. */
   readonly changes: readonly string[];
   /** The workloads that were restarted because no server's pod template changed. */

@@ -38,8 +38,11 @@ export async function injectAndRecordUpgrade(
     }
     return holds;
   } catch (error) {
-    // A hook that fails is Helm's refusal.
-    if (!(error instanceof UpgradeRefused || error instanceof SetupBroken)) throw error;
+    if (error instanceof SetupBroken) {
+      recorder.record({ ...event, refusal: error.message, hookFailed: true });
+      throw new NoFaultTarget(`a Helm hook failed and stopped the upgrade: ${error.message}`);
+    }
+    if (!(error instanceof UpgradeRefused)) throw error;
     recorder.record({ ...event, refusal: error.message });
     throw new NoFaultTarget(
       `${installation?.upgrade ? 'Helm' : 'the API server'} refused the upgrade: ${error.message}`,

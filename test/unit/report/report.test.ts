@@ -129,7 +129,7 @@ describe('report.json', () => {
 });
 
 test('a refused upgrade is not reported as carried out', () => {
-  const upgraded = (refusal: string | null) =>
+  const upgraded = (refusal: string | null, more: { hookFailed?: true } = {}) =>
     reportOf({
       name: 'upgrade',
       events: (events) =>
@@ -138,7 +138,7 @@ test('a refused upgrade is not reported as carried out', () => {
           if (event.stage !== 'inject') return refusal === null ? [event] : [];
           const resize = { addedServers: [], addedSentinels: [], removed: [] };
           const change = { changes: [], restarted: [], resize, newPassword: false, refusal };
-          return [event, { kind: 'rollout', atUs: event.atUs, faultId: 'f1', ...change }];
+          return [event, { kind: 'rollout', atUs: event.atUs, faultId: 'f1', ...change, ...more }];
         }),
     });
   expect(headline(upgraded(null))).toBe('Master redis-0 upgraded one by one');
@@ -149,6 +149,12 @@ test('a refused upgrade is not reported as carried out', () => {
     { topic: 'target', answer: 'None' },
     { topic: 'outage', answer: 'Not measured' },
   ]);
+  const stopped = upgraded('pre-upgrade hooks failed', { hookFailed: true });
+  expect(headline(stopped)).toBe('A Helm hook failed and stopped the upgrade');
+  expect(answers(stopped, null)[1]).toMatchObject({ topic: 'target', answer: 'None' });
+  expect(JSON.stringify(stopped.checks.filter(({ verdict }) => verdict === 'fail'))).not.toMatch(
+    /API server|immutable/,
+  );
 });
 
 describe('a fault with several targets', () => {

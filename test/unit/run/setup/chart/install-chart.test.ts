@@ -95,9 +95,15 @@ test('an upgrade is injected once its workloads roll, before Helm has ended', as
   });
 });
 
-test('a hook that fails before the rollout refuses the upgrade', async () => {
+test('a hook that fails before the rollout stops the upgrade', async () => {
   expect(await upgraded('pre-upgrade hooks failed', '')).toMatchObject({
     ...{ isInjected: false, hasRolled: false, verdict: 'fail' },
+    symptoms: [{ kind: 'upgrade-hook-failed' }],
+  });
+});
+
+test('an object that the API server refuses is no failed hook', async () => {
+  expect(await upgraded('cannot patch "redis": spec: Forbidden', '')).toMatchObject({
     symptoms: [{ kind: 'change-refused' }],
   });
 });
