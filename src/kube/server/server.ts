@@ -64,13 +64,38 @@ export function serversOf(objects: readonly KubeObject[]): Server[] {
     .flatMap((workload) => serversIn(workload, containersIn(workload, lookup(workload))));
 }
 
-function serversIn(workload: KubeObject, containers: readonly Container[]): Server[] {
+/** A container that the caller has reason to take for a server. */
+interface Known {
+  readonly name: string;
+  readonly kind: Server['kind'];
+}
+
+/** The server in a known container. Its image is assumed to start it as the official one does. */
+export function serverIn(
+  workload: KubeObject,
+  containers: readonly Container[],
+  known: Known,
+): Server | null {
+  return serversIn(workload, containers, known)[0] ?? null;
+}
+
+function serversIn(
+  workload: KubeObject,
+  containers: readonly Container[],
+  known?: Known,
+): Server[] {
   const starts = containers.map((container) => ({
     container,
-    trace: traceStart(container, entrypointOf(container)),
+    trace: traceStart(container, entrypointOf(container, container.name === known?.name)),
   }));
   const found = starts.flatMap(({ container, trace }) => {
     const launches = launchesIn(trace);
+    if (known) {
+      // What the trace shows may be the start of the other kind, beside one that it cannot see.
+      const isOwn = launches.every((one) => startsSentinel(one) === (known.kind === 'sentinel'));
+      const server = { kind: known.kind, container, trace, launches: isOwn ? launches : [] };
+      return container.name === known.name ? server : [];
+    }
     const kind = container.isInit ? null : kindOf(container, trace, launches);
     return kind === null ? [] : { kind, container, trace, launches };
   });
@@ -125,9 +150,9 @@ function sharesVolume(one: Container, other: Container): boolean {
 }
 
 /** What the image runs in place of a missing command, before the arguments. */
-function entrypointOf({ spec }: Container): readonly string[] {
+function entrypointOf({ spec }: Container, isPlain: boolean): readonly string[] {
   if (asList(spec.command).length > 0) return [];
-  if (!plainImage.test(String(spec.image))) return ['/entrypoint-of-the-image'];
+  if (!isPlain && !plainImage.test(String(spec.image))) return ['/entrypoint-of-the-image'];
   const [first] = asList(spec.args).map(String);
   return first === undefined || /^-|\.conf$/.test(first) ? ['redis-server'] : [];
 }
@@ -142,14 +167,16 @@ function launchesIn({ steps }: Trace): readonly Step[] {
   return unpiped.length > 0 ? unpiped : all;
 }
 
+function startsSentinel({ program, words }: Step): boolean {
+  return program.endsWith('-sentinel') || words.includes('--sentinel');
+}
+
 function kindOf(
   { spec }: Container,
   trace: Trace,
   launches: readonly Step[],
 ): Server['kind'] | null {
-  const sentinels = launches.filter(
-    ({ program, words }) => program.endsWith('-sentinel') || words.includes('--sentinel'),
-  );
+  const sentinels = launches.filter(startsSentinel);
   if (launches.length > 0 && sentinels.length === 0) return 'data';
   if (launches.length > 0 && sentinels.length === launches.length) return 'sentinel';
   if (launches.length === 0 && (trace.isComplete || !serverImage.test(String(spec.image))))

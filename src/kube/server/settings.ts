@@ -143,7 +143,12 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
           addLines(printed(step), () => origin, sure);
           understood.add(step);
         } else if (program === 'cat' && input !== null) {
-          addLines(input, (line) => linesBelow(origin, line + 1), sure);
+          const files = words.slice(1).filter((word) => !/^-./.test(word));
+          for (const file of files.length > 0 ? files : ['-']) {
+            if (file === '-' || file === '/dev/stdin')
+              addLines(input, (line) => linesBelow(origin, line + 1), sure);
+            else read(file, sure, writer, true);
+          }
           understood.add(step);
         } else if (sources.length > 0 || filters.includes(program)) {
           const named =
@@ -215,7 +220,7 @@ function isComputed(word: string): boolean {
 }
 
 /** A line's words as Redis splits them (sds.c, sdssplitargs). */
-function wordsOf(line: string): string[] {
+export function wordsOf(line: string): string[] {
   const words = line.match(/"(?:[^"\\]|\\.)*"|'[^']*'|\S+/g) ?? [];
   return words.map((word) => (/^(["']).*\1$/.test(word) ? word.slice(1, -1) : word));
 }

@@ -1,7 +1,7 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import { mountedFiles, withoutComments } from '../../kube/server/texts.ts';
 import { valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
-import { mountedFiles, withoutComments } from '../find/config-texts.ts';
 import { outlivesPod } from '../setup/servers/data-volume.ts';
 
 /** Script commands that may destroy a server's data: removing files, NOSAVE, a flush. */

@@ -1,22 +1,16 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import { likelyNumber } from '../../kube/server/likely.ts';
+import { type Server, serverIn } from '../../kube/server/server.ts';
+import { commandOf, containersOf, isScript, namedFiles } from '../../kube/server/texts.ts';
 import { asList, asMap, changeAt, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import {
-  type ContainerSpec,
   redisContainer,
   redisPort,
   selectedContainer,
   sentinelContainer,
   sentinelPort,
-  withVariables,
 } from '../setup/servers/server-container.ts';
-import {
-  containersOf,
-  isScript,
-  isSentinelConfig,
-  textsOf,
-  withoutComments,
-} from './config-texts.ts';
 
 /** A server as the manifests describe it: in which container it runs and on which port. */
 export interface DeclaredServer {
@@ -25,8 +19,6 @@ export interface DeclaredServer {
   /** A script computes the port (`--port $((7000 + n))`), so `port` is a guess. */
   readonly isComputed?: true;
 }
-
-const computedPort = /(?:^|["'\s]|--)port[ \t=]+["']?\$/m;
 
 /** Matches a line that starts a server (directly or by `exec`), not one that mentions it. */
 const startsServer =
@@ -40,12 +32,24 @@ export function scriptedServers(
   objects: readonly KubeObject[],
   workload: KubeObject,
 ): ReadonlySet<string> {
-  const found = containersOf(workload).filter((container) => {
-    const name = String(container.name);
-    if (!scriptMatches(objects, workload, name, startsServer)) return false;
-    return !(isCalledSentinel(container) && scriptMatches(objects, workload, name, startsSentinel));
+  return scripted(objects, workload, 'data');
+}
+
+/** The containers of a workload that start this kind of server through a mounted script. */
+function scripted(
+  objects: readonly KubeObject[],
+  workload: KubeObject,
+  kind: Server['kind'],
+): ReadonlySet<string> {
+  const found = containersOf(objects, workload).filter((container, _, pod) => {
+    const scripts = namedFiles(container, pod).filter(({ text }) => isScript(text));
+    const [server, sentinel] = [startsServer, startsSentinel].map((line) =>
+      scripts.some(({ text }) => line.test(text)),
+    );
+    const isData = server && !(sentinel && isCalledSentinel(container.spec));
+    return kind === 'data' ? isData : sentinel && !isData;
   });
-  return new Set(found.map(({ name }) => String(name)));
+  return new Set(found.map(({ name }) => name));
 }
 
 /**
@@ -66,45 +70,21 @@ const mayServe = /-server\b|entrypoint|\$@|\$\*|\brun\.sh\b/;
  * script around `redis-cli`.
  */
 export function scriptedClient(objects: readonly KubeObject[], workload: KubeObject): boolean {
-  const containers = containersOf(workload);
+  const containers = containersOf(objects, workload);
   return (
     containers.length > 0 &&
     containers.every((container) => {
-      const { command, files } = textsOf(objects, workload, String(container.name));
+      const files = namedFiles(container, containers).map(({ text }) => text);
       const serves =
-        asList(container.ports).some((port) =>
+        asList(container.spec.ports).some((port) =>
           [redisPort, sentinelPort].includes(Number(asMap(port).containerPort)),
-        ) || [command, ...files].some((text) => mayServe.test(text) || startsSentinel.test(text));
+        ) ||
+        [commandOf(container), ...files].some(
+          (text) => mayServe.test(text) || startsSentinel.test(text),
+        );
       return !serves && files.some((text) => /\b(redis|valkey)-cli\b/.test(text));
     })
   );
-}
-
-/** The containers of a workload that start a Sentinel through a mounted script. */
-function scriptedSentinels(
-  objects: readonly KubeObject[],
-  workload: KubeObject,
-): ReadonlySet<string> {
-  const servers = scriptedServers(objects, workload);
-  return new Set(
-    namesOf(workload).filter(
-      (name) => !servers.has(name) && scriptMatches(objects, workload, name, startsSentinel),
-    ),
-  );
-}
-
-function namesOf(workload: KubeObject): readonly string[] {
-  return containersOf(workload).map(({ name }) => String(name));
-}
-
-function scriptMatches(
-  objects: readonly KubeObject[],
-  workload: KubeObject,
-  container: string,
-  line: RegExp,
-): boolean {
-  const { files } = textsOf(objects, workload, container);
-  return files.some((text) => isScript(text) && line.test(text));
 }
 
 /** The workload's pod with only those containers that `keep` accepts. */
@@ -124,7 +104,7 @@ export function declaredServer(
   workload: KubeObject,
   selected: boolean,
 ): DeclaredServer | null {
-  const sentinels = scriptedSentinels(objects, workload);
+  const sentinels = scripted(objects, workload, 'sentinel');
   const pod = podWith(workload, (name) => !sentinels.has(name));
   const found =
     redisContainer(pod, scriptedServers(objects, workload)) ??
@@ -147,60 +127,30 @@ export function declaredSentinel(
   objects: readonly KubeObject[],
   workload: KubeObject,
 ): DeclaredServer | null {
-  const [scripted] = scriptedSentinels(objects, workload);
+  const [name] = scripted(objects, workload, 'sentinel');
   const found =
     sentinelContainer(podWith(workload, () => true)) ??
-    (scripted === undefined ? null : { name: scripted, port: sentinelPort });
+    (name === undefined ? null : { name, port: sentinelPort });
   return found && withConfiguredPort(objects, workload, found, 'sentinel');
 }
 
-/**
- * Redis takes its port from its arguments or else from its file (redis.conf: `port`, and `tls-port`
- * when that is 0). For a script that writes the file, the port counts if the script names only one.
- * Ports declared in the manifest are not binding.
- */
+/** The model of the data server in a workload that is under test. */
+export function dataServerOf(objects: readonly KubeObject[], workload: KubeObject): Server | null {
+  const found = declaredServer(objects, workload, true);
+  return found && serverIn(workload, containersOf(objects, workload), { ...found, kind: 'data' });
+}
+
+/** Redis listens on `port`, or on `tls-port` when that is 0. Declared ports are not binding. */
 function withConfiguredPort(
   objects: readonly KubeObject[],
   workload: KubeObject,
   found: DeclaredServer,
-  kind: 'data' | 'sentinel',
+  kind: Server['kind'],
 ): DeclaredServer {
-  const texts = textsOf(objects, workload, found.name);
-  const container = containersOf(workload).find(({ name }) => name === found.name);
-  const filled = (text: string) => withVariables(text, container?.env as ContainerSpec['env']);
-  const command = filled(texts.command);
-  const files = texts.files.map(filled);
-  if (/(?:^|\s)--port[ =]+\d+(?:\s|$)/.test(command)) return found; // redisContainer has read that
-  const own = files.filter((text) => isSentinelConfig.test(text) === (kind === 'sentinel'));
-  const port =
-    configFilePort(own.filter((text) => !isScript(text))) ??
-    scriptPort([command, ...own.filter((text) => isScript(text))], kind);
-  if (port !== null) return { ...found, port };
-  return [command, ...own].some((text) => computedPort.test(text))
+  const server = serverIn(workload, containersOf(objects, workload), { ...found, kind });
+  const plain = server && likelyNumber(server, 'port');
+  const port = server && plain === 0 ? likelyNumber(server, 'tls-port') : plain;
+  return port === 'computed'
     ? { ...found, isComputed: true }
-    : found;
-}
-
-function configFilePort(files: readonly string[]): number | null {
-  const last = (name: string) =>
-    files
-      .flatMap((text) => [...text.matchAll(new RegExp(`^[ \\t]*${name}[ \\t]+(\\d+)\\s*$`, 'gim'))])
-      .map(([, port]) => Number(port))
-      .at(-1) ?? null;
-  const port = last('port');
-  return port === 0 ? (last('tls-port') ?? null) : port;
-}
-
-/**
- * The only port that the scripts give a server; null when they name none or several, or configure
- * both kinds of server.
- */
-function scriptPort(scripts: readonly string[], kind: 'data' | 'sentinel'): number | null {
-  const ports = scripts
-    .map(withoutComments)
-    .filter((text) => kind === 'sentinel' || !/sentinel/i.test(text))
-    .flatMap((text) => [...text.matchAll(/(?:^|["'\s]|--)port[ \t=]+["']?(\d{2,5})\b/gm)])
-    .map(([, port]) => Number(port));
-  const [only, ...others] = new Set(ports);
-  return only === undefined || others.length > 0 ? null : only;
+    : { ...found, port: port || found.port };
 }

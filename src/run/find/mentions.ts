@@ -1,7 +1,7 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import { mountedFiles, withoutComments } from '../../kube/server/texts.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
-import { mountedFiles, withoutComments } from './config-texts.ts';
 
 /** In `sentinel down-after-milliseconds NAME 5000` the master's name looks like a host with a port. */
 const masterName = /^[ \t]*sentinel[ \t]+(?!announce)[a-z-]+[ \t]+\S+/gm;

@@ -6,7 +6,7 @@ import type { KubeObject } from '../../model/kube-object.ts';
 
 /** A file that a ConfigMap or Secret gives the pod. */
 interface Script {
-  readonly file: string | null;
+  readonly key: string;
   readonly text: string;
 }
 
@@ -78,7 +78,7 @@ function resultWhileLoading(
 ): ProbeLimit['whileLoading'] {
   if (probe.tcpSocket !== undefined) return 'passes';
   const command = asList(asMap(probe.exec).command).join(' ');
-  const called = scripts.filter(({ file }) => file !== null && command.includes(file));
+  const called = scripts.filter(({ key }) => command.includes(key));
   const text = [command, ...called.map((script) => script.text)].join('\n');
   if (text.includes('LOADING')) return 'passes';
   if (text.includes('PONG')) return 'fails';

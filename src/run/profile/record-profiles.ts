@@ -1,9 +1,9 @@
 import { ofKind } from '../../checker/run-index.ts';
+import { mountedFiles } from '../../kube/server/texts.ts';
 import { describeError } from '../../model/errors.ts';
 import type { ContainerLimits, ServerProfileEvent } from '../../model/event/profile.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import type { TopologyContext } from '../context.ts';
-import { mountedFiles } from '../find/config-texts.ts';
 import { type RedisServer, redisServers } from '../watch/world.ts';
 import { containerLimits } from './container-limits.ts';
 import { readProfile } from './read-profile.ts';

@@ -3,6 +3,7 @@ import { anchorsInUse } from '../../checker/fixes/catalogue.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { placeOf } from '../../kube/place.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import { spelledOut } from '../../kube/server/likely.ts';
 import {
   below,
   type Container,
@@ -13,14 +14,13 @@ import {
   type Origin,
 } from '../../kube/server/pod.ts';
 import { dataFolderOf, type Server, serversOf } from '../../kube/server/server.ts';
-import type { Directive } from '../../kube/server/settings.ts';
+import { isSentinelConfig } from '../../kube/server/texts.ts';
 import type { Anchor, AnchoredPlace } from '../../model/event/places.ts';
 import type { Place } from '../../model/fix.ts';
 import { asMap, fieldAt, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { isMasterServiceName } from '../../rules/master-service.ts';
 import { exporterPorts } from '../evidence/exporters.ts';
-import { isSentinelConfig } from '../find/config-texts.ts';
 import { partLabel } from './servers/part.ts';
 import { roleServices } from './servers/role-services.ts';
 import { workloadsOf } from './servers/wanted-pods.ts';
@@ -105,14 +105,6 @@ export function originsOf(setup: Deployed): readonly AnchoredOrigin[] {
 function field(parent: Origin, ...steps: readonly string[]): Origin | null {
   const origin = below(parent, ...steps);
   return fieldAt(origin.object, origin.path) === undefined ? null : origin;
-}
-
-/** The line of a directive; its container where it arrives through a variable such as `"$@"`. */
-function spelledOut({ name, origin }: Directive, { container }: Server): Origin {
-  const line = String(fieldAt(origin.object, origin.path)).split('\n')[origin.line ?? 0] ?? '';
-  return line.toLowerCase().replaceAll('slave', 'replica').includes(name)
-    ? origin
-    : container.origin;
 }
 
 /** A text as a whole, where no single line of it is meant. */

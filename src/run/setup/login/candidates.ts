@@ -1,7 +1,8 @@
+import { containersIn } from '../../../kube/server/pod.ts';
+import { commandOf, mountedFiles, withoutComments } from '../../../kube/server/texts.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { valuesByPattern } from '../../evidence/secret-patterns.ts';
-import { containersOf, mountedFiles, withoutComments } from '../../find/config-texts.ts';
 import { secretEntries } from '../harness/secret.ts';
 import { secretReferences } from './secret-references.ts';
 
@@ -51,7 +52,9 @@ export function candidatesOf(
   const passwords = given
     .filter(({ value }) => /^[^\n]{1,512}\n?$/.test(value))
     .filter(({ value }, at, list) => list.findIndex((one) => one.value === value) === at);
-  const variables = workloads.flatMap(containersOf).flatMap(({ env }) => asList(env).map(asMap));
+  const variables = workloads
+    .flatMap((workload) => containersIn(workload))
+    .flatMap(({ spec }) => asList(spec.env).map(asMap));
   const users = [
     ...workloads.flatMap((workload) => aclUsers(objects, workload)),
     ...variables.flatMap(({ name, value, valueFrom }) => {
@@ -76,9 +79,7 @@ export function candidatesOf(
 export function aclUsers(objects: readonly KubeObject[], workload: KubeObject): readonly string[] {
   const texts = [
     ...mountedFiles(objects, workload).map(({ text }) => withoutComments(text)),
-    ...containersOf(workload).map(({ command, args }) =>
-      [...asList(command), ...asList(args)].join(' '),
-    ),
+    ...containersIn(workload).map(commandOf),
   ];
   const rule = /\b(?:user|setuser)[ \t]+["']?([\w.@:-]+)(?=[^\n]{0,500}?[ \t"']on\b)/gi;
   return texts

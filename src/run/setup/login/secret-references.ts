@@ -1,12 +1,12 @@
 import { objectError, objectName } from '../../../kube/manifest-source.ts';
 import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { isCustomResource } from '../../../kube/scope.ts';
+import { containersIn } from '../../../kube/server/pod.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
 import type { RunContext } from '../../context.ts';
-import { containersOf } from '../../find/config-texts.ts';
 import { secretsText } from '../harness/secret.ts';
 import type { Where } from '../source.ts';
 
@@ -21,7 +21,7 @@ export interface SecretReference {
 export function secretReferences(workload: KubeObject): readonly SecretReference[] {
   const path = podTemplatePath(workload);
   if (path === null) return [];
-  const containers = containersOf(workload);
+  const containers = containersIn(workload).map(({ spec }) => spec);
   const variables = containers.flatMap(({ env, envFrom }) => [
     ...asList(env).map((entry) => asMap(asMap(entry).valueFrom).secretKeyRef),
     ...asList(envFrom).map((entry) => asMap(entry).secretRef),

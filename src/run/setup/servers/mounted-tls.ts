@@ -1,15 +1,18 @@
+import { mountedFiles } from '../../../kube/server/texts.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { SetupPlan } from '../../../model/plan.ts';
-import { mountedFiles } from '../../find/config-texts.ts';
 
 /** The Secret and key of a CA that the server's pods mount; null when they mount none. */
 export function mountedCa(
   objects: readonly KubeObject[],
   server: KubeObject,
 ): { readonly name: string; readonly key: string } | null {
-  for (const { object, file } of mountedFiles(objects, server)) {
-    if (object.kind === 'Secret' && file !== null && /^ca\b.*\.(crt|pem)$/.test(file)) {
-      return { name: object.metadata.name, key: file };
+  for (const {
+    origin: { object },
+    key,
+  } of mountedFiles(objects, server)) {
+    if (object.kind === 'Secret' && /^ca\b.*\.(crt|pem)$/.test(key)) {
+      return { name: object.metadata.name, key };
     }
   }
   return null;

@@ -1,3 +1,4 @@
+import { withVariables } from '../../../kube/server/texts.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 
 /** The client port when the manifests name no other. */
@@ -7,7 +8,7 @@ export const sentinelPort = 26_379;
 /** The distance from a node's client port to its bus port. */
 const busOffset = 10_000;
 
-export interface ContainerSpec {
+interface ContainerSpec {
   readonly name: string;
   readonly image?: string;
   readonly command?: readonly string[];
@@ -17,7 +18,7 @@ export interface ContainerSpec {
 }
 
 /**
- * The container of a pod that runs the Redis server, with its port; null when none looks like one.
+ * The container of a pod that runs the Redis server, with its declared port; null when none does.
  * Image and program decide, or else the declared port (6379), because a server that crashes cannot
  * be asked. `scripted` are the containers whose mounted script starts a server.
  */
@@ -50,17 +51,12 @@ function namesServer(container: ContainerSpec): boolean {
 }
 
 /**
- * The port on which the server listens: the argument `--port`; else 6379 if declared; else a port
- * whose name suggests clients; else the first declared port that is not another one's bus
- * (cluster.h: port + 10000).
+ * The server's port among those declared: 6379; else one whose name suggests clients; else the first
+ * that is not another one's bus (cluster.h: port + 10000).
  */
 function portOf(container: ContainerSpec): number {
   const declared = container.ports ?? [];
   const numbers = declared.map(({ containerPort }) => containerPort);
-  const argument = Number(
-    /(?:^|\s)--port[ =]+(\d+)(?:\s|$)/.exec(commandLineOf(container))?.[1] ?? 0,
-  );
-  if (argument > 0) return argument;
   if (numbers.includes(redisPort)) return redisPort;
   const named = declared.find(({ name }) => name === 'redis' || name === 'client');
   const isBus = (port: number) => numbers.includes(port - busOffset);
@@ -69,19 +65,6 @@ function portOf(container: ContainerSpec): number {
 
 function commandLineOf({ command, args, env }: ContainerSpec): string {
   return withVariables([...(command ?? []), ...(args ?? [])].join(' '), env);
-}
-
-/** `$(NAME)`, `$NAME`, `${NAME}` or `${NAME:-DEFAULT}`. */
-const variable = /\$(?:\((\w+)\)|\{(\w+)(?::?-[^}]*)?\}|(\w+))/g;
-
-/** A command or script with those variables replaced to which the manifest gives a value. */
-export function withVariables(text: string, env: ContainerSpec['env'] = []): string {
-  const values = new Map(env.map(({ name, value }) => [name, value]));
-  return text.replaceAll(
-    variable,
-    (whole: string, ...[first, second, third]: (string | undefined)[]) =>
-      values.get(first ?? second ?? third ?? '') ?? whole,
-  );
 }
 
 /** How a server is started as a Sentinel; not a host of that name, after `-h` or in an address. */
@@ -98,7 +81,7 @@ function declaresSentinel({ ports = [] }: ContainerSpec): boolean {
   return declares(sentinelPort) && !declares(redisPort);
 }
 
-/** The container of a pod that runs a Sentinel, with its port; null when none looks like one. */
+/** The container of a pod that runs a Sentinel, with its declared port; null when none does. */
 export function sentinelContainer(
   pod: KubeObject,
 ): { readonly name: string; readonly port: number } | null {
@@ -109,12 +92,11 @@ export function sentinelContainer(
       (sentinelImage.test(container.image ?? '') && !runsClient(container)),
   );
   if (!found) return null;
-  const argument = Number(/(?:^|\s)--port[ =]+(\d+)(?:\s|$)/.exec(commandLineOf(found))?.[1] ?? 0);
   const named = found.ports?.find(({ name }) => name !== undefined && /sentinel/.test(name));
   const [only, ...more] = found.ports ?? [];
   const single = only !== undefined && more.length === 0 ? only.containerPort : sentinelPort;
   const declared = declaresSentinel(found) ? sentinelPort : (named?.containerPort ?? single);
-  return { name: found.name, port: argument > 0 ? argument : declared };
+  return { name: found.name, port: declared };
 }
 
 /**

@@ -1,7 +1,7 @@
+import { withoutComments } from '../../../kube/server/texts.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { workloadOf } from '../../../model/pod.ts';
 import { liveServerPods, type WorldState } from '../../../topology/state.ts';
-import { withoutComments } from '../../find/config-texts.ts';
 import type { Setup } from '../setup.ts';
 import { partOf, type ServerChoice } from './part.ts';
 

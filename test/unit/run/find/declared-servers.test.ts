@@ -14,7 +14,9 @@ const workload = (container: object, more: object = {}): KubeObject =>
     spec: {
       template: {
         spec: {
-          containers: [{ name: 'c', ...container }],
+          containers: [
+            { name: 'c', volumeMounts: [{ name: 'v', mountPath: '/conf' }], ...container },
+          ],
           volumes: [{ name: 'v', configMap: { name: 'conf' } }],
           ...more,
         },
@@ -97,6 +99,62 @@ describe('the port', () => {
       6375,
     ],
     [
+      'of TLS where an argument turns the plain one off',
+      { image: 'redis:8', args: ['--port', '0', '--tls-port', '6391'] },
+      {},
+      6391,
+    ],
+    [
+      'of a script’s argument, which wins over the file',
+      { image: 'redis:8', command: ['/conf/start.sh'] },
+      { 'start.sh': `${start.trim()} --port 6376`, 'redis.conf': 'port 6371' },
+      6376,
+    ],
+    [
+      'of the file, in an image from a mirror',
+      { image: 'mirror.example/redis:8', args: ['/conf/redis.conf'] },
+      { 'redis.conf': 'port 6371' },
+      6371,
+    ],
+    [
+      'of the file, where a script starts the server in one of two ways',
+      { image: 'redis:8', command: ['/conf/start.sh'] },
+      {
+        'start.sh':
+          '#!/bin/sh\n[ "$M" ] && exec redis-server /conf/a.conf\nexec redis-server /conf/a.conf --save 1 1',
+        'a.conf': 'port 6371',
+      },
+      6371,
+    ],
+    [
+      'of the arguments, whatever is declared',
+      { image: 'redis:8', ...declared, args: ['redis-server', '--port', '6371'] },
+      {},
+      6371,
+    ],
+    [
+      'of a file that `cat` joins with a here-document',
+      {
+        image: 'redis:8',
+        command: [
+          'sh',
+          '-c',
+          'cat - /conf/a.conf > /tmp/c <<E\nport 1111\nE\nexec redis-server /tmp/c',
+        ],
+      },
+      { 'a.conf': 'port 6371' },
+      6371,
+    ],
+    [
+      'of the first of two servers in one command',
+      {
+        image: 'redis:8',
+        command: ['sh', '-c', 'redis-server --port 7000 & redis-server --port 7001'],
+      },
+      {},
+      7000,
+    ],
+    [
       'not that of an unused file',
       { image: 'redis:8', args: ['redis-server'] },
       { 'redis.conf': 'port 6371' },
@@ -141,6 +199,10 @@ describe('the port', () => {
       args: ['redis-sentinel', '/conf/sentinel.conf'],
     });
     expect(declaredSentinel([files(conf)], sentinel)?.port).toBe(26_380);
+  });
+  test('of a Sentinel’s arguments', () => {
+    const sentinel = workload({ ...own, command: ['redis-sentinel', '/c', '--port', '5000'] });
+    expect(declaredSentinel([], sentinel)?.port).toBe(5000);
   });
   test('of the file that an init container copies', () => {
     const init = { initContainers: [{ name: 'i', command: ['cp', '/conf/redis.conf', '/data/'] }] };

@@ -55,7 +55,7 @@ describe('containerLimits', () => {
         ...spec,
       },
     };
-    const scripts = [{ file: 'live.sh', text: '[ $r = PONG ] || [ $r = LOADING ]' }];
+    const scripts = [{ key: 'live.sh', text: '[ $r = PONG ] || [ $r = LOADING ]' }];
     return containerLimits(pod, 'redis', '/data', scripts);
   };
 

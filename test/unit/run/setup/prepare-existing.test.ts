@@ -35,7 +35,14 @@ const listed: readonly KubeObject[] = [
         metadata: { labels: { app: 'cache' } },
         // nothing but the script says what it is
         spec: {
-          containers: [{ name: 'main', image: 'registry.example/x:1', command: ['/run/start.sh'] }],
+          containers: [
+            {
+              name: 'main',
+              image: 'registry.example/x:1',
+              command: ['/run/start.sh'],
+              volumeMounts: [{ name: 'run', mountPath: '/run' }],
+            },
+          ],
           volumes: [{ name: 'run', configMap: { name: 'start' } }],
         },
       },

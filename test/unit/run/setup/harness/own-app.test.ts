@@ -105,7 +105,12 @@ describe('a Sentinel', () => {
     ['by its image', { name: 's', image: 'bitnami/redis-sentinel:7' }, 26379],
     [
       'at a port of its own',
-      { name: 's', image: 'x', command: ['redis-sentinel', '/c', '--port', '5000'] },
+      {
+        name: 's',
+        image: 'x',
+        command: ['redis-sentinel', '/c'],
+        ports: [{ containerPort: 5000 }],
+      },
       5000,
     ],
   ])('is recognised %s', (_, container, port) => {

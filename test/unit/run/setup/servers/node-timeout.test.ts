@@ -42,6 +42,16 @@ describe('nodeTimeoutElsewhere', () => {
       five,
       5000,
     ],
+    [
+      'what the start script writes',
+      [
+        server({
+          command: ['sh', '-c', 'echo cluster-node-timeout 8000 >/c; exec redis-server /c'],
+        }),
+      ],
+      null,
+      8000,
+    ],
     ['its last line of several', [server()], `${five}cluster-node-timeout 6000\n`, 6000],
     ['no comment', [server()], '# cluster-node-timeout 5000\n', null],
     ['what the ConfigMap says', [server(), conf('a', five)], null, 5000],

@@ -59,7 +59,6 @@ describe('the server’s port', () => {
     ports: numbers.map((containerPort) => ({ containerPort })),
   });
   test.each<[string, Container, number]>([
-    ['an argument says it', { ...declared(6379), args: ['redis-server', '--port', '6371'] }, 6371],
     ['a port without a name', declared(6371, 16_371), 6371],
     ['a port without a name, after its bus', declared(16_371, 6371), 6371],
     ['6379 among others', declared(9121, 6379), 6379],
@@ -74,7 +73,7 @@ describe('the server’s port', () => {
         containers: [
           { name: 'proxy', image: 'envoy:1', ...port },
           { name: 'sentinel', image: 'redis:8', args: ['redis-sentinel', '/x.conf'] },
-          { name: 'kv', image: 'redis:8', args: ['redis-server', '--port', '7001'] },
+          { name: 'kv', ...declared(7001) },
         ],
       },
     } as KubeObject;

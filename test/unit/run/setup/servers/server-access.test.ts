@@ -30,6 +30,7 @@ const workload = (
               args,
               env: more.env ?? [],
               ports: [{ containerPort: 6379 }],
+              volumeMounts: [{ name: more.secret ? 'b' : 'a', mountPath: '/conf' }],
             },
           ],
           volumes: [
@@ -111,6 +112,10 @@ describe('a password that is not given', () => {
     expect(refusalOf(workload(['redis-server', '--requirepass', '$(PASS)']), [])).toContain(
       '--auth',
     );
+    const passOn = configMap({ 'start.sh': '#!/bin/sh\nexec "$@"\n' });
+    const env = [{ name: 'PASS', valueFrom: { secretKeyRef: { name: 'auth', key: 'pw' } } }];
+    const args = ['/conf/start.sh', 'redis-server', '--requirepass', '$(PASS)'];
+    expect(refusalOf(workload(args, { env }), [passOn])).toContain('--auth');
     expect(ofFile('user default on >hunter22 ~* +@all\n')).toContain('--auth');
   });
   test('suggests the Secret that the server reads it from', () => {
@@ -199,4 +204,18 @@ test('a templated or overridden password is not conclusive', () => {
     ]);
   expect(including('requirepass ""')).toBeNull();
   expect(including('')).toContain('ask for a password');
+});
+
+test('the file counts where a script starts the server in one of several ways', () => {
+  const script =
+    'if [ "$M" ]; then redis-server /conf/redis.conf; else redis-server /conf/redis.conf --replicaof m 1; fi';
+  const files = [configMap({ 'redis.conf': 'requirepass hunter22\n' })];
+  expect(refusalOf(workload(['sh', '-c', script]), files)).toContain('ask for a password');
+});
+
+test('an argument overrides the file, also where a script names the setting', () => {
+  const script =
+    'grep requirepass /conf/redis.conf; exec redis-server /conf/redis.conf --requirepass ""';
+  const files = [configMap({ 'redis.conf': 'requirepass hunter22\n' })];
+  expect(refusalOf(workload(['sh', '-c', script]), files)).toBeNull();
 });

@@ -1,0 +1,93 @@
+/**
+ * The best guess at a setting. Lint is silent about a hidden one, but a run needs a port to try
+ * before it can ask the server. What the model knows for sure always goes first.
+ */
+import { fieldAt } from '../../model/json-value.ts';
+import { linesBelow, type MountedFile, type Origin } from './pod.ts';
+import type { Server } from './server.ts';
+import { type Directive, wordsOf } from './settings.ts';
+import {
+  commandOf,
+  isScript,
+  isSentinelConfig,
+  namedFiles,
+  withoutComments,
+  withVariables,
+} from './texts.ts';
+
+export type Line = Pick<Directive, 'name' | 'words' | 'origin'>;
+
+/** The directives of one name in a configuration or ACL file. */
+export function linesIn({ text, origin }: MountedFile, name: string): Line[] {
+  return text.split('\n').flatMap((line, index) => {
+    const [first, ...words] = wordsOf(line);
+    return first?.toLowerCase() === name ? { name, words, origin: linesBelow(origin, index) } : [];
+  });
+}
+
+/** The line of a directive; its container where it arrives through a variable such as `"$@"`. */
+export function spelledOut({ name, origin }: Line, { container }: Server): Origin {
+  const line = String(fieldAt(origin.object, origin.path)).split('\n')[origin.line ?? 0] ?? '';
+  return line.toLowerCase().replaceAll('slave', 'replica').includes(name)
+    ? origin
+    : container.origin;
+}
+
+/** The files for this kind of server that its start names; an included one comes before its includer. */
+function filesOf({ kind, container, containers }: Server): MountedFile[] {
+  return namedFiles(container, containers)
+    .filter(({ text }) => isSentinelConfig.test(text) === (kind === 'sentinel'))
+    .toReversed();
+}
+
+/** The directives of one name, in order. Of a hidden setting, those in named files and arguments. */
+export function likelyLines(server: Server, name: string): readonly Line[] {
+  const sure = server.settings.directives.filter((one) => one.name === name);
+  if (server.setting(name).state !== 'hidden') return sure;
+  const files = filesOf(server).filter(({ text }) => !isScript(text));
+  const given = sure.filter((one) => one.isVerbatim || one.origin === server.launch?.origin);
+  return [...files.flatMap((file) => linesIn(file, name)), ...given];
+}
+
+/** The numbers that flags of the server's launch, or else of the container's command, give a setting. */
+export function flagNumbers({ container, launch }: Server, name: string): number[] {
+  const launched = numbersIn([launch?.words.join(' ') ?? ''], `--${name}`).slice(-1);
+  const command = withVariables(commandOf(container), container.spec.env);
+  return launched.length > 0 ? launched : numbersIn([command], `--${name}`);
+}
+
+/** A numeric setting; `computed` when a script works it out, and null when nothing seems to set it. */
+export function likelyNumber(server: Server, name: string): number | 'computed' | null {
+  const { state } = server.setting(name);
+  if (state === 'default') return null;
+  const filled = (text: string) => withVariables(text, server.container.spec.env);
+  const word = filled(likelyLines(server, name).at(-1)?.words[0] ?? '');
+  const written = /^\d+$/.test(word) ? Number(word) : null;
+  if (state === 'set' && written !== null) return written;
+  const texts = [commandOf(server.container), ...filesOf(server).map(({ text }) => text)]
+    .map(withoutComments)
+    .map(filled);
+  // A script that names Sentinel may configure both kinds of server.
+  const own = texts.filter((text) => server.kind === 'sentinel' || !/sentinel/i.test(text));
+  const found = flagNumbers(server, name)[0] ?? written ?? agreed(numbersIn(own, name));
+  const computed = new RegExp(`${before(name)}\\$`, 'm');
+  return found ?? (state === 'set' || texts.some((one) => computed.test(one)) ? 'computed' : null);
+}
+
+/** The numbers that follow a directive or `--flag` in these texts, outside comments. */
+export function numbersIn(texts: readonly string[], name: string): number[] {
+  const mention = new RegExp(`${before(name)}(\\d+)\\b`, 'gim');
+  return texts.flatMap((text) =>
+    [...withoutComments(text).matchAll(mention)].map(([, digits]) => Number(digits)),
+  );
+}
+
+/** The number that all are; null for none or several. */
+export function agreed(numbers: readonly number[]): number | null {
+  return new Set(numbers).size === 1 ? (numbers[0] ?? null) : null;
+}
+
+/** Matches up to a setting's value in a file, a command or a list of quoted arguments. */
+function before(name: string): string {
+  return String.raw`(?:^|["'\s]|--)${name}(?:[ \t=]+|["'],[ \t]*)["']?`;
+}
