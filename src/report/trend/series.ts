@@ -63,14 +63,18 @@ function groupedBy(part: 'question' | 'variant', runs: readonly PlacedRun[]): Pl
   return [...Map.groupBy(runs, (run) => keyOf(completed(run))).values()];
 }
 
-function knowsMore(fuller: Facts, facts: Facts): boolean {
-  const other = Object.keys({ ...fuller, ...facts }).filter(
-    (name) => JSON.stringify(fuller[name]) !== JSON.stringify(facts[name]),
+function differences(one: Facts, other: Facts): readonly string[] {
+  return Object.keys({ ...one, ...other }).filter(
+    (name) => one[name]?.join('\n') !== other[name]?.join('\n'),
   );
+}
+
+function knowsMore(fuller: Facts, facts: Facts): boolean {
+  const other = differences(fuller, facts);
   return other.length > 0 && other.every((name) => facts[name] === null && fuller[name]);
 }
 
-/** The one series that ran last before a variant, and never beside it. */
+/** Of the series that never ran beside a variant, the last before it, and of several the most alike. */
 function predecessorOf(variant: readonly PlacedRun[], lines: PlacedRun[][]): PlacedRun[] | null {
   const nights = new Set(variant.map(({ night }) => night));
   const first = Math.min(...nights);
@@ -79,8 +83,12 @@ function predecessorOf(variant: readonly PlacedRun[], lines: PlacedRun[][]): Pla
     // A change may be tried right after the last run without it.
     const isHandover = nights.size > 1 && Math.max(...own) === first;
     const isBeside = !isHandover && own.some((night) => nights.has(night));
-    return isBeside ? [] : [{ line, last: Math.max(...own.filter((night) => night <= first)) }];
+    if (isBeside) return [];
+    const last = Math.max(...own.filter((night) => night <= first));
+    const facts = line.findLast(({ night }) => night === last)?.variant ?? {};
+    return { line, last, distance: differences(facts, variant[0]?.variant ?? {}).length };
   });
-  const [latest, next] = candidates.sort((a, b) => b.last - a.last);
-  return latest && latest.last !== next?.last ? latest.line : null;
+  const [best, next] = candidates.sort((a, b) => b.last - a.last || a.distance - b.distance);
+  const isTie = best?.last === next?.last && best?.distance === next?.distance;
+  return best && !isTie ? best.line : null;
 }

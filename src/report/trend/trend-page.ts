@@ -35,9 +35,11 @@ const styles = `
 .plot .move line{opacity:1;stroke-dasharray:4 3}.plot .move text{fill:currentColor}
 .nights :is(th,td){white-space:nowrap}.nights td:last-child{white-space:normal;overflow-wrap:anywhere;width:55%;font-size:.88rem}
 .nights .moved{background:var(--soft)}.nights .moved th{font-weight:700}.nights .out td:not(:nth-child(2)){color:var(--dim)}
-.found li{margin:.3rem 0}
-@media(max-width:700px){.nights tr{display:grid;grid-template-columns:5.9rem 1.25fr 1.15fr 1fr .8fr;border-bottom:1px solid var(--line)}.nights :is(th,td){border:0;white-space:normal;padding:.25rem .15rem;font-size:.82rem;min-width:0;overflow-wrap:anywhere}.nights td:last-child{grid-column:1/-1;width:auto;padding-top:0;font-size:.82rem}.nights td:empty,.nights thead th:last-child{display:none}}
+time{white-space:nowrap}.found li{margin:.3rem 0}
+@media(max-width:700px){.nights tr{display:grid;grid-template-columns:22fr 25fr 22fr 17fr 14fr;border-bottom:1px solid var(--line)}.nights :is(th,td){border:0;white-space:normal;padding:.25rem .1rem;font-size:.78rem;min-width:0;overflow-wrap:anywhere}.nights td:last-child{grid-column:1/-1;width:auto;padding-top:0;font-size:.82rem}.nights thead th{font-weight:400}.nights .moved th{font-weight:400}.nights th:has(a){grid-column:1/-1}.nights th:has(a)+td{grid-column:2}.nights td:empty,.nights thead th:last-child{display:none}}
 `;
+
+const legend = html`<p class="dim">A dot is a night: red if it failed, hollow if it is not counted, above the chart if it is off the scale. Its line spans the night's failovers. Green is the usual range, and a dashed line a move.</p>`;
 
 /** One page: what moved, then the charts and nights of each series. */
 export function trendPage(trend: Trend): string {
@@ -46,7 +48,7 @@ export function trendPage(trend: Trend): string {
   const link = (one: Series) => html`<a href="#series-${series.indexOf(one) + 1}">${one.label}</a>`;
   const found = shown.map(
     ({ tone, night, series: of, text, changed }) =>
-      html`<li><b>${night}</b>${of.label ? html`, ${link(of)}` : nothing} <b class="${tone}">${text}.</b><br>${changed}.</li>`,
+      html`<li><b>${night}</b>${of.label ? html`, ${link(of)}` : nothing}<br><b class="${tone}">${text}.</b> ${changed}.</li>`,
   );
   const overview = series.flatMap((one) =>
     one.nights.slice(-1).map((night) => row(night, link(one), [latestNote(trend, one)])),
@@ -54,8 +56,8 @@ export function trendPage(trend: Trend): string {
   const charts = series.reduce((sum, { figures }) => sum + figures.length + 1, 0);
   const latest = Math.max(openNights, Math.min(180, Math.floor(maxPoints / charts)));
   const main = html`<header>
-<h1><span class="verdict ${verdict}">${verdict.toUpperCase()}</span> ${headline(trend)}</h1>
-<p>${latestText(trend)}</p>
+<h1><span class="verdict ${verdict}">${verdict.toUpperCase()}</span> ${withWholeDates(headline(trend))}</h1>
+<p>${withWholeDates(latestText(trend))}</p>
 ${found.length > 0 ? html`<div class="why"><ul class="plain found">${found}</ul>${older > 0 ? html`<p>The tables have ${plural(older, 'earlier move')}.</p>` : nothing}</div>` : nothing}
 ${warningList(trend.warnings)}
 </header>
@@ -63,15 +65,23 @@ ${series.length > 1 ? nightsTable('The last night of each series', 'series', ove
 ${series.map((one, at) => seriesSection(one, at + 1, latest))}
 <h2>How to read this</h2>
 <p>${ruleText(trend)}</p>
-<p>In a chart, a dot is a night, and the line through it spans the night's failovers. A red dot failed, and a hollow one is not counted. The green band is the usual range since the last move, and a dashed line is a move.</p>`;
+`;
   return documentOf(`${verdict.toUpperCase()}: ${headline(trend)}`, main, styles);
 }
 
+/** A line would break at a date's hyphens. */
+function withWholeDates(text: string): readonly Markup[] {
+  return text
+    .split(/(\d{4}-\d\d-\d\d)/)
+    .map((part, at) => (at % 2 === 1 ? html`<time>${part}</time>` : html`${part}`));
+}
+
 function latestNote({ nights }: Trend, series: Series): string {
-  const last = series.nights.at(-1)?.name;
+  const { name: last, unconfirmed = [] } = series.nights.at(-1) ?? {};
   const moved = series.nights.findLast(({ moves }) => moves.length > 0)?.name;
   return [
     moved ? `Last moved on ${moved}` : tooFewText(series) ? 'Too few nights' : 'Nothing moved',
+    ...(unconfirmed.length > 0 ? ['this night is far worse, but not confirmed yet'] : []),
     ...(last === nights.at(-1) ? [] : [`last run on ${last}`]),
     ...(series.claimed ? [] : ['not claimed']),
   ].join('; ');
@@ -106,7 +116,7 @@ function seriesSection(series: Series, number: number, latest: number): Markup {
   const tooFew = tooFewText(series);
   return html`<section id="series-${number}"><h2>${series.name}${series.claimed ? '' : ' (not claimed)'}</h2>
 ${tooFew ? html`<p class="dim">${tooFew}.</p>` : nothing}
-${nights.length > 1 ? html`<div class="charts">${series.figures.map((figure) => chart(figure, nights))}</div>` : nothing}
+${nights.length > 1 ? html`<div class="charts">${series.figures.map((figure) => chart(figure, nights))}</div>${number === 1 ? legend : nothing}` : nothing}
 ${all.length > open.length ? html`<p class="caption">The latest ${openNights} nights, and every move</p>` : nothing}
 ${rows(open)}
 ${all.length > open.length ? html`<details><summary>${isWhole ? `All ${all.length} nights` : `The latest ${latest} nights; trend.json has all`}</summary>${rows(all)}</details>` : nothing}
@@ -125,10 +135,10 @@ function chart({ id, band, countedNights }: SeriesFigure, nights: readonly Night
   const top = roundedUp(Math.max(highest * 1.1, 2));
   const x = (at: number) => `${((100 * (at + 0.5)) / nights.length).toFixed(1)}%`;
   const y = (value: number) =>
-    Math.round(plotBottom - (plotBottom - plotTop) * Math.min(1, value / top));
+    Math.round(plotBottom - (plotBottom - plotTop) * (value > top ? 1.07 : value / top));
   const grid = [0, top / 2, top].map(
     (value) =>
-      html`<line x2="100%" y1="${y(value)}" y2="${y(value)}"/><text x="-6" y="${y(value) + 4}" text-anchor="end">${amountText(id, value)}</text>`,
+      html`<line x2="100%" y1="${y(value)}" y2="${y(value)}"/><text x="-6" y="${y(value) + 4}" text-anchor="end">${value === 0 ? 0 : amountText(id, value)}</text>`,
   );
   const moveOf = ({ moves }: Night) => moves.find(({ figure }) => figure === id);
   const marks = nights.map((night, at) => {

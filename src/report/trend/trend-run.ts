@@ -1,4 +1,3 @@
-import { posix } from 'node:path';
 import { faultsText, stepsOf } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import type { TypeOf } from '../../model/schema/nodes.ts';
@@ -141,7 +140,7 @@ function factsOf(report: Report): Pick<TrendRun, 'question' | 'variant' | 'condi
   const charts = [...(setup.steps ?? []), setup];
   const pairs = (images: typeof setup.images = []) => images.map((one) => `${one.from}=${one.to}`);
   const ifInjected = (value: string) => (report.faults.length > 0 ? [value] : null);
-  const holds = stepsOf(faults).map(({ hold }) => hold);
+  const holds = stepsOf(faults).map(({ hold }) => (hold === 'none' ? 'not held' : 'held'));
   return {
     question: {
       fault: [faults.assertOnly ? 'none' : faultsText(faults)],
@@ -176,6 +175,10 @@ function factsOf(report: Report): Pick<TrendRun, 'question' | 'variant' | 'condi
       '--nodes': given(provider.nodes),
       '--away': [conditions['--away']],
       '--data': given(load.dataBytes),
+      '--data-churn': given(load.dataChurn),
+      '--generators': given(load.generators),
+      '--not-ready-after': given(provider.notReadyAfterMs).map((ms) => `${ms}ms`),
+      '--evict-after': given(provider.evictAfterMs).map((ms) => `${ms}ms`),
       '--wait-replicas': given(load.waitReplicas),
       'upgrade to': [
         ...pairs(faults.toImages),
@@ -206,8 +209,7 @@ function factsOf(report: Report): Pick<TrendRun, 'question' | 'variant' | 'condi
 
 /** Where the set-up comes from, without the version that a chart's address may hold. */
 function setupText({ plan: { setup, provider } }: Report): string {
-  const path = (text: string) =>
-    text.includes('://') ? text : posix.normalize(text).replace(/(.)\/$/, '$1');
+  const path = (text: string) => text.replaceAll(/^(\.\/)+(?=.)|(?<=.)\/+$/g, '');
   const chartText = ({ chart, repo }: { chart?: string | null; repo?: string }) =>
     given(chart).map((name) =>
       given(repo, path(name).replace(/-v?\d+\.\d+\.\d+[^/]*\.tgz$|[:@][^/]*$/, '')).join(' '),
@@ -216,7 +218,7 @@ function setupText({ plan: { setup, provider } }: Report): string {
     // An operator's manifests often have its version in their folder.
     ...(setup.steps ?? []).flatMap((step) => [
       ...chartText(step),
-      ...given(step.manifests).map((text) => posix.basename(text)),
+      ...given(step.manifests).map((text) => path(text).replace(/^.*\//, '')),
     ]),
     ...chartText(setup),
     ...(setup.manifests?.split('\n').map(path) ?? []),

@@ -62,7 +62,8 @@ function changesText(changes: readonly Change[]): string {
 }
 
 /** What moved on a night, what changed, and why it failed or is left out. */
-export function nightNotes({ moves, changes, runs, counted, reason, verdict }: Night): string[] {
+export function nightNotes(night: Night): string[] {
+  const { moves, changes, runs, counted, reason, verdict, lost } = night;
   const leftOut = runs.flatMap((run) => run.leftOut ?? []);
   const whose = counted ? `${leftOut.length} of ${runs.length} runs not` : 'Not';
   const seeds = runs.flatMap((run) => (run.verdict === verdict ? run.seed : []));
@@ -71,6 +72,7 @@ export function nightNotes({ moves, changes, runs, counted, reason, verdict }: N
     ...(moves.length > 0 ? [`Moved: ${moves.map(moveText).join(', ')}`] : []),
     ...(changes.length > 0 ? [`Changed: ${changesText(changes)}`] : []),
     ...(leftOut.length > 0 ? [`${whose} counted: ${[...new Set(leftOut)].join(', ')}`] : []),
+    ...(verdict === 'pass' && lost?.count ? ['The fault is allowed this loss'] : []),
     ...(why ? [`Seed ${seeds[0]}: ${why}`] : []),
   ];
 }
@@ -94,7 +96,7 @@ export function findingsOf({ series }: Trend): { shown: readonly Finding[]; olde
         changed:
           changes.length > 0
             ? `Changed with it: ${changesText(changes)}`
-            : 'Nothing that the reports record changed with it',
+            : 'No change was recorded with it',
       });
       const open = night.unconfirmed.map((id) => {
         const usual = one.figures.find((figure) => figure.id === id)?.band?.median ?? 0;

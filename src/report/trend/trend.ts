@@ -153,10 +153,12 @@ function seriesNames(groups: readonly (readonly PlacedRun[])[]) {
     const others = Object.keys(facts).flatMap((name) => {
       if (!differ(alike, name)) return [];
       alike = alike.filter((other) => text(other, name) === text(facts, name));
-      return `${name} ${text(facts, name)}`;
+      return name === 'hold' ? text(facts, name) : `${name} ${text(facts, name)}`;
     });
     const [fault, setup, provider] = main.map((name) => text(facts, name));
-    const telling = main.filter((name) => differ(all, name)).map((name) => text(facts, name));
+    const telling = main
+      .filter((name) => differ(all, name) || (name === 'fault' && differ(all, 'hold')))
+      .map((name) => text(facts, name));
     return {
       name: [`${fault} of ${setup} on ${provider}`, ...others].join(', '),
       label: [...telling, ...others].join(', '),

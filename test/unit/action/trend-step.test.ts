@@ -111,7 +111,9 @@ describe('the shell steps of nightly.yml', () => {
       expect(await trendStep()).toBe(outcome);
     }
     expect(readdirSync(at('history/2026-01-02'))).toEqual(['r2s1', 'r2s2']);
-    expect(runner.summary()).toContain('2026-01-02, hold auto. Worse: verdict pass → fail');
+    expect(runner.summary()).toContain(
+      '2026-01-02, master-delete, held. Worse: verdict pass → fail',
+    );
   });
 
   test('keep the latest 180 days', () => {

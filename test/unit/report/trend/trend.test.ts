@@ -148,7 +148,7 @@ describe('a night', () => {
 describe('series', () => {
   test.each<[string, NightOptions]>([
     ['partition', { faults: { name: 'partition' } }],
-    ['hold none', { faults: { hold: 'none' } }],
+    ['master-delete, not held', { faults: { hold: 'none' } }],
     ['k8s/other', { setup: { manifests: 'k8s/other' } }],
     ['embedded', { environment: { provider: 'embedded' } }],
     ['topology sentinel', { environment: { topology: 'sentinel' } }],
@@ -172,6 +172,16 @@ describe('series', () => {
     expect(lengths(trend)).toEqual([6, 6]);
   });
 
+  test('of a matrix of values all go on when the version of all is raised', () => {
+    const matrix = (first: number, redis: string) =>
+      ['a', 'b'].flatMap((file, seed) =>
+        nightReports(first, first + 2, { ...on(redis, seed), setup: { values: [file] } }),
+      );
+    const trend = trendOf(matrix(1, '8.0.2'), matrix(4, '8.2.0'));
+    expect(trend.series.map(({ label }) => label)).toEqual(['--values a', '--values b']);
+    expect(trend.series.map(({ nights }) => nights[3]?.changes.length)).toEqual([1, 1]);
+  });
+
   test('go on over a new version, one that is tried on the same night, and a revert', () => {
     expect(lengths(trendOf(usual, nightReports(10, 12, on('8.2.0', 2))))).toEqual([12]);
     expect(lengths(trendOf(usual, nightReport(11, on('8.2.0')), nightReport(12)))).toEqual([12]);
@@ -183,6 +193,13 @@ describe('series', () => {
     const trend = trendOf(usual, early, nightReport(11));
     expect(lengths(trend)).toEqual([11]);
     expect(trend.series[0]?.nights.flatMap(({ changes }) => changes)).toEqual([]);
+  });
+
+  test('do not depend on how a path is spelled', () => {
+    const spelled = ['k8s', './k8s/'].map((manifests, at) =>
+      nightReport(at + 1, { setup: { manifests } }),
+    );
+    expect(lengths(trendOf(spelled))).toEqual([2]);
   });
 
   test('do not depend on order or repetition', () => {
