@@ -89,6 +89,15 @@ data:
       done
       return 1
     }
+    # A failover takes a majority of the Sentinels and another server.
+    can_fail_over() {
+      up=0
+      for i in $(ordinals); do
+        host=$(peer "$i"); [ "$i" = "$ordinal" ] && host=localhost
+        [ "$(cli -h "$host" -p 26379 ping)" != PONG ] || up=$((up + 1))
+      done
+      [ $up -gt $((REPLICAS / 2)) ] && peer_answers
+    }
   redis.sh: |
     #!/bin/sh
     # Usage: redis.sh PROGRAM
@@ -101,7 +110,10 @@ data:
         if [ "$(cli -h "$master" ping)" = PONG ]; then say "the Sentinels name $master: its replica"; break; fi
         if [ $tries -ge 120 ]; then say "$master does not answer: its replica all the same"; break; fi
       elif [ -n "$master" ] && has_data; then
-        say 'named master, and here is the data: master'; master=; break
+        # The Sentinels name the old master until a failover has ended, and may start one before they see it
+        # again. Writes that it took meanwhile would be lost.
+        if [ $tries -ge 120 ] || ! can_fail_over; then say 'named master, with data, and no failover: master'; master=; break; fi
+        [ $((tries % 20)) = 0 ] && say 'named master, but a replica can take over: waiting for the failover'
       elif [ -n "$master" ]; then
         # I am named and have no data: as the master I would empty the replicas. They fail over first.
         if [ $tries -ge 120 ] && ! peer_answers; then say 'named master, nobody else is there: master'; master=; break; fi
