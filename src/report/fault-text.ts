@@ -1,6 +1,7 @@
 import { traitsOf } from '../fault/catalogue.ts';
 import type { FaultRecord, FaultTarget, RecoveryMode } from '../model/fault.ts';
 import { masteredShard } from '../model/fault.ts';
+import type { Report } from '../model/report.ts';
 
 /** The outcome of a fault, in a word or two. */
 const outcomes: Readonly<Record<RecoveryMode, string>> = {
@@ -48,7 +49,7 @@ const fewPods = 2;
 const fewKinds = 2;
 
 /** `Master redis-0 deleted`, `6 pods restarted one by one`: one fault with all its targets. */
-export function faultText(targets: readonly FaultRecord[]): string {
+function faultText(targets: readonly FaultRecord[]): string {
   const [first] = targets;
   if (!first) return '';
   const pods = [...new Set(targets.map(({ target }) => target.pod))];
@@ -96,4 +97,54 @@ export function targetText(target: FaultTarget): string {
   if (target.role !== 'master') return 'a replica';
   if (shard === null) return 'a master';
   return /^\d/.test(shard) ? `master of slots ${shard}` : `master of ${shard}`;
+}
+
+/**
+ * What was done, in a line that needs no other: `Master redis-0 deleted`, `Master deleted 5 times`.
+ */
+export function headline(report: Report): string {
+  const { faults } = withoutRefusedUpgrade(report);
+  const isRefused = faults.length < report.faults.length;
+  const [alone, after] =
+    refusalOf(report)?.cause?.id === 'upgrade-hook-failed'
+      ? ['A Helm hook failed and stopped the upgrade', 'upgrade stopped by a failed Helm hook']
+      : ['The API server refused the upgrade', 'upgrade refused'];
+  const done = [...Map.groupBy(faults, ({ id }) => id).values()];
+  const [first] = done;
+  if (!first) return isRefused ? alone : withoutFault(report);
+  const text = done.length === 1 ? faultText(first) : faultsText(done);
+  return isRefused ? `${text}; ${after}` : text;
+}
+
+function refusalOf({ checks }: Report) {
+  return checks.find(
+    ({ cause }) => cause?.id === 'change-refused' || cause?.id === 'upgrade-hook-failed',
+  );
+}
+
+/** A refused upgrade has records for the pods that it would have replaced, but hit none of them. */
+export function withoutRefusedUpgrade(report: Report): Report {
+  const refused = refusalOf(report);
+  return { ...report, faults: report.faults.filter(({ id }) => id !== refused?.faultId) };
+}
+
+function withoutFault({ verdict, checks }: Report): string {
+  if (verdict === 'error') return 'The run could not be completed';
+  if (verdict === 'inconclusive') return 'No fault injected: not enough evidence';
+  return checks.some(({ id, verdict: found }) => id === 'topology-formed' && found !== 'pass')
+    ? 'The set-up was unhealthy before any fault'
+    : 'Checked without injecting a fault';
+}
+
+/** Each fault with all its targets: `two-masters of redis-0 and redis-1`. */
+export function injectedFaults({
+  faults,
+}: Report): readonly { readonly id: string; readonly name: string; readonly text: string }[] {
+  return [...new Set(faults.map(({ id }) => id))].map((id) => {
+    const targets = faults.filter((record) => record.id === id);
+    const pods = targets.map(({ target }) => target.pod);
+    const listed = [pods.slice(0, -1).join(', '), ...pods.slice(-1)].filter((some) => some !== '');
+    const name = targets[0]?.name ?? '';
+    return { id, name, text: `${name} of ${listed.join(' and ')}` };
+  });
 }

@@ -1,6 +1,6 @@
 import type { Finding } from '../model/finding.ts';
 import { type Report, standInCaveat } from '../model/report.ts';
-import { injectedFaults } from './answers.ts';
+import { injectedFaults } from './fault-text.ts';
 
 /**
  * junit.xml: one test suite for the run and one for each fault, with a test case for each check. A
