@@ -161,7 +161,7 @@ function factsOf(report: Report): Pick<TrendRun, 'question' | 'variant' | 'condi
       client: clients?.map(({ id, version }) => `${id} ${version}`) ?? null,
       '--chart-version': given(...charts.map(({ chartVersion }) => chartVersion)),
       '--image': pairs(setup.images),
-      '--values': charts.flatMap(({ values = [] }) => values),
+      '--values': charts.flatMap(({ values }) => given(...[values].flat())),
       '--set': charts.flatMap(({ set = [], setString = [], setFile = [] }) => [
         ...set,
         ...setString,
