@@ -30,6 +30,9 @@ inputs:
   kind-version:
     description: 'version of kind to use (default: the one on PATH)'
     required: false
+  reuse-cluster:
+    description: 'kind cluster to create once and keep for later runs, each in a fresh namespace; `clean` removes it'
+    required: false
   kubeconfig:
     description: 'kubeconfig file of the cluster to use (default: kubectl''s)'
     required: false
@@ -243,6 +246,9 @@ inputs:
   must-fail:
     description: 'checks that are expected to fail (a list); the run passes only if they do: topology-formed, promotion, ip-rewrite, identity-kept, topology-converged, slots-covered, replication-restored, one-owner, counter-continuity, no-duplicates, linearizable, outage-within-budget, data-kept, auth-enforced, single-master, sentinels-agree, no-ghosts, endpoint-follows-master, app-consumers-resume, subscribers-resume, jobs-processed, consumers-resume, metrics, upgrade-accepted, client-survives'
     required: false
+  subscribers:
+    description: 'channels on which your app must subscribe again after a fault (a list of names or PREFIX*), or none (default: inconclusive if one is gone)'
+    required: false
   project-to:
     description: 'size of the production data; warns of limits that the measured rates would pass at that size'
     required: false
@@ -251,6 +257,9 @@ inputs:
     required: false
   report-dir:
     description: 'folder of the report (default: report)'
+    required: false
+  compress:
+    description: 'store the history with gzip, as history.ndjson.gz (default: false)'
     required: false
   keep:
     description: 'when to keep the set-up afterwards: always, on-failure, never (default: never)'
@@ -282,6 +291,9 @@ inputs:
     default: 'false'
   sarif:
     description: 'with lint, the file to write the findings to, as SARIF 2.1.0'
+    required: false
+  trend:
+    description: 'only show the trend of the reports in these folders, one a line, and deploy nothing'
     required: false
   fail-on-inconclusive:
     description: 'fail the step when there was not enough evidence'

@@ -1,8 +1,19 @@
-import { closeSync, mkdirSync, openSync, writeFileSync, writeSync } from 'node:fs';
+import {
+  appendFileSync,
+  closeSync,
+  cpSync,
+  mkdirSync,
+  openSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import type { EventBody, RunEvent } from '../src/model/event.ts';
 import type { Operation } from '../src/model/operation.ts';
+import { chunksOf } from '../src/platform/files.ts';
 import { digestEvidence } from '../src/run/evidence/evidence-files.ts';
+import { readStoredReport } from '../src/run/evidence/stored-reports.ts';
 import { scriptRun } from '../test/unit/checker/script.ts';
 import { idOf, loadKeys, times } from '../test/unit/checker/script-plan.ts';
 
@@ -57,6 +68,24 @@ export function writeScaledReport(
     evidence: digestEvidence(dir, { plan: evidence.plan, environment }),
   };
   writeFileSync(join(dir, 'report.json'), JSON.stringify(report));
+}
+
+/** The size of a gzip member under a high load. */
+const memberBytes = 1 << 18;
+
+/** Copies a report folder as if its run had had `--compress`. */
+export function compressReport(from: string, to: string): void {
+  const history = join(from, 'history.ndjson');
+  cpSync(from, to, { recursive: true, filter: (path) => path !== history });
+  for (const chunk of chunksOf(history)) {
+    for (let at = 0; at < chunk.length; at += memberBytes) {
+      appendFileSync(join(to, 'history.ndjson.gz'), gzipSync(chunk.subarray(at, at + memberBytes)));
+    }
+  }
+  const stored = readStoredReport(from);
+  const report = { ...stored, plan: { ...stored.plan, compress: true } };
+  const evidence = digestEvidence(to, report);
+  writeFileSync(join(to, 'report.json'), JSON.stringify({ ...report, evidence }));
 }
 
 /** Returns every key's ledger as ids. */

@@ -83,7 +83,7 @@ export async function buildPod(outDir: string): Promise<number> {
   return size;
 }
 
-/** Writes index.cjs, where each entry waits to be loaded, and its stubs. */
+/** Writes index.cjs, where each entry waits to be loaded, its stubs and thread.cjs. */
 export async function buildEntries(outDir: string): Promise<void> {
   const lines = entries.map(
     ({ run, source }) => `export const ${run} = () => import('./${source}');`,
@@ -101,6 +101,12 @@ export async function buildEntries(outDir: string): Promise<void> {
       esbuildDetection: '"bundled"',
     },
     plugins: [withoutHttpClient, withoutApiClients, withOwnGlobals],
+  });
+  // Apart, so that a worker thread does not load all of index.cjs.
+  await bundle({
+    entryPoints: ['src/run/stored/thread-main.ts'],
+    outfile: join(outDir, 'thread.cjs'),
+    target: 'node22.19',
   });
   for (const { stub, run } of entries) {
     await writeFile(join(outDir, stub), stubText(run));

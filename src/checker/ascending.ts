@@ -1,67 +1,79 @@
-const digit = 65_536;
+import { free } from './columns.ts';
+
+type Times = Float64Array | Uint32Array;
+
+/** The mean number of values in a bucket. */
+const bucketSize = 4;
+/** A fuller bucket is not sorted by insertion. */
+const maxInserted = 64;
 
 /**
- * The order that sorts the values, stable for equal ones; null when they are already sorted. O(n)
- * for whole numbers (radix sort with 16 bits a pass, two passes for µs of a run of up to 71
- * minutes), otherwise O(n log n).
+ * The order that sorts the values, stable for equal ones; null when they are already sorted. A bucket
+ * sort: O(n) for evenly spread values such as the times of a load, otherwise O(n log n).
  */
-export function ascendingOrder(values: Float64Array): Uint32Array | null {
+export function ascendingOrder(values: Times): Uint32Array<ArrayBuffer> | null {
+  const size = values.length;
   let least = values[0] ?? 0;
   let most = least;
-  let whole = true;
   let ascends = true;
-  let previous = Number.NEGATIVE_INFINITY;
-  for (const value of values) {
-    if (value < previous) ascends = false;
+  for (let index = 1; index < size; index++) {
+    const value = values[index] ?? 0;
+    if (value < most) ascends = false;
+    else most = value;
     if (value < least) least = value;
-    if (value > most) most = value;
-    if (!Number.isSafeInteger(value)) whole = false;
-    previous = value;
   }
   if (ascends) return null;
-  const order = Uint32Array.from({ length: values.length }, (_, index) => index);
-  if (!whole) return order.sort((a, b) => (values[a] ?? 0) - (values[b] ?? 0));
-  return radixSort(values, order, least, most - least);
+  const last = Math.floor(size / bucketSize);
+  const scale = last / (most - least);
+  // `| 0` turns the NaN of a range that overflows into the first bucket, for all values alike.
+  const bucketOf = (index: number) =>
+    Number.isFinite(scale) ? (((values[index] ?? 0) - least) * scale) | 0 : 0;
+  const ends = new Uint32Array(last + 2);
+  for (let index = 0; index < size; index++) {
+    const next = bucketOf(index) + 1;
+    ends[next] = (ends[next] ?? 0) + 1;
+  }
+  for (let bucket = 1; bucket <= last; bucket++) {
+    ends[bucket] = (ends[bucket] ?? 0) + (ends[bucket - 1] ?? 0);
+  }
+  const order = new Uint32Array(size);
+  for (let index = 0; index < size; index++) {
+    const bucket = bucketOf(index);
+    const place = ends[bucket] ?? 0;
+    order[place] = index;
+    ends[bucket] = place + 1;
+  }
+  for (let bucket = 0, from = 0; bucket <= last; bucket++) {
+    const to = ends[bucket] ?? 0;
+    if (to - from > maxInserted) sortByComparison(values, order.subarray(from, to));
+    else sortByInsertion(values, order, from, to);
+    from = to;
+  }
+  free(ends);
+  return order;
 }
 
-function radixSort(
-  values: Float64Array,
-  order: Uint32Array<ArrayBuffer>,
-  least: number,
-  range: number,
-): Uint32Array {
-  let from = order;
-  let to = new Uint32Array(order.length);
-  const places = new Uint32Array(digit);
-  for (let unit = 1; unit <= range; unit *= digit) {
-    const digitOf = (index: number) => Math.floor(((values[index] ?? 0) - least) / unit) % digit;
-    places.fill(0);
-    for (const index of from) {
-      const at = digitOf(index);
-      places[at] = (places[at] ?? 0) + 1;
+function sortByComparison(values: Times, order: Uint32Array): void {
+  order.sort((a, b) => (values[a] ?? 0) - (values[b] ?? 0));
+}
+
+function sortByInsertion(values: Times, order: Uint32Array, from: number, to: number): void {
+  for (let next = from + 1; next < to; next++) {
+    const index = order[next] ?? 0;
+    const value = values[index] ?? 0;
+    let place = next;
+    for (; place > from && (values[order[place - 1] ?? 0] ?? 0) > value; place--) {
+      order[place] = order[place - 1] ?? 0;
     }
-    let sum = 0;
-    for (let at = 0; at < digit; at++) {
-      const count = places[at] ?? 0;
-      places[at] = sum;
-      sum += count;
-    }
-    for (const index of from) {
-      const at = digitOf(index);
-      const place = places[at] ?? 0;
-      to[place] = index;
-      places[at] = place + 1;
-    }
-    [from, to] = [to, from];
+    order[place] = index;
   }
-  return from;
 }
 
 /**
  * The index of the first of the sorted values that is at or above a bound; with `above`, only above
  * it.
  */
-export function firstFrom(values: Float64Array, bound: number, above = false): number {
+export function firstFrom(values: Times, bound: number, above = false): number {
   let low = 0;
   let high = values.length;
   while (low < high) {

@@ -1,5 +1,6 @@
-import { type Operation, outcomes } from '../model/operation.ts';
+import { type Operation, type Outcome, outcomes } from '../model/operation.ts';
 import { ascendingOrder } from './ascending.ts';
+import { doubled, free, inOrder, type NumberColumn, widened } from './columns.ts';
 import { collectOpIds, type OpIds } from './op-ids.ts';
 
 /** The position of an operation in its history, which is sorted by start. */
@@ -12,16 +13,17 @@ const maxLatencyUs = 0xffff_ffff;
 const maxNames = 65_536;
 
 /**
- * The requests of a run in columns, sorted by start. Each takes about 60 bytes, so that ten million
+ * The requests of a run in columns, sorted by start. Each takes 27 to 43 bytes, so that ten million
  * fit into memory, which objects would not. Times are µs since run start. The interval of a
  * generator pod's request is widened by its clock error at both ends, so it contains the true one.
  */
 export interface History {
   readonly size: number;
-  readonly startUs: Float64Array;
-  readonly endUs: Float64Array;
+  /** The narrower type of a column is used only where it holds every number exactly. */
+  readonly startUs: Uint32Array | Float64Array;
+  readonly endUs: Uint32Array | Float64Array;
   /** The counter's value in the answer; NaN when there was none. */
-  readonly value: Float64Array;
+  readonly value: Float32Array | Float64Array;
   /** The time from the scheduled start to the end, in whole µs; at most 71 minutes. */
   readonly latencyUs: Uint32Array;
   /** One of `outcomeCodes`. */
@@ -48,9 +50,45 @@ interface GeneratorColumns {
   readonly clockErrorUs: Uint32Array;
 }
 
-/** Collects operations one by one, in any order. */
+/** The fields of an operation that are numbers, by their place in a row. */
+export const rowFields = {
+  /** The number in the id, after `idPrefix`. */
+  id: 0,
+  intendedUs: 1,
+  startUs: 2,
+  endUs: 3,
+  /** NaN for null. */
+  value: 4,
+  /** -1 when it is left out. */
+  generator: 5,
+  clockErrorUs: 6,
+  /** These four are indexes into the lists of `OperationRows`. */
+  key: 7,
+  outcome: 8,
+  error: 9,
+  node: 10,
+} as const;
+export const rowLength = Object.keys(rowFields).length;
+
+/** Operations without an object for each, which one thread can hand to another. */
+export interface OperationRows {
+  readonly count: number;
+  /** `rowLength` numbers for each operation. */
+  readonly numbers: Float64Array<ArrayBuffer>;
+  readonly idPrefix: string;
+  readonly keys: readonly string[];
+  readonly outcomes: readonly Outcome[];
+  readonly errors: readonly (string | null)[];
+  readonly nodes: readonly (string | null)[];
+}
+
+/** Collects operations in any order. */
 export interface HistoryBuilder {
   add(operation: Operation): void;
+  /** The same as `add` for each row. */
+  addRows(rows: OperationRows): void;
+  /** How many operations were added. */
+  readonly size: number;
   finish(): History;
 }
 
@@ -63,11 +101,11 @@ export function historyOf(operations: readonly Operation[]): History {
 
 /** `expected` is roughly how many operations will come; there may be more. */
 export function buildHistory(expected: number): HistoryBuilder {
-  let capacity = Math.max(16, expected);
+  const capacity = Math.max(16, expected);
   let size = 0;
-  let startUs = new Float64Array(capacity);
-  let endUs = new Float64Array(capacity);
-  let value = new Float64Array(capacity);
+  let startUs: NumberColumn = new Uint32Array(capacity);
+  let endUs: NumberColumn = new Uint32Array(capacity);
+  let value: Float32Array<ArrayBuffer> | Float64Array<ArrayBuffer> = new Float32Array(capacity);
   let latencyUs = new Uint32Array(capacity);
   let outcome = new Uint8Array(capacity);
   let key = new Uint16Array(capacity);
@@ -81,38 +119,57 @@ export function buildHistory(expected: number): HistoryBuilder {
   const ids = collectOpIds(capacity);
 
   const grow = () => {
-    capacity *= 2;
-    // `transfer` frees the old memory at once, not only when the garbage collector runs.
-    startUs = new Float64Array(startUs.buffer.transfer(capacity * 8));
-    endUs = new Float64Array(endUs.buffer.transfer(capacity * 8));
-    value = new Float64Array(value.buffer.transfer(capacity * 8));
-    latencyUs = new Uint32Array(latencyUs.buffer.transfer(capacity * 4));
-    outcome = new Uint8Array(outcome.buffer.transfer(capacity));
-    key = new Uint16Array(key.buffer.transfer(capacity * 2));
-    node = new Uint16Array(node.buffer.transfer(capacity * 2));
-    error = new Uint16Array(error.buffer.transfer(capacity * 2));
-    generators &&= {
-      index: new Uint16Array(generators.index.buffer.transfer(capacity * 2)),
-      errorUs: new Uint32Array(generators.errorUs.buffer.transfer(capacity * 4)),
-    };
+    startUs = doubled(startUs);
+    endUs = doubled(endUs);
+    value = doubled(value);
+    latencyUs = doubled(latencyUs);
+    outcome = doubled(outcome);
+    key = doubled(key);
+    node = doubled(node);
+    error = doubled(error);
+    generators &&= { index: doubled(generators.index), errorUs: doubled(generators.errorUs) };
   };
+  /** Returns by how much the interval is widened. */
+  const putGenerator = (index: number, errorUs: number): number => {
+    const { length } = outcome;
+    generators ??= { index: new Uint16Array(length), errorUs: new Uint32Array(length) };
+    const wholeUs = Math.min(maxLatencyUs, Math.ceil(errorUs));
+    generators.index[size] = index;
+    generators.errorUs[size] = wholeUs;
+    return wholeUs;
+  };
+  /** Writes the times and the value of the row that begins at `at`. */
+  const putNumbers = (row: Float64Array, at: number) => {
+    if (size === outcome.length) grow();
+    const generator = row[at + rowFields.generator] ?? -1;
+    const errorUs =
+      generator < 0 ? 0 : putGenerator(generator, row[at + rowFields.clockErrorUs] ?? 0);
+    const endedUs = row[at + rowFields.endUs] ?? 0;
+    const fromUs = (row[at + rowFields.startUs] ?? 0) - errorUs;
+    const toUs = endedUs + errorUs;
+    const got = row[at + rowFields.value] ?? Number.NaN;
+    startUs[size] = fromUs;
+    if (startUs[size] !== fromUs) startUs = widened(startUs, size, fromUs);
+    endUs[size] = toUs;
+    if (endUs[size] !== toUs) endUs = widened(endUs, size, toUs);
+    value[size] = got;
+    if (value[size] !== got && !Number.isNaN(got)) value = widened(value, size, got);
+    const waitedUs = Math.round(endedUs - (row[at + rowFields.intendedUs] ?? 0));
+    latencyUs[size] = Math.min(maxLatencyUs, Math.max(0, waitedUs));
+  };
+  const single = new Float64Array(rowLength);
   return {
+    get size() {
+      return size;
+    },
     add(operation) {
-      if (size === capacity) grow();
-      let clockErrorUs = 0;
-      if (operation.generator !== undefined) {
-        generators ??= { index: new Uint16Array(capacity), errorUs: new Uint32Array(capacity) };
-        clockErrorUs = Math.min(maxLatencyUs, Math.ceil(operation.clockErrorUs ?? 0));
-        generators.index[size] = operation.generator;
-        generators.errorUs[size] = clockErrorUs;
-      }
-      startUs[size] = operation.startUs - clockErrorUs;
-      endUs[size] = operation.endUs + clockErrorUs;
-      value[size] = operation.value ?? Number.NaN;
-      latencyUs[size] = Math.min(
-        maxLatencyUs,
-        Math.max(0, Math.round(operation.endUs - operation.intendedUs)),
-      );
+      single[rowFields.intendedUs] = operation.intendedUs;
+      single[rowFields.startUs] = operation.startUs;
+      single[rowFields.endUs] = operation.endUs;
+      single[rowFields.value] = operation.value ?? Number.NaN;
+      single[rowFields.generator] = operation.generator ?? -1;
+      single[rowFields.clockErrorUs] = operation.clockErrorUs ?? 0;
+      putNumbers(single, 0);
       outcome[size] = outcomeCodes[operation.outcome];
       key[size] = keys.codeOf(operation.key);
       node[size] = nodes.codeOf(operation.node);
@@ -120,77 +177,71 @@ export function buildHistory(expected: number): HistoryBuilder {
       ids.add(operation.id);
       size++;
     },
+    addRows(rows) {
+      const { numbers, idPrefix } = rows;
+      const outcomeOf = Uint8Array.from(rows.outcomes, (name) => outcomeCodes[name]);
+      const keyOf = keys.codesOf(rows.keys);
+      const nodeOf = nodes.codesOf(rows.nodes);
+      const errorOf = errors.codesOf(rows.errors);
+      for (let at = 0; at < rows.count * rowLength; at += rowLength) {
+        putNumbers(numbers, at);
+        outcome[size] = outcomeOf[numbers[at + rowFields.outcome] ?? 0] ?? 0;
+        key[size] = keyOf(numbers[at + rowFields.key] ?? 0);
+        node[size] = nodeOf(numbers[at + rowFields.node] ?? 0);
+        error[size] = errorOf(numbers[at + rowFields.error] ?? 0);
+        ids.addNumbered(idPrefix, numbers[at + rowFields.id] ?? 0);
+        size++;
+      }
+    },
     finish() {
       const order = ascendingOrder(startUs.subarray(0, size));
-      const put = <T extends Column>(column: T): T => inOrder(column, order, size);
-      startUs = put(startUs);
-      endUs = put(endUs);
-      value = put(value);
-      latencyUs = put(latencyUs);
-      outcome = put(outcome);
-      key = put(key);
-      node = put(node);
-      error = put(error);
-      return {
+      const history = {
         size,
-        startUs,
-        endUs,
-        value,
-        latencyUs,
-        outcome,
-        key,
+        startUs: inOrder(startUs, order, size),
+        endUs: inOrder(endUs, order, size),
+        value: inOrder(value, order, size),
+        latencyUs: inOrder(latencyUs, order, size),
+        outcome: inOrder(outcome, order, size),
+        key: inOrder(key, order, size),
         keys: keys.names,
-        node,
+        node: inOrder(node, order, size),
         nodes: nodes.names,
-        error,
+        error: inOrder(error, order, size),
         errors: errors.names,
-        ids: ids.finish(order),
         generators: generators && {
-          index: put(generators.index),
-          clockErrorUs: put(generators.errorUs),
+          index: inOrder(generators.index, order, size),
+          clockErrorUs: inOrder(generators.errorUs, order, size),
         },
+        ids: ids.finish(order),
       };
+      if (order) free(order);
+      return history;
     },
   };
-}
-
-type Column =
-  | Float64Array<ArrayBuffer>
-  | Uint32Array<ArrayBuffer>
-  | Uint16Array<ArrayBuffer>
-  | Uint8Array<ArrayBuffer>;
-
-function inOrder<T extends Column>(column: T, order: Uint32Array | null, size: number): T {
-  if (order === null) return column.subarray(0, size) as T;
-  const result = emptied(column, size);
-  let to = 0;
-  for (const index of order) result[to++] = column[index] ?? 0;
-  column.buffer.transfer(0); // gives the memory back now
-  return result;
-}
-
-/** An empty column of the same type; `slice` would first copy data that is overwritten anyway. */
-function emptied<T extends Column>(column: T, size: number): T {
-  const make = column.constructor as new (length: number) => T;
-  return new make(size);
 }
 
 /** Numbers the different names, of which there are few. */
 function internedNames<T extends string | null>() {
   const names: T[] = [];
   const codes = new Map<T, number>();
-  return {
-    names,
-    codeOf(name: T): number {
-      const known = codes.get(name);
-      if (known !== undefined) return known;
-      if (names.length === maxNames) {
-        throw new RangeError(`a history may name at most ${maxNames} keys, nodes or errors`);
-      }
-      codes.set(name, names.length);
-      return names.push(name) - 1;
-    },
+  const codeOf = (name: T): number => {
+    const known = codes.get(name);
+    if (known !== undefined) return known;
+    if (names.length === maxNames) {
+      throw new RangeError(`a history may name at most ${maxNames} keys, nodes or errors`);
+    }
+    codes.set(name, names.length);
+    return names.push(name) - 1;
   };
+  /** `codeOf` by the index into a list. A name gets its code only when it is asked for. */
+  const codesOf = (list: readonly T[]) => {
+    const known = new Int32Array(list.length).fill(-1);
+    return (index: number): number => {
+      if (known[index] === -1) known[index] = codeOf(list[index] as T);
+      return known[index] ?? 0;
+    };
+  };
+  return { names, codeOf, codesOf };
 }
 
 export function isAcknowledged(history: History, index: OpIndex): boolean {

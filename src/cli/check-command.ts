@@ -22,7 +22,7 @@ export function checkCommand(invocation: {
 }): number {
   const { reportDir } = invocation;
   const report = judgeStored(reportDir);
-  const files = reportFiles.filter((file) => existsSync(join(reportDir, file)));
+  const files = reportFiles(report).filter((file) => existsSync(join(reportDir, file)));
   if (invocation.json) process.stdout.write(printableJson(report));
   else printSummary(report, reportDir, null, files);
   return exitCodeFor(report, invocation.failOn);

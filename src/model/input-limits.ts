@@ -10,6 +10,8 @@ export const inputLimits = {
   tokens: 4_000_000,
   /** A line of history.ndjson or events.ndjson. */
   lineBytes: 32 * 2 ** 20,
+  /** How many times its size a compressed history may expand to, beyond one such line. */
+  expansion: 100,
 } as const;
 
 export function mebibytes(bytes: number): string {

@@ -37,6 +37,17 @@ export interface Operation {
   readonly clockErrorUs?: number;
 }
 
+/** The highest `generator` that a history can hold. */
+export const maxGeneratorIndex = 65_535;
+
+/** The name under which a run with this plan stores a history. */
+export function historyFile(
+  plan: { readonly compress?: boolean },
+  name = 'history.ndjson',
+): string {
+  return plan.compress ? `${name}.gz` : name;
+}
+
 /** The error class of a rate limit (HTTP 429). */
 export const rateLimited = 'http-429';
 /** A rate limit may answer this too, and so may an app that is down: 503 with `Retry-After`. */

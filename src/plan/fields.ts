@@ -1,5 +1,5 @@
 import { assertFields } from './assert-fields.ts';
-import { choice, integer, text } from './codec/codec.ts';
+import { choice, flag, integer, text } from './codec/codec.ts';
 import { faultFields } from './fault-fields.ts';
 import { apiVersion, type PlanField, type PlanFieldId, type PlanFieldsOf } from './plan-values.ts';
 import { providerFields } from './provider-fields.ts';
@@ -42,6 +42,15 @@ const planFields: PlanFieldsOf<PlanFieldId> = {
     defaultText: 'report',
     description: 'folder of the report',
     of: (plan) => plan.reportDir,
+  },
+  compress: {
+    path: 'compress',
+    flag: 'compress',
+    placeholder: null,
+    codec: flag(),
+    defaultText: 'false',
+    description: 'store the history with gzip, as history.ndjson.gz',
+    of: (plan) => plan.compress ?? null,
   },
   keep: {
     path: 'keep',

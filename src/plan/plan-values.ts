@@ -108,6 +108,7 @@ export interface PlanValues {
   readonly mustFail?: readonly CheckId[];
   readonly seed?: number;
   readonly reportDir?: string;
+  readonly compress?: boolean;
   readonly keep?: Plan['keep'];
 }
 

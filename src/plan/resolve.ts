@@ -144,6 +144,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
     },
     seed: values.seed ?? seed,
     reportDir: values.reportDir ?? 'report',
+    ...(values.compress && { compress: true }),
     keep: values.keep ?? 'never',
   };
 }

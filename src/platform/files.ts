@@ -1,7 +1,8 @@
+import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { readdir, readFile, stat } from 'node:fs/promises';
 
-const chunkBytes = 1 << 20;
+export const chunkBytes = 1 << 20;
 
 /** The kind of thing at a path; links are followed. */
 export async function pathKind(path: string): Promise<'file' | 'folder' | 'missing'> {
@@ -40,6 +41,30 @@ export function* chunksOf(path: string): Generator<Buffer> {
   } finally {
     closeSync(descriptor);
   }
+}
+
+let lastChunk: Buffer | undefined;
+
+/** The piece of `chunkBytes` with this index. It is valid only until the next one is read. */
+export function readChunk(path: string, index: number): Buffer {
+  lastChunk ??= Buffer.allocUnsafe(chunkBytes);
+  const descriptor = openSync(path, 'r');
+  try {
+    let filled = 0;
+    for (let read = -1; read !== 0 && filled < chunkBytes; filled += read) {
+      const position = index * chunkBytes + filled;
+      read = readSync(descriptor, lastChunk, filled, chunkBytes - filled, position);
+    }
+    return lastChunk.subarray(0, filled);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+export function sha256OfFile(path: string): string {
+  const hash = createHash('sha256');
+  for (const chunk of chunksOf(path)) hash.update(chunk);
+  return hash.digest('hex');
 }
 
 /** The names (without paths) in a folder, sorted by code unit as kubectl does. */

@@ -43,6 +43,7 @@ export function secondsOf(us: number): number {
 export function loadRates(history: History, slices: number): RateSlices | null {
   const fromUs = history.startUs[0];
   if (fromUs === undefined) return null;
-  const toUs = history.endUs.reduce((latest, us) => Math.max(latest, us), fromUs);
+  let toUs = fromUs;
+  for (const us of history.endUs) toUs = Math.max(toUs, us);
   return rateSlices(history, { fromUs, toUs: toUs + 1 }, slices);
 }

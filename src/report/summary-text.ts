@@ -2,6 +2,7 @@ import { formatMs } from '../model/duration.ts';
 import type { FaultRecord } from '../model/fault.ts';
 import { silentFromMs, targetRoleText } from '../model/fault.ts';
 import type { Finding } from '../model/finding.ts';
+import { historyFile } from '../model/operation.ts';
 import type { Report } from '../model/report.ts';
 import { answers } from './answers.ts';
 import { causesOf } from './causes.ts';
@@ -18,13 +19,9 @@ import { requestCounts } from './tally.ts';
 import { adjustmentLines, warningLines } from './warning-text.ts';
 
 /** The files of a report folder that the last line names. */
-export const reportFiles: readonly string[] = [
-  'report.html',
-  'report.json',
-  'summary.md',
-  'history.ndjson',
-  'events.ndjson',
-];
+export function reportFiles({ plan }: Report): readonly string[] {
+  return ['report.html', 'report.json', 'summary.md', historyFile(plan), 'events.ndjson'];
+}
 
 /** A line of the summary. A terminal colours its `mark`, with which the line begins. */
 export interface MarkedLine {
@@ -52,7 +49,7 @@ export function summaryLines(
   report: Report,
   reportDir: string,
   lastTime: Comparison | null = null,
-  files = reportFiles,
+  files = reportFiles(report),
 ): readonly Line[] {
   const checksByFault = Map.groupBy(report.checks, ({ faultId }) => faultId);
   const targetsByFault = Map.groupBy(report.faults, ({ id }) => id);

@@ -42,7 +42,7 @@ export function openJudgement(
   const evidence = () => {
     const { events } = recorder;
     const topology = topologyNow(setup.topology, events);
-    clients ??= readClients(folder.path, events); // their files were closed with the scenario
+    clients ??= readClients(folder.path, plan, events); // their files were closed with the scenario
     joined ??= joinEvidence({ plan, events, operations: finishedHistory(), topology, clients });
     return joined;
   };

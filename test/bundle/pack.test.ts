@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { writeScaledReport } from '../../bench/scaled-report.ts';
+import { compressReport, writeScaledReport } from '../../bench/scaled-report.ts';
 
 /**
  * Goal: `npx redis-k8s-chaos` works: what `npm pack` puts into the package is all that the program needs.
@@ -118,7 +118,9 @@ test('a TypeScript project installs the package, type-checks against its API and
   cpSync(join(root, 'manifests', 'known-bad', 'no-rewrite.yaml'), join(project, 'redis.yaml'));
   // Under its real name, our own type check would take it for one of our files.
   cpSync(join(project, 'main.mts.txt'), join(project, 'main.mts'));
-  writeScaledReport(join(project, 'report'), 4000);
+  // Large enough that the API needs its worker thread.
+  writeScaledReport(join(dir, 'plain'), 200_000);
+  compressReport(join(dir, 'plain'), join(project, 'report'));
   const output = (command: string, ...args: string[]) => {
     const { status, stdout, stderr } = spawnSync(command, args, { cwd: project, encoding: 'utf8' });
     expect(status, stdout + stderr).toBe(0);

@@ -1,4 +1,5 @@
 import type { LedgerEvent } from '../../model/event/counter.ts';
+import { doubled } from '../columns.ts';
 import type { History } from '../history.ts';
 
 /**
@@ -52,10 +53,7 @@ export function openLedgers(history: History): Ledgers {
       }
       const keyCode = history.keys.indexOf(key);
       for (const id of entries) {
-        if (reading.size === reading.entries.length) {
-          const bytes = reading.entries.byteLength * 2;
-          reading.entries = new Int32Array(reading.entries.buffer.transfer(bytes));
-        }
+        if (reading.size === reading.entries.length) reading.entries = doubled(reading.entries);
         reading.entries[reading.size++] = codeOf(id, keyCode);
       }
       if (last) reading.state = 'complete';

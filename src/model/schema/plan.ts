@@ -239,5 +239,6 @@ export const plan = object('The plan as carried out', {
   }),
   seed: number('Seed of all choices'),
   reportDir: text('Report folder'),
+  compress: optional(flag('Whether histories are stored with gzip')),
   keep: oneOf(['always', 'on-failure', 'never'], 'When the set-up is kept'),
 });

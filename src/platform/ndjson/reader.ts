@@ -11,41 +11,70 @@ const newline = 0x0a;
  * what `take` throws
  */
 export function readNdjson(path: string, take: (value: unknown) => void): void {
-  let line = 0;
-  const give = (text: string) => {
-    line++;
-    if (text === '') return;
-    try {
-      take(JSON.parse(text));
-    } catch (cause) {
-      throw new UsageError(`this version cannot read the line: ${describeError(cause)}`, {
-        position: { file: path, line, column: 1 },
-        cause,
-      });
-    }
-  };
+  const lines = openLines(path, take);
+  for (const chunk of chunksOf(path)) lines.push(chunk);
+  lines.end();
+}
+
+/** `readNdjson` for a caller that gets the file's bytes by itself. */
+export interface Lines {
+  /** The next bytes, which may begin and end anywhere in a line. */
+  push(bytes: Uint8Array): void;
+  /** Counts whole lines that the caller has read in another way. */
+  skip(count: number): void;
+  /** An error at the first line that is not read yet. */
+  errorAtNext(message: string, cause?: unknown): UsageError;
+  end(): void;
+}
+
+export function unreadableLine(cause: unknown): string {
+  return `this version cannot read the line: ${describeError(cause)}`;
+}
+
+export function openLines(path: string, take: (value: unknown) => void): Lines {
+  let done = 0;
   let rest: Buffer[] = [];
   let restBytes = 0;
+  const errorAtNext = (message: string, cause?: unknown) =>
+    new UsageError(message, { position: { file: path, line: done + 1, column: 1 }, cause });
+  const give = (text: string) => {
+    try {
+      if (text !== '') take(JSON.parse(text));
+    } catch (cause) {
+      throw errorAtNext(unreadableLine(cause), cause);
+    }
+    done++;
+  };
   const checkLength = (bytes: number) => {
     if (bytes <= inputLimits.lineBytes) return;
-    throw new UsageError(
+    throw errorAtNext(
       `the line is longer than the limit of ${mebibytes(inputLimits.lineBytes)}; no run writes such a line`,
-      { position: { file: path, line: line + 1, column: 1 } },
     );
   };
-  for (const chunk of chunksOf(path)) {
-    let from = 0;
-    for (let at = chunk.indexOf(newline); at >= 0; at = chunk.indexOf(newline, from)) {
-      const last = chunk.subarray(from, at);
-      checkLength(restBytes + last.length);
-      give((rest.length === 0 ? last : Buffer.concat([...rest, last])).toString('utf8'));
-      rest = [];
-      restBytes = 0;
-      from = at + 1;
-    }
-    restBytes += chunk.length - from;
-    checkLength(restBytes);
-    if (from < chunk.length) rest.push(Buffer.from(chunk.subarray(from)));
-  }
-  if (rest.length > 0) give(Buffer.concat(rest).toString('utf8'));
+  return {
+    push(bytes) {
+      const chunk = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+      let from = 0;
+      for (let at = chunk.indexOf(newline); at >= 0; at = chunk.indexOf(newline, from)) {
+        checkLength(restBytes + at - from);
+        if (rest.length === 0) give(chunk.toString('utf8', from, at));
+        else {
+          give(Buffer.concat([...rest, chunk.subarray(from, at)]).toString('utf8'));
+          rest = [];
+          restBytes = 0;
+        }
+        from = at + 1;
+      }
+      restBytes += chunk.length - from;
+      checkLength(restBytes);
+      if (from < chunk.length) rest.push(Buffer.from(chunk.subarray(from)));
+    },
+    skip(count) {
+      done += count;
+    },
+    errorAtNext,
+    end() {
+      if (rest.length > 0) give(Buffer.concat(rest).toString('utf8'));
+    },
+  };
 }

@@ -79,7 +79,7 @@ function group(
   });
   const more =
     found.length > most
-      ? html`<p>${found.length - most} more are in history.ndjson: those whose id no ledger line has.</p>`
+      ? html`<p>${found.length - most} more are in the history file: those whose id no ledger line has.</p>`
       : nothing;
   const first = describeRequest(history, found[0] ?? 0);
   const last = describeRequest(history, found.at(-1) ?? 0);

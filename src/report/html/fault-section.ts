@@ -74,7 +74,7 @@ function chartOf(fault: FaultRecord, evidence: JoinedEvidence, dots: number): Ma
     return html`<div class="scroll chart" tabindex="0" role="img" aria-label="Requests, rate and the role of each server over the time of ${fault.id}; the table below has its moments">${trusted(svg)}</div>
 <figcaption>Each dot is a request; its time counts from when it was due.${thinned} ${contradictions.total > maxContradictions ? `Of ${contradictions.total} requests that were lost, or applied twice or though rejected, the first ${maxContradictions} are drawn.` : 'Requests that were lost, or applied twice or though rejected, are all drawn.'}</figcaption>`;
   } catch (error) {
-    return html`<p>The chart could not be drawn: ${error instanceof Error ? error.message : String(error)}. Everything it shows is in events.ndjson and history.ndjson.</p>`;
+    return html`<p>The chart could not be drawn: ${error instanceof Error ? error.message : String(error)}. Everything it shows is in events.ndjson and the history file.</p>`;
   }
 }
 

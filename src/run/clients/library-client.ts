@@ -2,9 +2,9 @@ import { tunedOptions, unknownOptionText } from '../../model/client/catalogue.ts
 import { clientModes } from '../../model/client/library.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { clientFiles } from '../../model/event/client.ts';
-import type { Operation } from '../../model/operation.ts';
+import { historyFile, type Operation } from '../../model/operation.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
-import { openNdjson } from '../../platform/ndjson/writer.ts';
+import { emptyNdjson, openNdjson } from '../../platform/ndjson/writer.ts';
 import { waitFor } from '../../platform/wait.ts';
 import { workloadFor } from '../../workload/catalogue.ts';
 import type { Session } from '../../workload/driver.ts';
@@ -79,7 +79,8 @@ export function openLibraryClient(
     rate,
   } as const;
   const files = clientFiles(id);
-  folder.write(files.history, '');
+  const history = historyFile(plan, files.history);
+  folder.write(history, emptyNdjson(history));
   const eventsFile = openNdjson(`${folder.path}/${files.events}`, context.onWriteFailure);
   const { nowUs } = context.recorder;
   const { record } = openRecorder({ ...clock, nowUs }, 0, eventsFile, context.redact);
@@ -144,7 +145,7 @@ export function openLibraryClient(
         }),
         keys: session.keys,
         idPrefix: `${runId.slice(-5)}:`,
-        historyPath: `${folder.path}/${files.history}`,
+        historyPath: `${folder.path}/${history}`,
         onWriteFailure: context.onWriteFailure,
         nowUs,
         onOperation: (operation) => {

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { clientsFolder } from '../../model/event/client.ts';
 import { canonicalJson } from '../../model/json-value.ts';
 import type { EvidenceFile } from '../../model/report.ts';
-import { chunksOf } from '../../platform/files.ts';
+import { sha256OfFile } from '../../platform/files.ts';
 
 /** The files that the verdict is based on. */
-const files = ['history.ndjson', 'events.ndjson'] as const;
+const files = ['history.ndjson', 'history.ndjson.gz', 'events.ndjson'] as const;
 const folders = ['nodes', clientsFolder];
 
 /** The parts of report.json that the verdict is based on. */
@@ -25,7 +25,10 @@ const parts: readonly (readonly [string, (report: JudgedBy) => unknown])[] = [
 /** The digests of a finished run's evidence, for report.json. */
 export function digestEvidence(reportDir: string, report: JudgedBy): readonly EvidenceFile[] {
   return [
-    ...evidenceFiles(reportDir).map((file) => ({ file, sha256: sha256(join(reportDir, file)) })),
+    ...evidenceFiles(reportDir).map((file) => ({
+      file,
+      sha256: sha256OfFile(join(reportDir, file)),
+    })),
     ...parts.map(([file, part]) => ({ file, sha256: sha256OfValue(part(report)) })),
   ];
 }
@@ -38,6 +41,7 @@ export function digestEvidence(reportDir: string, report: JudgedBy): readonly Ev
 export function changedEvidence(
   reportDir: string,
   report: JudgedBy & { readonly evidence: readonly EvidenceFile[] },
+  sha256: (path: string) => string,
 ): readonly string[] {
   const recorded = report.evidence;
   const known = new Set(recorded.map(({ file }) => file));
@@ -73,10 +77,4 @@ function evidenceFiles(reportDir: string): readonly string[] {
     .map((entry) => join(entry.parentPath, entry.name).slice(reportDir.length))
     .map((name) => name.replace(/^[/\\]+/, '').replaceAll('\\', '/'));
   return [...files.filter((name) => existsSync(join(reportDir, name))), ...below.sort()];
-}
-
-function sha256(path: string): string {
-  const hash = createHash('sha256');
-  for (const chunk of chunksOf(path)) hash.update(chunk);
-  return hash.digest('hex');
 }

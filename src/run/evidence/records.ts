@@ -1,9 +1,10 @@
 import { buildHistory, type HistoryBuilder } from '../../checker/history.ts';
 import type { WriteError } from '../../model/errors.ts';
+import { historyFile } from '../../model/operation.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
 import type { Clock } from '../../platform/clock.ts';
-import { type NdjsonWriter, openNdjson } from '../../platform/ndjson/writer.ts';
+import { emptyNdjson, type NdjsonWriter, openNdjson } from '../../platform/ndjson/writer.ts';
 import { releasesOf, type Setup } from '../setup/setup.ts';
 import { startHostSampling } from '../watch/host-sampling.ts';
 import type { Progress } from '../watch/progress.ts';
@@ -56,7 +57,7 @@ export function openRecords({ plan, setup, clock, ...options }: RecordsOptions):
   const onWriteFailure = (error: WriteError) => disk.abort(error);
   const earlier = earlierReports(plan.reportDir, options.baseline);
   const folder = openReportFolder(plan.reportDir, onWriteFailure);
-  folder.write('history.ndjson', ''); // a run that ends before its load has an empty one
+  folder.write(historyFile(plan), emptyNdjson(historyFile(plan))); // a run that ends before its load has an empty one
   const zeroUs = clock.nowUs();
   const startedAt = new Date(clock.wallMs()).toISOString();
   const eventsFile = openNdjson(`${folder.path}/events.ndjson`, onWriteFailure);

@@ -7,6 +7,7 @@ import { comparedParts } from '../../model/schema/report.ts';
 import { toolVersion } from '../../platform/tool-version.ts';
 import { judgeAgain } from '../stored/judge-stored.ts';
 import { migrateReport } from '../stored/migrate.ts';
+import { historyPath } from '../stored/stored-evidence.ts';
 
 /**
  * report.json as it was written.
@@ -39,9 +40,8 @@ export function readWholeReport(reportDir: string): Report {
     );
   }
   const isCurrent = report.tool.version === toolVersion && report.tool.checks !== undefined;
-  const hasEvidence = ['events.ndjson', 'history.ndjson'].every((file) =>
-    existsSync(join(reportDir, file)),
-  );
+  const hasEvidence =
+    existsSync(join(reportDir, 'events.ndjson')) && existsSync(historyPath(reportDir, report.plan));
   return !isCurrent && hasEvidence ? judgeAgain(reportDir, report) : migrateReport(report);
 }
 

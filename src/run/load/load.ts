@@ -1,5 +1,6 @@
 import { loadNeeds } from '../../checker/guards/load.ts';
 import { DeadlineError } from '../../model/errors.ts';
+import { historyFile } from '../../model/operation.ts';
 import { budgetSlackMs } from '../../rules/outage-budget.ts';
 import type { Session } from '../../workload/driver.ts';
 import { InsufficientLoad, type RunContext, type TopologyContext } from '../context.ts';
@@ -68,7 +69,7 @@ export async function startLoad(
     protocol: session.protocol,
     keys: session.keys,
     idPrefix: `${context.runId.slice(-5)}:`,
-    historyPath: `${context.folder.path}/history.ndjson`,
+    historyPath: `${context.folder.path}/${historyFile(plan)}`,
     onWriteFailure: context.onWriteFailure,
     nowUs: recorder.nowUs,
     onOperation: (operation) => {

@@ -1,8 +1,10 @@
+import { join } from 'node:path';
 import { evaluate } from '../../checker/evaluate.ts';
-import { describeError, UsageError } from '../../model/errors.ts';
+import { describeError, InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { Report } from '../../model/report.ts';
 import { changedEvidence } from '../evidence/evidence-files.ts';
 import { migrateReport } from './migrate.ts';
+import { startDigests } from './stored-digests.ts';
 import { withStoredDisk } from './stored-disk.ts';
 import { readEvidence } from './stored-evidence.ts';
 
@@ -16,12 +18,13 @@ export function judgeAgain(reportDir: string, stored: Report): Report {
     const report = migrateReport(stored);
     const digests = stored.evidence ?? [];
     const written = new Set(digests.map(({ file }) => file));
+    using current = startDigests([...written].map((file) => join(reportDir, file)));
     const evidence = readEvidence(reportDir, stored);
     const { events, mismatches } = withStoredDisk(reportDir, evidence.events, written);
     const { findings, ...decided } = evaluate({ ...evidence, events });
     const changes =
       digests.length > 0
-        ? changedEvidence(reportDir, { ...stored, evidence: digests })
+        ? changedEvidence(reportDir, { ...stored, evidence: digests }, current.of)
         : ['report.json has no digests, so changes cannot be detected'];
     const remarks = [
       ...changes.map((line) => `the evidence was changed: ${line}`),
@@ -29,7 +32,7 @@ export function judgeAgain(reportDir: string, stored: Report): Report {
     ];
     return { ...report, ...decided, checks: findings, reasons: [...decided.reasons, ...remarks] };
   } catch (cause) {
-    if (cause instanceof UsageError) throw cause;
+    if (cause instanceof UsageError || cause instanceof InfrastructureError) throw cause;
     throw new UsageError(`cannot judge ${reportDir}: ${describeError(cause)}`, { cause });
   }
 }

@@ -1,27 +1,25 @@
-import { existsSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { openLedgers } from '../../checker/counter/ledgers.ts';
-import { buildHistory } from '../../checker/history.ts';
 import { type ClientEvidence, type Evidence, ofKind } from '../../checker/run-index.ts';
 import { describeError, UsageError } from '../../model/errors.ts';
 import { clientFiles } from '../../model/event/client.ts';
 import type { RunEvent } from '../../model/event.ts';
-import { type Operation, outcomes } from '../../model/operation.ts';
+import { historyFile } from '../../model/operation.ts';
+import type { Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
 import { readNdjson } from '../../platform/ndjson/reader.ts';
 import { migrateEvents, migrateReport } from './migrate.ts';
-
-/** A lower bound for a line of history.ndjson, used to preallocate memory. */
-const minLineBytes = 150;
+import { readHistory } from './read-history.ts';
 
 /**
  * Reads the evidence of a stored run line by line. Requests are kept in columns and ledger entries
- * as indexes into them, so that ten million requests fit into 1 GB. `stored` is report.json as it was
+ * as indexes into them, so that ten million requests fit into 600 MB. `stored` is report.json as it was
  * written; the evidence of an earlier version is migrated.
  */
 export function readEvidence(reportDir: string, stored: Report): Evidence {
   const files = { history: 'history.ndjson', events: 'events.ndjson' };
-  const { events, ...load } = readLoad(reportDir, files);
+  const { events, ...load } = readLoad(reportDir, stored.plan, files);
   const { plan, environment, notApplicable = [] } = migrateReport(stored);
   return {
     plan,
@@ -29,7 +27,7 @@ export function readEvidence(reportDir: string, stored: Report): Evidence {
     events: migrateEvents(stored, events),
     ...load,
     notApplicable,
-    clients: readClients(reportDir, events),
+    clients: readClients(reportDir, plan, events),
   };
 }
 
@@ -39,12 +37,13 @@ export function readEvidence(reportDir: string, stored: Report): Evidence {
  */
 export function readClients(
   reportDir: string,
+  plan: Plan,
   events: readonly RunEvent[],
 ): readonly ClientEvidence[] {
   return ofKind(events, 'client-library').map((client) => {
     try {
       if (/^\.|[/\\]/.test(client.id)) throw new TypeError('its id is not the name of a folder');
-      return { client, ...readLoad(reportDir, clientFiles(client.id)) };
+      return { client, ...readLoad(reportDir, plan, clientFiles(client.id)) };
     } catch (error) {
       const unreadable = describeError(error).replaceAll(join(reportDir, '/'), '');
       return { client, events: [], operations: [], unreadable };
@@ -52,14 +51,15 @@ export function readClients(
   });
 }
 
-function readLoad(reportDir: string, files: ReturnType<typeof clientFiles>) {
-  const path = join(reportDir, files.history);
-  // A run that ended before its load started may have no history.
-  const bytes = existsSync(path) ? statSync(path).size : 0;
-  const builder = buildHistory(Math.ceil(bytes / minLineBytes));
-  if (bytes > 0) readNdjson(path, (value) => builder.add(asOperation(value)));
-  const history = builder.finish();
+/** The history's path in the form that the run wrote, or else in the form that is there now. */
+export function historyPath(reportDir: string, plan: Plan, name?: string): string {
+  const written = join(reportDir, historyFile(plan, name));
+  const other = join(reportDir, historyFile({ compress: !plan.compress }, name));
+  return existsSync(written) || !existsSync(other) ? written : other;
+}
 
+function readLoad(reportDir: string, plan: Plan, files: ReturnType<typeof clientFiles>) {
+  const history = readHistory(historyPath(reportDir, plan, files.history));
   const ledgers = openLedgers(history);
   const events: RunEvent[] = [];
   const eventsPath = join(reportDir, files.events);
@@ -73,21 +73,8 @@ function readLoad(reportDir: string, files: ReturnType<typeof clientFiles>) {
       events.push(event);
     }
   });
+  history.ids.freeIndex();
   return { events, operations: history, ledgers };
-}
-
-function asOperation(value: unknown): Operation {
-  const line = value as Operation;
-  const isOperation =
-    typeof line?.id === 'string' &&
-    typeof line.key === 'string' &&
-    Number.isFinite(line.intendedUs) &&
-    Number.isFinite(line.startUs) &&
-    Number.isFinite(line.endUs) &&
-    outcomes.includes(line.outcome) &&
-    (line.value === null || Number.isFinite(line.value));
-  if (!isOperation) throw new TypeError('it is not a request of the history');
-  return line;
 }
 
 function asEvent(value: unknown): RunEvent {

@@ -4,18 +4,21 @@ import {
   mkdtempSync,
   readFileSync,
   rmSync,
+  truncateSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { writeScaledReport } from '../../../bench/scaled-report.ts';
+import { compressReport, writeScaledReport } from '../../../bench/scaled-report.ts';
 import { judgeStored } from '../../../src/cli/check-command.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
 import type { Report } from '../../../src/model/report.ts';
 import { diskFile } from '../../../src/run/evidence/disk-facts.ts';
 import { digestEvidence } from '../../../src/run/evidence/evidence-files.ts';
+import { readWholeReport } from '../../../src/run/evidence/stored-reports.ts';
 
 /** Goal: what `check` does with a stored report. Method: a scripted one on disk, then changed. */
 let dir: string;
@@ -170,5 +173,51 @@ describe('check', () => {
     }
     rmSync(join(dir, 'report.json'));
     expect(() => judgeStored(dir)).toThrow(/cannot read/);
+  });
+});
+
+describe('a report with a compressed history', () => {
+  let folder: string;
+  let history: string;
+  beforeEach(() => {
+    folder = `${dir}-compressed`;
+    history = join(folder, 'history.ndjson.gz');
+    compressReport(dir, folder);
+    return () => rmSync(folder, { recursive: true });
+  });
+
+  test('is judged like the plain one', () => {
+    const { plan, evidence } = judgeStored(dir);
+    expect({ ...judgeStored(folder), plan, evidence }).toEqual(judgeStored(dir));
+  });
+
+  test('is judged again for a comparison when another version wrote it', () => {
+    const stale = { ...judgeStored(folder), verdict: 'fail', tool: { version: '0.0.1' } };
+    writeFileSync(join(folder, 'report.json'), JSON.stringify({ ...stale, notApplicable: [] }));
+    expect(readWholeReport(folder).verdict).toBe('pass');
+  });
+
+  test('is still judged after gunzip, and a copy beside it is not', () => {
+    const text = gunzipSync(readFileSync(history));
+    writeFileSync(join(folder, 'history.ndjson'), 'not read');
+    expect(judgeStored(folder).operations.attempted).toBe(4000);
+    writeFileSync(join(folder, 'history.ndjson'), text);
+    rmSync(history);
+    expect(judgeStored(folder)).toMatchObject({
+      verdict: 'pass',
+      reasons: [
+        'the evidence was changed: history.ndjson.gz is gone',
+        'the evidence was changed: history.ndjson was not written by the run',
+      ],
+    });
+  });
+
+  test('does not pass without its last lines, and is refused when it is torn', () => {
+    const lines = gunzipSync(readFileSync(history)).toString().split('\n');
+    writeFileSync(history, gzipSync(lines.slice(0, 3000).join('\n')));
+    expect(judgeStored(folder).verdict).not.toBe('pass');
+    expect(judgeStored(folder).reasons.join()).toContain('history.ndjson.gz was changed');
+    truncateSync(history, 20_000);
+    expect(() => judgeStored(folder)).toThrow(/history.ndjson.gz:\d+:1: .* cut off or damaged/);
   });
 });

@@ -1,10 +1,12 @@
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { WriteError } from '../../../src/model/errors.ts';
 import { appendAfterLastLine, cutTornLine } from '../../../src/platform/ndjson/torn-line.ts';
-import { openNdjson } from '../../../src/platform/ndjson/writer.ts';
+import { emptyNdjson, openNdjson } from '../../../src/platform/ndjson/writer.ts';
 
 /** Goal: a full disk is told once and never thrown. Method: /dev/full (ENOSPC, full(4)) and a folder. */
 let dir: string;
@@ -93,4 +95,46 @@ test.each([
   expect(readFileSync(path, 'utf8')).toBe(left);
   appendAfterLastLine(path, [{ z: 1 }]);
   expect(readFileSync(path, 'utf8')).toBe(`${left}{"z":1}\n`);
+});
+
+const zcat = (path: string) => execFileSync('gzip', ['-dc', path], { encoding: 'utf8' });
+
+test('gzip opens a compressed file, with many lines or with none', async () => {
+  const path = join(dir, 'all.ndjson.gz');
+  for (const length of [0, 2000]) {
+    const writer = openNdjson(path, (error) => expect(error).toBeNull());
+    const lines = Array.from({ length }, (_, n) => ({ n, text: 'x'.repeat((n * 37) % 700) }));
+    for (const line of lines) writer.write(line);
+    await writer.close();
+    expect(zcat(path)).toBe(lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+  }
+  writeFileSync(path, emptyNdjson(path));
+  expect(zcat(path)).toBe('');
+});
+
+test('a compressed file is whole without a close, as after a kill', async () => {
+  const path = join(dir, 'soon.ndjson.gz');
+  const writer = openNdjson(path, (error) => expect(error).toBeNull());
+  writer.write({ a: 1 });
+  await until(() => existsSync(path) && readFileSync(path).length > emptyNdjson(path).length);
+  expect(zcat(path)).toBe('{"a":1}\n');
+  await writer.close();
+});
+
+test('a compressed file that ran out of space ends with its last whole member', () => {
+  const path = join(dir, 'full.ndjson.gz');
+  const writer = new URL('../../../src/platform/ndjson/writer.ts', import.meta.url);
+  const script = `import { randomBytes } from 'node:crypto';
+import { statSync } from 'node:fs';
+import { openNdjson } from '${writer}';
+const writer = openNdjson(process.argv[1], (error) => console.log(error.cause.code));
+writer.write('fits');
+while (!(statSync(process.argv[1], { throwIfNoEntry: false })?.size > 20)) await new Promise(setImmediate);
+writer.write(randomBytes(500_000).toString('hex'));
+await writer.close();`;
+  const node = [process.execPath, '--input-type=module', '-e', script, path];
+  const limited = ['-c', 'ulimit -f 64 && exec "$@"', 'sh', ...node];
+  const { stdout } = spawnSync('sh', limited, { encoding: 'utf8', env: {}, timeout: 30_000 });
+  expect(stdout).toBe('EFBIG\n');
+  expect(gunzipSync(readFileSync(path)).toString()).toBe('"fits"\n');
 });
