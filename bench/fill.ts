@@ -3,8 +3,7 @@
  * against one standalone server without persistence, and the tool's peak memory at both sizes (100Mi and 1Gi unless
  * given). The fill is that of a whole run on the embedded provider.
  */
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { spawnSync } from 'node:child_process';
 import {
   closeSync,
   mkdtempSync,
@@ -23,7 +22,7 @@ import { parseSizeBytes } from '../src/model/size.ts';
 import { DataSet, keysPerBlock } from '../src/pod/data/data-set.ts';
 import { encodeCommands } from '../src/redis/resp.ts';
 import { RedisProcess } from '../test/integration/support/redis-process.ts';
-import { familyOf } from '../test/support/process-family.ts';
+import { runSampled } from './run-usage.ts';
 
 const root = join(import.meta.dirname, '..');
 const sizes = process.argv.length > 2 ? process.argv.slice(2) : ['100Mi', '1Gi'];
@@ -33,40 +32,14 @@ if (sizes.length !== 2 || !sizes.every(parseSizeBytes)) {
 const seed = 1;
 const runTimeoutMs = 15 * 60_000;
 
-/** Empty for a process that has ended. */
-function procFile(pid: number, name: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/${name}`, 'utf8');
-  } catch {
-    return '';
-  }
-}
-
-function peakMib(pid: number): number {
-  return Number(/VmHWM:\s*(\d+)/.exec(procFile(pid, 'status'))?.[1] ?? 0) / 1024;
-}
-
 async function runTool(manifests: string, size: string) {
   const reportDir = join(dir, 'report');
   const args = [
-    ...[join(root, 'src', 'cli.ts'), 'run', '--provider', 'embedded', '--manifests', manifests],
+    ...['run', '--provider', 'embedded', '--manifests', manifests],
     ...['--fault', 'noop', '--failovers', '1', '--rate', '60', '--seed', String(seed)],
     ...['--data', size, '--report-dir', reportDir],
   ];
-  const tool = spawn(process.execPath, args, { timeout: runTimeoutMs });
-  let output = '';
-  for (const stream of [tool.stdout, tool.stderr]) stream.on('data', (text) => (output += text));
-  const peak = { toolMib: 0, observerMib: 0 };
-  let observerPid: number | undefined;
-  const sampling = setInterval(() => {
-    const pid = tool.pid ?? 0;
-    observerPid ??= familyOf(pid).find((one) =>
-      /^\S*node\0[^\0]*pod\.cjs\0observer\0$/.test(procFile(one.pid, 'cmdline')),
-    )?.pid;
-    peak.toolMib = Math.max(peak.toolMib, peakMib(pid));
-    peak.observerMib = Math.max(peak.observerMib, observerPid ? peakMib(observerPid) : 0);
-  }, 100);
-  const [exitCode] = await once(tool, 'close').finally(() => clearInterval(sampling));
+  const { exitCode, output, total } = await runSampled(args);
   // A busy machine may make the verdict inconclusive, which does not affect the fill.
   if (exitCode !== 0 && exitCode !== 2) throw new Error(`exit ${exitCode}:\n${output}`);
   const filled = readFileSync(join(reportDir, 'events.ndjson'), 'utf8')
@@ -75,6 +48,7 @@ async function runTool(manifests: string, size: string) {
     .find((event) => event.kind === 'data-filled');
   if (!filled) throw new Error(`the run wrote no data:\n${output}`);
   const report = JSON.parse(readFileSync(join(reportDir, 'report.json'), 'utf8')) as Report;
+  const peak = { toolMib: total.tool.peakMib, observerMib: total.observer.peakMib };
   return { filled, runId: report.run.id, ...peak };
 }
 
