@@ -4,6 +4,13 @@ import type { ObserverEvent, ObserverEventBody, ObserverLine } from './observer-
 
 const beatMs = 250;
 
+/** How much the log keeps. A view grows with the cluster, so the number alone bounds no memory. */
+interface Capacity {
+  readonly events: number;
+  readonly bytes: number;
+}
+const defaultCapacity: Capacity = { events: 100_000, bytes: 64 * 2 ** 20 };
+
 /**
  * The latest events, numbered from 1, and their readers. Each reader has a position in the log. A
  * slow one gets more as its connection drains, and is told about a gap when it falls too far
@@ -11,15 +18,17 @@ const beatMs = 250;
  */
 export class EventLog {
   readonly #clock: Clock;
-  readonly #capacity: number;
-  readonly #lines: string[] = [];
+  readonly #capacity: Capacity;
+  readonly #lines = new Map<number, string>();
   readonly #readers = new Set<Reader>();
   readonly #beat: NodeJS.Timeout;
   #lastSeq = 0;
+  #oldestSeq = 1;
+  #bytes = 0;
 
-  constructor(clock: Clock, capacity = 100_000) {
+  constructor(clock: Clock, capacity: Partial<Capacity> = {}) {
     this.#clock = clock;
-    this.#capacity = capacity;
+    this.#capacity = { ...defaultCapacity, ...capacity };
     this.#beat = setInterval(() => this.#sendBeat(), beatMs);
   }
 
@@ -29,8 +38,14 @@ export class EventLog {
 
   append(body: ObserverEventBody, atUs: number = this.#clock.nowUs()): void {
     const event: ObserverEvent = { seq: ++this.#lastSeq, atUs, ...body };
-    this.#lines[event.seq % this.#capacity] = toLine(event);
+    const line = toLine(event);
+    this.#lines.set(event.seq, line);
+    this.#bytes += line.length;
     for (const reader of this.#readers) this.#feed(reader);
+    while (this.#lines.size > this.#capacity.events || this.#bytes > this.#capacity.bytes) {
+      this.#bytes -= this.#lines.get(this.#oldestSeq)?.length ?? 0;
+      this.#lines.delete(this.#oldestSeq++);
+    }
   }
 
   /** Streams every event from this number on, until either side closes the connection. */
@@ -57,14 +72,14 @@ export class EventLog {
   }
 
   #feed(reader: Reader): void {
-    const oldest = Math.max(1, this.#lastSeq - this.#capacity + 1);
+    const oldest = this.#oldestSeq;
     if (reader.next < oldest && !reader.blocked) {
       const gap = { from: reader.next, to: oldest - 1 };
       reader.next = oldest;
       this.#write(reader, toLine({ kind: 'gap', atUs: this.#clock.nowUs(), ...gap }));
     }
     while (reader.next <= this.#lastSeq && !reader.blocked) {
-      this.#write(reader, this.#lines[reader.next++ % this.#capacity] ?? '');
+      this.#write(reader, this.#lines.get(reader.next++) ?? '');
     }
   }
 

@@ -53,11 +53,19 @@ it('waits for a slow reader and loses nothing while the ring holds it', () => {
 });
 
 it('tells a reader what it has missed', () => {
-  log = new EventLog(systemClock, 4);
+  log = new EventLog(systemClock, { events: 4 });
   for (let n = 0; n < 10; n++) log.append(event(String(n)));
   const reader = read(2);
   expect(reader.lines[0]).toMatchObject({ kind: 'gap', from: 2, to: 6 });
   expect(reader.seqs.slice(1)).toEqual([7, 8, 9, 10]);
+});
+
+it('drops the oldest events when they take too much memory', () => {
+  log = new EventLog(systemClock, { bytes: 3500 });
+  for (let n = 0; n < 10; n++) log.append(event('x'.repeat(1000)));
+  const reader = read(1);
+  expect(reader.lines[0]).toMatchObject({ kind: 'gap', from: 1, to: 7 });
+  expect(reader.seqs.slice(1)).toEqual([8, 9, 10]);
 });
 
 it('forgets a reader that has hung up', () => {
