@@ -99,6 +99,9 @@ inputs:
   form:
     description: 'who forms the cluster (self: the manifests): auto, tool, self (default: auto)'
     required: false
+  cluster-replicas:
+    description: 'replicas of each master when the tool forms the cluster (default: as many as leave three masters)'
+    required: false
   auth:
     description: 'where the password is: env:VARIABLE or secret:NAME/KEY'
     required: false

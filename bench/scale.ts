@@ -25,7 +25,7 @@ async function measure(servers: number): Promise<Record<string, number>> {
   writeFileSync(manifests, shipped.replace('replicas: 6', `replicas: ${servers}`));
   const run = await runSampled([
     ...['run', '--provider', 'embedded', '--manifests', manifests],
-    ...['--client', 'none', '--seed', '1', '--report-dir', reportDir],
+    ...['--cluster-replicas', '1', '--client', 'none', '--seed', '1', '--report-dir', reportDir],
   ]);
   if (run.exitCode !== 0) throw new Error(`exit ${run.exitCode}:\n${run.output}`);
   const check = await runSampled(['check', reportDir]);

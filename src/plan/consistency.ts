@@ -39,6 +39,9 @@ export function checkConsistency(values: PlanValues, origins: Origins): void {
       `it sets the node timeout of the shipped manifests; with your own ${own} it would change what is tested, so set it there`,
     );
   }
+  if (values.clusterReplicas !== undefined && values.form === 'self') {
+    refuse('clusterReplicas', 'it is for a cluster that the tool forms, and form is self');
+  }
   if (own && values.storageClass !== undefined) {
     refuse('storageClass', `it is for the shipped manifests; name it in your own ${own}`);
   }
@@ -158,6 +161,7 @@ function checkExisting(values: PlanValues, own: 'manifests' | 'chart' | null, re
   if (values.nodeTimeoutMs !== undefined) refuse('nodeTimeoutMs', taken);
   if (values.storageClass !== undefined) refuse('storageClass', taken);
   if (values.form === 'tool') refuse('form', taken);
+  if (values.clusterReplicas !== undefined) refuse('clusterReplicas', taken);
 }
 
 function checkSteps(values: PlanValues, origins: Origins, refuse: Refuse): void {

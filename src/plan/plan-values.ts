@@ -52,6 +52,7 @@ export interface PlanValues {
   readonly images?: readonly ImagePair[];
   readonly nodeTimeoutMs?: number;
   readonly form?: Plan['setup']['form'];
+  readonly clusterReplicas?: number;
   readonly auth?: AuthSource;
   readonly storageClass?: string;
   readonly authUser?: string;

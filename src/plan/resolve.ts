@@ -83,6 +83,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       nodeTimeoutMs: shipped ? (values.nodeTimeoutMs ?? 5000) : null,
       ...(values.storageClass && { storageClass: values.storageClass }),
       form: values.form ?? 'auto',
+      ...(values.clusterReplicas !== undefined && { clusterReplicas: values.clusterReplicas }),
       auth: values.auth ?? null,
       authUser: values.authUser ?? null,
       sentinelAuth: values.sentinelAuth ?? null,

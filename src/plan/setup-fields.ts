@@ -151,6 +151,15 @@ export const setupFields = {
     description: 'who forms the cluster (self: the manifests)',
     of: (plan) => plan.setup.form,
   },
+  clusterReplicas: {
+    path: 'setup.clusterReplicas',
+    flag: 'cluster-replicas',
+    placeholder: 'N',
+    codec: integer(0, 100),
+    defaultText: 'as many as leave three masters',
+    description: 'replicas of each master when the tool forms the cluster',
+    of: (plan) => plan.setup.clusterReplicas ?? null,
+  },
   auth: {
     path: 'setup.auth',
     flag: 'auth',

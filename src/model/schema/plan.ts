@@ -150,6 +150,7 @@ export const plan = object('The plan as carried out', {
     nodeTimeoutMs: orNull(number('Node timeout of the shipped manifests, ms')),
     storageClass: optional(text('StorageClass of the shipped manifests’ claims')),
     form: oneOf(['auto', 'tool', 'self'], 'Who forms the cluster'),
+    clusterReplicas: optional(count('Replicas of each master when the tool forms it, number')),
     auth: orNull(passwordSource('Where the password comes from, never the password')),
     authUser: optional(orNull(text('ACL user to log in as; null: the default user'))),
     sentinelAuth: optional(orNull(passwordSource('Where the Sentinels’ own password comes from'))),

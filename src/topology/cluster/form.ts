@@ -1,5 +1,5 @@
 import { formatMs } from '../../model/duration.ts';
-import { DeadlineError } from '../../model/errors.ts';
+import { DeadlineError, UsageError } from '../../model/errors.ts';
 import type { ServerView } from '../../model/view.ts';
 import type { Provider } from '../../provider/provider.ts';
 import { type Address, authorityOf } from '../../redis/address.ts';
@@ -17,6 +17,8 @@ interface Member extends Located {
 export interface FormOptions {
   readonly provider: Provider;
   readonly members: readonly Member[];
+  /** The replicas of each master; without it, as many as leave three masters. */
+  readonly replicas?: number | undefined;
   /** The servers' password. It is passed through stdin and never as an argument. */
   readonly password: string | null;
   /** The ACL user that the password belongs to; null for the default user. */
@@ -38,9 +40,13 @@ export interface FormResult {
 /** A cluster needs three masters to elect (cluster-spec, "majority of masters"). */
 const minMasters = 3;
 
-/** How many replicas each master gets when at least three masters share them evenly. */
-function replicasPerMaster(members: number): number {
-  return Math.floor(members / minMasters) - 1;
+/** @throws UsageError when the wanted number would leave fewer than three masters */
+function replicasPerMaster(members: number, wanted: number | undefined): number {
+  const most = Math.floor(members / minMasters) - 1;
+  if (wanted === undefined || wanted <= most) return wanted ?? most;
+  throw new UsageError(
+    `--cluster-replicas ${wanted} needs ${minMasters * (wanted + 1)} Redis pods, for ${minMasters} masters; the set-up has ${members}, which allows at most ${most}`,
+  );
 }
 
 /** Without `cluster-port` the bus listens this far above the clients' port. */
@@ -85,7 +91,7 @@ export async function formCluster(options: FormOptions): Promise<FormResult> {
     `${readAuth(password)}if [ -n "$REDISCLI_AUTH" ]; then export REDISCLI_AUTH; VALKEYCLI_AUTH=$REDISCLI_AUTH; export VALKEYCLI_AUTH; else unset REDISCLI_AUTH; fi; ` +
     'cli=$(command -v redis-cli || command -v valkey-cli) || { echo "no redis-cli and no valkey-cli in this image" >&2; exit 127; }; ' +
     'exec "$cli" "$@"';
-  const replicas = replicasPerMaster(options.members.length);
+  const replicas = replicasPerMaster(options.members.length, options.replicas);
   const members = spreadOrder(options.members, replicas);
   const argv = [
     'sh',

@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import { DeadlineError } from '../../../src/model/errors.ts';
+import { DeadlineError, UsageError } from '../../../src/model/errors.ts';
 import type { Provider } from '../../../src/provider/provider.ts';
 import { type FormOptions, formCluster } from '../../../src/topology/cluster/form.ts';
 
 /** Goal: what `redis-cli --cluster create` is asked, and what its end means. Method: an exec that only answers. */
-const formed = async (pods: number, end: Provider['exec']) => {
+const formed = async (pods: number, end: Provider['exec'], replicas?: number) => {
   const members = Array.from({ length: pods }, (_, index) => ({
     ...{ pod: `p${index}`, container: 'redis', ip: `10.0.0.${index + 1}`, port: 6379 },
   }));
-  const given = { members, password: null, user: null, tls: [], timeoutMs: 9000 };
+  const given = { members, replicas, password: null, user: null, tls: [], timeoutMs: 9000 };
   const provider = { exec: end } as unknown as FormOptions['provider'];
   return formCluster({ ...given, provider, signal: AbortSignal.timeout(60_000) });
 };
@@ -29,6 +29,22 @@ describe('a cluster is formed', () => {
       return { exitCode: 0, stdout: Buffer.from(''), stderr: Buffer.from('') };
     });
     expect(asked.slice(-3)).toEqual(['--cluster-replicas', replicas, '--cluster-yes']);
+  });
+  test.each([0, 1, 9])('of 30 pods with the %s replicas that were asked for', async (replicas) => {
+    let asked: readonly string[] = [];
+    const exec: Provider['exec'] = async (_pod, _container, argv) => {
+      asked = argv;
+      return { exitCode: 0, stdout: Buffer.from(''), stderr: Buffer.from('') };
+    };
+    await formed(30, exec, replicas);
+    expect(asked.slice(-3)).toEqual(['--cluster-replicas', String(replicas), '--cluster-yes']);
+  });
+  test('only with a number of replicas that leaves three masters', async () => {
+    const result = formed(8, () => expect.fail('nobody is asked'), 2);
+    await expect(result).rejects.toThrow(UsageError);
+    await expect(result).rejects.toThrow(
+      'needs 9 Redis pods, for 3 masters; the set-up has 8, which allows at most 1',
+    );
   });
   test('of three pods at least', async () => {
     const result = await formed(2, () => expect.fail('nobody is asked'));

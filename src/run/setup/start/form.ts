@@ -1,4 +1,4 @@
-import { DeadlineError, InfrastructureError } from '../../../model/errors.ts';
+import { DeadlineError, InfrastructureError, UsageError } from '../../../model/errors.ts';
 import { domainOf } from '../../../model/placement.ts';
 import { type Address, authorityOf } from '../../../redis/address.ts';
 import { cliTlsArguments, tlsFilesQuestion } from '../../../redis/cli-tls.ts';
@@ -38,6 +38,12 @@ type FormedBy = 'tool' | 'self' | 'already';
 export async function form(context: TopologyContext): Promise<FormedBy> {
   const former = formerOf(context.topology);
   const by = await chooseFormer(context, former);
+  if (by !== 'tool' && context.plan.setup.clusterReplicas !== undefined) {
+    const why = former === null ? 'is no Redis Cluster' : 'forms itself';
+    throw new UsageError(
+      `--cluster-replicas is for a cluster that the tool forms, and this set-up ${why}; leave it out`,
+    );
+  }
   context.progress.status(
     by === 'tool'
       ? 'creating the cluster'
@@ -105,6 +111,7 @@ async function createCluster(context: TopologyContext, former: Former) {
       const zone = domainOf(layout, 'zone', node);
       return { pod, container, ip: address.host, port: address.port, node, zone };
     }),
+    replicas: context.plan.setup.clusterReplicas,
     tls: await tlsArguments(context, members[0]),
     password: context.setup.password,
     user: context.setup.user,

@@ -38,7 +38,11 @@ const workload = (owned: boolean): KubeObject => ({
 function unformed(
   owner: PodState['owner'],
   objects: readonly KubeObject[],
-  { wish = 'auto' as SetupPlan['form'], operatorFormsAtMs = Number.POSITIVE_INFINITY } = {},
+  {
+    wish = 'auto' as SetupPlan['form'],
+    operatorFormsAtMs = Number.POSITIVE_INFINITY,
+    settings = {} as Partial<SetupPlan>,
+  } = {},
 ) {
   let nowUs = 0;
   const commands: string[] = [];
@@ -66,7 +70,10 @@ function unformed(
       return { exitCode: 0, stdout: Buffer.from('[OK]'), stderr: Buffer.from('') };
     },
   };
-  const asked = { ...plan, setup: { ...plan.setup, manifests: 'cluster.yaml', form: wish } };
+  const asked = {
+    ...plan,
+    setup: { ...plan.setup, manifests: 'cluster.yaml', form: wish, ...settings },
+  };
   const context = {
     ...{ plan: asked, recorder, clock, provider, topology: topologyOf('cluster') },
     setup: {
@@ -129,4 +136,23 @@ test('a pass of the user’s manifests says whether the tool formed the cluster'
     reasons: [expect.stringContaining('This tool formed the cluster')],
   });
   expect(judged('self')).toMatchObject({ verdict: 'pass', reasons: [] });
+});
+
+describe('--cluster-replicas', () => {
+  const settings = { clusterReplicas: 0 };
+
+  test('shapes the cluster that the tool forms', async () => {
+    const { stage, commands } = unformed(statefulSet, [workload(false)], { settings });
+    expect(await form(stage)).toBe('tool');
+    expect(commands).toEqual([expect.stringContaining('--cluster-replicas 0 ')]);
+  });
+
+  test('is refused, and not ignored, when something else forms the cluster', async () => {
+    const { stage, commands } = unformed(resource, [], { settings });
+    await expect(form(stage)).rejects.toMatchObject({
+      name: 'UsageError',
+      message: expect.stringContaining('this set-up forms itself'),
+    });
+    expect(commands).toEqual([]);
+  });
 });
