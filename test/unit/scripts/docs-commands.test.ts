@@ -78,6 +78,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'test/integration/known-bad.test.ts',
     'testKnownBad',
   ],
+  'run --generators 4': ['test/integration/generators.test.ts', "'--generators'"],
   'run --provider kind': ['test/e2e/run-kind.test.ts', "'kind'"],
   'run --manifests k8s/': ['test/integration/start/never-formed.test.ts', "'--manifests'"],
   'run --provider kind --chart ./redis --values prod.yaml --set replicas=3': [
