@@ -25,6 +25,7 @@ import { withDataSet } from './data/data-set.ts';
 import { lossWindow, stallWindows } from './data/loss-window.ts';
 import { oneOwnerFinding } from './data/one-owner.ts';
 import { withUserKeys } from './data/user-keys.ts';
+import { withGeneratorTotals } from './generators.ts';
 import { loadWithoutFault } from './guards/load.ts';
 import { indexEvidence } from './index-evidence.ts';
 import { phaseUs } from './phases.ts';
@@ -148,7 +149,7 @@ export function judge({ run, clients = [], ...analysis }: JoinedEvidence): Evalu
       ...record,
       verdict: verdictOf(run.plan.faults, record.id, findings),
     })),
-    operations: analysis.totals(),
+    operations: withGeneratorTotals(run, analysis.totals()),
     statistics: failoverStatistics([trials]),
     trials,
     beside: compareStopModes(run, records),

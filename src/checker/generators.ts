@@ -1,5 +1,6 @@
 import type { RunEvent } from '../model/event.ts';
 import { notReported } from '../model/operation.ts';
+import type { OperationTotals } from '../model/report.ts';
 import { maxLagMs } from '../rules/host-stall.ts';
 import { generatorClockSteps } from './guards/clock-steps.ts';
 import type { History, OpIndex } from './history.ts';
@@ -118,6 +119,19 @@ export function clockSlackUs({ generators }: WithGenerators): number {
 
 export function lostGenerators({ generators }: WithGenerators): readonly Generator[] {
   return generators?.pods.filter(({ lost }) => lost !== null) ?? [];
+}
+
+/** Adds the generator pods to the totals. An unreported request may be one more lost write. */
+export function withGeneratorTotals(run: WithGenerators, totals: OperationTotals): OperationTotals {
+  if (run.generators === null) return totals;
+  const { pods, clockErrorUs } = run.generators;
+  const unreported = pods.reduce((sum, pod) => sum + pod.unreported, 0);
+  const lost = lostGenerators(run).length;
+  return {
+    ...totals,
+    ...(unreported > 0 && { lostExact: false }),
+    generators: { count: pods.length, clockErrorMs: clockErrorUs / 1000, lost, unreported },
+  };
 }
 
 /**

@@ -111,7 +111,10 @@ function writeOutage({ operations, faults, checks }: Report): Answered {
     return { answer: 'Not measured', tone: 'open', more };
   }
   if (!outageDecided(checks)) {
-    const seen = `${formatMs(longestOutageMs)} observed, but the host itself may have caused it`;
+    const doubt = operations.generators?.lost
+      ? 'a generator was lost'
+      : 'the host itself may have caused it';
+    const seen = `${formatMs(longestOutageMs)} observed, but ${doubt}`;
     return { answer: 'Not measured', tone: 'open', more: seen };
   }
   const [first, ...others] = faults;
@@ -169,7 +172,9 @@ function writesLost(report: Report): Answered {
     if (failed) return { answer: 'Yes', tone: 'bad', more: `${failed.observed}${twice}` };
     const kept = lost.exact
       ? `all ${amount(o.ok)} acknowledged writes were kept`
-      : `the counter's total covers all ${amount(o.ok)} acknowledged writes, but without a ledger other increments can hide a loss`;
+      : o.generators?.unreported
+        ? `no loss showed among ${amount(o.ok)} acknowledged writes, but a lost generator left ${amount(o.generators.unreported)} requests unreported`
+        : `the counter's total covers all ${amount(o.ok)} acknowledged writes, but without a ledger other increments can hide a loss`;
     const keysLost = checks.some(({ id, verdict }) => id === 'data-kept' && verdict === 'fail');
     if (keysLost) {
       return {

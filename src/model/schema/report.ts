@@ -54,6 +54,14 @@ const operations = object('The results of the requests', {
   missedMessages: optional(
     count('With the pubsub workload: published and not heard by the subscriber, number'),
   ),
+  generators: optional(
+    object('The pods that sent the load; left out when the run sent it itself', {
+      count: count('Generator pods, number'),
+      clockErrorMs: number('Largest possible error of a request’s times, ms'),
+      lost: count('Pods that the run gave up, number'),
+      unreported: count('Their requests without a report, a part of indeterminate, number'),
+    }),
+  ),
 });
 
 const chart = object('A Helm chart', {

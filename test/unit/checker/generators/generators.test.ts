@@ -2,7 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
 import { indexEvidence } from '../../../../src/checker/index-evidence.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import type { Operation } from '../../../../src/model/operation.ts';
+import { notReported, type Operation } from '../../../../src/model/operation.ts';
+import { queueRun } from '../../workload/queue/queue-run.ts';
+import { scriptClient } from '../clients/script-client.ts';
 import { check, failedChecks } from '../judging.ts';
 import { type GeneratedOptions, generatedRun } from './generated-run.ts';
 
@@ -142,6 +144,39 @@ describe('a lost generator', () => {
     const verdict = (count: number) =>
       check(judged({ count, script, ...dies(0, 15_000) }), 'subscribers-resume').verdict;
     expect([verdict(3), verdict(4)]).toEqual(['pass', 'inconclusive']);
+  });
+
+  test('is no pause of a queue’s consumers', () => {
+    const isUnsent = (key: string, ms: number) => key === 'k1' && ms >= 15_000;
+    const evidence = queueRun({
+      isGone: isUnsent,
+      processed: (key, ms) => (isUnsent(key, ms) ? [] : [ms + 5]),
+    });
+    const operations = evidence.operations.map(
+      (one): Operation => ({
+        ...{ ...one, generator: one.worker, clockErrorUs: 100 },
+        ...(isUnsent(one.key, one.startUs / 1000) && {
+          outcome: 'indeterminate',
+          error: notReported,
+        }),
+      }),
+    );
+    const evaluation = evaluate({ ...evidence, operations });
+    expect(failedChecks(evaluation)).toEqual([]);
+    expect(check(evaluation, 'jobs-processed').verdict).toBe('inconclusive');
+    expect(check(evaluation, 'consumers-resume').verdict).toBe('inconclusive');
+    expect(evaluation.operations.jobs?.longestPauseMs).toBeLessThan(8000);
+  });
+
+  test('does not put an outage of Redis on a client library', () => {
+    const deaths = [0, 1].map((generator) => ({ generator, atMs: 15_000 }));
+    const script = { promotedMs: 38_000, releasedMs: 38_400, backMs: 39_000 };
+    const clients = [scriptClient({ backMs: 38_200, endMs: 50_000 })];
+    const evaluation = evaluate({ ...generatedRun({ count: 4, deaths, script }), clients });
+    expect(evaluation.clients?.[0]).toMatchObject({
+      verdict: 'inconclusive',
+      reason: expect.stringContaining('but Redis itself took no writes'),
+    });
   });
 
   test('does not explain away what a page without a ledger counted twice', () => {
