@@ -132,6 +132,7 @@ export const builtLibraries = {
     name: 'jedis',
     language: 'java',
     version: '8.0.2',
+    busyWaits: true, // commons-pool2 2.13.1, without maxWait, while all its connections are being opened
     optionNames: {
       cluster: [...jedisOptions, 'maxAttempts', 'maxTotalRetriesDuration', 'topologyRefreshPeriod'],
       sentinel: jedisOptions,

@@ -43,6 +43,11 @@ export interface ClientLibrary {
   /** The options that the app accepts. A dot leads into a nested object: `socket.keepAlive`. */
   readonly optionNames: Readonly<Record<ClientMode, readonly string[]>>;
   readonly tuned: Readonly<Record<ClientMode, Tuning>>;
+  /**
+   * It can take every core during an outage, so its pod gets one. The others have no limit, because
+   * some derive their defaults from the number of cores.
+   */
+  readonly busyWaits?: true;
 }
 
 /** The tuning of a mode for which no run has been made. */

@@ -1,6 +1,7 @@
 import { mapImages, mappedOwnImage, ownImage } from '../../kube/images.ts';
 import { addRunLabels } from '../../kube/labels.ts';
 import { withoutSidecars } from '../../kube/no-sidecars.ts';
+import { clientLibraries } from '../../model/client/catalogue.ts';
 import type { ClientName } from '../../model/client/library.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import type { ClientPlan, Plan, ProviderName } from '../../model/plan.ts';
@@ -25,19 +26,32 @@ type Variables = Readonly<Record<string, string>>;
 
 const port = 5000;
 
+/**
+ * The embedded provider applies no limits, so this binds the command after it to the last CPU that it
+ * may use. A lower priority could starve the client itself, unnoticed, and so fail it.
+ */
+const onOneCpu = [
+  'sh',
+  '-c',
+  'exec taskset -c "$(sed -n "s/^Cpus_allowed_list:.*[^0-9]//p" /proc/self/status)" "$@"',
+  'sh',
+];
+
 /** A client's ConfigMap, Service and Deployment, without credentials. */
 export function clientWorkload(
-  { id, app }: PackedClient,
+  { id, app, name: library }: PackedClient,
   variables: Variables,
   provider: ProviderName,
 ): KubeObject[] {
   const name = `rkc-client-${id}`;
   const labels = { [clientLabel]: name };
   const metadata = { name, labels };
+  const { busyWaits } = clientLibraries[library];
+  const prefix = busyWaits && provider === 'embedded' ? onOneCpu : [];
   const container = {
     name: 'client',
     image: app.load?.kind === 'program' ? app.load.path : app.image,
-    ...(app.command.length > 0 && { command: app.command }),
+    ...(app.command.length > 0 && { command: [...prefix, ...app.command] }),
     env: Object.entries({ ...app.env, PORT: String(port), ...variables }).map(([key, value]) => ({
       name: key,
       value: value.replaceAll('$', () => '$$'), // Kubernetes would expand $(NAME)
@@ -48,7 +62,10 @@ export function clientWorkload(
       readOnlyRootFilesystem: true,
       capabilities: { drop: ['ALL'] },
     },
-    resources: { requests: { cpu: '10m', memory: '64Mi' } },
+    resources: {
+      requests: { cpu: '10m', memory: '64Mi' },
+      ...(busyWaits && { limits: { cpu: '1' } }),
+    },
     // Practically only for the start: a client whose threads all wait must still get its load.
     readinessProbe: { tcpSocket: { port: 'http' }, periodSeconds: 1, failureThreshold: 60 },
     volumeMounts: [

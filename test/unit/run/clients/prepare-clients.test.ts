@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import { UsageError } from '../../../../src/model/errors.ts';
 import { asList, valueAt } from '../../../../src/model/json-value.ts';
@@ -7,7 +8,7 @@ import { parsePlan } from '../../../../src/plan/parse.ts';
 import { emptySource } from '../../../../src/plan/plan-source.ts';
 import { resolvePlan } from '../../../../src/plan/resolve.ts';
 import type { packageClient } from '../../../../src/run/client-package/package-client.ts';
-import { clientObjects } from '../../../../src/run/clients/client-objects.ts';
+import { clientObjects, clientWorkload } from '../../../../src/run/clients/client-objects.ts';
 import { prepareClients } from '../../../../src/run/clients/prepare-clients.ts';
 import { prepareSetup } from '../../../../src/run/setup/prepare.ts';
 import { podChanges } from '../../../../src/run/watch/pod-changes.ts';
@@ -121,5 +122,31 @@ describe("a client's objects", () => {
     const plain = { ...pod, metadata: { name: 'web', uid: 'u2' } };
     podChanges({ setup, recorder } as never).record([pod, plain]);
     expect(recorded).toMatchObject([{ pod: { name: 'web' } }]);
+  });
+});
+
+describe('the CPU of a client', () => {
+  const containerOf = async (name: 'jedis' | 'go-redis', provider: ProviderName) => {
+    const [client] = (await prepare('workload: {clients: [go-redis]}')).clients;
+    if (!client) throw new Error('no client');
+    const app = { ...client.app, command: ['nproc'] };
+    const deployment = clientWorkload({ ...client, name, app }, {}, provider).at(-1);
+    const [container] = asList(valueAt(deployment, ['spec', 'template', 'spec', 'containers']));
+    return container as { command: [string, ...string[]]; resources: { limits?: unknown } };
+  };
+
+  test('is limited to one core for a library that busy-waits', async () => {
+    const { command, resources } = await containerOf('jedis', 'kind');
+    expect([command, resources.limits]).toEqual([['nproc'], { cpu: '1' }]);
+  });
+
+  test.runIf(process.platform === 'linux')('is one core on embedded too', async () => {
+    const [file, ...args] = (await containerOf('jedis', 'embedded')).command;
+    expect(execFileSync(file, args, { encoding: 'utf8' })).toBe('1\n');
+  });
+
+  test('is not limited for a library that sizes its pool by the cores', async () => {
+    const { command, resources } = await containerOf('go-redis', 'embedded');
+    expect([command, resources.limits]).toEqual([['nproc'], undefined]);
   });
 });
