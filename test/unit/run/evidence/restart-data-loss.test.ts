@@ -21,6 +21,7 @@ function forgets(
   const mounts = [
     { name: 'data', mountPath: '/data' },
     { name: 'state', mountPath: '/state' },
+    { name: 'scripts', mountPath: '/scripts' },
   ];
   const scripts = { name: 'scripts', configMap: { name: 'scripts' } };
   const volumes = [scripts, ...(change.volumes ?? [])];
