@@ -2,7 +2,7 @@ import { formatMs } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { notReported, notSent, rateLimited } from '../../../model/operation.ts';
 import { firstFrom } from '../../ascending.ts';
-import { loadedUntilUs } from '../../generators.ts';
+import { loadedUntilUs, unloadedKeys } from '../../generators.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { errorsInGap } from './gap-errors.ts';
 import type { Gap } from './longest-gaps.ts';
@@ -35,7 +35,10 @@ export function withOpenEnd(
 export function openGaps(run: RunIndex): readonly Gap[] {
   const { load, keys, acknowledgedUs } = run;
   if (load === null) return [];
+  // Nobody asked for a key whose generators were lost.
+  const unloaded = new Set(unloadedKeys(run).map(({ key }) => key));
   const gaps = keys
+    .filter((key) => !unloaded.has(key))
     .map((key): Gap => {
       const toUs = Math.min(load.toUs, loadedUntilUs(run, key));
       const ends = acknowledgedUs(key);

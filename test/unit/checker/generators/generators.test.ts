@@ -119,7 +119,10 @@ describe('a lost generator', () => {
     const refuses = (key: string, ms: number) => key === 'k1' && ms > 22_000;
     expect(check(judged({ count: 4, refuses, ...dies(2, 42_000) }), outage).verdict).toBe('fail');
     const early = judged({ count: 4, refuses, ...dies(2, 30_000) });
-    expect(check(early, outage).verdict).toBe('inconclusive');
+    expect(check(early, outage)).toMatchObject({
+      verdict: 'inconclusive',
+      observed: expect.stringMatching(/^no observation of k1 under load after 29\.\d+ s/),
+    });
   });
 
   test('is not taken for an app that never finds its master again', () => {
