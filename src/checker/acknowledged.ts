@@ -1,3 +1,4 @@
+import { sortNearlySorted } from './ascending.ts';
 import { type History, outcomeCodes } from './history.ts';
 import type { RunIndex } from './run-index.ts';
 
@@ -6,21 +7,27 @@ import type { RunIndex } from './run-index.ts';
  * asks for them.
  */
 export function acknowledgedTimes(history: History): RunIndex['acknowledgedUs'] {
-  const known = new Map<string, Float64Array>();
+  let byKey: readonly Float64Array[] | null = null;
   return (name) => {
-    const ready = known.get(name);
-    if (ready) return ready;
-    const { size, outcome, key, endUs } = history;
-    const code = history.keys.indexOf(name);
-    const counts = (index: number) => outcome[index] === outcomeCodes.ok && key[index] === code;
-    let count = 0;
-    for (let index = 0; index < size; index++) if (counts(index)) count++;
-    const times = new Float64Array(count);
-    let at = 0;
-    for (let index = 0; index < size; index++) {
-      if (counts(index)) times[at++] = endUs[index] ?? 0;
-    }
-    known.set(name, times.sort());
-    return times;
+    byKey ??= timesByKey(history);
+    return byKey[history.keys.indexOf(name)] ?? new Float64Array(0);
   };
+}
+
+function timesByKey({ size, outcome, key, keys, endUs }: History): readonly Float64Array[] {
+  const counts = new Uint32Array(keys.length);
+  for (let index = 0; index < size; index++) {
+    const code = key[index] ?? 0;
+    if (outcome[index] === outcomeCodes.ok) counts[code] = (counts[code] ?? 0) + 1;
+  }
+  const lists = keys.map((_, code) => new Float64Array(counts[code] ?? 0));
+  counts.fill(0);
+  for (let index = 0; index < size; index++) {
+    if (outcome[index] !== outcomeCodes.ok) continue;
+    const code = key[index] ?? 0;
+    const place = counts[code] ?? 0;
+    (lists[code] as Float64Array)[place] = endUs[index] ?? 0;
+    counts[code] = place + 1;
+  }
+  return lists.map(sortNearlySorted);
 }

@@ -1,4 +1,4 @@
-import { free } from './columns.ts';
+import { free, inOrder } from './columns.ts';
 
 type Times = Float64Array | Uint32Array;
 
@@ -25,7 +25,6 @@ export function ascendingOrder(values: Times): Uint32Array<ArrayBuffer> | null {
   if (ascends) return null;
   const last = Math.floor(size / bucketSize);
   const scale = last / (most - least);
-  // `| 0` turns the NaN of a range that overflows into the first bucket, for all values alike.
   const bucketOf = (index: number) =>
     Number.isFinite(scale) ? (((values[index] ?? 0) - least) * scale) | 0 : 0;
   const ends = new Uint32Array(last + 2);
@@ -51,6 +50,30 @@ export function ascendingOrder(values: Times): Uint32Array<ArrayBuffer> | null {
   }
   free(ends);
   return order;
+}
+
+/** `sortNearlySorted` sorts so many new values at a time. */
+const blockSize = 1 << 17;
+
+/**
+ * Sorts in place, block by block, which is fast where every value is near its place. It needs no
+ * memory that grows with the values.
+ */
+export function sortNearlySorted(values: Float64Array): Float64Array {
+  for (let from = 0; from < values.length; from += blockSize) {
+    const to = Math.min(values.length, from + blockSize);
+    let least = Number.POSITIVE_INFINITY;
+    for (let index = from; index < to; index++) least = Math.min(least, values[index] ?? 0);
+    const begin = firstFrom(values.subarray(0, from), least, true);
+    if (from - begin > blockSize) return values.sort();
+    const part = values.slice(begin, to);
+    const order = ascendingOrder(part);
+    const sorted = inOrder(part, order, part.length);
+    values.set(sorted, begin);
+    free(sorted);
+    if (order) free(order);
+  }
+  return values;
 }
 
 function sortByComparison(values: Times, order: Uint32Array): void {

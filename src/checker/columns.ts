@@ -34,14 +34,37 @@ export function widened(column: Column, at: number, value: number): Float64Array
   return result;
 }
 
+/** The first `size` numbers, all below 256, in one byte each. */
+export function narrowed(column: Column, size: number): Uint8Array<ArrayBuffer> {
+  const result = new Uint8Array(column.subarray(0, size));
+  free(column);
+  return result;
+}
+
 /** The first `size` numbers, in the given order if there is one. */
 export function inOrder<T extends Column>(column: T, order: Uint32Array | null, size: number): T {
   if (order === null) return column.subarray(0, size) as T;
   const result = emptied(column, size);
-  for (let to = 0; to < size; to++) result[to] = column[order[to] ?? 0] ?? 0;
+  gather[column.BYTES_PER_ELEMENT]?.(column, result, order);
   free(column);
   return result;
 }
+
+/** One loop for each width, because V8 runs a loop that sees five array types many times slower. */
+const gather: Record<number, (from: Column, to: Column, order: Uint32Array) => void> = {
+  1(from, to, order) {
+    for (let at = 0; at < order.length; at++) to[at] = from[order[at] ?? 0] ?? 0;
+  },
+  2(from, to, order) {
+    for (let at = 0; at < order.length; at++) to[at] = from[order[at] ?? 0] ?? 0;
+  },
+  4(from, to, order) {
+    for (let at = 0; at < order.length; at++) to[at] = from[order[at] ?? 0] ?? 0;
+  },
+  8(from, to, order) {
+    for (let at = 0; at < order.length; at++) to[at] = from[order[at] ?? 0] ?? 0;
+  },
+};
 
 function emptied<T extends Column>(column: T, length: number): T {
   const make = column.constructor as new (length: number) => T;

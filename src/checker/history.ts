@@ -1,6 +1,6 @@
 import { type Operation, type Outcome, outcomes } from '../model/operation.ts';
 import { ascendingOrder } from './ascending.ts';
-import { doubled, free, inOrder, type NumberColumn, widened } from './columns.ts';
+import { doubled, free, inOrder, type NumberColumn, narrowed, widened } from './columns.ts';
 import { collectOpIds, type OpIds } from './op-ids.ts';
 
 /** The position of an operation in its history, which is sorted by start. */
@@ -13,7 +13,7 @@ const maxLatencyUs = 0xffff_ffff;
 const maxNames = 65_536;
 
 /**
- * The requests of a run in columns, sorted by start. Each takes 27 to 43 bytes, so that ten million
+ * The requests of a run in columns, sorted by start. Each takes 24 to 43 bytes, so that ten million
  * fit into memory, which objects would not. Times are µs since run start. The interval of a
  * generator pod's request is widened by its clock error at both ends, so it contains the true one.
  */
@@ -29,14 +29,14 @@ export interface History {
   /** One of `outcomeCodes`. */
   readonly outcome: Uint8Array;
   /** Index into `keys`. */
-  readonly key: Uint16Array;
+  readonly key: Uint8Array | Uint16Array;
   readonly keys: readonly string[];
   /** Index into `nodes`. */
-  readonly node: Uint16Array;
+  readonly node: Uint8Array | Uint16Array;
   /** `NODE_ID@ADDRESS`; null when the answer did not name a server. */
   readonly nodes: readonly (string | null)[];
   /** Index into `errors`. */
-  readonly error: Uint16Array;
+  readonly error: Uint8Array | Uint16Array;
   readonly errors: readonly (string | null)[];
   readonly ids: OpIds;
   /** Null when the run sent every request itself. */
@@ -195,6 +195,8 @@ export function buildHistory(expected: number): HistoryBuilder {
     },
     finish() {
       const order = ascendingOrder(startUs.subarray(0, size));
+      const codes = (column: Uint16Array<ArrayBuffer>, { length }: readonly unknown[]) =>
+        inOrder(length > 256 ? column : narrowed(column, size), order, size);
       const history = {
         size,
         startUs: inOrder(startUs, order, size),
@@ -202,11 +204,11 @@ export function buildHistory(expected: number): HistoryBuilder {
         value: inOrder(value, order, size),
         latencyUs: inOrder(latencyUs, order, size),
         outcome: inOrder(outcome, order, size),
-        key: inOrder(key, order, size),
+        key: codes(key, keys.names),
         keys: keys.names,
-        node: inOrder(node, order, size),
+        node: codes(node, nodes.names),
         nodes: nodes.names,
-        error: inOrder(error, order, size),
+        error: codes(error, errors.names),
         errors: errors.names,
         generators: generators && {
           index: inOrder(generators.index, order, size),

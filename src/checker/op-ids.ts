@@ -1,3 +1,4 @@
+import { ascendingOrder } from './ascending.ts';
 import { doubled, free, inOrder, type NumberColumn, widened } from './columns.ts';
 
 /** The most digits of an id's number, which is written in base 36. */
@@ -13,7 +14,7 @@ export interface OpIds {
    * The index of the operation with this id, the first if there are several; -1 when there is none.
    */
   find(id: string): number;
-  /** Frees the table behind `find`, which builds it again if it is called later. */
+  /** Frees the index behind `find`, which builds it again if it is called later. */
   freeIndex(): void;
   /** How many operations have an id that an earlier one has too. */
   readonly repeated: number;
@@ -35,7 +36,7 @@ export function collectOpIds(expected: number): OpIdCollector {
   const texts: string[] = [];
   const textCodes = new Map<string, number>();
   const codeOf = (id: string): number | undefined => {
-    const number = prefix !== null && id.startsWith(prefix) ? numberAt(id, prefix.length) : -1;
+    const number = prefix === null ? -1 : numberAfter(prefix, id);
     return number >= 0 ? number : textCodes.get(id);
   };
   const push = (code: number) => {
@@ -46,8 +47,8 @@ export function collectOpIds(expected: number): OpIdCollector {
   };
   const add = (id: string) => {
     if (prefix === null) {
-      const from = id.indexOf(':') + 1;
-      if (from > 0 && numberAt(id, from) >= 0) prefix = id.slice(0, from);
+      const own = id.slice(0, id.indexOf(':') + 1);
+      if (own !== '' && numberAfter(own, id) >= 0) prefix = own;
     }
     let code = codeOf(id);
     if (code === undefined) {
@@ -65,23 +66,23 @@ export function collectOpIds(expected: number): OpIdCollector {
     },
     finish(order) {
       const sorted = inOrder(codes, order, size);
-      let table: ReturnType<typeof tableOf> | null = tableOf(sorted);
+      let index: ReturnType<typeof indexOf> | null = indexOf(sorted);
       return {
-        repeated: table.repeated,
-        idOf(index) {
-          const code = sorted[index];
+        repeated: index.repeated,
+        idOf(at) {
+          const code = sorted[at];
           if (code === undefined) return '';
           return code < 0 ? (texts[-code - 1] ?? '') : `${prefix}${code.toString(36)}`;
         },
         find(id) {
           const code = codeOf(id);
           if (code === undefined) return -1;
-          table ??= tableOf(sorted);
-          return (table.places[placeOf(table.places, sorted, code)] ?? 0) - 1;
+          index ??= indexOf(sorted);
+          return index.find(code);
         },
         freeIndex() {
-          if (table) free(table.places);
-          table = null;
+          if (index?.order) free(index.order);
+          index = null;
         },
       };
     },
@@ -95,9 +96,12 @@ export function idDigit(code: number): number {
 }
 
 /** The number that `toString(36)` writes as the rest of the id; -1 when there is none. */
-function numberAt(id: string, from: number): number {
+function numberAfter(prefix: string, id: string): number {
+  const from = prefix.length;
   const digits = id.length - from;
-  if (digits < 1 || digits > maxIdDigits || (digits > 1 && id[from] === '0')) return -1;
+  if (digits < 1 || digits > maxIdDigits || (digits > 1 && id.charCodeAt(from) === 0x30)) return -1;
+  // Several times as fast as `startsWith`.
+  for (let at = 0; at < from; at++) if (id.charCodeAt(at) !== prefix.charCodeAt(at)) return -1;
   let number = 0;
   for (let at = from; at < id.length; at++) {
     const digit = idDigit(id.charCodeAt(at));
@@ -107,39 +111,37 @@ function numberAt(id: string, from: number): number {
   return number;
 }
 
-/** A hash table with open addressing; its places hold index + 1. */
-function tableOf(codes: NumberColumn) {
-  let capacity = 16;
-  while (capacity < codes.length * 1.6) capacity *= 2;
-  const places = new Uint32Array(capacity);
+/**
+ * The operations in the order of their codes. The load starts them in nearly that order, so this sorts
+ * quickly, and a search stays in the CPU's cache where a hash table would not.
+ */
+function indexOf(codes: NumberColumn) {
+  const order = ascendingOrder(codes);
+  const size = codes.length;
+  const indexAt = (rank: number) => (order === null ? rank : (order[rank] ?? 0));
   let repeated = 0;
-  for (let index = 0; index < codes.length; index++) {
-    const place = placeOf(places, codes, codes[index] ?? 0);
-    if (places[place] === 0) places[place] = index + 1;
-    else repeated++;
+  for (let rank = 1; rank < size; rank++) {
+    if (codes[indexAt(rank)] === codes[indexAt(rank - 1)]) repeated++;
   }
-  return { places, repeated };
-}
-
-/** So many consecutive numbers get consecutive places, which keeps lookups in the CPU's cache. */
-const blockSize = 1024;
-
-/** The place of a code, or the free one where it belongs. Double hashing, by the code's block. */
-function placeOf(places: Uint32Array, codes: NumberColumn, code: number): number {
-  const mask = places.length - 1;
-  const hash = mixed(Math.floor(code / blockSize));
-  const step = Math.imul(hash, 0x9e3779b1) | 1;
-  let place = (hash + (code & (blockSize - 1))) & mask;
-  for (let entry = places[place] ?? 0; entry !== 0; entry = places[place] ?? 0) {
-    if (codes[entry - 1] === code) break;
-    place = (place + step) & mask;
-  }
-  return place;
-}
-
-/** The finaliser of MurmurHash3 (Appleby, public domain). */
-function mixed(word: number): number {
-  let h = Math.imul(word ^ (word >>> 16), 0x85ebca6b);
-  h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35);
-  return h ^ (h >>> 16);
+  const search = (code: number): number => {
+    let low = 0;
+    for (let high = size; low < high; ) {
+      const middle = (low + high) >>> 1;
+      if ((codes[indexAt(middle)] ?? 0) < code) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  };
+  const has = (rank: number, code: number) =>
+    rank >= 0 && rank < size && codes[indexAt(rank)] === code;
+  let last = 0;
+  let step = 0;
+  const find = (code: number): number => {
+    // Keys take turns, so the entries of one ledger are mostly the same distance apart.
+    const rank = repeated === 0 && has(last + step, code) ? last + step : search(code);
+    step = rank - last;
+    last = rank;
+    return has(rank, code) ? indexAt(rank) : -1;
+  };
+  return { order, repeated, find };
 }

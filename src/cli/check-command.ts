@@ -4,6 +4,7 @@ import { printableJson } from '../model/printable.ts';
 import type { Report } from '../model/report.ts';
 import { exitCodeFor } from '../model/verdict.ts';
 import type { FailOn } from '../model/warning.ts';
+import { keepYoungGenerationSmall } from '../platform/memory.ts';
 import { reportFiles } from '../report/summary-text.ts';
 import { readStoredReport } from '../run/evidence/stored-reports.ts';
 import { judgeAgain } from '../run/stored/judge-stored.ts';
@@ -21,6 +22,7 @@ export function checkCommand(invocation: {
   readonly failOn?: FailOn;
 }): number {
   const { reportDir } = invocation;
+  keepYoungGenerationSmall();
   const report = judgeStored(reportDir);
   const files = reportFiles(report).filter((file) => existsSync(join(reportDir, file)));
   if (invocation.json) process.stdout.write(printableJson(report));

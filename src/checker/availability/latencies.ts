@@ -12,11 +12,16 @@ export function latenciesOf(
   history: History,
   part: Part = { from: 0, to: history.size },
 ): OperationTotals['latencyUs'] {
-  const byUpper = countBy(history, part, (us) => us >>> 16);
+  const byUpper = countHalves(history, part, null);
   const total = byUpper.reduce((sum, count) => sum + count, 0);
+  const byLower = new Map<number, Float64Array>();
   const at = (share: number) => {
     const rank = Math.ceil(share * total);
-    return rank === 0 ? null : atRank(history, part, byUpper, rank);
+    if (rank === 0) return null;
+    const upper = placeOf(byUpper, rank);
+    const counts = byLower.get(upper.at) ?? countHalves(history, part, upper.at);
+    byLower.set(upper.at, counts);
+    return upper.at * half + placeOf(counts, rank - upper.before).at;
   };
   return { p50: at(0.5), p95: at(0.95), p99: at(0.99), max: at(1) };
 }
@@ -25,13 +30,6 @@ export function latenciesOf(
 interface Part {
   readonly from: OpIndex;
   readonly to: OpIndex;
-}
-
-/** The value with this rank, counted from 1. */
-function atRank(history: History, part: Part, byUpper: Float64Array, rank: number): number {
-  const upper = placeOf(byUpper, rank);
-  const byLower = countBy(history, part, (us) => (us >>> 16 === upper.at ? us % half : -1));
-  return upper.at * half + placeOf(byLower, rank - upper.before).at;
 }
 
 /** The position where the running sum reaches the rank, and the sum before it. */
@@ -45,16 +43,19 @@ function placeOf(counts: Float64Array, rank: number): { at: number; before: numb
   throw new RangeError(`there is no rank ${rank} in ${before} values`);
 }
 
-function countBy(
+/** Counts by the upper 16 bits; with `upper`, those that have them by the lower 16. */
+function countHalves(
   { outcome, latencyUs }: History,
   { from, to }: Part,
-  placeFor: (us: number) => number,
+  upper: number | null,
 ): Float64Array {
   const counts = new Float64Array(half);
   for (let index = from; index < to; index++) {
     if (outcome[index] !== outcomeCodes.ok) continue;
-    const place = placeFor(latencyUs[index] ?? 0);
-    if (place >= 0) counts[place] = (counts[place] ?? 0) + 1;
+    const us = latencyUs[index] ?? 0;
+    if (upper !== null && us >>> 16 !== upper) continue;
+    const place = upper === null ? us >>> 16 : us & (half - 1);
+    counts[place] = (counts[place] ?? 0) + 1;
   }
   return counts;
 }

@@ -293,8 +293,9 @@ function firstOk(
   const startUs = run.load?.fromUs ?? fromUs;
   let longest = { us: 0, endUs: null as number | null };
   eachGap(ends, { fromUs, toUs: fault.endUs, startUs }, (previousUs, endUs) => {
-    if (previousUs > untilUs) return;
+    if (previousUs > untilUs) return Number.POSITIVE_INFINITY;
     if (endUs - previousUs > longest.us) longest = { us: endUs - previousUs, endUs };
+    return longest.us;
   });
   return longest.endUs;
 }

@@ -96,7 +96,7 @@ function accountOf(
   );
   const whole = run.ledgers.entriesOf(key);
   const ledger = whole && cutLedger(whole, start ?? { value: 0, ledger: 0 });
-  const { own, foreign } = countEntries(ledger?.entries ?? [], times);
+  const { own, foreign } = countEntries(ledger?.entries ?? new Int32Array(0), times);
   return {
     key,
     members,
@@ -111,10 +111,11 @@ function accountOf(
 }
 
 /** Counts the different operations in a ledger: the run's own, and those of others. */
-function countEntries(entries: Iterable<number>, times: Uint8Array) {
+function countEntries(entries: Int32Array, times: Uint8Array) {
   const foreign = new Set<number>();
   let own = 0;
-  for (const entry of entries) {
+  for (let place = 0; place < entries.length; place++) {
+    const entry = entries[place] ?? 0;
     if (entry < 0) foreign.add(entry);
     else {
       if (times[entry] === 0) own++;
@@ -136,7 +137,8 @@ function sortRequests(
   const phantom: OpIndex[] = [];
   const duplicate: OpIndex[] = [];
   let applied = 0;
-  for (const index of members) {
+  for (let at = 0; at < members.length; at++) {
+    const index = members[at] ?? 0;
     // If an id appears twice in the history, it is unknown which of the two operations was
     // applied.
     const found = times[ids.repeated > 0 ? ids.find(ids.idOf(index)) : index] ?? 0;

@@ -13,17 +13,20 @@ export function faultsCausingRollback(
   const found = new Set<IndexedFault>();
   for (const { members } of accounts) {
     let next = 0;
+    let nextUs = faults[0]?.beginUs ?? Infinity;
     // The highest numbers that were acknowledged before the present fault, and since it.
     let [before, since] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY];
-    for (const index of members) {
+    for (let at = 0; at < members.length; at++) {
+      const index = members[at] ?? 0;
       if (!isAcknowledged(history, index)) continue;
       const value = history.value[index] ?? Number.NaN;
-      for (; (faults[next]?.beginUs ?? Infinity) <= (history.startUs[index] ?? 0); next++) {
+      while (nextUs <= (history.startUs[index] ?? 0)) {
+        nextUs = faults[++next]?.beginUs ?? Infinity;
         if (since > Number.NEGATIVE_INFINITY) [before, since] = [since, Number.NEGATIVE_INFINITY];
       }
-      const fault = faults[next - 1];
-      if (fault && value <= before) found.add(fault);
-      const hasEnded = (history.endUs[index] ?? 0) < (faults[next]?.beginUs ?? Infinity);
+      const fault = value <= before ? faults[next - 1] : undefined;
+      if (fault) found.add(fault);
+      const hasEnded = (history.endUs[index] ?? 0) < nextUs;
       if (hasEnded && value > since) since = value;
     }
   }

@@ -21,8 +21,7 @@ export interface StaleReads {
  * O(n log k) for k requests at a time.
  */
 export function staleReads(history: History, members: Uint32Array): StaleReads {
-  let count = 0;
-  forEachStaleRead(history, members, () => count++);
+  const count = countStaleReads(history, members);
   return {
     count,
     deepest(most, excused) {
@@ -42,6 +41,43 @@ export function staleReads(history: History, members: Uint32Array): StaleReads {
       return kept;
     },
   };
+}
+
+/**
+ * How many `forEachStaleRead` visits. A value above all earlier ones cannot be stale, so the heap is
+ * brought up to date only for the others.
+ */
+function countStaleReads(history: History, members: Uint32Array): number {
+  const { startUs, endUs, value, outcome } = history;
+  const pending = endHeap(history);
+  let highestStarted = Number.NEGATIVE_INFINITY;
+  let highestEnded = Number.NEGATIVE_INFINITY;
+  let count = 0;
+  for (let at = 0, sorted = 0; at < members.length; at++) {
+    const operation = members[at] ?? 0;
+    const got = value[operation] ?? Number.NaN;
+    if (outcome[operation] !== outcomeCodes.ok || Number.isNaN(got)) continue;
+    if (got > highestStarted) {
+      highestStarted = got;
+      continue;
+    }
+    const fromUs = startUs[operation] ?? 0;
+    for (; sorted < at; sorted++) {
+      const earlier = members[sorted] ?? 0;
+      if (outcome[earlier] !== outcomeCodes.ok || Number.isNaN(value[earlier])) continue;
+      if ((endUs[earlier] ?? 0) >= fromUs) pending.push(earlier);
+      else highestEnded = Math.max(highestEnded, value[earlier] ?? 0);
+    }
+    for (
+      let next = pending.endedBefore(fromUs);
+      next !== null;
+      next = pending.endedBefore(fromUs)
+    ) {
+      highestEnded = Math.max(highestEnded, value[next] ?? 0);
+    }
+    if (got <= highestEnded) count++;
+  }
+  return count;
 }
 
 /** Visits each acknowledged value that is not above one acknowledged before its request began. */

@@ -4,7 +4,7 @@ import { describeError, InfrastructureError, UsageError } from '../../model/erro
 import type { Report } from '../../model/report.ts';
 import { changedEvidence } from '../evidence/evidence-files.ts';
 import { migrateReport } from './migrate.ts';
-import { startDigests } from './stored-digests.ts';
+import { openDigests } from './stored-digests.ts';
 import { withStoredDisk } from './stored-disk.ts';
 import { readEvidence } from './stored-evidence.ts';
 
@@ -18,8 +18,9 @@ export function judgeAgain(reportDir: string, stored: Report): Report {
     const report = migrateReport(stored);
     const digests = stored.evidence ?? [];
     const written = new Set(digests.map(({ file }) => file));
-    using current = startDigests([...written].map((file) => join(reportDir, file)));
-    const evidence = readEvidence(reportDir, stored);
+    using current = openDigests([...written].map((file) => join(reportDir, file)));
+    // From then on the other cores are idle.
+    const evidence = readEvidence(reportDir, stored, current.start);
     const { events, mismatches } = withStoredDisk(reportDir, evidence.events, written);
     const { findings, ...decided } = evaluate({ ...evidence, events });
     const changes =

@@ -15,10 +15,10 @@ const usualExpansion = 10;
 
 /**
  * Reads history.ndjson or history.ndjson.gz into columns. A run that ended before its load started
- * may have no history.
+ * may have no history. `onScanned` is called when only sorting is left.
  * @throws UsageError with file and line for what is not a request
  */
-export function readHistory(path: string): History {
+export function readHistory(path: string, onScanned?: () => void): History {
   const bytes = existsSync(path) ? statSync(path).size : 0;
   const isCompressed = path.endsWith('.gz');
   const builder = buildHistory(
@@ -40,6 +40,7 @@ export function readHistory(path: string): History {
     lines.push(rest);
   }
   lines.end();
+  onScanned?.();
   return builder.finish();
 }
 

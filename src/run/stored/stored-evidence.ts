@@ -15,11 +15,12 @@ import { readHistory } from './read-history.ts';
 /**
  * Reads the evidence of a stored run line by line. Requests are kept in columns and ledger entries
  * as indexes into them, so that ten million requests fit into 600 MB. `stored` is report.json as it was
- * written; the evidence of an earlier version is migrated.
+ * written; the evidence of an earlier version is migrated. `onScanned` is called when the history's
+ * file is read.
  */
-export function readEvidence(reportDir: string, stored: Report): Evidence {
+export function readEvidence(reportDir: string, stored: Report, onScanned?: () => void): Evidence {
   const files = { history: 'history.ndjson', events: 'events.ndjson' };
-  const { events, ...load } = readLoad(reportDir, stored.plan, files);
+  const { events, ...load } = readLoad(reportDir, stored.plan, files, onScanned);
   const { plan, environment, notApplicable = [] } = migrateReport(stored);
   return {
     plan,
@@ -58,8 +59,13 @@ export function historyPath(reportDir: string, plan: Plan, name?: string): strin
   return existsSync(written) || !existsSync(other) ? written : other;
 }
 
-function readLoad(reportDir: string, plan: Plan, files: ReturnType<typeof clientFiles>) {
-  const history = readHistory(historyPath(reportDir, plan, files.history));
+function readLoad(
+  reportDir: string,
+  plan: Plan,
+  files: ReturnType<typeof clientFiles>,
+  onScanned?: () => void,
+) {
+  const history = readHistory(historyPath(reportDir, plan, files.history), onScanned);
   const ledgers = openLedgers(history);
   const events: RunEvent[] = [];
   const eventsPath = join(reportDir, files.events);

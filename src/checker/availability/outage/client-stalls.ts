@@ -37,9 +37,13 @@ export function withClientStalls(
     // The end of the span closes the last gap.
     eachGap([run.acknowledgedUs(key), Float64Array.of(span.toUs)], span, (previousUs, endUs) => {
       const gap = { fromUs: previousUs, toUs: endUs };
-      if (endUs - previousUs < silentUs) return;
-      if (isUnderCpuPressure(run, gap) && takesWrites(run, hit, gap))
+      if (
+        endUs - previousUs >= silentUs &&
+        isUnderCpuPressure(run, gap) &&
+        takesWrites(run, hit, gap)
+      )
         starved.push({ ...gap, share: 1 });
+      return silentUs - 1;
     });
   }
   return starved.length === 0 ? run.stalls : merged([...run.stalls, ...starved]);

@@ -25,17 +25,17 @@ export function longestGaps(
   return [...run.keys, null].map((key) => {
     const keys = key === null ? run.keys : [key];
     let longest: Gap = { key, fromUs, toUs: fromUs };
-    let lastUs = load.fromUs;
     const visit = (previousUs: number, endUs: number) => {
-      lastUs = endUs;
       for (const part of counted({ key, fromUs: previousUs, toUs: endUs }, refused)) {
         if (part.toUs - part.fromUs > longest.toUs - longest.fromUs) longest = part;
       }
+      return longest.toUs - longest.fromUs;
     };
     const ends = keys.map((name) => run.acknowledgedUs(name));
     // Requests that are acknowledged during the drain end no outage; the end of the load does.
     const loadedUs = Math.min(load.toUs, loadedUntilUs(run, key));
-    eachGap(ends, { fromUs, toUs: Math.min(toUs, loadedUs - 1), startUs: load.fromUs }, visit);
+    const span = { fromUs, toUs: Math.min(toUs, loadedUs - 1), startUs: load.fromUs };
+    const lastUs = eachGap(ends, span, visit) ?? load.fromUs;
     if (loadedUs > fromUs && loadedUs <= toUs)
       visit(Math.max(lastUs, before(ends, fromUs)), loadedUs);
     return longest;

@@ -1,3 +1,4 @@
+import { free } from '../../columns.ts';
 import { describe, outcomeCodes } from '../../history.ts';
 import type { CounterHistory } from './counter-history.ts';
 import { checkBranch, checkFillers, type Gap } from './dead-branch.ts';
@@ -13,6 +14,12 @@ import { illegal, type Legality, legal } from './legality.ts';
  */
 export function checkCounter(counter: CounterHistory): Legality {
   const present = new Uint8Array(counter.history.size);
+  const legality = checkParts(counter, present);
+  free(present);
+  return legality;
+}
+
+function checkParts(counter: CounterHistory, present: Uint8Array): Legality {
   const line = checkLine(counter, present);
   if (!line.legal) return line;
   const gaps: Gap[] = [];

@@ -41,7 +41,7 @@ export function jobLosses(
 ): Losses {
   const { history } = run;
   const errorUs = clockErrorUs(run) ?? 0;
-  const node = history.node.slice();
+  const node = new Uint16Array(history.node);
   const nodes = [...history.nodes, 'no-victim', ...windows.map((window) => window.node)];
   for (const { key, lost } of queues) {
     const isOwner = (window: LossWindow) =>

@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { eachGap } from '../../../../src/checker/availability/outage/gaps.ts';
 
@@ -5,9 +6,10 @@ describe('the times between acknowledged writes', () => {
   const gaps = (ends: readonly number[][], fromUs: number, toUs: number, startUs = 0) => {
     const found: [number, number][] = [];
     const columns = ends.map((times) => Float64Array.from(times));
-    eachGap(columns, { fromUs, toUs, startUs }, (previousUs, endUs) =>
-      found.push([previousUs, endUs]),
-    );
+    eachGap(columns, { fromUs, toUs, startUs }, (previousUs, endUs) => {
+      found.push([previousUs, endUs]);
+      return undefined;
+    });
     return found;
   };
 
@@ -72,6 +74,26 @@ describe('the times between acknowledged writes', () => {
     ],
   ])('%s', (_, ends, fromUs, toUs, wanted) => {
     expect(gaps(ends, fromUs, toUs)).toEqual(wanted);
+  });
+
+  test('leaving out short ones loses no longer one, nor the last end', () => {
+    const times = fc.array(fc.nat(60), { maxLength: 20 }).map((list) => list.sort((a, b) => a - b));
+    const ends = fc.array(times, { maxLength: 3 });
+    fc.assert(
+      fc.property(ends, fc.nat(20), fc.nat(70), fc.nat(6), (lists, fromUs, toUs, shortUs) => {
+        const found: [number, number][] = [];
+        const columns = lists.map((list) => Float64Array.from(list));
+        const lastUs = eachGap(columns, { fromUs, toUs, startUs: 0 }, (previousUs, endUs) => {
+          found.push([previousUs, endUs]);
+          return shortUs;
+        });
+        const all = gaps(lists, fromUs, toUs);
+        const isLong = ([from, to]: [number, number]) => to - from > shortUs;
+        expect(found.filter(isLong)).toEqual(all.filter(isLong));
+        expect(lastUs).toBe(all.at(-1)?.[1] ?? null);
+      }),
+      { numRuns: 500, seed: 5 },
+    );
   });
 
   test('nothing begins before the start', () => {

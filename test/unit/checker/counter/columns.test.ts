@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ascendingOrder, firstFrom } from '../../../../src/checker/ascending.ts';
+import { ascendingOrder, firstFrom, sortNearlySorted } from '../../../../src/checker/ascending.ts';
 import { openLedgers } from '../../../../src/checker/counter/ledgers.ts';
 import {
   buildHistory,
@@ -22,7 +22,7 @@ describe('ascendingOrder', () => {
     expect(order(5)).toBeNull();
     expect(order(-3, -3, 7)).toBeNull();
   });
-  test('sorts what needs one, two and four passes, negative ones, too', () => {
+  test('sorts narrow and wide ranges, negative numbers too', () => {
     expect(order(3, 1, 2, 1)).toEqual([1, 3, 2, 0]);
     expect(order(65_536, 65_535, 0, 65_537)).toEqual([2, 1, 0, 3]);
     expect(order(5, -65_537, 2 ** 40, -1)).toEqual([1, 3, 0, 2]);
@@ -33,6 +33,16 @@ describe('ascendingOrder', () => {
     expect(order(1.5, 0.5, 1.25)).toEqual([1, 2, 0]);
     expect(order(2 ** 60, -(2 ** 60), 0)).toEqual([1, 2, 0]);
     expect(order(0.5, 0.25, 0.75, 0.25)).toEqual([1, 3, 0, 2]);
+  });
+  test('is stable in a crowded bucket', () => {
+    const values = [2 ** 40, ...Array.from({ length: 300 }, (_, index) => (index * 7) % 10)];
+    const expected = [...values.keys()].sort((a, b) => (values[a] ?? 0) - (values[b] ?? 0));
+    expect(order(...values)).toEqual(expected);
+  });
+  test.each([5000, 400_000])('sorts in place values up to %d from their places', (far) => {
+    const values = new Float64Array(400_000).map((_, index) => index + ((index * 7919) % far));
+    const expected = values.toSorted();
+    expect(sortNearlySorted(values).every((value, at) => value === expected[at])).toBe(true);
   });
   test('the first from a bound on, or above it', () => {
     const values = Float64Array.from([1, 3, 3, 5]);
@@ -63,6 +73,19 @@ describe('the history', () => {
     expect(history.ids.idOf(44)).toBe('o44');
     expect(history.ids.find('o44')).toBe(44);
     expect(historyOf([]).startUs).toHaveLength(0);
+  });
+  test.each([2 ** 24 + 1, 2 ** 32, 0.1, -1])('keeps %d exactly, and what came before', (odd) => {
+    const { startUs, endUs, value } = historyOf([
+      request({ startUs: 7, endUs: 8, value: null }),
+      request({ startUs: odd, endUs: odd, value: odd }),
+    ]);
+    const rows = [0, 1].map((at) => [startUs[at], endUs[at], value[at]]);
+    expect(rows).toContainEqual([7, 8, Number.NaN]);
+    expect(rows).toContainEqual([odd, odd, odd]);
+  });
+  test.each([256, 257])('tells %d keys apart', (length) => {
+    const operations = Array.from({ length }, (_, index) => request({ key: `k${index}` }));
+    expect(historyOf(operations).key.at(-1)).toBe(length - 1);
   });
   test('tells an operation by its time, and by its answer or its error', () => {
     const history = historyOf([
@@ -96,6 +119,14 @@ describe('op ids', () => {
     expect(ids.map((_, index) => found.idOf(index))).toEqual(ids);
     expect(found.find('a'.repeat(16))).toBe(-1);
     expect(found.repeated).toBe(0);
+  });
+  test('that look alike as numbers are told apart, also after the index was freed', () => {
+    const ids = ['r:01', 'r:1', 'r:0', 'r:', 's:1', 'r:zzzzzzzz', 'r:100000000', 'r:A', 'r:a'];
+    const found = collect(...ids);
+    found.freeIndex();
+    expect(ids.map((id) => found.find(id))).toEqual(ids.map((_, index) => index));
+    expect(ids.map((_, index) => found.idOf(index))).toEqual(ids);
+    expect([found.repeated, found.find('r:2'), found.find('r:00')]).toEqual([0, -1, -1]);
   });
   test('are found in thousands', () => {
     const ids = Array.from({ length: 3000 }, (_, index) => index.toString(36));
