@@ -17,6 +17,7 @@ import type { Redact } from './redact.ts';
 export function imagesUnderTest(events: readonly RunEvent[], isOwnApp: boolean): readonly string[] {
   const seen = ofKind(events, 'pod')
     .filter(({ part }) => part !== 'observer' && !(part === 'app' && isOwnApp))
+    .filter(({ part, pod }) => part !== 'other' || !pod.name.startsWith('rkc-'))
     .flatMap(({ pod }) =>
       pod.containers.map((one) => ({ ...one, place: `${workloadOf(pod)}/${one.name}` })),
     );

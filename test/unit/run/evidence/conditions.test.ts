@@ -26,6 +26,7 @@ test('images are those that ran, with their digest, or that a container waited f
     event('other', 'proxy', 'proxy:missing'),
     event('app', 'app', 'shop:1', 'embedded://shop:1'),
     event('observer', 'observer', 'node:24'),
+    event('other', 'rkc-reaper-x', 'node:24'),
   ];
   expect(imagesUnderTest(events, true)).toEqual(['proxy:missing', `redis:8@${digest}`]);
   expect(imagesUnderTest(events, false)).toContain('shop:1');
