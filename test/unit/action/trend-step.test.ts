@@ -56,7 +56,10 @@ describe('the input trend', () => {
   });
 });
 
-describe('the shell steps of nightly.yml', () => {
+const hasJq = spawnSync('jq', ['--version'], { stdio: 'ignore' }).status === 0;
+if (!hasJq) console.log('skipped: jq is not on PATH');
+
+describe.skipIf(!hasJq)('the shell steps of nightly.yml', () => {
   const text = readFileSync(join(import.meta.dirname, '../../../workflows/nightly.yml'), 'utf8');
   const steps: readonly { id?: string; run?: string }[] = parse(text).jobs.trend.steps;
 
