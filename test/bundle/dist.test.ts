@@ -12,6 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { measureCheck } from '../../bench/check.ts';
 import { compressReport, writeScaledReport } from '../../bench/scaled-report.ts';
 import { buildApi, buildEntries, buildPod } from '../../scripts/build.ts';
 import { licenceNotices } from '../../scripts/licence-notices.ts';
@@ -139,10 +140,13 @@ describe('without node_modules', () => {
   test('check reads a compressed history that only its worker thread can expand', () => {
     writeScaledReport(join(place, 'plain'), 200_000);
     compressReport(join(place, 'plain'), join(place, 'compressed'));
-    const { stdout, stderr } = cli('check', 'compressed', '--json');
-    expect(stderr).toBe('');
+    const { report, maxRssMb } = measureCheck(
+      join(place, 'dist', 'cli.cjs'),
+      join(place, 'compressed'),
+    );
+    expect(maxRssMb).toBeLessThan(600);
     const operations = { attempted: 200_000 };
-    expect(JSON.parse(stdout)).toMatchObject({ verdict: 'pass', reasons: [], operations });
+    expect(report).toMatchObject({ verdict: 'pass', reasons: [], operations });
   }, 120_000);
   test('bad input ends with 64', () => {
     expect(cli('run', '--nonsense').status).toBe(64);

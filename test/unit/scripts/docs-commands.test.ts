@@ -55,6 +55,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   'npx redis-k8s-chaos': ['test/bundle/pack.test.ts', "'npx', ['--offline', 'redis-k8s-chaos'"],
   'npm run measure -- NAME': ['test/unit/scripts/measure.test.ts', 'can be planned'],
   'npm run measure -- clients': ['test/unit/scripts/measure.test.ts', 'clientRuns('],
+  'npm run bench:check': ['test/bundle/dist.test.ts', 'bench/check.ts'],
   'npm run bench:checker': ['test/integration/checker-scale.test.ts', 'bench/checker.ts'],
   'npm run bench:porcupine': ['test/integration/checker-scale.test.ts', 'bench/porcupine.ts'],
   'node bench/trend.ts': ['test/unit/report/trend/moves.test.ts', 'bench/trend-series.ts'],
