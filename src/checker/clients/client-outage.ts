@@ -1,6 +1,7 @@
 import { formatMs, type Span } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
 import type { ClientFaultResult } from '../../model/report.ts';
+import { stalledUs } from '../../rules/host-stall.ts';
 import { firstFrom } from '../ascending.ts';
 import { type FaultAccount, faultOutage } from '../availability/fault-account.ts';
 import { budgetOf } from '../availability/outage/budget.ts';
@@ -129,14 +130,14 @@ function restartUs({ events }: RunIndex, fault: FaultAccount['fault']): number |
 
 /**
  * How long Redis took no writes, on any shard and on those that the fault did not hit. A user's app
- * is no reference, nor is a load that lost a key, so there the observer's own writes tell.
+ * is no reference, nor is a load whose generator was lost or late, so there the observer's own
+ * writes tell.
  */
 function redisOutage(reference: RunIndex, { fault, victims }: FaultAccount, span: Span) {
-  if (
-    !isOwnApp(reference) ||
-    reference.load === null ||
-    unloadedKeys(reference, span.toUs).length > 0
-  ) {
+  const hasHoles =
+    unloadedKeys(reference, span.toUs).length > 0 ||
+    stalledUs(reference.generators?.stalls ?? [], span.fromUs, span.toUs) > 0;
+  if (!isOwnApp(reference) || reference.load === null || hasHoles) {
     const outages = victims.map(({ moments: { lastAckUs, firstAckUs } }) =>
       lastAckUs === null ? 0 : lengthMs({ fromUs: lastAckUs, toUs: firstAckUs ?? span.toUs }),
     );

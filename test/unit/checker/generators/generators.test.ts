@@ -65,6 +65,15 @@ describe('a generator that stalls', () => {
     expect(check(evaluation, outage)).toMatchObject({ verdict: 'inconclusive', starved: true });
   });
 
+  test('does not lengthen the outage of Redis that client libraries are compared with', () => {
+    const evidence = generatedRun({
+      count: 4,
+      stall: { generator: 0, atMs: 20_000, forMs: 12_000 },
+    });
+    const { clients } = evaluate({ ...evidence, clients: [scriptClient({ endMs: 50_000 })] });
+    expect(clients?.[0]?.faults[0]?.redisOutageMs).toBe(7500);
+  });
+
   test('until the drain, and never sends its last slots, is no outage either', () => {
     const evidence = generatedRun({ count: 4 });
     const operations = evidence.operations.filter(
