@@ -1,4 +1,4 @@
-import { sortNearlySorted } from './ascending.ts';
+import { sortNearlySorted, type Times } from './ascending.ts';
 import { type History, outcomeCodes } from './history.ts';
 import type { RunIndex } from './run-index.ts';
 
@@ -7,26 +7,27 @@ import type { RunIndex } from './run-index.ts';
  * asks for them.
  */
 export function acknowledgedTimes(history: History): RunIndex['acknowledgedUs'] {
-  let byKey: readonly Float64Array[] | null = null;
+  let byKey: readonly Times[] | null = null;
   return (name) => {
     byKey ??= timesByKey(history);
     return byKey[history.keys.indexOf(name)] ?? new Float64Array(0);
   };
 }
 
-function timesByKey({ size, outcome, key, keys, endUs }: History): readonly Float64Array[] {
+function timesByKey({ size, outcome, key, keys, endUs }: History): readonly Times[] {
   const counts = new Uint32Array(keys.length);
   for (let index = 0; index < size; index++) {
     const code = key[index] ?? 0;
     if (outcome[index] === outcomeCodes.ok) counts[code] = (counts[code] ?? 0) + 1;
   }
-  const lists = keys.map((_, code) => new Float64Array(counts[code] ?? 0));
+  const List = endUs instanceof Uint32Array ? Uint32Array : Float64Array;
+  const lists = keys.map((_, code) => new List(counts[code] ?? 0));
   counts.fill(0);
   for (let index = 0; index < size; index++) {
     if (outcome[index] !== outcomeCodes.ok) continue;
     const code = key[index] ?? 0;
     const place = counts[code] ?? 0;
-    (lists[code] as Float64Array)[place] = endUs[index] ?? 0;
+    (lists[code] as Times)[place] = endUs[index] ?? 0;
     counts[code] = place + 1;
   }
   return lists.map(sortNearlySorted);

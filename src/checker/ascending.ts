@@ -1,6 +1,7 @@
 import { free, inOrder } from './columns.ts';
 
-type Times = Float64Array | Uint32Array;
+/** Moments in µs, in four bytes each where all of them fit. */
+export type Times = Float64Array | Uint32Array;
 
 /** The mean number of values in a bucket. */
 const bucketSize = 4;
@@ -59,7 +60,7 @@ const blockSize = 1 << 17;
  * Sorts in place, block by block, which is fast where every value is near its place. It needs no
  * memory that grows with the values.
  */
-export function sortNearlySorted(values: Float64Array): Float64Array {
+export function sortNearlySorted(values: Times): Times {
   for (let from = 0; from < values.length; from += blockSize) {
     const to = Math.min(values.length, from + blockSize);
     let least = Number.POSITIVE_INFINITY;

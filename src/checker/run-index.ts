@@ -140,7 +140,7 @@ export interface RunIndex {
   /** The load's keys, sorted. */
   readonly keys: readonly string[];
   /** When the acknowledged requests of a key ended at the latest, ascending. */
-  acknowledgedUs(key: string): Float64Array;
+  acknowledgedUs(key: string): History['endUs'];
   /** From the first scheduled request to the beginning of the drain; null without load. */
   readonly load: Span | null;
   /** The last moment at which the run looked at the set-up. */

@@ -137,16 +137,18 @@ describe('without node_modules', () => {
     );
     expect(printed).toContain('signed in: true');
   });
-  test('check reads a compressed history that only its worker thread can expand', () => {
+  test('check reads a large history, also one that only its worker thread can expand', () => {
     writeScaledReport(join(place, 'plain'), 200_000);
     compressReport(join(place, 'plain'), join(place, 'compressed'));
-    const { report, maxRssMb } = measureCheck(
-      join(place, 'dist', 'cli.cjs'),
-      join(place, 'compressed'),
-    );
-    expect(maxRssMb).toBeLessThan(600);
     const operations = { attempted: 200_000 };
-    expect(report).toMatchObject({ verdict: 'pass', reasons: [], operations });
+    for (const folder of ['plain', 'compressed']) {
+      const { report, maxRssMb } = measureCheck(
+        join(place, 'dist', 'cli.cjs'),
+        join(place, folder),
+      );
+      expect(report).toMatchObject({ verdict: 'pass', reasons: [], operations });
+      expect(maxRssMb).toBeLessThan(600);
+    }
   }, 120_000);
   test('bad input ends with 64', () => {
     expect(cli('run', '--nonsense').status).toBe(64);

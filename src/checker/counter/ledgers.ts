@@ -28,6 +28,8 @@ interface Reading {
 
 export function openLedgers(history: History): Ledgers {
   const readings = new Map<string, Reading>();
+  // Keys have equal shares of the load.
+  const expected = 16 + Math.ceil(history.size / Math.max(1, history.keys.length));
   const foreign: string[] = [];
   const foreignCodes = new Map<string, number>();
   const codeOf = (id: string, keyCode: number): number => {
@@ -43,7 +45,7 @@ export function openLedgers(history: History): Ledgers {
   return {
     add({ key, owner, offset, entries, last }) {
       if (offset === 0) {
-        readings.set(key, { owner, entries: new Int32Array(16), size: 0, state: 'reading' });
+        readings.set(key, { owner, entries: new Int32Array(expected), size: 0, state: 'reading' });
       }
       const reading = readings.get(key);
       if (reading?.state !== 'reading') return;

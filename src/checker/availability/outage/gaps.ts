@@ -1,4 +1,4 @@
-import { firstFrom } from '../../ascending.ts';
+import { firstFrom, type Times } from '../../ascending.ts';
 
 /**
  * Visits the times between one acknowledged write and the next over several keys together; each
@@ -8,7 +8,7 @@ import { firstFrom } from '../../ascending.ts';
  * @returns the end of the last gap; null when there is none
  */
 export function eachGap(
-  ends: readonly Float64Array[],
+  ends: readonly Times[],
   { fromUs, toUs, startUs }: { fromUs: number; toUs: number; startUs: number },
   visit: (previousUs: number, endUs: number) => number | undefined,
 ): number | null {
@@ -36,7 +36,7 @@ export function eachGap(
 
 /** Moves the heads on while no gap is longer than `shortUs`, and returns the last end before them. */
 function skipShort(
-  ends: readonly Float64Array[],
+  ends: readonly Times[],
   heads: number[],
   fromUs: number,
   shortUs: number,
@@ -46,7 +46,7 @@ function skipShort(
   for (let baseUs = Number.NEGATIVE_INFINITY; reachedUs > baseUs; ) {
     baseUs = reachedUs;
     for (let key = 0; key < ends.length; key++) {
-      const times = ends[key] as Float64Array;
+      const times = ends[key] as Times;
       let head = heads[key] ?? 0;
       for (; head < times.length; head++) {
         const us = times[head] ?? 0;

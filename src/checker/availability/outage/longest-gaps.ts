@@ -1,7 +1,7 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
 import type { Span } from '../../../model/duration.ts';
 import { masteredShards } from '../../../model/fault.ts';
-import { firstFrom } from '../../ascending.ts';
+import { firstFrom, type Times } from '../../ascending.ts';
 import { loadedUntilUs } from '../../generators.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { eachGap } from './gaps.ts';
@@ -72,7 +72,7 @@ export function refusedBy({ covers }: RunIndex, fault: IndexedFault): Refused | 
 }
 
 /** The last end time up to a moment; -Infinity when there is none. */
-function before(ends: readonly Float64Array[], us: number): number {
+function before(ends: readonly Times[], us: number): number {
   return ends.reduce(
     (latest, times) => Math.max(latest, times[firstFrom(times, us, true) - 1] ?? latest),
     Number.NEGATIVE_INFINITY,

@@ -38,10 +38,11 @@ export function pausesOf(run: RunIndex, deliveries: Deliveries, span: Span): rea
         firstFrom(acknowledged, fromUs),
         firstFrom(acknowledged, toUs),
       );
-      const fedUs = ends.reduce((sum, us, at) => {
-        const sinceUs = us - (ends[at - 1] ?? us);
-        return sinceUs <= steadyUs ? sum + sinceUs : sum;
-      }, 0);
+      let fedUs = 0;
+      for (let at = 1; at < ends.length; at++) {
+        const sinceUs = (ends[at] ?? 0) - (ends[at - 1] ?? 0);
+        if (sinceUs <= steadyUs) fedUs += sinceUs;
+      }
       return { key, fromUs, toUs, fedMs: fedUs / 1000, isOpen: toUs === loadedUs };
     };
     const all = deliveries.processedUs(key);
