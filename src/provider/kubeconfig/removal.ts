@@ -41,7 +41,7 @@ export async function removeSelected(
         const resource = { ...(await findResource(connection, type, signal)), kind: type.kind };
         if (!resource.namespaced) return [];
         const objects = await listResource(connection, namespace, resource, selector, signal);
-        return objects.map(({ metadata: { name, uid = '' } }) => ({ resource, name, uid }));
+        return objects.map(({ metadata }) => ({ resource, metadata }));
       } catch (error) {
         if (error instanceof UsageError) return [];
         if (error instanceof KubeApiError && [403, 404].includes(error.status)) return [];
@@ -49,12 +49,17 @@ export async function removeSelected(
       }
     }),
   );
+  const uids = new Set(found.flat().map(({ metadata }) => metadata.uid));
   await Promise.all(
-    found
-      .flat()
-      .map(({ resource, ...object }) =>
-        deleteObject(connection, namespace, resource, object, null, signal),
-      ),
+    found.flat().map(async ({ resource, metadata: { name, uid = '', ownerReferences = [] } }) => {
+      try {
+        await deleteObject(connection, namespace, resource, { name, uid }, null, signal);
+      } catch (error) {
+        // A run needs no right to delete what goes with its owner, such as a ReplicaSet.
+        const goesWithOwner = ownerReferences.some((owner) => uids.has(owner.uid));
+        if (!(goesWithOwner && error instanceof KubeApiError && error.status === 403)) throw error;
+      }
+    }),
   );
 }
 
