@@ -1,7 +1,7 @@
 import { printable, printableJson } from '../model/printable.ts';
 import { exitCodes } from '../model/verdict.ts';
 import { stateDir } from '../platform/state-dir.ts';
-import { findJournals, journalDir } from '../run/undo/journal.ts';
+import { claimForCleaning, findJournals, journalDir } from '../run/undo/journal.ts';
 import { undoJournal } from '../run/undo/undo-journal.ts';
 
 /**
@@ -18,9 +18,13 @@ export async function cleanCommand(
   };
   let undone = 0;
   const failures: string[] = [];
-  for (const journal of findJournals(journalDir(stateDir()))) {
-    if (journal.ownerAlive) {
-      say(`run ${journal.runId} is still running; skipped`);
+  for (const found of findJournals(journalDir(stateDir()))) {
+    const journal = claimForCleaning(found);
+    if (journal === null) {
+      const state = found.claimable
+        ? `kind cluster ${found.runId} is in use`
+        : `run ${found.runId} is still running`;
+      say(`${state}; skipped`);
       continue;
     }
     const outcome = await undoJournal(journal, signal);

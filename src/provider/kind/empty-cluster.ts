@@ -4,8 +4,9 @@ import { deleteObject } from '../../kube/client/delete.ts';
 import { isNotFound } from '../../kube/client/errors.ts';
 import { knownResource, listObjects, listResource } from '../../kube/client/read.ts';
 import { type Resource, resourcePath } from '../../kube/client/resource.ts';
+import { podTemplatePath } from '../../kube/pod-template.ts';
 import { InfrastructureError } from '../../model/errors.ts';
-import { asList, asMap } from '../../model/json-value.ts';
+import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { waitFor } from '../../platform/wait.ts';
 
@@ -166,10 +167,11 @@ export function isHarmless({ kind, metadata, involvedObject }: KubeObject): bool
   );
 }
 
-/** Whether the next deployment would find its files: a static volume, or a pod with a hostPath. */
+/** Whether the next deployment would find its files: a static volume, or pods with a hostPath. */
 export function keepsDataOnNode(object: KubeObject): boolean {
   if (object.kind === 'PersistentVolume') return !isHarmless(object);
-  return asList(asMap(object.spec).volumes).some((volume) => 'hostPath' in asMap(volume));
+  const volumes = valueAt(object, [...(podTemplatePath(object) ?? []), 'spec', 'volumes']);
+  return asList(volumes).some((volume) => 'hostPath' in asMap(volume));
 }
 
 /** A custom resource's API disappears some time after its definition was deleted. */

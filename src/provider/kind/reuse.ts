@@ -17,6 +17,7 @@ import {
   emptyCluster,
   type Inventory,
   isSystemNamespace,
+  keepsDataOnNode,
   takeInventory,
 } from './empty-cluster.ts';
 import {
@@ -155,6 +156,9 @@ export function lastingChange(
 ): string | null {
   if (run.runsCommands) return 'ran a command, which may have changed anything';
   const objects = [...(run.applied ?? []), ...(run.released ?? [])];
+  // The pods of a hook, or of the set-up before an upgrade, are gone when the cluster is emptied.
+  const onNode = objects.find((object) => object.kind === 'Node' || keepsDataOnNode(object));
+  if (onNode) return `changed a node with ${onNode.kind} ${onNode.metadata.name}`;
   const namespaces = [
     run.namespace,
     ...objects.flatMap(({ metadata }) => metadata.namespace ?? []),

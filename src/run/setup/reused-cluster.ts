@@ -46,7 +46,9 @@ export async function settleDeadRuns(
   const isInside = ({ node, context }: Undo) =>
     context === `kind-${clusterName}` ||
     String(node).replace(/-(control-plane|worker\d*)$/, '') === clusterName;
-  for (const journal of findJournals(journalDir(runsStateDir))) {
+  // The Action keeps its journals apart from those of the command line.
+  const folders = [...new Set([runsStateDir, stateDir()])];
+  for (const journal of folders.flatMap((folder) => findJournals(journalDir(folder)))) {
     const inside = journal.ownerAlive ? [] : journal.pending.filter(({ undo }) => isInside(undo));
     for (const { undo } of inside) await executeUndo(undo, signal);
     if (inside.length > 0) markUndone(journal, new Set(inside.map(({ id }) => id)));

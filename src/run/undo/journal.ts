@@ -1,5 +1,5 @@
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { WriteError } from '../../model/errors.ts';
 import { identify, isAlive, type ProcessIdentity } from '../../platform/process-identity.ts';
 import type { Undo, UndoLog } from '../../provider/provider.ts';
@@ -27,6 +27,8 @@ export interface FoundJournal {
   readonly path: string;
   readonly runId: string;
   readonly ownerAlive: boolean;
+  /** True for one that runs use in turn, so that it may get a new owner at any time. */
+  readonly claimable?: boolean;
   readonly pending: readonly PendingUndo[];
 }
 
@@ -92,6 +94,22 @@ export function claimJournal(
     ...journal,
     close: () => (pending.size === 0 ? journal.close() : append({ released: runId })),
   };
+}
+
+/**
+ * The journal as it is now, which no run can take until this process ends; null while a run has it.
+ */
+export function claimForCleaning(found: FoundJournal): FoundJournal | null {
+  if (!found.claimable) return found.ownerAlive ? null : found;
+  try {
+    const claimed = claimJournal(dirname(found.path), found.runId, `clean-${process.pid}`);
+    return 'heldBy' in claimed ? null : { ...found, pending: claimed.pending() };
+  } catch (error) {
+    if (!(error instanceof WriteError)) throw error;
+    // A full disk is a reason to clean, and no run can claim the journal then either.
+    const now = readJournal(found.path);
+    return now.ownerAlive ? null : now;
+  }
 }
 
 /** @param torn whether the file may end in a partial line */
@@ -169,26 +187,29 @@ export function findJournals(dir: string): readonly FoundJournal[] {
 }
 
 export function readJournal(path: string): FoundJournal {
-  const { runId, holder, pending } = readLines(path);
-  return { path, runId, ownerAlive: holder !== null, pending: newestFirst(pending) };
+  const { runId, claimable, holder, pending } = readLines(path);
+  return { path, runId, claimable, ownerAlive: holder !== null, pending: newestFirst(pending) };
 }
 
 function readLines(path: string) {
   const pending = new Map<string, Undo>();
   const owners = new Map<string, ProcessIdentity>();
   let runId = '';
+  let claimable = false;
   for (const text of readFileSync(path, 'utf8').split('\n')) {
     const line = parseLine(text);
     if (line === null) continue;
     if ('run' in line) {
       runId = line.run;
+      claimable ||= line.claim !== undefined;
       owners.set(line.claim ?? line.run, line.owner);
     } else if ('released' in line) owners.delete(line.released);
     else if ('undo' in line) pending.set(line.id, line.undo);
     else pending.delete(line.done);
   }
   const first = [...owners].find(([, owner]) => isAlive(owner));
-  return { runId, pending, holder: first ? { claim: first[0], pid: first[1].pid } : null };
+  const holder = first ? { claim: first[0], pid: first[1].pid } : null;
+  return { runId, claimable, pending, holder };
 }
 
 /** Marks undos in another run's journal as done; removes the file with the last one. */

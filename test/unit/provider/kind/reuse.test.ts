@@ -1,15 +1,17 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { cleanCommand } from '../../../../src/cli/clean-command.ts';
 import { UsageError } from '../../../../src/model/errors.ts';
 import { identify } from '../../../../src/platform/process-identity.ts';
+import { stateDir } from '../../../../src/platform/state-dir.ts';
 import { undoKindCluster } from '../../../../src/provider/kind/cluster.ts';
 import { lastingChange, obstacleToReuse } from '../../../../src/provider/kind/reuse.ts';
 import { settleDeadRuns } from '../../../../src/run/setup/reused-cluster.ts';
-import { findJournals, journalDir } from '../../../../src/run/undo/journal.ts';
+import { claimJournal, findJournals, journalDir } from '../../../../src/run/undo/journal.ts';
 
 const signal = new AbortController().signal;
 const record = {
@@ -28,6 +30,7 @@ let dir: string;
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), 'rkc-reuse-'));
   vi.stubEnv('PATH', `${dir}:${process.env.PATH}`);
+  vi.stubEnv('XDG_STATE_HOME', dir);
 });
 afterEach(() => {
   vi.unstubAllEnvs();
@@ -66,6 +69,56 @@ test('commands and objects in a system namespace leave a lasting change', () => 
   expect(lastingChange({ ...run, runsCommands: true })).toContain('ran a command');
 });
 
+test('a hostPath leaves a lasting change even if its pod is gone, and so does a Node', () => {
+  const run = { namespace: 'rkc-r1', runsCommands: false };
+  const job = (volume: object) => ({
+    ...{ apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'seed' } },
+    spec: { template: { spec: { containers: [], volumes: [volume] } } },
+  });
+  expect(lastingChange({ ...run, released: [job({ emptyDir: {} })] })).toBeNull();
+  expect(lastingChange({ ...run, released: [job({ hostPath: {} })] })).toContain('Job seed');
+  const labelled = { apiVersion: 'v1', kind: 'Node', metadata: { name: node.name } };
+  expect(lastingChange({ ...run, applied: [labelled] })).toContain(`Node ${node.name}`);
+});
+
+const deadOwner = { pid: process.pid, startTicks: 0 };
+function writeJournal(state: string, name: string, lines: readonly object[]): void {
+  mkdirSync(journalDir(state), { recursive: true });
+  const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
+  writeFileSync(join(journalDir(state), `${name}.ndjson`), text);
+}
+
+/** Starts `clean`, which has read every journal when this returns. */
+function cleanIdleClusters(...names: string[]): Promise<number> {
+  docker(`echo "$@" >> ${dir}/calls`);
+  for (const name of names) {
+    const undo = { ...record, name };
+    writeJournal(stateDir(), name, [
+      { run: name, owner: deadOwner, claim: 'r1' },
+      { id: 'r1-1', undo },
+    ]);
+  }
+  return cleanCommand({ json: false, quiet: true }, signal);
+}
+
+test('`clean` leaves a cluster that a run takes while it removes another', async () => {
+  const cleaned = cleanIdleClusters('rkc-a', 'rkc-dev');
+  expect(claimJournal(journalDir(stateDir()), 'rkc-dev', 'r2')).not.toHaveProperty('heldBy');
+  expect(await cleaned).toBe(0);
+  expect(readFileSync(join(dir, 'calls'), 'utf8')).not.toContain('rkc-dev');
+  expect(findJournals(journalDir(stateDir()))).toMatchObject([
+    { runId: 'rkc-dev', ownerAlive: true, pending: [{ id: 'r1-1' }] },
+  ]);
+});
+
+test('no run gets a cluster while `clean` removes it', async () => {
+  const cleaned = cleanIdleClusters('rkc-dev');
+  const claimed = claimJournal(journalDir(stateDir()), 'rkc-dev', 'r2');
+  expect(await cleaned).toBe(0);
+  expect(claimed).toEqual({ heldBy: expect.stringContaining('clean') });
+  expect(findJournals(journalDir(stateDir()))).toEqual([]);
+});
+
 test('`clean` leaves a cluster that somebody has created under the name of ours', async () => {
   docker(`[ "$1" = ps ] && echo b2 ${node.name} running || touch ${dir}/touched`);
   await undoKindCluster(record, signal);
@@ -78,14 +131,23 @@ test("a dead run's node timer is ended before the successor exists, and its othe
   const ended = once(timer, 'exit');
   const power = { kind: 'node-power', provider: 'docker', timer: identify(timer.pid ?? 0) };
   const lines = [
-    { run: 'r1', owner: { pid: process.pid, startTicks: 0 } },
+    { run: 'r1', owner: deadOwner },
     { id: 'u1', undo: { ...power, node: 'rkc-dev-worker2' } },
     { id: 'u2', undo: { ...power, node: 'rkc-dev-2-worker' } },
   ];
-  mkdirSync(journalDir(dir));
-  const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
-  writeFileSync(join(journalDir(dir), 'r1.ndjson'), text);
+  writeJournal(dir, 'r1', lines);
   await settleDeadRuns(dir, 'rkc-dev', signal);
   expect(await ended).toEqual([null, 'SIGKILL']);
   expect(findJournals(journalDir(dir))).toMatchObject([{ pending: [{ id: 'u2' }] }]);
+});
+
+test('the Action, whose state folder is its own, also settles a dead run of the command line', async () => {
+  docker('echo "No such container" >&2; exit 1');
+  const undo = { kind: 'node-power', provider: 'docker', node: 'rkc-dev-worker', timer: deadOwner };
+  writeJournal(stateDir(), 'r1', [
+    { run: 'r1', owner: deadOwner },
+    { id: 'u1', undo },
+  ]);
+  await settleDeadRuns(join(dir, 'runner-temp'), 'rkc-dev', signal);
+  expect(findJournals(journalDir(stateDir()))).toEqual([]);
 });
