@@ -1,10 +1,17 @@
 import type { RunEvent } from '../model/event.ts';
 import { notReported } from '../model/operation.ts';
 import type { OperationTotals } from '../model/report.ts';
-import { maxLagMs } from '../rules/host-stall.ts';
+import { lagStalls, maxLagMs } from '../rules/host-stall.ts';
 import { generatorClockSteps } from './guards/clock-steps.ts';
-import type { History, OpIndex } from './history.ts';
-import { type Generator, type Generators, ofKind, type RunIndex } from './run-index.ts';
+import { type History, isAcknowledged, type OpIndex } from './history.ts';
+import {
+  type Generator,
+  type GeneratorStall,
+  type Generators,
+  ofKind,
+  type RunIndex,
+} from './run-index.ts';
+import { networkErrors } from './structure/judgement.ts';
 
 type WithGenerators = Pick<RunIndex, 'generators'>;
 
@@ -55,7 +62,43 @@ export function indexGenerators({
       keys: new Set(history.keys.filter((_, code) => keys[code])),
     };
   });
-  return { pods, clockErrorUs, stalls };
+  const samples = Map.groupBy(ofKind(events, 'generator'), ({ generator }) => generator ?? 0);
+  const sampled = [...samples].flatMap(([generator, own]) =>
+    lagStalls(own).map((stall) => ({ ...stall, generator, cause: 'late' as const })),
+  );
+  const cutOff = cutOffs(history, Math.max(1_000_000, 2 * intervalUs));
+  return { pods, clockErrorUs, stalls: [...stalls, ...sampled, ...cutOff] };
+}
+
+/**
+ * The periods in which no packet came back to any request of one pod, while others were served.
+ * @param steadyUs acknowledgements that are further apart had an outage between them
+ */
+function cutOffs(history: History, steadyUs: number): readonly GeneratorStall[] {
+  const { generators, size, startUs, error, errors } = history;
+  const isNetwork = errors.map((name) => networkErrors.has(name));
+  if (generators === null || !isNetwork.includes(true)) return [];
+  const found: { generator: number; fromUs: number; toUs: number }[] = [];
+  // The pods whose last request had a network error, each with its latest period.
+  const failing = new Map<number, (typeof found)[number] | null>();
+  for (let index = 0; index < size; index++) {
+    const pod = generators.index[index] ?? 0;
+    if (!isNetwork[error[index] ?? 0]) failing.delete(pod);
+    else if (!failing.has(pod)) failing.set(pod, null);
+    if (!isAcknowledged(history, index)) continue;
+    const atUs = startUs[index] ?? 0;
+    for (const [generator, period] of failing) {
+      if (period && atUs - period.toUs <= steadyUs) period.toUs = atUs;
+      else {
+        const next = { generator, fromUs: atUs, toUs: atUs };
+        failing.set(generator, next);
+        found.push(next);
+      }
+    }
+  }
+  return found
+    .filter(({ fromUs, toUs }) => toUs > fromUs)
+    .map((period) => ({ ...period, share: 1, cause: 'cut-off' }));
 }
 
 const noTally = () => ({
@@ -65,11 +108,11 @@ const noTally = () => ({
   lastUs: Number.NEGATIVE_INFINITY,
   unreportedUs: Number.POSITIVE_INFINITY,
   keys: [] as boolean[],
+  stalls: [] as { fromUs: number; toUs: number }[],
 });
 
 function tally({ generators, size, startUs, endUs, latencyUs, key, error, errors }: History) {
   const tallies: (ReturnType<typeof noTally> | undefined)[] = [];
-  const stalls: { fromUs: number; toUs: number; share: number }[] = [];
   const unreported = errors.indexOf(notReported);
   let clockErrorUs = 0;
   for (let index = 0; generators !== null && index < size; index++) {
@@ -89,13 +132,16 @@ function tally({ generators, size, startUs, endUs, latencyUs, key, error, errors
     }
     const sentUs = (startUs[index] ?? 0) + errorUs;
     if (sentUs - dueUs <= maxLagMs * 1000) continue;
-    const stall = { fromUs: dueUs - errorUs, toUs: sentUs + errorUs, share: 1 };
-    const last = stalls.at(-1);
+    const stall = { fromUs: dueUs - errorUs, toUs: sentUs + errorUs };
+    const last = of.stalls.at(-1);
     if (last && stall.fromUs <= last.toUs) {
       last.fromUs = Math.min(last.fromUs, stall.fromUs);
       last.toUs = Math.max(last.toUs, stall.toUs);
-    } else stalls.push(stall);
+    } else of.stalls.push(stall);
   }
+  const stalls = tallies.flatMap((of, generator) =>
+    (of?.stalls ?? []).map((span) => ({ ...span, share: 1, generator, cause: 'late' as const })),
+  );
   return { tallies, clockErrorUs, stalls };
 }
 
@@ -115,6 +161,11 @@ export function wideningUs({ generators }: History, index: OpIndex): number {
  */
 export function clockSlackUs({ generators }: WithGenerators): number {
   return 2 * (generators?.clockErrorUs ?? 0);
+}
+
+/** Where the load enters, for a sentence. Generator pods use no LoadBalancer. */
+export function loadEntryText({ generators }: { readonly generators?: object | null }): string {
+  return generators ? 'the app’s Service' : 'the LoadBalancer';
 }
 
 export function lostGenerators({ generators }: WithGenerators): readonly Generator[] {

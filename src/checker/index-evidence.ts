@@ -1,6 +1,6 @@
 import type { RunEvent } from '../model/event.ts';
 import type { Plan } from '../model/plan.ts';
-import { hostStalls, merged } from '../rules/host-stall.ts';
+import { hostStalls } from '../rules/host-stall.ts';
 import { topologyOf } from '../topology/catalogue.ts';
 import type { WorldState } from '../topology/state.ts';
 import type { Settings, Topology } from '../topology/topology.ts';
@@ -39,7 +39,7 @@ export function indexEvidence(evidence: Evidence): RunIndex {
     timingKnown: settings.known,
     endUs,
     allowance: ofKind(events, 'allowance')[0] ?? { podMs: 0, allMs: 0, ordered: false },
-    stalls: merged([...hostStalls(events), ...(ofLoad.generators?.stalls ?? [])]),
+    stalls: hostStalls(events),
     coverage: coverageOf(events, endUs),
     eventsIncomplete: missingEvents(recorded),
     takeovers: takeovers({ events, faults, topology, load: ofLoad.load }),

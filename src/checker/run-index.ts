@@ -110,8 +110,14 @@ export interface Generators {
   readonly pods: readonly Generator[];
   /** The largest error of any request's times. */
   readonly clockErrorUs: number;
-  /** When a pod was behind its schedule. No host sample shows that, as it may run elsewhere. */
-  readonly stalls: readonly HostStall[];
+  /** They may overlap, and are no stalls of the host. */
+  readonly stalls: readonly GeneratorStall[];
+}
+
+/** A period in which a pod was behind its schedule, or could not reach the app while another did. */
+export interface GeneratorStall extends HostStall {
+  readonly generator: number;
+  readonly cause: 'late' | 'cut-off';
 }
 
 /** The evidence in order, with everything that several checks need from it. */

@@ -113,7 +113,7 @@ function writeOutage({ operations, faults, checks }: Report): Answered {
   if (!outageDecided(checks)) {
     const doubt = operations.generators?.lost
       ? 'a generator was lost'
-      : 'the host itself may have caused it';
+      : `${operations.generators ? 'a generator or the host' : 'the host itself'} may have caused it`;
     const seen = `${formatMs(longestOutageMs)} observed, but ${doubt}`;
     return { answer: 'Not measured', tone: 'open', more: seen };
   }

@@ -1,3 +1,4 @@
+import { loadEntryText } from '../checker/generators.ts';
 import { formatMs } from '../model/duration.ts';
 import type { FaultRecord } from '../model/fault.ts';
 import { masteredShard, silentFromMs, targetRoleText } from '../model/fault.ts';
@@ -90,13 +91,14 @@ function faultCharts({ faults }: Report): readonly string[] {
     : [first, folded('Charts of the other faults', [others.join('\n\n')])];
 }
 
-function timelines({ faults }: Report): string {
-  return faults.length === 0 ? '' : folded('Timeline of each fault', faults.map(timeline));
+function timelines({ faults, operations }: Report): string {
+  const tables = faults.map((fault) => timeline(fault, loadEntryText(operations)));
+  return faults.length === 0 ? '' : folded('Timeline of each fault', tables);
 }
 
-function timeline(fault: FaultRecord): string {
+function timeline(fault: FaultRecord, entry: string): string {
   const { low, high } = predicted(fault);
-  const rows = timelineRows(fault).map(
+  const rows = timelineRows(fault, entry).map(
     ({ what, atMs, sinceStopMs }) =>
       `| ${what} | ${atMs === null ? '–' : formatMs(atMs)} | ${signedText(sinceStopMs)} |`,
   );

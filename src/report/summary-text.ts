@@ -1,3 +1,4 @@
+import { loadEntryText } from '../checker/generators.ts';
 import { formatMs } from '../model/duration.ts';
 import type { FaultRecord } from '../model/fault.ts';
 import { silentFromMs, targetRoleText } from '../model/fault.ts';
@@ -53,6 +54,7 @@ export function summaryLines(
 ): readonly Line[] {
   const checksByFault = Map.groupBy(report.checks, ({ faultId }) => faultId);
   const targetsByFault = Map.groupBy(report.faults, ({ id }) => id);
+  const entry = loadEntryText(report.operations);
   const faultIds = new Set([
     ...targetsByFault.keys(),
     ...report.checks.flatMap(({ faultId }) => faultId ?? []),
@@ -60,7 +62,7 @@ export function summaryLines(
   return [
     '',
     ...[...faultIds].flatMap((id) => [
-      ...(targetsByFault.get(id)?.flatMap(faultLines) ?? [heading(id)]),
+      ...(targetsByFault.get(id)?.flatMap((fault) => faultLines(fault, entry)) ?? [heading(id)]),
       ...(checksByFault.get(id) ?? []).flatMap(checkLines),
       '',
     ]),
@@ -170,7 +172,7 @@ function answerLines(report: Report, lastTime: Comparison | null): string[] {
  * Shows only what happened, and what was predicted and did not happen, because most faults end no
  * process and cause no promotion.
  */
-function faultLines(fault: FaultRecord): Line[] {
+function faultLines(fault: FaultRecord, entry: string): Line[] {
   const { timeline, target, oldIp, newIp } = fault;
   const zeroMs = silentFromMs(timeline);
   const after = (ms: number | null) => (ms === null || zeroMs === null ? '–' : signed(ms - zeroMs));
@@ -198,7 +200,7 @@ function faultLines(fault: FaultRecord): Line[] {
     ...line('promoted', `${after(promotedMs)}${expected}`, promotedMs, predicted?.lowMs ?? null),
     ...line(
       'first ack',
-      `${after(firstAckMs)}, at the LoadBalancer ${after(firstOkMs)}`,
+      `${after(firstAckMs)}, at ${entry} ${after(firstOkMs)}`,
       ...[firstAckMs, firstOkMs],
     ),
     ...line(

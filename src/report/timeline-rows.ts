@@ -20,7 +20,7 @@ const labels: readonly (readonly [keyof FaultTimeline, string])[] = [
   ['promotedMs', 'replica promoted'],
   ['switchedMs', 'most Sentinels name the new master'],
   ['firstAckMs', 'first write to its keys again'],
-  ['firstOkMs', 'first write through the LoadBalancer'],
+  ['firstOkMs', 'first write through'],
   ['endpointMs', 'no Service has its old address'],
   ['podReadyMs', 'its pod is ready again'],
   ['redundantMs', 'all replicas are in sync again'],
@@ -36,8 +36,11 @@ export function signedText(ms: number | null): string {
   return ms === null ? '–' : `${ms < 0 ? '−' : '+'}${formatMs(Math.abs(ms))}`;
 }
 
-/** The events of a fault, in the order of a successful failover. */
-export function timelineRows({ timeline }: FaultRecord): readonly TimelineRow[] {
+/**
+ * The events of a fault, in the order of a successful failover.
+ * @param entry where the load enters
+ */
+export function timelineRows({ timeline }: FaultRecord, entry: string): readonly TimelineRow[] {
   const zeroMs = silentFromMs(timeline);
   // That row applies only to Sentinel.
   const shown = labels.filter(([key]) => key !== 'switchedMs' || typeof timeline[key] === 'number');
@@ -45,7 +48,7 @@ export function timelineRows({ timeline }: FaultRecord): readonly TimelineRow[] 
     const atMs = timeline[key];
     return {
       key,
-      what,
+      what: key === 'firstOkMs' ? `${what} ${entry}` : what,
       atMs,
       sinceStopMs: atMs === null || zeroMs === null ? null : atMs - zeroMs,
     };

@@ -62,22 +62,27 @@ function classifyTilts(events: readonly RunEvent[], stalls: readonly HostStall[]
   );
 }
 
-/** The stalls that the run's own samples show. */
+/** The seconds in which one load generator was late, by its samples. */
+export function lagStalls(
+  samples: readonly (GeneratorEvent & { atUs: number })[],
+): readonly HostStall[] {
+  return spans(samples, ({ maxLagUs }) => (maxLagUs > maxLagMs * 1000 ? 1 : 0));
+}
+
+/** The stalls that the run's own samples show. A generator pod's say nothing about this host. */
 function measuredStalls(events: readonly RunEvent[]): readonly HostStall[] {
   const hosts: (HostEvent & { atUs: number })[] = [];
   const generators: (GeneratorEvent & { atUs: number })[] = [];
   const observers: (PollCoverageEvent & { atUs: number })[] = [];
   for (const event of events) {
     if (event.kind === 'host') hosts.push(event);
-    else if (event.kind === 'generator') generators.push(event);
+    else if (event.kind === 'generator' && event.generator === undefined) generators.push(event);
     else if (event.kind === 'looks') observers.push(event);
   }
   const underPressure = sustainedPressure(hosts);
   return merged([
     ...spans(hosts, (host, index) => shareOfHost(host, underPressure[index] ?? false)),
-    ...[...Map.groupBy(generators, ({ generator }) => generator).values()].flatMap((samples) =>
-      spans(samples, ({ maxLagUs }) => (maxLagUs > maxLagMs * 1000 ? 1 : 0)),
-    ),
+    ...lagStalls(generators),
     ...spans(observers, ({ runDelay }) => runDelayShare(runDelay)),
   ]);
 }

@@ -4,6 +4,7 @@ import { successorOf } from '../../topology/successor.ts';
 import type { DataEffects } from '../../workload/workload.ts';
 import { applies } from '../expectations.ts';
 import { spanAt } from '../guards/coverage.ts';
+import { withGeneratorStalls } from '../guards/generator-stalls.ts';
 import { landedFinding } from '../guards/landed.ts';
 import { loadFinding } from '../guards/load.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
@@ -101,7 +102,9 @@ function findingsOf(
   const promotions = applies('promotion', fault.name)
     ? victims.flatMap((victim) => promotionFinding(run, fault, victim) ?? [])
     : [];
-  const outage = faultOutage(run, { fault, recovery, victims });
+  const outage = withGeneratorStalls(run, fault, (one) =>
+    faultOutage(one, { fault, recovery, victims }),
+  );
   // What holds again after faults that overlap is judged once, from the first of them on.
   const isFirst = concurrentFaults(run, fault).every(({ beginUs }) => beginUs >= fault.beginUs);
   const converged = isFirst ? convergenceFindings(run, fault, recovery) : [];
@@ -118,7 +121,9 @@ function findingsOf(
       victims.some(({ record }) => record.mode === 'drifted');
     return drifted && finding.verdict === 'pass' ? { ...finding, note: driftNote } : finding;
   });
-  const consumers = appConsumersFinding(run, fault, recovery.recoveredUs);
+  const consumers = withGeneratorStalls(run, fault, (one) =>
+    appConsumersFinding(one, fault, recovery.recoveredUs),
+  );
   return [
     ...injection,
     loadFinding(run, fault, recovery),

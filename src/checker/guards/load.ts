@@ -7,6 +7,7 @@ import { errorsInGap } from '../availability/outage/gap-errors.ts';
 import { unloadedKeys } from '../generators.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { type Recovery, recoveryMs } from '../structure/convergence.ts';
+import { generatorStallTexts } from './generator-stalls.ts';
 import { stalledDuring, stalledMs, stallText } from './host-stalls.ts';
 import { maxBlindMs, observerGuards, silences } from './silence.ts';
 
@@ -98,7 +99,7 @@ export function loadWithoutFault(run: RunIndex): Finding | null {
       : mostlyLate(run, toUs) && stalledDuring(run, run.load.fromUs, toUs);
   const reason = [
     ...unloadedGuards(run, toUs),
-    ...(starved ? [stallText(stallMs)] : []),
+    ...(starved ? [stallText(stallMs)] : generatorStallTexts(run, run.load)),
     ...answers,
   ];
   return {
@@ -218,7 +219,9 @@ function afterGuards(
     [
       few,
       ...(answers === '' ? [] : [`the others got ${answers}`]),
-      ...(isStarved ? [stallText(stalledMs(run, span.fromUs, span.toUs))] : []),
+      ...(isStarved
+        ? [stallText(stalledMs(run, span.fromUs, span.toUs))]
+        : generatorStallTexts(run, span)),
     ].join('; '),
   ];
 }

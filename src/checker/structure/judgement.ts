@@ -81,7 +81,7 @@ export function judgeViolations(
 }
 
 /** The errors of a connection on which no packet came back from the pod. */
-const networkErrors: ReadonlySet<string | null> = new Set([
+export const networkErrors: ReadonlySet<string | null> = new Set([
   'connect-timeout',
   'EHOSTUNREACH',
   'ENETUNREACH',

@@ -1,4 +1,5 @@
 import type { JoinedEvidence } from '../../checker/evaluate.ts';
+import { loadEntryText } from '../../checker/generators.ts';
 import { formatMs, type Span } from '../../model/duration.ts';
 import type { FaultRecord, FaultTarget, Prediction } from '../../model/fault.ts';
 import { masteredShard, targetRoleText } from '../../model/fault.ts';
@@ -31,7 +32,7 @@ export function faultSection(fault: FaultRecord, evidence: JoinedEvidence, dots:
 <h2>${id}: ${name} of ${target.pod} <span class="dim">${mode}</span></h2>
 <p>${target.pod} was ${roleText(target)} at ${fault.oldIp}, and is now at ${fault.newIp}. ${target.nodeId === null ? '' : `Node ${target.nodeId}.`}</p>
 <figure>${chartOf(fault, evidence, dots)}</figure>
-${outageTable(fault)}
+${outageTable(fault, loadEntryText(evidence.run))}
 </section>`;
 }
 
@@ -98,9 +99,9 @@ function contradictionsIn({ accounts, run: { history } }: JoinedEvidence, span: 
  * The length of each stage (fault → suspected → failed → promoted → …), with the prediction next to
  * the promotion.
  */
-function outageTable(fault: FaultRecord): Markup {
+function outageTable(fault: FaultRecord, entry: string): Markup {
   const predictedMs = shownPrediction(fault);
-  const moments = timelineRows(fault);
+  const moments = timelineRows(fault, entry);
   const happened = moments
     .flatMap((row) => (row.atMs === null ? [] : [{ ...row, atMs: row.atMs }]))
     .sort((a, b) => a.atMs - b.atMs);

@@ -2,7 +2,7 @@ import { formatMs, type Span } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { shortened } from '../../evidence.ts';
-import { clockSlackUs, lostGenerators } from '../../generators.ts';
+import { clockSlackUs, loadEntryText, lostGenerators } from '../../generators.ts';
 import { stalledMs, unexplainedOutageMs } from '../../guards/host-stalls.ts';
 import { isNumbered } from '../../guards/whole-events.ts';
 import { phaseUs } from '../../phases.ts';
@@ -106,15 +106,28 @@ function silentAllAlong(outage: Outage): Finding | null {
     return null;
   const text = `no write of ${silent.join(', ')} was acknowledged in the ${formatMs(lastedMs)} that the victim stayed away after the promotion, not even the observer's own`;
   const symptoms = [{ kind: 'no-writes-while-degraded' }] as const;
-  return { ...finding(outage, 'fail', text, gaps.map(gapText)), symptoms };
+  return {
+    ...finding(
+      outage,
+      'fail',
+      text,
+      gaps.map((gap) => gapText(run, gap)),
+    ),
+    symptoms,
+  };
 }
 
 /** No outage exceeded the budget. */
 function withinBudget(outage: Outage): Finding {
-  const { gaps, worst } = outage;
+  const { run, gaps, worst } = outage;
   const missingEvidence = unprovenBecause(outage);
   return {
-    ...finding(outage, 'pass', `longest: ${gapText(worst)}`, shortened(gaps.map(gapText))),
+    ...finding(
+      outage,
+      'pass',
+      `longest: ${gapText(run, worst)}`,
+      shortened(gaps.map((gap) => gapText(run, gap))),
+    ),
     ...(missingEvidence === null ? {} : { missingEvidence }),
   };
 }
@@ -128,7 +141,7 @@ function unprovenBecause({ run, fault, away, worst }: Outage): string | null {
     return `no write of ${silent.join(', ')} was acknowledged while the victim stayed away for ${formatMs(lengthMs(away))} after the promotion, so perhaps only its return ended the outage; a longer --away tells`;
   }
   if (run.faults.at(-1) === fault && phaseUs(run.events, 'drain', 'begin') === null) {
-    return `the load did not run to its end; so far ${gapText(worst)}`;
+    return `the load did not run to its end; so far ${gapText(run, worst)}`;
   }
   const refused = [...fault.after.probes.values()].find(({ ok }) => !ok);
   return refused
@@ -139,9 +152,9 @@ function unprovenBecause({ run, fault, away, worst }: Outage): string | null {
 /** An outage exceeded the budget. That is a failure, unless a failed election explains it. */
 function overBudget(outage: Outage): Finding {
   const { run, fault, moments, budgetMs, gaps, worst } = outage;
-  const lines = gaps.filter((gap) => lengthMs(gap) > budgetMs).map(gapText);
+  const lines = gaps.filter((gap) => lengthMs(gap) > budgetMs).map((gap) => gapText(run, gap));
   const answers = errorsInGap(run, worst);
-  const longest = `${gapText(worst)}${answers === '' ? '' : ` (answers: ${answers})`}`;
+  const longest = `${gapText(run, worst)}${answers === '' ? '' : ` (answers: ${answers})`}`;
   const stalls = withClientStalls(run, fault, outage.span);
   const excessMs = (gap: Span) =>
     unexplainedOutageMs({ stalls, timing: run.timing }, gap, budgetMs) -
@@ -215,8 +228,8 @@ function spans({ fromUs, toUs }: Gap, promotedUs: number | null): boolean {
   return promotedUs !== null && fromUs <= promotedUs && promotedUs <= toUs + noticedUs;
 }
 
-function gapText(gap: Gap): string {
-  const where = gap.key === null ? 'at the LoadBalancer' : `of ${gap.key}`;
+function gapText(run: RunIndex, gap: Gap): string {
+  const where = gap.key === null ? `at ${loadEntryText(run)}` : `of ${gap.key}`;
   const from = (gap.fromUs / 1e6).toFixed(1);
   return `${formatMs(lengthMs(gap))} ${where} from ${from} s on`;
 }

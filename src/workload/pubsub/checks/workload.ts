@@ -4,6 +4,7 @@ import { servedAgainMs } from '../../../checker/availability/outage/served-again
 import { shortened } from '../../../checker/evidence.ts';
 import { applies } from '../../../checker/expectations.ts';
 import { clockSlackUs, isUnreported } from '../../../checker/generators.ts';
+import { withGeneratorStalls } from '../../../checker/guards/generator-stalls.ts';
 import { isAcknowledged } from '../../../checker/history.ts';
 import { concurrentFaults, type IndexedFault, type RunIndex } from '../../../checker/run-index.ts';
 import { formatMs } from '../../../model/duration.ts';
@@ -27,7 +28,9 @@ export function pubsubOver(counter: Workload): Workload {
         check(windows, dataKept) {
           const result = analysis.check(windows, dataKept);
           const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
-          const own = injected.map((fault) => subscribersFinding(run, fault));
+          const own = injected.map((fault) =>
+            withGeneratorStalls(run, fault, (one) => subscribersFinding(one, fault)),
+          );
           return { ...result, findings: [...result.findings, ...own] };
         },
       };

@@ -2,6 +2,7 @@ import { latenciesOf } from '../../../checker/availability/latencies.ts';
 import { longestOutageMs } from '../../../checker/availability/outage/longest-gaps.ts';
 import { accountsOf } from '../../../checker/counter/accounting.ts';
 import { effectsOf } from '../../../checker/counter/analysis.ts';
+import { withGeneratorStalls } from '../../../checker/guards/generator-stalls.ts';
 import { faultOfOperation, type RunIndex } from '../../../checker/run-index.ts';
 import type { OperationTotals } from '../../../model/report.ts';
 import type { Analysis, Workload } from '../../workload.ts';
@@ -45,7 +46,9 @@ function analyse(run: RunIndex): Analysis {
       const findings = dataKept
         ? [
             processedFinding(run, queues, deliveries, losses),
-            ...injected.map((fault) => resumeFinding(run, fault, deliveries)),
+            ...injected.map((fault) =>
+              withGeneratorStalls(run, fault, (one) => resumeFinding(one, fault, deliveries)),
+            ),
           ]
         : [];
       return {

@@ -28,6 +28,12 @@ export interface GeneratedOptions {
   /** With `goesOn` only its reports end, as when its connection breaks. */
   readonly deaths?: readonly (Moment & { readonly goesOn?: boolean })[];
   readonly stall?: Moment & { readonly forMs: number };
+  /** From then on it gets no connection; without `generator`, none does. */
+  readonly cutOff?: Partial<Moment> & {
+    readonly atMs: number;
+    readonly forMs?: number;
+    readonly error: string;
+  };
   /** Its clock jumps, and the run notices at the next echo. */
   readonly step?: Moment & { readonly byMs: number };
   readonly script?: Omit<ScriptOptions, 'history' | 'events' | 'endMs'>;
@@ -158,7 +164,7 @@ function clockOf(generator: number, { echoMs = 1, step }: GeneratedOptions, rand
 }
 
 function sendRequests(options: GeneratedOptions, random: Random): readonly Request[] {
-  const { count, stall, deaths, refuses, script } = options;
+  const { count, stall, cutOff, deaths, refuses, script } = options;
   const writableMs = script?.promotedMs ?? 27_600;
   return Array.from({ length: (loadMs.to - loadMs.from) / slotMs }, (_, slot) => {
     const { key, slot: hashSlot } = loadKeys[slot % loadKeys.length] ?? loadKeys[0];
@@ -171,7 +177,13 @@ function sendRequests(options: GeneratedOptions, random: Random): readonly Reque
     const isOfVictim = hashSlot <= 5460;
     const isDown = isOfVictim && appliedMs >= times.stopped && appliedMs < writableMs;
     const isLate = startMs - dueMs > plan.load.requestTimeoutMs;
-    const error = isLate ? notSent : isDown || refuses?.(key, appliedMs) ? 'CLUSTERDOWN' : null;
+    const answer = isDown || refuses?.(key, appliedMs) ? 'CLUSTERDOWN' : null;
+    const isCutOff =
+      cutOff &&
+      (cutOff.generator ?? generator) === generator &&
+      dueMs >= cutOff.atMs &&
+      dueMs < cutOff.atMs + (cutOff.forMs ?? loadMs.to);
+    const error = isLate ? notSent : isCutOff ? cutOff.error : answer;
     const isDead = deaths?.some((d) => d.generator === generator && !d.goesOn && startMs > d.atMs);
     return {
       ...{ id: `o${slot}`, key, generator, dueMs, startMs, isOfVictim, error },

@@ -62,7 +62,29 @@ describe('a generator that stalls', () => {
   test('is no outage, although no sample shows it', () => {
     const evaluation = judged({ count: 4, stall: { generator: 2, atMs: 30_000, forMs: 17_000 } });
     expect(failedChecks(evaluation)).toEqual([]);
-    expect(check(evaluation, outage)).toMatchObject({ verdict: 'inconclusive', starved: true });
+    const finding = check(evaluation, outage);
+    expect(finding.verdict).toBe('inconclusive');
+    expect(finding.observed).toMatch(/; generator 2 was behind its schedule for 17\.0s/);
+    expect(finding.starved).toBeUndefined();
+  });
+
+  const stall = { generator: 2, atMs: 22_000, forMs: 9000 };
+
+  test('gives Redis no more time to recover', () => {
+    const script: GeneratedOptions['script'] = {
+      plan: (plan) => ({ ...plan, assert: { ...plan.assert, greenWithinMs: 4000 } }),
+    };
+    const failed = failedChecks(judged({ count: 3, script }));
+    expect(failed).toContain('topology-converged');
+    expect(failedChecks(judged({ count: 3, script, stall }))).toEqual(failed);
+  });
+
+  test('does not pass an app that finds its master too late', () => {
+    const script = { name: 'all-delete' } as const;
+    const refuses = (key: string, ms: number) => key === 'hits' && ms > 21_000 && ms < 44_000;
+    const late = { count: 4, script, refuses };
+    expect(check(judged(late), outage).verdict).toBe('fail');
+    expect(check(judged({ ...late, stall }), outage).verdict).toBe('inconclusive');
   });
 
   test('does not lengthen the outage of Redis that client libraries are compared with', () => {
@@ -95,9 +117,27 @@ describe('a generator that stalls', () => {
       ...{ scheduled: 0, started: 0, inFlight: 0 },
     });
     const events = [sample(1e6, 0, 0), sample(1.99e6, 1, 0), sample(2e6, 0, 900_000)];
-    expect(indexEvidence({ ...generatedRun({ count: 2 }), events }).stalls).toEqual([
-      { fromUs: 1e6, toUs: 2e6, share: 1 },
-    ]);
+    const run = indexEvidence({ ...generatedRun({ count: 2 }), events });
+    expect(run.generators?.stalls).toMatchObject([{ generator: 0, fromUs: 1e6, toUs: 2e6 }]);
+    expect(run.stalls).toEqual([]);
+  });
+});
+
+describe.each([3, 4])('one of %i generators that cannot reach the app', (count) => {
+  const found = (cutOff: { generator?: number; forMs?: number; error: string }) =>
+    check(judged({ count, cutOff: { ...cutOff, atMs: 30_000 } }), outage);
+
+  test.each(['connect-timeout', 'EHOSTUNREACH'])('is no outage: %s', (error) => {
+    expect(found({ generator: 2, error })).toMatchObject({
+      verdict: 'inconclusive',
+      observed: expect.stringMatching(/generator 2 could not reach the app for (19\.\d|20\.0)s/),
+    });
+  });
+
+  test('is one if its connections are refused, or if none reaches it', () => {
+    expect(found({ generator: 2, error: 'ECONNREFUSED' }).verdict).toBe('fail');
+    expect(found({ error: 'connect-timeout' }).verdict).toBe('fail');
+    expect(found({ error: 'connect-timeout', forMs: 16_000 }).verdict).toBe('fail');
   });
 });
 

@@ -43,3 +43,19 @@ test('they say what a lost generator left unreported, which the charts do not sh
   }
   expect(new Set(loadRates(evidence.run.history, 10)?.unknown)).toEqual(new Set([0]));
 });
+
+test('they claim no LoadBalancer, which the generators do not use', () => {
+  const { texts } = reportOf({ count: 4 });
+  for (const text of texts) {
+    expect(text).not.toContain('LoadBalancer');
+    expect(text).toContain('the app’s Service');
+  }
+});
+
+test('they blame a late generator, and not the host', () => {
+  const { texts } = reportOf({ count: 4, stall: { generator: 2, atMs: 30_000, forMs: 17_000 } });
+  for (const text of texts) {
+    expect(text).not.toMatch(/host was overloaded|host itself/);
+    expect(text).toContain('generator 2 was behind its schedule');
+  }
+});
