@@ -17,37 +17,27 @@ const service = (metadata: object = {}, status: object = {}, port = 80): LoadBal
   status,
 });
 const event = (type: string, message = '') => ({ type, message }) as unknown as KubeObject;
-const pending: Unanswered = { service: service(), events: [], ageMs: 20_000, address: null };
-const address = { host: '10.1.2.3', isPrivate: true, silentMs: 30_000 };
+const pending: Unanswered = { service: service(), events: [], ageMs: 20_000 };
 
-test.each<[string, Partial<Unanswered>, string]>([
-  ['no controller has marked it', {}, 'no controller gives LoadBalancer Service shop an address'],
-  ['nor may we read Events', { events: null }, 'no controller gives'],
-  [
-    'its controller failed',
-    { events: [event('Normal'), event('Warning', 'no available IPs')] },
-    'gets no address (no available IPs)',
-  ],
-  ['its private address is silent', { address }, 'the private address 10.1.2.3'],
-])('gives up a LoadBalancer when %s', (_, known, why) => {
-  expect(hopeless({ ...pending, ...known })).toContain(why);
+test.each([[[]], [null]])('gives up a LoadBalancer that no controller has marked: %j', (events) => {
+  expect(hopeless({ ...pending, events })).toBe(
+    'no controller gives LoadBalancer Service shop an address',
+  );
 });
 
 test.each<[string, Partial<Unanswered>]>([
   ['it is new', { ageMs: 14_000 }],
   ['it has a finalizer', { service: service({ finalizers: ['lb.example/cleanup'] }) }],
   ['it has a condition', { service: service({}, { conditions: [{ type: 'Provisioning' }] }) }],
-  ['its controller tries again', { events: [event('Warning'), event('Normal')] }],
-  ['its private address is new', { address: { ...address, silentMs: 29_000 } }],
-  ['its address is public', { address: { ...address, isPrivate: false } }],
+  ['its controller failed, and may try again', { events: [event('Normal'), event('Warning')] }],
 ])('keeps waiting when %s', (_, known) => {
   expect(hopeless({ ...pending, ...known })).toBeNull();
 });
 
-async function asked(found: object, endpoints: readonly object[] = [{}]) {
+async function asked(found: object, endpoints: readonly object[] = [{}], events: object[] = []) {
   const api = await scriptedApi({
     answer({ url = '' }, response) {
-      const items = url.includes('endpointslices') ? [{ metadata: {}, endpoints }] : [];
+      const items = url.includes('endpointslices') ? [{ metadata: {}, endpoints }] : events;
       response.end(JSON.stringify(url.includes('/services/') ? found : { items }));
     },
   });
@@ -64,6 +54,10 @@ test('reads the evidence from the cluster, and ends at the deadline', async () =
   expect(await asked(service())).toContain('no controller');
   expect(await asked(service({ finalizers: ['lb.example/cleanup'] }))).toContain(
     'no address after',
+  );
+  const warning = { ...event('Warning', 'no available IPs'), involvedObject: { uid: 'u' } };
+  expect(await asked(service(), [], [{ ...warning, metadata: {} }])).toMatch(
+    /no address after .* \(no available IPs\)$/,
   );
 });
 
