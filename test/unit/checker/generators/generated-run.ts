@@ -10,6 +10,7 @@ import { idOf, loadKeys, plan, times } from '../script-plan.ts';
 export interface GeneratedOptions {
   readonly seed?: number;
   readonly count: number;
+  readonly loadMs?: typeof wholeLoadMs;
   /** The longest way of an echo, which bounds a clock's error. */
   readonly echoMs?: number;
   /** A user's page, which keeps no ledger. */
@@ -44,10 +45,11 @@ interface Moment {
   readonly atMs: number;
 }
 
-export const loadMs = { from: 6000, to: 50_000 };
+const wholeLoadMs = { from: 6000, to: 50_000 };
 const slotMs = 1000 / plan.load.rate;
 const echoEveryMs = 5000;
 const maxOffsetMs = 200;
+const nodes = [0, 1, 2, 3].map((index) => `${idOf(index)}@10.0.0.9:6379`);
 const us = (ms: number) => Math.round(ms * 1000);
 
 /** A request as it really happened. */
@@ -66,7 +68,7 @@ interface Request {
 }
 
 export function generatedRun(options: GeneratedOptions): ScriptedEvidence {
-  const { count, lostFromMs, page, script } = options;
+  const { count, lostFromMs, page, script, loadMs = wholeLoadMs } = options;
   const random = seededRandom(options.seed ?? 1);
   const clocks = Array.from({ length: count }, (_, pod) => clockOf(pod, options, random));
   const requests = sendRequests(options, random);
@@ -77,23 +79,25 @@ export function generatedRun(options: GeneratedOptions): ScriptedEvidence {
   const operations = requests.map((request): Operation => {
     const { id, key, generator, dueMs, startMs, endMs, error } = request;
     const clock = clocks[generator] as Clock;
-    const common = { id, key, worker: 0, generator, value: null, node: null };
-    if (!isReported(generator, endMs)) {
-      const slot = { intendedUs: us(dueMs), startUs: us(dueMs), endUs: us(dueMs) };
-      const { clockErrorUs } = clock.at(0);
-      return { ...common, ...slot, outcome: 'indeterminate', error: notReported, clockErrorUs };
-    }
-    const { offUs, clockErrorUs } = clock.at(endMs);
-    const node = `${idOf(!request.isOfVictim ? 1 : startMs < times.stopped ? 0 : 3)}@10.0.0.9:6379`;
+    const isKnown = isReported(generator, endMs);
+    const isOk = isKnown && error === null;
+    const { offUs, clockErrorUs } = clock.at(isKnown ? endMs : 0);
+    const node = nodes[!request.isOfVictim ? 1 : startMs < times.stopped ? 0 : 3] ?? null;
+    const timeOf = (ms: number) => (isKnown ? us(ms) + offUs : us(dueMs));
+    // No spread, which makes the objects slow to build and to read.
     return {
-      ...common,
-      intendedUs: us(dueMs) + offUs,
-      startUs: us(startMs) + offUs,
-      endUs: us(endMs) + offUs,
+      id,
+      key,
+      worker: 0,
+      intendedUs: timeOf(dueMs),
+      startUs: timeOf(startMs),
+      endUs: timeOf(endMs),
+      outcome: isOk ? 'ok' : isKnown ? 'rejected' : 'indeterminate',
+      value: isOk ? (request.value ?? null) : null,
+      error: isKnown ? error : notReported,
+      node: isOk ? node : null,
+      generator,
       clockErrorUs,
-      error,
-      outcome: error === null ? 'ok' : 'rejected',
-      ...(error === null && { value: request.value ?? null, node }),
     };
   });
 
@@ -137,7 +141,11 @@ export function generatedRun(options: GeneratedOptions): ScriptedEvidence {
 type Clock = ReturnType<typeof clockOf>;
 
 /** A clock with an offset, measured as a run does. The two ways of an echo differ in length. */
-function clockOf(generator: number, { echoMs = 1, step }: GeneratedOptions, random: Random) {
+function clockOf(
+  generator: number,
+  { echoMs = 1, step, loadMs = wholeLoadMs }: GeneratedOptions,
+  random: Random,
+) {
   const baseMs = (2 * random.next() - 1) * maxOffsetMs;
   const offsetMs = (ms: number) =>
     baseMs - (step?.generator === generator && ms >= step.atMs ? step.byMs : 0);
@@ -164,7 +172,7 @@ function clockOf(generator: number, { echoMs = 1, step }: GeneratedOptions, rand
 }
 
 function sendRequests(options: GeneratedOptions, random: Random): readonly Request[] {
-  const { count, stall, cutOff, deaths, refuses, script } = options;
+  const { count, stall, cutOff, deaths, refuses, script, loadMs = wholeLoadMs } = options;
   const writableMs = script?.promotedMs ?? 27_600;
   return Array.from({ length: (loadMs.to - loadMs.from) / slotMs }, (_, slot) => {
     const { key, slot: hashSlot } = loadKeys[slot % loadKeys.length] ?? loadKeys[0];
@@ -186,7 +194,13 @@ function sendRequests(options: GeneratedOptions, random: Random): readonly Reque
     const error = isLate ? notSent : isCutOff ? cutOff.error : answer;
     const isDead = deaths?.some((d) => d.generator === generator && !d.goesOn && startMs > d.atMs);
     return {
-      ...{ id: `o${slot}`, key, generator, dueMs, startMs, isOfVictim, error },
+      id: `o${slot}`,
+      key,
+      generator,
+      dueMs,
+      startMs,
+      isOfVictim,
+      error,
       endMs: appliedMs + 10 * random.next(),
       appliedMs: error === null && !isDead ? [appliedMs] : [],
     };

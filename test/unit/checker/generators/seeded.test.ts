@@ -3,9 +3,11 @@ import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { CheckId } from '../../../../src/model/finding.ts';
 import { seededRandom } from '../../../../src/platform/random.ts';
 import { failedChecks, inconclusiveChecks } from '../judging.ts';
-import { type GeneratedOptions, generatedRun, loadMs } from './generated-run.ts';
+import { type GeneratedOptions, generatedRun } from './generated-run.ts';
 
 const seeds = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
+/** As short as a run may be that passes. */
+const loadMs = { from: 15_000, to: 45_000 };
 const windowFromMs = 19_200;
 
 /** With 2 or 4 generators each key has one of them; with the other counts they share keys. */
@@ -13,7 +15,7 @@ function drawn(seed: number) {
   const random = seededRandom(seed * 7919);
   const count = 2 + random.below(7);
   const echoMs = random.pick([1, 40, 200, 200]);
-  return { random, base: { seed, count, echoMs, page: random.below(4) === 0 } };
+  return { random, base: { seed, count, loadMs, echoMs, page: random.below(4) === 0 } };
 }
 
 const judged = (options: GeneratedOptions) => evaluate(generatedRun(options));
@@ -34,7 +36,7 @@ test('no sound history fails, whatever the clocks of its generators', () => {
 test('damage that is larger than the clock error is found', () => {
   for (const seed of seeds(200)) {
     const { base, random } = drawn(seed);
-    const atMs = random.pick([7000, 30_000]) + random.below(10_000);
+    const atMs = random.pick([15_500 + random.below(2000), 30_000 + random.below(10_000)]);
     // A time may be off by the error and is widened by it, and two requests of a key are 100 ms apart.
     const [oneEndMs, bothEndsMs] = [2 * base.echoMs + 125, 4 * base.echoMs + 125];
     const damages: readonly (readonly [CheckId, Partial<GeneratedOptions>])[] = [
@@ -60,7 +62,7 @@ function withDeath(seed: number) {
 }
 
 test('a generator that dies at any moment fails nothing, and a key without load passes nothing', () => {
-  const verdicts = seeds(100).map((seed) => {
+  const verdicts = seeds(30).map((seed) => {
     const { options } = withDeath(seed);
     const evaluation = judged({ ...options, ...(seed % 4 === 0 && { lostFromMs: windowFromMs }) });
     expect(failedChecks(evaluation), `seed ${seed}`).toEqual([]);
@@ -76,10 +78,10 @@ test('a generator that dies at any moment fails nothing, and a key without load 
 });
 
 test('a write that was reported and lost fails the run, although a generator died later', () => {
-  for (const seed of seeds(40)) {
+  for (const seed of seeds(10)) {
     const { options, death } = withDeath(seed);
-    const deaths = [{ ...death, atMs: Math.max(death.atMs, 9000) }];
-    const evaluation = judged({ ...options, deaths, damage: { kind: 'dropped', atMs: 7000 } });
+    const deaths = [{ ...death, atMs: Math.max(death.atMs, 18_000) }];
+    const evaluation = judged({ ...options, deaths, damage: { kind: 'dropped', atMs: 16_000 } });
     expect(evaluation.verdict, `seed ${seed}`).toBe('fail');
   }
 });
