@@ -136,11 +136,17 @@ export type Report = {
       readonly appVersion: null | string;
       readonly release: string;
     }> | undefined;
+    readonly images?: ReadonlyArray<string> | undefined;
+    readonly manifests?: ReadonlyArray<{
+      readonly object: string;
+      readonly sha256: string;
+    }> | undefined;
     readonly fidelity: ReadonlyArray<string>;
     readonly host: {
       readonly platform: string;
       readonly cpus: number;
       readonly node: string;
+      readonly stalledShare?: number | undefined;
     };
     readonly clockErrorMs: null | number;
   };
@@ -219,6 +225,12 @@ export type Report = {
       readonly longestPauseMs: null | number;
     };
     readonly missedMessages?: number | undefined;
+    readonly generators?: undefined | {
+      readonly count: number;
+      readonly clockErrorMs: number;
+      readonly lost: number;
+      readonly unreported: number;
+    };
   };
   readonly warnings?: ReadonlyArray<Warning> | undefined;
   readonly schemaVersion: 1;
@@ -231,6 +243,7 @@ export type Report = {
       readonly evictAfterMs: null | number;
       readonly nodeImage: null | string;
       readonly kindVersion: null | string;
+      readonly reuseCluster?: string | undefined;
       readonly kubeconfig: null | string;
       readonly context: null | string;
       readonly allowContext: null | string;
@@ -258,6 +271,7 @@ export type Report = {
       readonly nodeTimeoutMs: null | number;
       readonly storageClass?: string | undefined;
       readonly form: "auto" | "self" | "tool";
+      readonly clusterReplicas?: number | undefined;
       readonly auth: null | {
         readonly kind: "env";
         readonly variable: string;
@@ -412,6 +426,7 @@ export type Report = {
       readonly port: null | string;
       readonly path: null | string;
       readonly key: null | string;
+      readonly generators?: number | undefined;
       readonly through?: string | undefined;
       readonly waitReplicas?: number | undefined;
       readonly pods?: number | undefined;
@@ -430,12 +445,14 @@ export type Report = {
     readonly assert: {
       readonly outageBudgetMs: null | number;
       readonly greenWithinMs?: null | number | undefined;
+      readonly subscribers?: ReadonlyArray<string> | undefined;
       readonly projectToBytes?: number | undefined;
       readonly loss: "strict" | "window";
       readonly mustFail?: ReadonlyArray<CheckId> | undefined;
     };
     readonly seed: number;
     readonly reportDir: string;
+    readonly compress?: boolean | undefined;
     readonly keep: "always" | "never" | "on-failure";
   };
   readonly data?: undefined | {
@@ -608,6 +625,10 @@ export type Report = {
       readonly cause: string;
       readonly summary: string;
     }>;
+    readonly notAddressed?: ReadonlyArray<{
+      readonly check: string;
+      readonly cause?: string | undefined;
+    }> | undefined;
     readonly verification?: undefined | {
       readonly verdict: "error" | "fail" | "inconclusive" | "pass";
       readonly reasons: ReadonlyArray<string>;
