@@ -2,6 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { measurePage } from '../test/support/performance/page.ts';
+import { writeScaledCampaign } from '../test/support/performance/scaled-campaign.ts';
 import type { Measured } from './judge-report.ts';
 import { writeScaledReport } from './scaled-report.ts';
 
@@ -32,5 +34,12 @@ if (import.meta.main) {
       'judge / read': Number((row.decideCpuMs / row.readCpuMs).toFixed(2)),
       'peak RSS, MB': row.maxRssMb,
     })),
+  );
+  // A checker that went through all events for each fault would take 16 times as long.
+  const [shortMs = 0, longMs = 0] = [10, 40].map(
+    (cycles) => measurePage((dir) => writeScaledCampaign(dir, cycles, 1)).decideCpuMs,
+  );
+  console.log(
+    `four times as many faults take ${(longMs / shortMs).toFixed(1)} times as long to judge`,
   );
 }
