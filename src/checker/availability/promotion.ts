@@ -261,7 +261,7 @@ function naturalResult(
     observed,
     ...(early
       ? {
-          note: `${observed}, less than the ${formatMs(prediction.lowMs)} that a failover takes: either the set-up hands over on purpose when it stops, or the pod came back as another node`,
+          note: `${observed}, less than the ${formatMs(prediction.lowMs)} that a failover takes: the set-up hands over when it stops or waits for a failover when it starts, or the pod came back as another node`,
         }
       : {}),
   };

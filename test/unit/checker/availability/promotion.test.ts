@@ -194,7 +194,7 @@ describe('a natural delete', () => {
     expect(judged({}, promoted, [back(25_999)])).toMatchObject({
       verdict: 'pass',
       observed: 'a replica was promoted; the pod was away for 6.0s',
-      note: 'a replica was promoted; the pod was away for 6.0s, less than the 6.0s that a failover takes: either the set-up hands over on purpose when it stops, or the pod came back as another node',
+      note: 'a replica was promoted; the pod was away for 6.0s, less than the 6.0s that a failover takes: the set-up hands over when it stops or waits for a failover when it starts, or the pod came back as another node',
     });
     expect(judged({}, promoted, [back(26_000)])?.note).toBeUndefined();
     expect(judged({}, promoted)?.note).toBeUndefined();
