@@ -123,6 +123,8 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   ],
   // Takes minutes, so only the script's name is checked.
   'npm run bench:fill -- 100Mi 1Gi': ['package.json', '"bench:fill"'],
+  'npm run bench:scale': ['package.json', '"bench:scale"'],
+  'npm run bench:kind': ['package.json', '"bench:kind"'],
   'npm run bench:clients': ['package.json', '"bench:clients"'],
   'run --client ioredis --client ioredis:tuned': [
     'test/integration/clients.test.ts',
