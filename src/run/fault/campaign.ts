@@ -1,17 +1,23 @@
+import { takeovers } from '../../checker/availability/takeovers.ts';
+import { stallWindows } from '../../checker/data/loss-window.ts';
+import { indexEvidence } from '../../checker/index-evidence.ts';
+import { phaseUs } from '../../checker/phases.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import { randomOfFault } from '../../fault/draw.ts';
 import { formatMs } from '../../model/duration.ts';
 import { overlapping, stepOfNumber, stepsOf } from '../../model/fault-step.ts';
-import { hostStalls, stalledUs } from '../../rules/host-stall.ts';
 import { wantedFaults } from '../../topology/plain-delete.ts';
 import { workloadFor } from '../../workload/catalogue.ts';
 import { NoFaultTarget, type TopologyContext } from '../context.ts';
+import { topologyNow } from '../setup/start/detect-topology.ts';
 
 /** The part of the run's context that a campaign needs. */
 export interface CampaignContext
   extends Pick<TopologyContext, 'plan' | 'clock' | 'recorder' | 'progress' | 'signal'> {
   readonly topology: Pick<TopologyContext['topology'], 'failovers' | 'defaults' | 'timing'>;
-  readonly setup: { readonly app: Pick<TopologyContext['setup']['app'], 'own'> };
+  readonly setup: Pick<TopologyContext['setup'], 'topology'> & {
+    readonly app: Pick<TopologyContext['setup']['app'], 'own'>;
+  };
 }
 
 /** What a campaign is made of. */
@@ -44,7 +50,7 @@ export async function campaign(
   ) {
     const violation =
       number > 1 && !faults.keepGoing && !mayLoseWrites(context) ? contradiction() : null;
-    if (violation !== null && !stallExceedsNodeTimeout(context))
+    if (violation !== null && !stallReplacedMaster(context))
       return end(context, `no more faults after ${number - 1}: ${violation}`);
     await pause(context, number);
     try {
@@ -70,13 +76,14 @@ function mayLoseWrites({ plan, setup }: CampaignContext): boolean {
 }
 
 /**
- * Whether host stalls add up to the node timeout. Healthy masters may then have been replaced,
- * which also makes counters repeat (stallWindows in the checker).
+ * Whether a healthy master was replaced while the host was stalled. That makes counters repeat too,
+ * and the checker does not hold it against the set-up.
  */
-function stallExceedsNodeTimeout({ plan, recorder, topology }: CampaignContext): boolean {
-  const silenceMs = plan.setup.nodeTimeoutMs ?? topology.defaults.silenceMs;
-  const stalls = hostStalls(recorder.events);
-  return stalledUs(stalls, 0, Number.POSITIVE_INFINITY) >= silenceMs * 1000;
+function stallReplacedMaster({ plan, setup, recorder: { events } }: CampaignContext): boolean {
+  const topology = topologyNow(setup.topology, events);
+  const run = indexEvidence({ plan, topology, events, operations: [] });
+  const load = { fromUs: phaseUs(events, 'load-before', 'begin') ?? 0, toUs: run.endUs };
+  return stallWindows({ ...run, takeovers: takeovers({ ...run, load }) }).length > 0;
 }
 
 /**

@@ -5,7 +5,8 @@ import type { FaultPlan } from '../../../../src/model/fault-step.ts';
 import { NoFaultTarget } from '../../../../src/run/context.ts';
 import { type CampaignContext, campaign, jitterMs } from '../../../../src/run/fault/campaign.ts';
 import { clusterTopology } from '../../../../src/topology/cluster/cluster.ts';
-import { plan } from '../../checker/script-plan.ts';
+import { type ViewChange, viewEvent } from '../../checker/script-cluster.ts';
+import { ipOf, plan } from '../../checker/script-plan.ts';
 
 /** A campaign on a simulated clock; each fault takes 10 s. */
 async function run(
@@ -18,6 +19,8 @@ async function run(
     readonly forgetful?: boolean;
     /** The length of a host stall, in seconds. */
     readonly stillSeconds?: number;
+    /** When a master that no fault hit turned into a replica, ms. */
+    readonly replacedAtMs?: number;
   } = {},
 ) {
   let nowUs = 0;
@@ -26,6 +29,17 @@ async function run(
   const events: RunEvent[] = Array.from({ length: deeds.stillSeconds ?? 0 }, (_, second) => ({
     ...{ atUs: (second + 1) * 1e6, kind: 'host', loopLagMs: 900, steal: 0, cpuPressure: 1 },
   })) as RunEvent[];
+  if (deeds.replacedAtMs !== undefined) {
+    const now = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
+    const demoted: ViewChange = (_pod, _ms, server) => ({
+      ...server,
+      replication: { ...server.replication, role: 'slave' },
+    });
+    events.push(
+      { ...viewEvent(1, 0, now, undefined), atUs: 0 } as RunEvent,
+      { ...viewEvent(1, 0, now, demoted), atUs: deeds.replacedAtMs * 1000 } as RunEvent,
+    );
+  }
   const context: CampaignContext = {
     plan: {
       ...plan,
@@ -52,7 +66,7 @@ async function run(
       timing: clusterTopology.timing,
       defaults: { silenceMs: 5000, known: true },
     },
-    setup: { app: { own: deeds.ownApp ?? true } },
+    setup: { topology: 'cluster', app: { own: deeds.ownApp ?? true } },
   };
   await campaign(context, {
     failover: async (number) => {
@@ -122,10 +136,17 @@ describe('when it ends early', () => {
     expect((await run({ failovers: 3, name: 'process-kill' }, after)).done).toHaveLength(3);
     expect((await run({ failovers: 3 }, { ...after, ownApp: false })).done).toHaveLength(3);
   });
-  test('continues when a host stall exceeded the node timeout', async () => {
-    const after = { contradictionAfter: 1 };
-    expect((await run({ failovers: 3 }, { ...after, stillSeconds: 6 })).done).toHaveLength(3);
-    expect((await run({ failovers: 3 }, { ...after, stillSeconds: 3 })).done).toHaveLength(1);
+  test('continues when a host stall made the cluster replace a healthy master', async () => {
+    const deeds = { contradictionAfter: 1, stillSeconds: 6, replacedAtMs: 7000 };
+    expect((await run({ failovers: 3 }, deeds)).done).toHaveLength(3);
+  });
+  test.each([
+    ['a stall that replaced no master', { stillSeconds: 6 }],
+    ['a master that was replaced without a stall', { replacedAtMs: 7000 }],
+    ['a master that was replaced long after a stall', { stillSeconds: 6, replacedAtMs: 60_000 }],
+  ])('stops despite %s', async (_, deeds) => {
+    const { done } = await run({ failovers: 3 }, { contradictionAfter: 1, ...deeds });
+    expect(done).toHaveLength(1);
   });
   test('stops without an error when no target is left', async () => {
     const { done, notes } = await run({ failovers: 5 }, { nothingLeftAt: 3 });
