@@ -83,6 +83,8 @@ function containerState(entry: JsonMap): ContainerState {
       : 'waiting';
   const detail = asMap(current[state]);
   const last = asMap(entry.lastState).terminated;
+  // A container that never ran has no log, and the kubelet's back-off message hides the runtime's.
+  const neverRan = detail.reason === 'CrashLoopBackOff' && asMap(last).reason === 'StartError';
   const imageDigest = /sha256:[0-9a-f]{64}$/.exec(asText(entry.imageID) ?? '')?.[0];
   return {
     name: asText(entry.name) ?? '',
@@ -90,7 +92,7 @@ function containerState(entry: JsonMap): ContainerState {
     ...(imageDigest && { imageDigest }),
     state,
     reason: state === 'running' ? null : asText(detail.reason) || null,
-    message: asText(detail.message) || null,
+    message: (neverRan && asText(asMap(last).message)) || asText(detail.message) || null,
     exitCode: asNumber(detail.exitCode),
     restarts: asNumber(entry.restartCount) ?? 0,
     ready: entry.ready === true,

@@ -161,3 +161,21 @@ describe('podState', () => {
     });
   });
 });
+
+describe('the message of a container in back-off', () => {
+  const messageAfter = (reason: string, message: string) => {
+    const state = { waiting: { reason: 'CrashLoopBackOff', message: 'back-off 20s' } };
+    const lastState = { terminated: { reason, exitCode: 128, message } };
+    const containerStatuses = [{ name: 'sentinel', state, lastState }];
+    return podState(pod({ containerStatuses })).containers[0]?.message;
+  };
+
+  it('is the runtime’s when the program could not be started', () => {
+    const missing = 'exec: "redis-sentinel": executable file not found in $PATH';
+    expect(messageAfter('StartError', missing)).toBe(missing);
+  });
+
+  it('is the kubelet’s when the program ran', () => {
+    expect(messageAfter('Error', 'its termination log')).toBe('back-off 20s');
+  });
+});
