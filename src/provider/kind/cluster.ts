@@ -191,7 +191,7 @@ export async function undoKindCluster(undo: Undo, signal: AbortSignal): Promise<
   }
   if (nodeId !== undefined) {
     const nodes = await nodeContainers(provider, name, signal);
-    // Ours is gone, and somebody has created another of its name.
+    // Our cluster is gone, and another has been created under its name.
     if (nodes.length > 0 && nodes.every(({ id }) => id !== nodeId)) return;
   }
   await deleteKindCluster(provider, name, kubeconfig, signal);

@@ -87,7 +87,7 @@ export async function openReusedKind(options: ReuseOptions): Promise<ApiProvider
   await options.settleDeadRuns();
   await refuseTakenName(runtime, clusterName, signal);
   return withNewCluster(options, host, journal, async (undoId) => {
-    // With it, this cluster is told from one that somebody creates later under its name.
+    // It distinguishes this cluster from a later one with the same name.
     const [node] = await nodeContainers(runtime.program, clusterName, signal);
     const provider = await attach(options, host, borrowing(options, host, null));
     await journal.record({ ...record, nodeId: node?.id });
