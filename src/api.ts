@@ -54,7 +54,7 @@ export interface RunOptions extends SetupOptions {
   readonly failovers?: number | undefined;
   /** Requests per second. */
   readonly rate?: number | undefined;
-  readonly loss?: 'window' | 'strict' | undefined;
+  readonly loss?: 'window' | 'strict' | 'any' | undefined;
   /** A duration with its unit, such as `10s`. */
   readonly outageBudget?: string | undefined;
   readonly seed?: number | undefined;

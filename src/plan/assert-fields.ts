@@ -27,9 +27,10 @@ export const assertFields = {
     path: 'assert.loss',
     flag: 'loss',
     placeholder: 'RULE',
-    codec: choice(['window', 'strict']),
+    codec: choice(['window', 'strict', 'any']),
     defaultText: 'window',
-    description: "which acknowledged writes may be lost: those of the fault's window, or none",
+    description:
+      "which acknowledged writes may be lost: those of the fault's window, none (strict), or any, as in a cache",
     of: (plan) => plan.assert.loss,
   },
   mustFail: {

@@ -235,7 +235,7 @@ export const plan = object('The plan as carried out', {
       list(text('Channel, or prefix with *'), 'Subscriptions that must resume'),
     ),
     projectToBytes: optional(count('Size of the data to project the measured rates to, bytes')),
-    loss: oneOf(['strict', 'window'], 'Whether any acknowledged write may be lost'),
+    loss: oneOf(['strict', 'window', 'any'], 'Which acknowledged writes may be lost'),
     mustFail: optional(list(oneOf(checkIds, 'Check'), 'Checks that must fail for the run to pass')),
   }),
   seed: number('Seed of all choices'),
