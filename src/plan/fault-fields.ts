@@ -27,7 +27,9 @@ export const faultFields = {
     codec: choice(faultNames),
     defaultText: defaultFault,
     description: `the fault to inject (${defaultFault}: the master that owns hits)`,
-    of: (plan) => plan.faults.name,
+    // A plan file that spelled the default out would accept the loss of an existing set-up's data.
+    of: ({ faults, setup }) =>
+      setup.existing && faults.name === defaultFault && !faults.named ? null : faults.name,
   },
   hold: {
     path: 'faults.hold',

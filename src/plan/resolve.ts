@@ -113,6 +113,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       ...(values.toValues && { toValues: values.toValues }),
       ...(values.toSet && { toSet: values.toSet }),
       ...(values.operator && { operator: values.operator }),
+      ...(existing && namesDefaultFault(values) && { named: true }),
       keepGoing: values.keepGoing ?? false,
       assertOnly,
       claims: values.claims ?? (shipped ? shippedClaims(values.topology) : ['one-pod']),
@@ -148,6 +149,11 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
     ...(values.compress && { compress: true }),
     keep: values.keep ?? 'never',
   };
+}
+
+/** On an existing set-up, naming a fault accepts what it does to the data. */
+function namesDefaultFault({ fault, beside, steps = [] }: PlanValues): boolean {
+  return [fault, beside, ...steps.map((step) => step.fault)].includes(defaultFault);
 }
 
 /** The two faults that are to be compared, or those for clients; null for any other plan. */

@@ -200,6 +200,9 @@ export const plan = object('The plan as carried out', {
     toValues: optional(list(text('File'), 'Values of the chart after the upgrade')),
     toSet: optional(list(text('KEY=VALUE'), 'Single values that the upgrade adds')),
     operator: optional(orNull(text('Deployment of the operator; null: found'))),
+    named: optional(
+      flag('On an existing set-up: whether the user asked for master-delete by name'),
+    ),
     keepGoing: optional(flag('Whether faults go on after a contradiction')),
   }),
   load: object('The load', {

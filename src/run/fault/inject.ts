@@ -7,19 +7,20 @@ import { faultId, stepOfNumber } from '../../model/fault-step.ts';
 import type { Draw } from '../../model/target.ts';
 import { plainDelete } from '../../topology/plain-delete.ts';
 import type { Expectation } from '../../topology/topology.ts';
-import type { TopologyContext } from '../context.ts';
+import { NoFaultTarget, type TopologyContext } from '../context.ts';
 import type { RunKeys } from '../load/keys.ts';
 import { aimOf, chooseTargets, turnOf } from './choose-targets.ts';
 import { faultDeadlineMs, timingOf } from './fault-timing.ts';
 import { incarnationOf } from './incarnation.ts';
 import { type InjectedFault, recordFault } from './injected.ts';
 import { injectionOf } from './injection.ts';
+import { dataLossRisk } from './only-copy.ts';
 import { injectAndRecordUpgrade } from './upgrade.ts';
 
 /**
  * Injects the nth fault of the plan, counted from 1, into the targets that it chooses at this
  * moment. `inForce` are the faults that it overlaps.
- * @throws NoFaultTarget when no target is left
+ * @throws NoFaultTarget when no target is left, or the fault may destroy an existing set-up's data
  */
 export async function injectFault(
   context: TopologyContext,
@@ -43,6 +44,8 @@ export async function injectFault(
     recordDraw: (draw: Draw) => draws.push(draw),
   };
   const targets = chooseTargets(context, shards, fault, choice, inForce);
+  const risk = await dataLossRisk(context, planned, targets);
+  if (risk !== null) throw new NoFaultTarget(risk);
   const isPlain = number === plainDelete(plan, context.topology, recorder.events);
   const step = isPlain ? { ...planned, hold: 'none' as const } : planned;
   if (isPlain) {

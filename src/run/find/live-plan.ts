@@ -18,6 +18,7 @@ import { openConnection } from '../../redis/open-connection.ts';
 import { recognise, topologyOf } from '../../topology/catalogue.ts';
 import { advance, emptyWorld, type WorldState } from '../../topology/state.ts';
 import type { Topology } from '../../topology/topology.ts';
+import { isUnasked, whyNoTakeover } from '../fault/only-copy.ts';
 import { proxyOf } from '../setup/servers/proxy.ts';
 import type { Setup } from '../setup/setup.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../watch/world.ts';
@@ -119,12 +120,14 @@ export function linesOf(
 
 /** Describes only the first fault, because later targets depend on its outcome. */
 function firstFaultText(
-  { faults, load, seed }: Plan,
+  plan: Plan,
   objects: readonly KubeObject[],
   world: WorldState,
   topology: Topology,
 ): string {
-  const [{ fault, target }] = stepsOf(faults);
+  const { faults, load, seed } = plan;
+  const [step] = stepsOf(faults);
+  const { fault, target } = step;
   try {
     const victims = findFault(fault).choose({
       ...{ topology, world, target, number: 1, turn: 1 },
@@ -134,7 +137,12 @@ function firstFaultText(
       recordDraw: () => {},
     });
     const targets = victims.map((victim) => `${victim.pod} (${targetRoleText(victim)})`).join(', ');
-    return `would begin with ${fault} of ${targets || 'nothing'}, if nothing changes until then`;
+    const begin = `would begin with ${fault} of ${targets || 'nothing'}, if nothing changes until then`;
+    const [master] = victims;
+    const why = master && isUnasked(plan, step) && whyNoTakeover(topology, world, step, master);
+    return why
+      ? `${begin}; but ${why}, so the run refuses unless it has an append-only file on a volume that outlives the pod`
+      : begin;
   } catch (error) {
     return `could not begin with ${fault} now: ${describeError(error)}`;
   }

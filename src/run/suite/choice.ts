@@ -36,7 +36,9 @@ export function chooseRows(
   return battery
     .filter(({ id }) => only?.includes(id) ?? true)
     .map((entry) => {
-      const plan = planOf(base, entry, facts);
+      const unnamed = planOf(base, entry, facts);
+      const isNamed = base.setup.existing && only !== null;
+      const plan = isNamed ? { ...unnamed, faults: { ...unnamed.faults, named: true } } : unnamed;
       const claimed = isClaimed(entry.fault, base.faults.claims);
       const isRisky = base.setup.existing && only === null && (entry.risksData || !claimed);
       const obstacle =

@@ -51,6 +51,15 @@ test('lists the roles, the first target, the keys and the undos of an existing s
   expect(linesOf(given({}), theirs, world)[2]).toContain('request the page of Service web');
 });
 
+test('says when the run may refuse to delete the master', () => {
+  const lineOf = (change: Partial<typeof plan.faults>) => {
+    const asked = given(change);
+    return linesOf({ ...asked, setup: { ...asked.setup, existing: true } }, setup, world)[1];
+  };
+  expect(lineOf({})).toContain('no Sentinel to promote a replica, so the run refuses unless');
+  expect(lineOf({ named: true })).not.toContain('refuses');
+});
+
 test('writes nothing with --assert-only, and reports a fault without a target', () => {
   expect(linesOf(given({ assertOnly: true }), setup, world)[1]).toContain('write no key');
   const target = { kind: 'pod', name: 'redis-7' } as const;

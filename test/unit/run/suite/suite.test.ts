@@ -62,6 +62,13 @@ describe('the choice of rows', () => {
     expect(obstacles(rowsOf(existing, facts, ['all-delete']))).toEqual({});
   });
 
+  test('only --only names a fault for an existing set-up', () => {
+    const named = (values: PlanValues, only?: string[]) =>
+      rowsOf({ ...existing, ...values }, { provider: 'kubeconfig' }, only)[0]?.plan.faults.named;
+    expect(named({}, ['held-delete'])).toBe(true);
+    expect(named({ fault: 'master-delete' })).toBeUndefined();
+  });
+
   test('claimed rows come first', () => {
     expect(rowsOf({ claims: ['all'] })[0]?.id).toBe('all-delete');
   });
