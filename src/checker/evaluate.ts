@@ -15,6 +15,7 @@ import type { Analysis } from '../workload/workload.ts';
 import { failoverStatistics } from './availability/failover-statistics.ts';
 import { failoverTrials } from './availability/failover-trials.ts';
 import { type FaultAccount, faultAccounts } from './availability/fault-account.ts';
+import { survivingGaps } from './availability/outage/surviving-gaps.ts';
 import { compareStopModes } from './availability/stop-modes.ts';
 import { withCause } from './causes/catalogue.ts';
 import { causeContext } from './causes/context.ts';
@@ -134,7 +135,14 @@ export function judge({ run, clients = [], ...analysis }: JoinedEvidence): Evalu
   const findings = after['expected-failure']
     .map((finding, index) => forReport({ ...causes[index], ...finding }))
     .sort((a, b) => checkIds.indexOf(a.id) - checkIds.indexOf(b.id));
-  const records = perFault.flatMap(({ victims }) => victims.map(({ record }) => record));
+  const totals = analysis.totals();
+  // Without a ledger the totals may show a loss, but not which writes it took.
+  const knowsLosses = workload.knowsAllLosses(weighed) && workload.lost.length >= totals.lost;
+  const { records, totals: gaps } = survivingGaps(
+    run,
+    perFault.flatMap(({ victims }) => victims.map(({ record }) => record)),
+    knowsLosses ? workload.lost : null,
+  );
   // A failure that the plan asks for still counts as a failed failover.
   // A client library's failure does not.
   const ofRedis = after['earlier-damage'].filter(({ client }) => client === undefined);
@@ -149,7 +157,7 @@ export function judge({ run, clients = [], ...analysis }: JoinedEvidence): Evalu
       ...record,
       verdict: verdictOf(run.plan.faults, record.id, findings),
     })),
-    operations: withGeneratorTotals(run, analysis.totals()),
+    operations: withGeneratorTotals(run, { ...totals, ...gaps }),
     statistics: failoverStatistics([trials]),
     trials,
     beside: compareStopModes(run, records),

@@ -6,6 +6,8 @@ export type Report = TypeOf<typeof report>;
 
 export type Environment = Report['environment'];
 export type OperationTotals = Report['operations'];
+/** A time in which no write to a key was acknowledged and kept. */
+export type SurvivingGap = NonNullable<Report['faults'][number]['survivingGap']>;
 export type EvidenceFile = Report['evidence'][number];
 export type PhaseTime = Report['phases'][number];
 export type TimeShares = Report['time'];

@@ -15,6 +15,7 @@ import {
 } from './fault-text.ts';
 import { escapedCell } from './markdown.ts';
 import { plural } from './plural.ts';
+import { type Rto, rtoOf } from './rto.ts';
 import { duplicateTally, lostTally, tallyText } from './tally.ts';
 
 export const answerLabels = {
@@ -103,26 +104,47 @@ function faultTargets(report: Report): Answered {
   };
 }
 
-function writeOutage({ operations, faults, checks }: Report): Answered {
-  const { longestOutageMs } = operations;
-  if (longestOutageMs === null) return { answer: 'Not measured', more: 'there was no load' };
+function writeOutage(report: Report): Answered {
+  const { operations, faults, checks } = report;
+  const rto = rtoOf(report);
+  if (rto === null) return { answer: 'Not measured', more: 'there was no load' };
   if (faults.length === 0) {
-    const more = `no fault was injected; the longest gap between writes to a key was ${formatMs(longestOutageMs)}`;
+    const more = `no fault was injected; the longest gap between writes to a key was ${formatMs(rto.ms)}`;
     return { answer: 'Not measured', tone: 'open', more };
   }
   if (!outageDecided(checks)) {
     const doubt = operations.generators?.lost
       ? 'a generator was lost'
       : `${operations.generators ? 'a generator or the host' : 'the host itself'} may have caused it`;
-    const seen = `${formatMs(longestOutageMs)} observed, but ${doubt}`;
+    const seen = `${formatMs(rto.ms)} observed, but ${doubt}`;
     return { answer: 'Not measured', tone: 'open', more: seen };
   }
   const [first, ...others] = faults;
   const outcome = others.length > 0 ? outcomesText(faults) : first ? outcomeText(first) : '';
   return {
-    answer: formatMs(longestOutageMs),
-    more: `the longest of any key${outcome ? `; ${outcome}` : ''}`,
+    answer: `${rto.atLeast === null ? '' : 'At least '}${formatMs(rto.ms)}`,
+    more: [gapText(report, rto), ...outageCaveats(report, rto), outcome].join('; '),
   };
+}
+
+function gapText({ operations: { longestOutageMs } }: Report, { ms, lost }: Rto): string {
+  const acknowledged = formatMs(longestOutageMs ?? 0);
+  if (acknowledged === formatMs(ms)) return 'the longest of any key';
+  return `the longest gap between surviving writes of a key (${acknowledged} if the ${amount(lost)} acknowledged and lost in it counted)`;
+}
+
+function outageCaveats({ faults }: Report, { atLeast, heldMs }: Rto): readonly string[] {
+  const isDelete = faults.every(({ name }) => name === 'master-delete');
+  const hint = isDelete ? ' (--hold none measures a plain restart)' : '';
+  return [
+    ...(atLeast === 'never-ended' ? ['writes had not resumed when the load ended'] : []),
+    ...(atLeast === 'unplaced-losses'
+      ? ['lost writes count as service here, because it is not known which they were']
+      : []),
+    ...(heldMs === null
+      ? []
+      : [`the run itself held the fault for ${formatMs(heldMs)} of it${hint}`]),
+  ];
 }
 
 const untested = ', so failure detection was not tested';

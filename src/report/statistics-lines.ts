@@ -39,7 +39,8 @@ export function detailLines(statistics: FailoverStatistics): readonly string[] {
 
 /** How many failovers failed or lost a write, and how long their outages were. */
 export function failoverLines(statistics: FailoverStatistics): readonly string[] {
-  const { confidence, failovers, outageMs } = statistics;
+  const { confidence, failovers } = statistics;
+  const outageMs = statistics.survivingGapMs ?? statistics.outageMs;
   const counts = rates(statistics).map(([what, rate]) => {
     const { count, of } = rate;
     if (of === 0) return `inconclusive whether any of ${plural(failovers, 'failover')} ${what}`;

@@ -14,6 +14,7 @@ import { headline, modeName, shownPrediction } from './fault-text.ts';
 import { fixLines, patchLines, withFixes } from './fix-text.ts';
 import { beyondTheRun } from './projection-text.ts';
 import { replayOf } from './replay.ts';
+import { rtoOf, rtoText } from './rto.ts';
 import { statisticsLines } from './statistics-lines.ts';
 import { stopModeLines } from './stop-mode-lines.ts';
 import { requestCounts } from './tally.ts';
@@ -214,13 +215,14 @@ function faultLines(fault: FaultRecord, entry: string): Line[] {
 function lossLines(report: Report): string[] {
   const { operations } = report;
   if (operations.attempted === 0) return ['no request was sent'];
+  const rto = rtoOf(report);
   const counts = [
     ...requestCounts(report),
     ...(operations.jobs ? [] : [['stale', operations.stale]]),
   ];
   return [
     `${operations.attempted} ${operations.attempted === 1 ? 'request' : 'requests'}: ${operations.ok} acknowledged, ${operations.rejected} rejected, ${operations.indeterminate} indeterminate`,
-    `  ${counts.map(([title, value]) => `${value} ${title}`).join(', ')}${operations.longestOutageMs === null ? '' : `; longest write outage ${formatMs(operations.longestOutageMs)}`}`,
+    `  ${counts.map(([title, value]) => `${value} ${title}`).join(', ')}${rto === null ? '' : `; longest write outage ${rtoText(rto)}`}`,
   ];
 }
 

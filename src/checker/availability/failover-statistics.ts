@@ -11,18 +11,26 @@ const confidence = 0.95;
 export function failoverStatistics(trials: readonly FailoverTrials[]): FailoverStatistics | null {
   const failovers = sum(trials.map((trial) => trial.failovers));
   if (failovers < 2) return null;
-  const outagesMs = trials.flatMap((trial) => trial.outagesMs);
   return {
     confidence,
     failovers,
     red: proportion(trials.map(({ red }) => red)),
     lossy: proportion(trials.map(({ lossy }) => lossy)),
-    outageMs: {
-      p50: quantileEstimate(outagesMs, 0.5, confidence),
-      p95: quantileEstimate(outagesMs, 0.95, confidence),
-      max: outagesMs.length === 0 ? null : Math.max(...outagesMs),
-    },
+    outageMs: distribution(trials.flatMap((trial) => trial.outagesMs)),
+    ...(trials.some((trial) => trial.survivingGapsMs) && {
+      survivingGapMs: distribution(
+        trials.flatMap((trial) => trial.survivingGapsMs ?? trial.outagesMs),
+      ),
+    }),
     stages: stageStatistics(trials.map(({ stages = [] }) => stages)),
+  };
+}
+
+function distribution(samplesMs: readonly number[]): FailoverStatistics['outageMs'] {
+  return {
+    p50: quantileEstimate(samplesMs, 0.5, confidence),
+    p95: quantileEstimate(samplesMs, 0.95, confidence),
+    max: samplesMs.length === 0 ? null : Math.max(...samplesMs),
   };
 }
 

@@ -40,13 +40,18 @@ export function failoverTrials(
   const lossy = faultsOf(run, workload.lost);
   const counted = workload.knowsAllLosses(findings);
   const lossyCount = landed.filter(({ id }) => lossy.has(id)).length;
+  const timed = landed.filter(({ id }) => !has(of(id), 'outage-within-budget', 'inconclusive'));
+  const outagesMs = timed.map((fault) => outageMs(run, fault));
+  const gapsMs = timed.map(
+    ({ id }, at) =>
+      records.find((record) => record.id === id)?.survivingGap?.ms ?? outagesMs[at] ?? 0,
+  );
   return {
     failovers: landed.length,
     red: { count: reds, of: Math.max(reds, red.length + good.length) },
     lossy: { count: lossyCount, of: counted ? landed.length : lossyCount },
-    outagesMs: landed
-      .filter(({ id }) => !has(of(id), 'outage-within-budget', 'inconclusive'))
-      .map((fault) => outageMs(run, fault)),
+    outagesMs,
+    ...(gapsMs.some((ms, at) => ms !== outagesMs[at]) && { survivingGapsMs: gapsMs }),
     stages: stageSamples(records.filter((record) => landed.some(({ id }) => id === record.id))),
   };
 }

@@ -18,6 +18,13 @@ const quantile = (what: string) =>
     }),
   );
 
+const distribution = (what: string) =>
+  object(what, {
+    p50: quantile('Median'),
+    p95: quantile('95th percentile'),
+    max: orNull(number('Longest, ms; null: none was decided')),
+  });
+
 const stageName = oneOf(
   ['suspected', 'failed', 'promoted', 'served', 'silence'],
   'Stage of a failover, each from the one before; silence: from the last write to the first',
@@ -28,11 +35,14 @@ export const statistics = object('What several failovers prove together; null fo
   failovers: count('Failovers whose fault landed, number'),
   red: proportion('Failovers with a failed check, or that caused one of the whole run to fail'),
   lossy: proportion('Failovers that lost an acknowledged write'),
-  outageMs: object('Longest time without an acknowledged write of any one key, ms a failover', {
-    p50: quantile('Median'),
-    p95: quantile('95th percentile'),
-    max: orNull(number('Longest, ms; null: none was decided')),
-  }),
+  outageMs: distribution(
+    'Longest time without an acknowledged write of any one key, ms a failover',
+  ),
+  survivingGapMs: optional(
+    distribution(
+      'Longest gap between surviving writes, ms a failover; left out when it is the same',
+    ),
+  ),
   stages: optional(
     list(
       object('One stage', {
@@ -60,6 +70,12 @@ export const trials = object('The result of each failover; those of several runs
   outagesMs: list(
     number('Longest outage of one failover, ms'),
     'Outages that could be decided, ms',
+  ),
+  survivingGapsMs: optional(
+    list(
+      number('Longest gap between surviving writes of one failover, ms'),
+      'In the order of outagesMs, ms; left out when they are the same',
+    ),
   ),
   stages: optional(
     list(

@@ -1,6 +1,7 @@
 import { faultNames } from './names.ts';
 import {
   closedSet,
+  count,
   flag,
   list,
   migrated,
@@ -64,6 +65,15 @@ const draw = object('A choice that the seed made', {
   drawn: text('Pod name'),
 });
 
+/** The fields of a time in which no write to a key was acknowledged and kept. */
+export const survivingGap = {
+  key: orNull(text('The key; null: all keys')),
+  fromMs: number('Its begin, ms since run start'),
+  ms: number('Its length, ms'),
+  lost: count('Writes to the key that were acknowledged during it and then lost, number'),
+  ended: flag('False when an outage lasted to the end of the load, so that ms is a lower bound'),
+};
+
 export const fault = object('One victim of one fault', {
   id: text('Fault id'),
   name: oneOf(faultNames, 'Fault'),
@@ -76,6 +86,12 @@ export const fault = object('One victim of one fault', {
     ),
   ),
   timeline,
+  survivingGap: optional(
+    object(
+      'The fault’s longest gap between surviving writes; left out unless it has lost writes in it',
+      survivingGap,
+    ),
+  ),
   predictedMs: orNull(
     object('Predicted promotion, counted from the container’s exit', {
       lowMs: number('Lower end, ms'),

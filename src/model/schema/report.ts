@@ -1,6 +1,6 @@
 import { client } from './clients.ts';
 import { statistics, stopModeComparison, trials } from './failovers.ts';
-import { fault } from './fault.ts';
+import { fault, survivingGap } from './fault.ts';
 import { finding, warning } from './finding.ts';
 import { patch } from './fix.ts';
 import { checkIds, providerNames, topologyNames } from './names.ts';
@@ -42,6 +42,22 @@ const operations = object('The results of the requests', {
   }),
   longestOutageMs: orNull(
     number('Longest time without an acknowledged write of any one key at the LoadBalancer, ms'),
+  ),
+  longestSurvivingGap: optional(
+    object(
+      'Longest gap between surviving writes of any one key, which is shown as the RTO. Writes from before the fault that lost them count as surviving',
+      {
+        ...survivingGap,
+        lossesKnown: flag(
+          'False when it is not known which writes were lost, as without a ledger; all then count as surviving',
+        ),
+        heldMs: optional(
+          number(
+            'The part of it in which the run kept a fault in force whose release ended it, ms',
+          ),
+        ),
+      },
+    ),
   ),
   jobs: optional(
     object('With a queue workload: what the consumers did', {

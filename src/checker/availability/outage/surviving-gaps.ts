@@ -1,0 +1,134 @@
+import { findFault } from '../../../fault/catalogue.ts';
+import type { Span } from '../../../model/duration.ts';
+import { type FaultRecord, masteredShard } from '../../../model/fault.ts';
+import type { OperationTotals, SurvivingGap } from '../../../model/report.ts';
+import { firstFrom, type Times } from '../../ascending.ts';
+import { loadedUntilUs } from '../../generators.ts';
+import type { OpIndex } from '../../history.ts';
+import type { IndexedFault, RunIndex } from '../../run-index.ts';
+import { type Gap, longestGaps, outageSpan } from './longest-gaps.ts';
+import { openGaps } from './open-end.ts';
+
+/** The gaps between writes, where one that is acknowledged during a fault and lost is no service. */
+interface SurvivingGaps {
+  /** The longest of the run; left out without load. */
+  readonly totals: Pick<OperationTotals, 'longestSurvivingGap'>;
+  /** The records, each with its fault's longest gap where that has lost writes in it. */
+  readonly records: readonly FaultRecord[];
+}
+
+/** @param lost the acknowledged operations that were lost; null when it is not known which */
+export function survivingGaps(
+  run: RunIndex,
+  records: readonly FaultRecord[],
+  lost: readonly OpIndex[] | null,
+): SurvivingGaps {
+  const surviving = withoutLostWrites(run, lost ?? []);
+  const longestIn = (span: Span | null) =>
+    span && longestGaps(surviving, span.fromUs, span.toUs).toSorted(longestFirst)[0];
+  const longest = longestIn(run.load && { ...run.load, fromUs: run.load.fromUs - 1 });
+  if (!longest) return { totals: {}, records };
+  const described = describeGap(run, surviving, longest);
+  // A shorter outage that is still open may yet become the longest.
+  const ended = described.ended && openGaps(surviving).length === 0;
+  const heldMs = ended ? heldMsOf(run, records, longest) : null;
+  const byFault = new Map(
+    (lost?.length ? run.faults : []).map((fault) => {
+      const gap = longestIn(outageSpan(run, fault));
+      return [fault.id, gap && describeGap(run, surviving, gap)];
+    }),
+  );
+  return {
+    totals: {
+      longestSurvivingGap: {
+        ...described,
+        ended,
+        lossesKnown: lost !== null,
+        ...(heldMs !== null && { heldMs }),
+      },
+    },
+    records: records.map((record) => {
+      const survivingGap = byFault.get(record.id);
+      return survivingGap?.lost ? { ...record, survivingGap } : record;
+    }),
+  };
+}
+
+function withoutLostWrites(run: RunIndex, lost: readonly OpIndex[]): RunIndex {
+  const { keys, key: codes, endUs } = run.history;
+  const served = new Map<string, Times>();
+  for (const [key, indices] of Map.groupBy(lost, (index) => keys[codes[index] ?? 0] ?? '')) {
+    const lostUs = Float64Array.from(indices, (index) => endUs[index] ?? 0).sort();
+    served.set(key, servedTimes(run.faults, run.acknowledgedUs(key), lostUs));
+  }
+  return { ...run, acknowledgedUs: (key) => served.get(key) ?? run.acknowledgedUs(key) };
+}
+
+const longestFirst = (a: Gap, b: Gap) => b.toUs - b.fromUs - (a.toUs - a.fromUs);
+
+/**
+ * A key's acknowledgements without those that were given during a fault and lost by it. What a
+ * fault takes from the time before it was service when it was written: a restart that loses
+ * everything is data loss, and no outage as long as the run. So lost writes stay before the first
+ * fault, and after the last surviving write before any later one.
+ */
+function servedTimes(faults: readonly IndexedFault[], acknowledged: Times, lost: Times): Times {
+  const kept = without(acknowledged, lost);
+  const lastEndUs = faults.at(-1)?.endUs;
+  const spans = faults.map(({ beginUs, endUs }) => ({
+    fromUs: beginUs,
+    toUs: endUs === lastEndUs ? Infinity : (kept[firstFrom(kept, endUs) - 1] ?? -Infinity),
+  }));
+  return without(
+    acknowledged,
+    lost.filter((us) => spans.some(({ fromUs, toUs }) => fromUs <= us && us <= toUs)),
+  );
+}
+
+/** Both are ascending, and `removed` is a part of `all`. */
+function without(all: Times, removed: Times): Times {
+  let next = 0;
+  return all.filter((us) => {
+    if (us !== removed[next]) return true;
+    next++;
+    return false;
+  });
+}
+
+function describeGap(run: RunIndex, surviving: RunIndex, gap: Gap): SurvivingGap {
+  const { key, fromUs, toUs } = gap;
+  const within = ({ acknowledgedUs }: RunIndex) =>
+    (key === null ? run.keys : [key]).reduce((count, name) => {
+      const times = acknowledgedUs(name);
+      return count + firstFrom(times, toUs, true) - firstFrom(times, fromUs);
+    }, 0);
+  return {
+    key,
+    fromMs: Math.round(fromUs / 1000),
+    ms: Math.round((toUs - fromUs) / 1000),
+    lost: within(run) - within(surviving),
+    ended: toUs < Math.min(run.load?.toUs ?? 0, loadedUntilUs(run, key)),
+  };
+}
+
+/** A shorter overlap of a gap and a hold is chance, ms. */
+const minHeldMs = 500;
+/** Writes may need this long to follow a promotion, so a release that soon did not end the gap, ms. */
+const afterPromotionMs = 2000;
+
+/** For how much of a gap the run kept a fault in force whose release ended it; null when none did. */
+function heldMsOf(run: RunIndex, records: readonly FaultRecord[], gap: Gap): number | null {
+  const spans = run.faults.flatMap(({ id, name, held, beginUs, releaseUs }) => {
+    if (!held && findFault(name).lastsMs === undefined) return [];
+    if (releaseUs === null || releaseUs > gap.toUs) return [];
+    const releaseMs = releaseUs / 1000;
+    const masters = records.filter((one) => one.id === id && masteredShard(one.target) !== null);
+    const waited = ({ timeline: { lastAckMs, firstAckMs, promotedMs } }: FaultRecord) =>
+      (lastAckMs === null || firstAckMs === null || firstAckMs >= Math.floor(releaseMs)) &&
+      (promotedMs === null || (lastAckMs !== null && releaseMs - promotedMs > afterPromotionMs));
+    if (masters.length > 0 && !masters.some(waited)) return [];
+    return Math.round(releaseMs - Math.max(gap.fromUs, beginUs) / 1000);
+  });
+  const heldMs = Math.max(0, ...spans);
+  return heldMs < minHeldMs ? null : heldMs;
+}
