@@ -49,20 +49,31 @@ export function clientTable(clients: readonly ClientResult[] = []): ClientTable 
 
 const rank = { fail: 0, inconclusive: 1, pass: 2 } as const;
 
-/** The worst of some results: `4.2 s`, `fail: not back after 45.0 s`, `fail: 6.1 s, 3 twice`. */
+/**
+ * The worst of some results: `4.2s`, `fail: not back after 45.0s`, `fail: 6.1s, 3 twice`. With a
+ * queue: `fail: producers 5.4s, consumers 10.1s`.
+ */
 export function faultCell(results: readonly ClientFaultResult[]): string {
   const [worst] = results.toSorted(
-    (a, b) => rank[a.verdict] - rank[b.verdict] || (b.outageMs ?? 0) - (a.outageMs ?? 0),
+    (a, b) => rank[a.verdict] - rank[b.verdict] || longestMs(b) - longestMs(a),
   );
   if (!worst) return '–';
-  const { verdict, outageMs, recovered, lost, duplicates } = worst;
+  const { verdict, outageMs, recovered, lost, duplicates, consumerPauseMs, unprocessed } = worst;
   if (outageMs === null) return verdict;
+  const outage = `${recovered ? '' : 'not back after '}${formatMs(outageMs)}`;
   const figures = [
-    `${recovered ? '' : 'not back after '}${formatMs(outageMs)}`,
+    ...(consumerPauseMs === undefined
+      ? [outage]
+      : [`producers ${outage}`, `consumers ${formatMs(consumerPauseMs)}`]),
+    ...(unprocessed ? [`${unprocessed} unprocessed`] : []),
     ...(lost ? [`${lost} lost`] : []),
     ...(duplicates ? [`${duplicates} twice`] : []),
   ];
   return `${verdict === 'pass' ? '' : `${verdict}: `}${figures.join(', ')}`;
+}
+
+function longestMs({ outageMs, consumerPauseMs = 0 }: ClientFaultResult): number {
+  return Math.max(outageMs ?? 0, consumerPauseMs);
 }
 
 function notesOf(client: ClientResult): readonly string[] {

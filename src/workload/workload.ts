@@ -3,7 +3,7 @@ import type { LossWindow } from '../checker/data/loss-window.ts';
 import type { OpIndex } from '../checker/history.ts';
 import type { IndexedFault, RunIndex } from '../checker/run-index.ts';
 import type { CheckId, Finding } from '../model/finding.ts';
-import type { OperationTotals } from '../model/report.ts';
+import type { ClientFaultResult, OperationTotals } from '../model/report.ts';
 
 export type WorkloadName = 'ledger-counter' | 'http-counter' | 'queue' | 'bullmq';
 
@@ -30,6 +30,8 @@ export interface Analysis extends DataEffects {
   /** The keys from which the page draws counterexamples; empty for a workload without counters. */
   readonly accounts: readonly KeyAccount[];
   totals(): OperationTotals;
+  /** With a queue: what its consumers did in one fault, as far as that was observed. */
+  consumers?(fault: IndexedFault): Pick<ClientFaultResult, 'consumerPauseMs' | 'unprocessed'>;
   /**
    * @param windows the periods in which a fault may lose acknowledged writes
    * @param dataKept the finding about the canaries; null when no fault was injected

@@ -80,7 +80,8 @@ export function judgeClient(reference: Reference, evidence: ClientEvidence): Jud
     });
     const verdict = worst([outage.finding.verdict, ...verdicts]);
     const counts = countsOf(writes, isOfFault);
-    return { id: fault.id, name: fault.name, verdict, ...outage.figures, ...counts };
+    const consumers = outage.gap === null ? undefined : analysis.consumers?.(fault);
+    return { id: fault.id, name: fault.name, verdict, ...outage.figures, ...counts, ...consumers };
   });
   const parts = [
     ...outages.map((outage) => ({ ...outage.finding, observed: outageText(outage) })),
@@ -97,7 +98,7 @@ export function judgeClient(reference: Reference, evidence: ClientEvidence): Jud
     ...consumerSymptom(data),
   ];
   const symptoms = found.filter((one, at) => found.findIndex(({ id }) => id === one.id) === at);
-  const passed = hasJobs(run.plan.load.workload) ? processedAll : survived;
+  const passed = passText(run, checked.lost.length);
   const { missedMessages } = analysis.totals();
   const advice = isOnlyRedisLoss(run, reference, deciding, writes)
     ? { fix: null, advice: redisLostThem }
@@ -123,9 +124,14 @@ export function judgeClient(reference: Reference, evidence: ClientEvidence): Jud
 
 const redisLostThem =
   "Redis acknowledged these writes as the shard's master and then lost them, so no option of the library is a fix";
-const survived = 'it resumed within the budget, and applied each acknowledged write once';
-const processedAll =
-  'its producers and consumers resumed within the budget, and left no job behind';
+
+function passText({ plan }: RunIndex, lost: number): string {
+  if (!hasJobs(plan.load.workload)) {
+    return 'it resumed within the budget, and applied each acknowledged write once';
+  }
+  const jobs = lost === 0 ? 'left no job behind' : 'processed every job that Redis kept';
+  return `its producers and consumers resumed within the budget, and ${jobs}`;
+}
 
 /** The client's check. Of `parts`, those that the plan's claims excuse decide nothing. */
 function findingOf(result: ClientResult, parts: readonly Finding[]): Finding {
@@ -159,14 +165,25 @@ function failureText(
     parts.some(({ id, verdict }) => id === check && verdict === 'fail');
   const writes = (count: number) => `${count} ${count === 1 ? 'write' : 'writes'}`;
   const away = recovered ? 'stayed away beyond the budget' : 'did not recover';
+  const jobs =
+    parts.some(failsForLostJobs) && lost
+      ? `lost ${lost} ${lost === 1 ? 'job' : 'jobs'}`
+      : 'left jobs unprocessed';
   const ways = [
     ...(failed('outage-within-budget') ? [away] : []),
     ...(lost && failed('counter-continuity') ? [`lost ${writes(lost)}`] : []),
     ...(failed('consumers-resume') ? ['stopped consuming beyond the budget'] : []),
-    ...(failed('jobs-processed') ? ['left jobs unprocessed'] : []),
+    ...(failed('jobs-processed') ? [jobs] : []),
     ...(duplicates ? [`applied ${writes(duplicates)} twice`] : []),
   ];
   return ways.join(' and ') || 'failed';
+}
+
+/** `jobs-processed` fails either for jobs that Redis lost or for jobs that no consumer took. */
+function failsForLostJobs({ id, verdict, symptoms = [] }: Finding): boolean {
+  return (
+    id === 'jobs-processed' && verdict === 'fail' && symptoms.some(({ kind }) => kind === 'lost')
+  );
 }
 
 function unjudgedBecause(
@@ -220,7 +237,8 @@ function isOnlyRedisLoss(
   writes: Writes | null,
 ): boolean {
   const ofLoss: readonly Finding['id'][] = ['counter-continuity', 'linearizable'];
-  if (!writes?.lost.length || !failed.every(({ id }) => ofLoss.includes(id))) return false;
+  const isLoss = (finding: Finding) => ofLoss.includes(finding.id) || failsForLostJobs(finding);
+  if (!writes?.lost.length || !failed.every(isLoss)) return false;
   const victims = perFault.flatMap((account) => account.victims);
   const wasReplaced = (index: OpIndex) =>
     victims.some(

@@ -61,6 +61,14 @@ export const client = object('What one client library did in the run', {
       verdict: closedSet(verdicts, 'Result of the client in this fault'),
       budgetMs: orNull(number('Outage budget, ms')),
       ...figures,
+      consumerPauseMs: optional(
+        number(
+          'With a queue: time without a processed job that failed it, or else the longest, ms',
+        ),
+      ),
+      unprocessed: optional(
+        count('With a queue: jobs that Redis kept and nobody processed, number'),
+      ),
     }),
     'Its results by fault',
   ),

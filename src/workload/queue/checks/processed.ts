@@ -5,29 +5,27 @@ import { clockErrorUs, isDuring, type LossWindow } from '../../../checker/data/l
 import { shortened } from '../../../checker/evidence.ts';
 import { impossibleTimes } from '../../../checker/guards/whole-history.ts';
 import { describe, isAcknowledged, type OpIndex } from '../../../checker/history.ts';
-import type { RunIndex } from '../../../checker/run-index.ts';
+import { type RunIndex, worldAt } from '../../../checker/run-index.ts';
 import { mostSevere } from '../../../checker/structure/storage.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { acknowledgesAs, masteredShard } from '../../../model/fault.ts';
 import type { Finding } from '../../../model/finding.ts';
 import type { Deliveries } from './deliveries.ts';
 
-/** One key's queue. Its `lost` jobs are neither in Redis nor were they processed. */
+/**
+ * One key's queue. Its `lost` jobs are all that Redis lost, also those that a consumer had taken:
+ * our consumers take a job at once, and one with a backlog would not have got it.
+ */
 export interface Queue extends KeyAccount {
   /** Acknowledged jobs that were not processed and are not known to be lost. */
   readonly waiting: readonly OpIndex[];
-  /** How many acknowledged jobs Redis lost after they had been processed. */
-  readonly lostAfterwards: number;
 }
 
 export function queueOf({ history }: RunIndex, account: KeyAccount, { times }: Deliveries): Queue {
-  const gone = new Set(account.lost);
-  const unprocessed = [
-    ...account.members.filter((index) => isAcknowledged(history, index) && times[index] === 0),
-  ];
-  const lost = unprocessed.filter((index) => gone.has(index));
-  const waiting = unprocessed.filter((index) => !gone.has(index));
-  return { ...account, lost, waiting, lostAfterwards: gone.size - lost.length };
+  const lost = new Set(account.lost);
+  const isWaiting = (index: OpIndex) =>
+    isAcknowledged(history, index) && times[index] === 0 && !lost.has(index);
+  return { ...account, waiting: [...account.members.filter(isWaiting)] };
 }
 
 /**
@@ -44,17 +42,11 @@ export function jobLosses(
   const node = new Uint16Array(history.node);
   const nodes = [...history.nodes, 'no-victim', ...windows.map((window) => window.node)];
   for (const { key, lost } of queues) {
-    const isOwner = (window: LossWindow) =>
-      run.faults.some(({ targets }) =>
-        targets.some((target) => {
-          const shard = masteredShard(target);
-          return acknowledgesAs(target) === window.node && shard !== null && run.covers(shard, key);
-        }),
-      );
+    const owned = windows.map((window) => isOfOwner(run, window, key));
     for (const index of lost) {
       if (nodes[node[index] ?? 0] != null) continue;
       const place = windows.findIndex(
-        (one) => isDuring(one, history, index, errorUs) && isOwner(one),
+        (one, at) => owned[at] && isDuring(one, history, index, errorUs),
       );
       node[index] = history.nodes.length + 1 + place;
     }
@@ -62,7 +54,23 @@ export function jobLosses(
   return lossesOf({ ...run, history: { ...history, node, nodes } }, queues, windows);
 }
 
-/** `jobs-processed`: every acknowledged job was processed, except for losses within a window. */
+/** Whether the window's server was the key's master: a fault's victim, or one that a stall cost its role. */
+function isOfOwner(run: RunIndex, window: LossWindow, key: string): boolean {
+  const isVictim = run.faults.some(({ targets }) =>
+    targets.some((target) => {
+      const shard = masteredShard(target);
+      return acknowledgesAs(target) === window.node && shard !== null && run.covers(shard, key);
+    }),
+  );
+  if (isVictim) return true;
+  const server = run.topology.ownerOf(worldAt(run.events, window.fromUs), key)?.view.server;
+  return server != null && (server.myId ?? server.runId) === window.node;
+}
+
+/**
+ * `jobs-processed`: Redis kept every acknowledged job and a consumer processed it, except for losses
+ * within a window.
+ */
 export function processedFinding(
   run: RunIndex,
   queues: readonly Queue[],
@@ -73,14 +81,14 @@ export function processedFinding(
   const finding = (verdict: Finding['verdict'], observed: string, evidence: readonly string[]) => ({
     id: 'jobs-processed' as const,
     verdict,
-    expected: `every acknowledged job is processed${windows && `, except those acknowledged ${windows}`}`,
+    expected: `every acknowledged job is kept and processed${windows && `, except those acknowledged ${windows}`}`,
     observed,
     evidence: shortened(evidence),
   });
   const { history } = run;
   if (history.size === 0) return finding('inconclusive', 'there was no load', []);
-  const { idle, incomplete } = deliveries;
-  const unproven = incomplete === null ? {} : { missingEvidence: incomplete };
+  const { idle, incomplete, times } = deliveries;
+  const isProcessed = (index: OpIndex) => (times[index] ?? 0) > 0;
 
   const forbidden = queues.flatMap((queue) =>
     queue.lost.filter((index) => !losses.allowed.has(index)).map((index) => ({ queue, index })),
@@ -92,15 +100,17 @@ export function processedFinding(
     const lines = shown.map(
       ({ index, by }) => `${describe(history, index)} and is missing${by ? `, though ${by}` : ''}`,
     );
+    const taken = forbidden.filter(({ index }) => isProcessed(index)).length;
+    const evidence = taken === 0 ? lines : [takenText(taken), ...lines];
+    // The queue itself shows the loss, so it stands even if deliveries were not recorded.
     return {
-      ...finding('fail', `${forbidden.length} acknowledged jobs lost: ${lines[0]}`, lines),
+      ...finding('fail', `${forbidden.length} acknowledged jobs lost: ${lines[0]}`, evidence),
       symptoms: shown.map(({ index, by }) => ({
         kind: 'lost',
         copied: by !== null,
         atUs: history.endUs[index] ?? 0,
       })),
       ...mostSevere(forbidden.map(({ queue, index }) => losses.storage.ofWrite(queue, index))),
-      ...unproven,
     };
   }
 
@@ -117,17 +127,17 @@ export function processedFinding(
       ...(idle && {
         dependsOnHost: [{ kind: 'share', period: idle, share: 0.5, name: 'the wait' }],
       }),
-      ...unproven,
+      ...(incomplete !== null && { missingEvidence: incomplete }),
     };
   }
 
+  const unread = queues.filter(({ ledger }) => ledger === null);
   const unknown = [
-    ...queues
-      .filter(({ waiting }) => waiting.length > 0)
-      .map(
-        ({ key, waiting }) =>
-          `${waiting.length} jobs of ${key} were not processed, and its queue could not be read`,
-      ),
+    ...unread.map(({ key, waiting }) =>
+      waiting.length > 0
+        ? `${waiting.length} jobs of ${key} were not processed, and its queue could not be read`
+        : `the queue of ${key} could not be read, so it is not known whether Redis kept its jobs`,
+    ),
     ...(run.historyIncomplete === null ? [] : [run.historyIncomplete]),
     ...repeatedIds(run),
     ...impossibleTimes(run),
@@ -137,19 +147,18 @@ export function processedFinding(
   if (unknown[0] !== undefined) return finding('inconclusive', unknown[0], unknown);
 
   const total = queues.reduce((sum, { counts }) => sum + counts.ok, 0);
-  const afterwards = queues.reduce((sum, queue) => sum + queue.lostAfterwards, 0);
+  const taken = queues.flatMap(({ lost }) => lost.filter(isProcessed)).length;
   const lines = queues.map(
     ({ key, counts, lost }) =>
-      `${key}: acknowledged ${counts.ok}, processed ${counts.ok - lost.length}, unknown ${counts.indeterminate}, rejected ${counts.rejected}`,
+      `${key}: acknowledged ${counts.ok}, processed ${counts.ok - lost.filter((index) => !isProcessed(index)).length}, lost ${lost.length}, unknown ${counts.indeterminate}, rejected ${counts.rejected}`,
   );
   const observed =
     losses.allowed.size === 0
       ? `all ${total} acknowledged jobs were processed`
       : `${losses.allowed.size} of ${total} jobs were lost, all within the fault's window`;
-  return {
-    ...finding('pass', observed, lines),
-    ...(afterwards > 0 && {
-      note: `Redis lost ${afterwards} jobs that had been processed already; slower consumers would not have got them`,
-    }),
-  };
+  return { ...finding('pass', observed, lines), ...(taken > 0 && { note: takenText(taken) }) };
+}
+
+function takenText(count: number): string {
+  return `${count} of the lost jobs had been processed before Redis lost them; a consumer with a backlog would not have got them`;
 }

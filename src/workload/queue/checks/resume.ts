@@ -82,21 +82,9 @@ export function resumeFinding(run: RunIndex, fault: IndexedFault, deliveries: De
   });
   const span = outageSpan(run, fault);
   if (span === null) return finding('inconclusive', 'there was no load');
-  // What happened before the app was restarted can fail the check, but not pass it.
-  const hole = deliveries.unobserved.find(
-    ({ fromUs, toUs }) => fromUs < span.toUs && toUs > span.fromUs,
-  );
-  const observed = { ...span, toUs: Math.max(span.fromUs, hole?.fromUs ?? span.toUs) };
-  const isLast = run.faults.at(-1) === fault && deliveries.incomplete === null;
-  const pauses = pausesOf(run, deliveries, observed).map((pause) =>
-    isLast ? followedToTheEnd(pause, deliveries) : pause,
-  );
+  const { pauses, late, hole, fedLimitMs } = pausesInFault(run, fault, deliveries, span);
   const [longest] = pauses;
   if (!longest) return finding('inconclusive', 'no key was under load');
-  const fedLimitMs = budgetMs === null ? servedAgainMs : budgetSlackMs;
-  const late = pauses.filter(
-    (one) => lengthMs(one) > (budgetMs ?? 0) && one.fedMs > fedLimitMs + clockSlackUs(run) / 1000,
-  );
   if (late[0]) {
     const isGuess =
       budgetMs !== null && run.plan.assert.outageBudgetMs === null && !run.timingKnown;
@@ -124,6 +112,37 @@ export function resumeFinding(run: RunIndex, fault: IndexedFault, deliveries: De
   }
   const worst = run.keys.flatMap((key) => pauses.find((pause) => pause.key === key) ?? []);
   return finding('pass', `longest: ${pauseText(longest)}`, worst);
+}
+
+/** The pause by which `consumers-resume` fails, or else the longest; undefined when none was measured. */
+export function decidingPause(
+  run: RunIndex,
+  fault: IndexedFault,
+  deliveries: Deliveries,
+): Pause | undefined {
+  const span = outageSpan(run, fault);
+  if (span === null) return undefined;
+  const { pauses, late, hole } = pausesInFault(run, fault, deliveries, span);
+  return late[0] ?? (hole ? undefined : pauses[0]);
+}
+
+/** The pauses of one fault, the longest first, and those of them that exceed its budget. */
+function pausesInFault(run: RunIndex, fault: IndexedFault, deliveries: Deliveries, span: Span) {
+  const budgetMs = consumerBudgetMs(run, fault);
+  // What happened before the app was restarted can fail the check, but not pass it.
+  const hole = deliveries.unobserved.find(
+    ({ fromUs, toUs }) => fromUs < span.toUs && toUs > span.fromUs,
+  );
+  const observed = { ...span, toUs: Math.max(span.fromUs, hole?.fromUs ?? span.toUs) };
+  const isLast = run.faults.at(-1) === fault && deliveries.incomplete === null;
+  const pauses = pausesOf(run, deliveries, observed).map((pause) =>
+    isLast ? followedToTheEnd(pause, deliveries) : pause,
+  );
+  const fedLimitMs = budgetMs === null ? servedAgainMs : budgetSlackMs;
+  const late = pauses.filter(
+    (one) => lengthMs(one) > (budgetMs ?? 0) && one.fedMs > fedLimitMs + clockSlackUs(run) / 1000,
+  );
+  return { pauses, late, hole, fedLimitMs };
 }
 
 /** Jobs that wait at the end of the load can still be processed, so the pause goes on until then. */

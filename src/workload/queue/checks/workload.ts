@@ -4,11 +4,12 @@ import { accountsOf } from '../../../checker/counter/accounting.ts';
 import { effectsOf } from '../../../checker/counter/analysis.ts';
 import { withGeneratorStalls } from '../../../checker/guards/generator-stalls.ts';
 import { faultOfOperation, type RunIndex } from '../../../checker/run-index.ts';
+import type { Finding } from '../../../model/finding.ts';
 import type { OperationTotals } from '../../../model/report.ts';
 import type { Analysis, Workload } from '../../workload.ts';
 import { type Deliveries, deliveriesOf } from './deliveries.ts';
 import { jobLosses, processedFinding, type Queue, queueOf } from './processed.ts';
-import { lengthMs, pausesOf, resumeFinding } from './resume.ts';
+import { decidingPause, lengthMs, pausesOf, resumeFinding } from './resume.ts';
 
 /** Jobs on Redis Streams. A stream has an entry for each job, so it is its own ledger. */
 export const queue: Workload = {
@@ -19,19 +20,27 @@ export const queue: Workload = {
 };
 
 /** BullMQ's stream of events is the ledger. */
-export const bullmq: Workload = { ...queue, name: 'bullmq' };
+export const bullmq: Workload = {
+  ...queue,
+  name: 'bullmq',
+  analyse: (run) => analyse(run, { note: tunedBullmq }),
+};
 
-function analyse(run: RunIndex): Analysis {
+/** The options are set in clients/ioredis/bullmq.cjs and run/setup/harness/bullmq-app.ts. */
+const tunedBullmq =
+  'BullMQ ran with tuned options (ioredis timeouts and failover detection, 5s locks, a check for stalled jobs every 2s); with its defaults a worker can wait for a silent master until it returns';
+
+/** @param caveat is added to each `consumers-resume` */
+function analyse(run: RunIndex, caveat: Pick<Finding, 'note'> = {}): Analysis {
   const accounts = accountsOf(run);
   const deliveries = deliveriesOf(run);
   const queues = accounts.map((account) => queueOf(run, account, deliveries));
-  const gone = accounts.flatMap(({ lost }) => lost);
+  const lost = accounts.flatMap((account) => account.lost);
   return {
     accounts: queues,
-    // What Redis lost counts here, whether or not it had been processed.
     wasWiped: effectsOf(run, accounts).wasWiped,
     rollbacks: new Set(
-      gone.flatMap((index) => {
+      lost.flatMap((index) => {
         const endUs = run.history.endUs[index] ?? 0;
         const during = faultOfOperation(run, index);
         const next = run.faults.find(({ beginUs }) => beginUs > endUs);
@@ -40,20 +49,31 @@ function analyse(run: RunIndex): Analysis {
       }),
     ),
     totals: () => totalsOf(run, queues, deliveries),
+    consumers(fault) {
+      const pause = decidingPause(run, fault, deliveries);
+      if (pause === undefined) return {};
+      const waiting = queues.flatMap((one) => (one.ledger === null ? [] : one.waiting));
+      const ofFault = waiting.filter((index) => faultOfOperation(run, index) === fault);
+      return {
+        consumerPauseMs: Math.round(lengthMs(pause)),
+        ...(deliveries.incomplete === null && { unprocessed: ofFault.length }),
+      };
+    },
     check(windows, dataKept) {
       const losses = jobLosses(run, queues, windows);
       const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
       const findings = dataKept
         ? [
             processedFinding(run, queues, deliveries, losses),
-            ...injected.map((fault) =>
-              withGeneratorStalls(run, fault, (one) => resumeFinding(one, fault, deliveries)),
-            ),
+            ...injected.map((fault) => ({
+              ...withGeneratorStalls(run, fault, (one) => resumeFinding(one, fault, deliveries)),
+              ...caveat,
+            })),
           ]
         : [];
       return {
         findings,
-        lost: queues.flatMap(({ lost }) => lost),
+        lost,
         knowsAllLosses: (judged) =>
           judged.every(({ id, verdict }) => id !== 'jobs-processed' || verdict !== 'inconclusive'),
         witnesses: (check) =>
@@ -83,9 +103,8 @@ function totalsOf(
     ok: sum(({ counts }) => counts.ok),
     rejected: sum(({ counts }) => counts.rejected),
     indeterminate: sum(({ counts }) => counts.indeterminate),
-    // A job whose delivery may not have been recorded is not known to be lost.
-    lost: incomplete === null ? sum(({ lost }) => lost.length) : 0,
-    lostExact: isRead && (incomplete === null || sum(({ lost }) => lost.length) === 0),
+    lost: sum(({ lost }) => lost.length),
+    lostExact: isRead,
     phantom: sum(({ phantom }) => phantom.length),
     duplicate: sum(({ duplicate }) => duplicate.length),
     duplicateExact: isRead,

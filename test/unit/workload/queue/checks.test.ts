@@ -70,13 +70,38 @@ describe('jobs-processed', () => {
     expect(check(evaluation, 'jobs-processed').verdict).toBe('fail');
   });
 
-  test('notes jobs that Redis lost after they were processed', () => {
-    const evaluation = judge({ isGone: lastMoments });
-    expect(check(evaluation, 'jobs-processed')).toMatchObject({
-      verdict: 'pass',
-      note: expect.stringContaining('Redis lost 3 jobs'),
+  describe.each([
+    'queue',
+    'bullmq',
+  ] as const)('%s: jobs that Redis lost after they were processed', (workload) => {
+    const isGone = (key: string, ms: number) => lastMoments(key, ms) && ms > times.injected;
+    const paused = { workload, name: 'process-pause', isGone } as const;
+
+    test('fail outside a window', () => {
+      const evaluation = judge({ workload, isGone: lastMoments });
+      expect(failedChecks(evaluation)).toEqual(['jobs-processed']);
+      expect(check(evaluation, 'jobs-processed').evidence[0]).toMatch(
+        /^3 of the lost jobs had been processed/,
+      );
+      expect(evaluation.operations).toMatchObject({ lost: 3, lostExact: true });
+      expect(evaluation.trials.lossy).toEqual({ count: 1, of: 1 });
     });
-    expect(evaluation.operations.lost).toBe(0);
+
+    test('are counted and pass within a window', () => {
+      const evaluation = judge(paused);
+      expect(check(evaluation, 'jobs-processed')).toMatchObject({
+        verdict: 'pass',
+        note: expect.stringMatching(/^2 of the lost jobs had been processed/),
+      });
+      expect(evaluation.operations.lost).toBe(2);
+    });
+
+    test('fail within a window under --loss strict, which passes without a loss', () => {
+      const verdictOf = (script: QueueScript) =>
+        check(judge({ ...script, loss: 'strict' }), 'jobs-processed').verdict;
+      expect(verdictOf(paused)).toBe('fail');
+      expect(verdictOf({ ...paused, isGone: () => false })).toBe('pass');
+    });
   });
 
   test('fails for jobs that stay in Redis, whatever the window', () => {
@@ -99,12 +124,23 @@ describe('jobs-processed', () => {
   });
 
   test('is inconclusive when a restart of the app may have taken the deliveries', () => {
-    const evaluation = judge({ ...lossy, restartMs: 21_000 });
+    const evaluation = judge({ processed: lose, restartMs: 21_000 });
     expect(check(evaluation, 'jobs-processed')).toMatchObject({
       verdict: 'inconclusive',
       observed: expect.stringContaining('restarted'),
     });
-    expect(evaluation.operations).toMatchObject({ lost: 0, lostExact: false });
+  });
+
+  test('fails for jobs that Redis lost, even if the app was restarted', () => {
+    const evaluation = judge({ ...lossy, restartMs: 21_000 });
+    expect(check(evaluation, 'jobs-processed').verdict).toBe('fail');
+    expect(evaluation.operations).toMatchObject({ lost: 3, lostExact: true });
+  });
+
+  test('is inconclusive when all jobs were processed but their queue could not be read', () => {
+    const evaluation = judge({ without: 'ledger' });
+    expect(check(evaluation, 'jobs-processed').verdict).toBe('inconclusive');
+    expect(evaluation.operations.lostExact).toBe(false);
   });
 
   test('is inconclusive when a queue with unprocessed jobs could not be read', () => {

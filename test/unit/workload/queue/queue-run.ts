@@ -1,5 +1,6 @@
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
+import type { Plan } from '../../../../src/model/plan.ts';
 import { type ScriptedEvidence, type ScriptOptions, scriptRun } from '../../checker/script.ts';
 
 /** A scripted run with jobs in place of increments. A job is known by its key and start, in ms. */
@@ -9,6 +10,7 @@ export interface QueueScript extends Omit<ScriptOptions, 'plan' | 'history' | 'e
   readonly processed?: (key: string, ms: number) => readonly number[];
   /** Whether Redis lacks a job in the end. */
   readonly isGone?: (key: string, ms: number) => boolean;
+  readonly loss?: Plan['assert']['loss'];
   readonly idleMs?: number;
   /** From then on another process of the app answers. */
   readonly restartMs?: number;
@@ -35,7 +37,11 @@ export function queueRun(script: QueueScript): ScriptedEvidence {
   };
   return scriptRun({
     ...script,
-    plan: (plan) => ({ ...plan, load: { ...plan.load, workload } }),
+    plan: (plan) => ({
+      ...plan,
+      load: { ...plan.load, workload },
+      assert: { ...plan.assert, loss: script.loss ?? plan.assert.loss },
+    }),
     history(history) {
       history.operations = history.operations.map((operation) => ({
         ...operation,
