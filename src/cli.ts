@@ -17,9 +17,8 @@ async function main(argv: readonly string[]): Promise<number> {
     case 'help': {
       const { helpText } = await import('./cli/help.ts');
       const { paint } = await import('./cli/colour.ts');
-      process.stdout.write(
-        helpText(invocation.about, (text) => paint(process.stdout, 'heading', text)),
-      );
+      const heading = (text: string) => paint(process.stdout, 'heading', text);
+      process.stdout.write(helpText(invocation.about, { all: invocation.all, heading }));
       return 0;
     }
     case 'version': {

@@ -70,7 +70,7 @@ type Invocation =
       readonly action: string | null;
     } & Output)
   | { readonly command: 'completion'; readonly shell: Shell }
-  | { readonly command: 'help'; readonly about: CommandName | null }
+  | { readonly command: 'help'; readonly about: CommandName | null; readonly all?: boolean }
   | { readonly command: 'version' };
 
 /**
@@ -87,7 +87,7 @@ export function parseArguments(argv: readonly string[]): Invocation {
   const command = first.startsWith('-') ? 'run' : commandOf(first);
   const words = first.startsWith('-') ? argv : argv.slice(1);
   if (beforeSeparator(words).some((word) => word === '--help' || word === '-h')) {
-    return { command: 'help', about: command };
+    return { command: 'help', about: command, all: beforeSeparator(words).includes('--all') };
   }
   return invocation(command, splitWords(command, commands[command], words));
 }
@@ -143,7 +143,8 @@ function flagOf(command: CommandName, spec: CommandSpec, label: string): FlagSpe
     names,
     '--',
   );
-  throw new UsageError(`unknown flag ${label}${hint} (redis-k8s-chaos help ${command} lists them)`);
+  const help = `redis-k8s-chaos help ${command}${command === 'run' || command === 'plan' ? ' --all' : ''}`;
+  throw new UsageError(`unknown flag ${label}${hint} (${help} lists them)`);
 }
 
 /**
@@ -264,7 +265,11 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
     case 'completion':
       return { command, shell: first as Shell };
     case 'help':
-      return { command, about: operands.length > 0 ? (first as CommandName) : null };
+      return {
+        command,
+        about: operands.length > 0 ? (first as CommandName) : null,
+        all: switchOf(flags, 'all'),
+      };
   }
 }
 

@@ -256,6 +256,6 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
   help: {
     summary: 'explain a command',
     operands: [{ name: 'COMMAND', optional: true, choices: commandNames }],
-    flags: [],
+    flags: [own('all', 'for run and plan, list every flag and fault')],
   },
 };

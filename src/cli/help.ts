@@ -17,16 +17,44 @@ const width = 100;
 /** Styles the title of a section. */
 type Heading = (text: string) => string;
 
+interface HelpOptions {
+  /** Whether `run` and `plan` list every flag and fault. Other commands always list every flag. */
+  readonly all?: boolean | undefined;
+  readonly heading?: Heading;
+}
+
 /** What each example does, and its flags. They hold for `run` and `plan` alike. */
 export const examples: readonly (readonly [string, string])[] = [
   ['Delete a master of the shipped Redis Cluster, without Docker', '--provider embedded'],
-  ['Test your own manifests on kind', '--provider kind --manifests k8s/'],
-  ['Test a Helm chart', '--provider kind --chart charts/redis --values prod.yaml'],
+  ['Test a Helm chart on kind', '--provider kind --chart charts/redis --values prod.yaml'],
+  [
+    'Partition a master of your manifests, and fail on any lost write',
+    '--manifests k8s/ --fault partition --loss strict',
+  ],
   [
     'Partition a Sentinel master three times',
     '--topology sentinel --fault partition --failovers 3',
   ],
-  ['Fail on a write outage over 10 s or any lost write', '--outage-budget 10s --loss strict'],
+  ['Fail on a write outage over 10 s', '--outage-budget 10s'],
+];
+const shortHelpExamples = 3;
+
+/** The flags that most users need, in the order of the short help. */
+export const commonFlags: readonly string[] = [
+  'manifests',
+  'chart',
+  'values',
+  'set',
+  'topology',
+  'provider',
+  'fault',
+  'failovers',
+  'rate',
+  'client',
+  'outage-budget',
+  'loss',
+  'report-dir',
+  'json',
 ];
 
 /** The topics of the plan's flags, in the order of the help. Any other flag is general. */
@@ -47,8 +75,8 @@ function topicOf({ plan }: FlagSpec): string {
  * What `help`, `--help` and `COMMAND --help` print; `command` is null for the help of the whole
  * program.
  */
-export function helpText(command: CommandName | null, heading: Heading = (text) => text): string {
-  return command === null ? programHelp() : commandHelp(command, commands[command], heading);
+export function helpText(command: CommandName | null, options: HelpOptions = {}): string {
+  return command === null ? programHelp() : commandHelp(command, commands[command], options);
 }
 
 function programHelp(): string {
@@ -72,41 +100,56 @@ function programHelp(): string {
   ].join('\n');
 }
 
-function commandHelp(name: CommandName, spec: CommandSpec, heading: Heading): string {
-  const section = (title: string, lines: readonly string[]) => ['', heading(`${title}:`), ...lines];
+type Section = readonly [title: string, lines: readonly string[]];
+
+function commandHelp(name: CommandName, spec: CommandSpec, options: HelpOptions): string {
+  const { all = false, heading = (text) => text } = options;
   const takesPlan = name === 'run' || name === 'plan';
   const flags = spec.flags.length > 0 ? ' [FLAGS]' : '';
   const choices = spec.operands.flatMap(({ name: operand, choices: words }) =>
     words ? [`${operand}: ${words.join(', ')}`] : [],
   );
+  const planSections = all ? everyPlanFlag : commonPlanFlags;
+  const sections: readonly Section[] = takesPlan
+    ? planSections(name, spec)
+    : [['Flags', table(spec.flags.map((flag) => flagRow(flag)))]];
   return [
     `Usage: redis-k8s-chaos ${usage(name, spec)}${flags}`,
     '',
     ...wrap(`${spec.summary.charAt(0).toUpperCase()}${spec.summary.slice(1)}.`, width),
     ...choices.flatMap((line) => wrap(line, width)),
-    ...(takesPlan
-      ? [
-          'Flags override the plan file.',
-          ...section(
-            'Examples',
-            examples.flatMap(([what, line]) => [
-              `  # ${what}`,
-              `  redis-k8s-chaos ${name} ${line}`,
-            ]),
-          ),
-          ...[...topics.map(([title]) => title), generalTopic].flatMap((title) =>
-            section(
-              title,
-              table(spec.flags.filter((flag) => topicOf(flag) === title).map(flagRow)),
-            ),
-          ),
-          ...section('Faults', table(faultTable)),
-        ]
-      : spec.flags.length > 0
-        ? section('Flags', table(spec.flags.map(flagRow)))
-        : []),
+    ...(takesPlan ? ['Flags override the plan file.'] : []),
+    ...sections.flatMap(([title, lines]) =>
+      lines.length === 0 ? [] : ['', heading(`${title}:`), ...lines],
+    ),
+    ...(takesPlan && !all ? ['', `Every flag and fault: redis-k8s-chaos help ${name} --all`] : []),
     '',
   ].join('\n');
+}
+
+function commonPlanFlags(name: CommandName, spec: CommandSpec): Section[] {
+  const flags = commonFlags.flatMap((flag) => spec.flags.filter((one) => one.name === flag));
+  const someFaults = 'such as process-kill, partition, rolling-restart or node-stop';
+  return [
+    exampleSection(name, examples.slice(0, shortHelpExamples)),
+    ['Common flags', table(flags.map((flag) => flagRow(flag, someFaults)))],
+  ];
+}
+
+function everyPlanFlag(name: CommandName, spec: CommandSpec): Section[] {
+  const flagSections = [...topics.map(([title]) => title), generalTopic].map((title): Section => {
+    const flags = spec.flags.filter((flag) => topicOf(flag) === title);
+    return [title, table(flags.map((flag) => flagRow(flag)))];
+  });
+  return [exampleSection(name, examples), ...flagSections, ['Faults', table(faultTable)]];
+}
+
+function exampleSection(name: CommandName, shown: typeof examples): Section {
+  const lines = shown.flatMap(([what, line]) => [
+    `  # ${what}`,
+    `  redis-k8s-chaos ${name} ${line}`,
+  ]);
+  return ['Examples', lines];
 }
 
 function usage(name: string, spec: CommandSpec): string {
@@ -116,16 +159,13 @@ function usage(name: string, spec: CommandSpec): string {
   return [name, ...operands].join(' ');
 }
 
-function flagRow(flag: FlagSpec): [string, string] {
+/** `faults` stands in for the choices of a flag that takes any fault. */
+function flagRow(flag: FlagSpec, faults = 'one of the faults below, or none'): [string, string] {
   const value = flag.placeholder === null ? '' : ` ${flag.placeholder}`;
   const defaultText =
     flag.defaultText === null || flag.placeholder === null ? '' : ` (default: ${flag.defaultText})`;
-  const listedBelow = faultTable.every(([name]) => flag.choices?.includes(name));
-  const choices = listedBelow
-    ? ': one of the faults below, or none'
-    : flag.choices
-      ? `: ${flag.choices.join(', ')}`
-      : '';
+  const takesFault = faultTable.every(([name]) => flag.choices?.includes(name));
+  const choices = takesFault ? `: ${faults}` : flag.choices ? `: ${flag.choices.join(', ')}` : '';
   const alias = flag.alias ? `; also ${flag.alias}` : '';
   return [`--${flag.name}${value}`, `${flag.description}${alias}${choices}${defaultText}`];
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseArguments } from '../../../src/cli/arguments.ts';
 import { commandNames, commands, planFlags } from '../../../src/cli/commands.ts';
-import { examples, helpText } from '../../../src/cli/help.ts';
+import { commonFlags, examples, helpText } from '../../../src/cli/help.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 
 const parse = (line: string) => parseArguments(line === '' ? [] : line.split(' '));
@@ -43,6 +43,8 @@ describe('parseArguments', () => {
     ['', { command: 'help', about: null }],
     ['--help', { command: 'help', about: null }],
     ['help run', { command: 'help', about: 'run' }],
+    ['help run --all', { command: 'help', about: 'run', all: true }],
+    ['run --all --help', { command: 'help', about: 'run', all: true }],
     ['check --help', { command: 'help', about: 'check' }],
     ['--rate 3 --help', { command: 'help', about: 'run' }],
     ['--version', { command: 'version' }],
@@ -109,12 +111,22 @@ describe('helpText', () => {
     ['Pass criteria', 'outage-budget'],
     ['Output and general', 'json'],
   ])('lists under "%s" the flag --%s', (topic, flag) => {
-    const sections = helpText('run').split('\n\n');
+    const sections = helpText('run', { all: true }).split('\n\n');
     expect(sections.find((text) => text.startsWith(`${topic}:`))).toContain(`\n  --${flag} `);
   });
 
   it.each(examples)('has an example that parses: %s', (_, flags) => {
     expect(parse(`run ${flags}`).command).toBe('run');
+  });
+
+  it.each(['run', 'plan'] as const)('of %s fits two screens and points to the rest', (name) => {
+    const text = helpText(name);
+    const lines = text.trimEnd().split('\n');
+    expect(lines.length).toBeLessThanOrEqual(2 * 24);
+    expect(lines.filter((line) => line.length > 100)).toEqual([]);
+    expect(text.match(/(?<=^ {2}--)\S+/gm)).toEqual(commonFlags);
+    expect(text.match(/^ {2}redis-k8s-chaos /gm)).toHaveLength(3);
+    expect(lines.at(-1)).toContain(`help ${name} --all`);
   });
 
   it('names every command', () => {
@@ -123,7 +135,7 @@ describe('helpText', () => {
 
   it('names every flag of each command, and fits 100 columns', () => {
     for (const name of commandNames) {
-      const lines = helpText(name).split('\n');
+      const lines = helpText(name, { all: true }).split('\n');
       for (const flag of commands[name].flags) {
         expect(lines.filter((line) => line.startsWith(`  --${flag.name}`))).not.toEqual([]);
       }

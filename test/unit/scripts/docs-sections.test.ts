@@ -27,7 +27,7 @@ test('docs/faults.md has a section for every fault, in the order of the help, an
 
 test('help, inputs and the plan’s schema offer every fault and topology', () => {
   const offers = {
-    help: helpText('run'),
+    help: helpText('run', { all: true }),
     inputs: actionInputs.map(({ description }) => description).join('\n'),
     schema: schemaText('plan'),
   };
