@@ -47,12 +47,21 @@ export function measuredClients(reports: readonly Report[]): string {
 }
 
 function conditionsOf(reports: readonly Report[]): string {
-  const conditions = reports.map(({ environment: { provider, redis, host }, plan, run }) => {
-    const { nodeTimeoutMs } = plan.setup;
-    const timeout = nodeTimeoutMs === null ? '' : `, node timeout ${nodeTimeoutMs / 1000} s`;
-    return `${provider} (Redis ${redis}${timeout}, ${host.cpus} CPUs, ${run.startedAt.slice(0, 10)})`;
+  const distinct = (values: readonly (string | number)[]) => [...new Set(values)].join(' or ');
+  const byProvider = Map.groupBy(reports, ({ environment }) => environment.provider);
+  const conditions = [...byProvider].map(([provider, runs]) => {
+    const timeouts = runs.flatMap(({ plan }) => plan.setup.nodeTimeoutMs ?? []);
+    const facts = [
+      `Redis ${distinct(runs.map(({ environment }) => `${environment.redis}`))}`,
+      ...(timeouts.length > 0
+        ? [`node timeout ${distinct(timeouts.map((ms) => ms / 1000))} s`]
+        : []),
+      `${distinct(runs.map(({ environment }) => environment.host.cpus))} CPUs`,
+      distinct(runs.map(({ run }) => run.startedAt.slice(0, 10))),
+    ];
+    return `${provider} (${facts.join(', ')})`;
   });
-  return [...new Set(conditions)].join(' and ');
+  return conditions.join(' and ');
 }
 
 /** The page with `text` between its markers; null when it lacks them. */
