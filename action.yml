@@ -244,7 +244,7 @@ inputs:
     description: 'how long the set-up may take to become healthy, at the start and after each fault (default: 60s and what the pods'' probes allow)'
     required: false
   loss:
-    description: 'which acknowledged writes may be lost: those of the fault''s window, or none: window, strict (default: window)'
+    description: 'which acknowledged writes may be lost: those of the fault''s window, none (strict), or any, as in a cache: window, strict, any (default: window)'
     required: false
   must-fail:
     description: 'checks that are expected to fail (a list); the run passes only if they do: topology-formed, promotion, ip-rewrite, identity-kept, topology-converged, slots-covered, replication-restored, one-owner, counter-continuity, no-duplicates, linearizable, outage-within-budget, data-kept, auth-enforced, single-master, sentinels-agree, no-ghosts, endpoint-follows-master, app-consumers-resume, subscribers-resume, jobs-processed, consumers-resume, metrics, upgrade-accepted, client-survives'

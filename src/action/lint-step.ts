@@ -3,6 +3,7 @@ import { lint } from '../lint/lint.ts';
 import type { LintFinding } from '../lint/result.ts';
 import { writeSarif } from '../lint/sarif.ts';
 import { adviceLines, lintText, totalLines } from '../lint/text.ts';
+import { manualLink } from '../model/manual-link.ts';
 import { fixMarkdown } from '../report/fix-text.ts';
 import { escapedCell } from '../report/markdown.ts';
 import type { ActionInputs } from './inputs.ts';
@@ -26,7 +27,7 @@ export async function lintStep(
   const items = findings
     .slice(0, maxInSummary)
     .flatMap(({ id, message, fix, confirm }) => [
-      `- \`${id}\`: ${escapedCell(message)}`,
+      `- [\`${id}\`](${manualLink('lint rule', id)}): ${escapedCell(message)}`,
       ...fixMarkdown(fix),
       `  - **Confirm:** ${escapedCell(confirm)}`,
     ]);

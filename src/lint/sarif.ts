@@ -3,6 +3,7 @@ import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describeError, UsageError } from '../model/errors.ts';
 import type { Place } from '../model/fix.ts';
+import { manualLink } from '../model/manual-link.ts';
 import { toolVersion } from '../platform/tool-version.ts';
 import { fixLines } from '../report/fix-text.ts';
 import { lintRules } from './catalogue.ts';
@@ -15,6 +16,7 @@ export function sarifOf({ findings }: LintResult, root: string): object {
     shortDescription: { text: description },
     fullDescription: { text: `${description}. ${fix.summary}.` },
     help: { text: fixLines(fix).join('\n') },
+    helpUri: manualLink('lint rule', id),
     defaultConfiguration: { level: 'warning' },
   }));
   const results = findings.map(({ id, message, fix, confirm }) => {

@@ -232,7 +232,9 @@ describe('the Action', () => {
     expect(runner.log()).toContain(
       `::warning title=persistence-off,file=my redis.yaml,line=${line}::`,
     );
-    expect(runner.summary()).toContain('- `persistence-off`: writes are not saved');
+    expect(runner.summary()).toMatch(
+      /- \[`persistence-off`\]\(\S+\/lint\.md#persistence-off\): writes are not saved/,
+    );
     expect(readFileSync(sarif, 'utf8')).toContain('"uri": "my%20redis.yaml"');
     expect(runner.values('GITHUB_OUTPUT').verdict).toBe('pass');
     expect(runner.values('GITHUB_STATE')).toEqual({});

@@ -1,6 +1,10 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { causes } from '../../../src/checker/causes/catalogue.ts';
+import { warningCatalogue } from '../../../src/checker/warnings/catalogue.ts';
+import { lintRules } from '../../../src/lint/catalogue.ts';
+import { manualLink } from '../../../src/model/manual-link.ts';
 import { parsePlan } from '../../../src/plan/parse.ts';
 import { resolvePlan } from '../../../src/plan/resolve.ts';
 
@@ -41,6 +45,22 @@ describe('links', () => {
   test('a missing page or heading is a dead link', () => {
     const text = '[a](docs/none.md) [b](docs/cli.md#none) [c](docs/cli.md#commands) [d](#limits)';
     expect(deadLinks('README.md', text)).toEqual(['docs/none.md', 'docs/cli.md#none']);
+  });
+
+  test.each([
+    ['cause', causes.map(({ id }) => id)],
+    ['warning', Object.keys(warningCatalogue)],
+    ['lint rule', lintRules.map(({ id }) => id)],
+  ] as const)('the link to each %s leads to exactly one heading', (kind, ids) => {
+    const page = /docs\/\w+\.md/.exec(manualLink(kind, ''))?.[0] ?? '';
+    const anchors = anchorsOf(page);
+    const headingsOf = (id: string) =>
+      anchors.filter((anchor) => manualLink(kind, id).endsWith(`#${anchor}`));
+    expect(ids.filter((id) => headingsOf(id).length !== 1)).toEqual([]);
+  });
+
+  test('an id from a stored report cannot end its link', () => {
+    expect(manualLink('cause', 'a) [b](//c "')).toMatch(/causes\.md#abc$/);
   });
 
   test('the README links to every page of the manual', () => {

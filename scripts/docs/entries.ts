@@ -1,0 +1,59 @@
+import { causes } from '../../src/checker/causes/catalogue.ts';
+import { causeFixes } from '../../src/checker/fixes/catalogue.ts';
+import { type WarningId, warningFixes } from '../../src/checker/fixes/warnings.ts';
+import { warningCatalogue } from '../../src/checker/warnings/catalogue.ts';
+import { lintRules } from '../../src/lint/catalogue.ts';
+
+/** Every cause, in the order in which they are tried. */
+export function causeEntries(): string {
+  const entries = causes.map(({ id, checks, evidence, explanation }) =>
+    entry(id, explanation, {
+      Fix: prose(causeFixes[id].summary),
+      Evidence: prose(evidence),
+      Checks: checks.map((check) => `[\`${check}\`](checks.md#${check})`).join(', '),
+      ...(id in warningCatalogue && {
+        'Same id': `[a warning](warnings.md#${id}), which has its own meaning`,
+      }),
+    }),
+  );
+  return `${entries.join('')}\n`;
+}
+
+/** Every warning of this version. */
+export function warningEntries(): string {
+  const entries = Object.entries(warningCatalogue).map(([id, { summary }]) =>
+    entry(id, sentence(summary), {
+      Fix: prose(warningFixes[id as WarningId].summary),
+      ...(causes.some((cause) => cause.id === id) && {
+        'Same id': `[a cause](causes.md#${id}), which has its own meaning`,
+      }),
+    }),
+  );
+  return `${entries.join('')}\n`;
+}
+
+/** Every lint rule of this version. */
+export function lintEntries(): string {
+  const entries = lintRules.map(({ id, description, fix, confirm }) =>
+    entry(id, `Finds: ${description}`, {
+      Fix: prose(fix.summary),
+      'Confirm with': `\`${confirm}\``,
+    }),
+  );
+  return `${entries.join('')}\n`;
+}
+
+/** The heading is the bare id, because reports link to it (src/model/manual-link.ts). */
+function entry(id: string, meaning: string, facts: Readonly<Record<string, string>>): string {
+  const items = Object.entries(facts).map(([label, text]) => `- **${label}:** ${text}.\n`);
+  return `\n### ${id}\n\n${prose(meaning)}.\n\n${items.join('')}`;
+}
+
+function sentence(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+}
+
+/** Plain text as Markdown. */
+function prose(text: string): string {
+  return text.replaceAll(/[\\*<[$]/g, '\\$&');
+}
