@@ -11,6 +11,7 @@ import { ClusterCounter } from './cluster-counter.ts';
 import type { Counter, CounterResult } from './counter.ts';
 import { DetectingCounter } from './detecting-counter.ts';
 import { MasterFinder } from './master-finder.ts';
+import { countExternalRequest } from './public-page.ts';
 import { PubSubCounter } from './pubsub.ts';
 import { Consumers, enqueue } from './queue.ts';
 import { SentinelCounter } from './sentinel-counter.ts';
@@ -25,22 +26,23 @@ const subscriberTimeouts = { connectTimeoutMs: 500, commandTimeoutMs: 500 };
  * /healthz` only says that this process works and nothing about Redis, because restarting the app
  * when Redis is away would not help.
  *
- * Only `/healthz` and the public page (`GET /`, which counts `hits`) answer without `RKC_TOKEN`'s
- * token. With it, the keys of the run `RKC_RUN_ID` can be counted too. `RKC_PAGE=none` is for a
- * Redis in which `hits` may be the user's key. With `RKC_WORKLOAD=queue` a request adds a job
- * instead, and `GET /deliveries` tells what was processed (docs/workloads.md).
+ * Only `/healthz` and the public page (`GET /`) answer without `RKC_TOKEN`'s token. With it, `hits`
+ * and the keys of the run `RKC_RUN_ID` can be counted. `RKC_PAGE=token` closes the public page, and
+ * `RKC_PAGE=none` is for a Redis in which `hits` may be the user's key. With `RKC_WORKLOAD=queue` a
+ * request adds a job instead, and `GET /deliveries` tells what was processed (docs/workloads.md).
  * @throws UsageError for an invalid environment, InfrastructureError when the port cannot be used
  */
 export async function startHitCounter(env: Environment, host?: string): Promise<HttpService> {
   const hasToken = tokenCheck(env.RKC_TOKEN);
   const keyPrefix = env.RKC_TOKEN ? `rkc:${requiredText(env, 'RKC_RUN_ID')}:` : null;
-  const hasPage = oneOf(env, 'RKC_PAGE', ['public', 'none']) === 'public';
+  const page = oneOf(env, 'RKC_PAGE', ['public', 'token', 'none']);
   const isOwnKey = (key: string) =>
-    key === 'hits' ? hasPage : keyPrefix !== null && key.startsWith(keyPrefix);
+    key === 'hits' ? page !== 'none' : keyPrefix !== null && key.startsWith(keyPrefix);
+  const redis = counterOf(env);
   const counter =
     env.RKC_WORKLOAD === 'pubsub'
-      ? new PubSubCounter(counterOf(env), { ...loginsOf(env).data, ...subscriberTimeouts })
-      : counterOf(env);
+      ? new PubSubCounter(redis, { ...loginsOf(env).data, ...subscriberTimeouts })
+      : redis;
   const replicas = integer(env, 'WAIT_REPLICAS', 0, { low: 0, high: 100 });
   const timeoutMs = integer(env, 'WAIT_TIMEOUT_MS', 100, { low: 1, high: 10_000 });
   const wait = replicas > 0 ? { replicas, timeoutMs } : null;
@@ -59,17 +61,12 @@ export async function startHitCounter(env: Environment, host?: string): Promise<
       await (consumers ? enqueue(counter, write) : counter.increment(write)),
       replicas,
     );
-    const done = consumers
-      ? 'queued\n'
-      : `I have been hit ${result.value} times since deployment.\n`;
-    sendText(
-      response,
-      statusOf[result.outcome],
-      result.outcome === 'ok'
-        ? done
-        : `${result.outcome}: ${result.errorClass}${result.node ? ` (${result.node})` : ''}\n`,
-      headersOf(result),
-    );
+    sendResult(response, result, consumers ? 'queued\n' : pageText(result));
+  };
+  const hitFromOutside = async (request: IncomingMessage, response: ServerResponse) => {
+    if (keyPrefix === null) return hit('hits', opIdOf(request), response);
+    const result = await countExternalRequest(redis, keyPrefix);
+    sendResult(response, result, pageText(result));
   };
   const service = await serveHttp(
     (request, response) => {
@@ -78,9 +75,8 @@ export async function startHitCounter(env: Environment, host?: string): Promise<
       if (isGet && path === '/healthz') return sendText(response, 200, 'ok\n');
       const key = query === '' ? null : new URLSearchParams(query).get('key');
       if (!hasToken(request)) {
-        if (!(isGet && path === '/' && key === null && hasPage)) return sendUnauthorized(response);
-        // In a run, an id from outside could pass for one of its operations in the ledger.
-        return hit('hits', keyPrefix === null ? opIdOf(request) : null, response);
+        const isOpen = isGet && path === '/' && key === null && page === 'public';
+        return isOpen ? hitFromOutside(request, response) : sendUnauthorized(response);
       }
       if (!isGet) return sendText(response, 405, 'only GET\n');
       if (consumers && path === '/deliveries') {
@@ -104,6 +100,17 @@ export async function startHitCounter(env: Environment, host?: string): Promise<
       counter.close();
     },
   };
+}
+
+function pageText({ value }: CounterResult): string {
+  return `I have been hit ${value} times since deployment.\n`;
+}
+
+/** @param done the body if the write was acknowledged */
+function sendResult(response: ServerResponse, result: CounterResult, done: string): void {
+  const { outcome, errorClass, node } = result;
+  const body = outcome === 'ok' ? done : `${outcome}: ${errorClass}${node ? ` (${node})` : ''}\n`;
+  sendText(response, statusOf[outcome], body, headersOf(result));
 }
 
 function splitUrl(url: string): readonly [path: string, query: string] {

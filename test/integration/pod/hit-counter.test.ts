@@ -166,15 +166,19 @@ describe('on a cluster', () => {
     expect((await hit('/')).value).toBe(before + 1);
   });
 
-  it("leaves a foreign key alone, and keeps a browser's op id out of the ledger", async () => {
+  it("leaves a foreign key alone, and counts a browser's requests apart from the run's", async () => {
     await startApp(seed());
     await hitUntilOk('/');
     expect(await hit('/?key=cart')).toMatchObject({ status: 403, outcome: null });
     expect(await (await cluster.ownerOf('cart')).call('EXISTS', 'cart')).toBe(0);
-    const page = await hit('/', { authorization: '', 'x-op-id': 'from-outside' });
-    expect(page).toMatchObject({ status: 200, outcome: 'ok' });
+    const external = async () =>
+      (await hit('/', { authorization: '', 'x-op-id': 'from-outside' })).value;
+    const hits = (await hit('/')).value ?? 0;
+    expect([await external(), await external()]).toEqual([hits + 1, hits + 2]);
+    expect((await hit('/')).value).toBe(hits + 1);
+    expect(await external()).toBe(hits + 4);
     const ledger = await ledgerOf(await cluster.ownerOf('hits'), 'hits');
-    expect(ledger).toHaveLength(page.value ?? 0);
+    expect(ledger).toHaveLength(hits + 1);
     expect(ledger).not.toContain('from-outside');
   });
 

@@ -153,6 +153,7 @@ describe('the hit-counter', () => {
   it.each([
     ['in a shipped topology', inRun, triedRedis],
     ["beside the user's data", { ...inRun, RKC_PAGE: 'none' }, 401],
+    ["on the user's cluster", { ...inRun, RKC_PAGE: 'token' }, 401],
     ['applied by hand', {}, triedRedis],
   ])('%s opens only the health probe and a public page', async (_, env, pageStatus) => {
     const call = await start(env);
@@ -161,6 +162,11 @@ describe('the hit-counter', () => {
       expect((await call('GET /healthz', headers)).status).toBe(200);
       expect((await call('GET /', headers)).status).toBe(pageStatus);
     }
+  });
+
+  it('counts `hits` for the run while the page is closed to others', async () => {
+    const call = await start({ ...inRun, RKC_PAGE: 'token' });
+    expect((await call('GET /', own)).status).toBe(triedRedis);
   });
 
   it("counts only the run's keys, even with the token", async () => {

@@ -2,6 +2,7 @@ import { UsageError } from '../../../model/errors.ts';
 import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
+import { hasClosedPage } from './access.ts';
 import { loadStaysInside, mayExpose, withoutLoadBalancers } from './exposure.ts';
 import { loadEntry, userAppService } from './load-entry.ts';
 
@@ -27,7 +28,9 @@ interface AppUnderLoad {
 export function appUnderLoad(plan: Plan, userObjects: readonly KubeObject[]): AppUnderLoad {
   const { load, faults, provider } = plan;
   const service = load.service ?? defaultAppService;
-  const userApp = userAppService(userObjects, service, load);
+  // The app that `--keep` has left cannot take the load, so this run brings its own.
+  const isKept = plan.setup.existing && load.service === null && hasClosedPage(userObjects);
+  const userApp = isKept ? null : userAppService(userObjects, service, load);
   if (userApp !== null && (load.through ?? load.waitReplicas ?? load.pods) !== undefined) {
     throw new UsageError(
       `--through, --wait-replicas and --load-pods apply to the built-in app, but the load goes to yours (Service ${service}); set it there`,
