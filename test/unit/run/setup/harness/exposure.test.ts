@@ -58,7 +58,12 @@ spec: {type: ExternalName, externalName: db.example}
 `,
   'running.yaml',
 );
-const existing = (service: string | null, settings: Settings = {}, load: object = {}) =>
+const existing = (
+  service: string | null,
+  settings: Settings = {},
+  load: object = {},
+  objects = running,
+) =>
   prepareSetup(
     {
       ...plan,
@@ -67,7 +72,7 @@ const existing = (service: string | null, settings: Settings = {}, load: object 
       load: { ...plan.load, service, ...load },
     },
     'r1',
-    { ...where, existing: running },
+    { ...where, existing: objects },
   );
 
 const balancers = ({ applied }: Setup) => applied.filter(isLoadBalancer);
@@ -149,5 +154,37 @@ test("beside the user's data our app has no public page, and the observer no ext
   expect(textOf(setup, 'rkc-observer-r1')).toContain(
     '{"name":"RKC_SERVICES","value":"cache,shop,headless"}',
   );
-  expect(textOf(await shipped(), 'hit-counter')).toContain('{"name":"RKC_PAGE","value":"public"}');
+});
+
+test.each([
+  ['kind', { name: 'kind' }, 'public'],
+  ['kubeconfig with --expose app', { expose: ['app'] }, 'public'],
+] as const)('the page of a shipped topology on %s', async (_, settings, page) => {
+  const app = textOf(await shipped(settings), 'hit-counter');
+  expect(app).toContain(`{"name":"RKC_PAGE","value":"${page}"}`);
+});
+
+test.each([
+  ['public', { service: 'hit-counter-lb', own: false }],
+  ['token', { service: 'hit-counter-lb-r1', own: true }],
+])('with --existing, a kept app whose page is %s gets the load only if it is open', async (page, app) => {
+  const kept = parseManifests(
+    `
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: hit-counter}
+spec:
+  selector: {matchLabels: {app: myapp}}
+  template:
+    metadata: {labels: {app: myapp}}
+    spec: {containers: [{name: app, image: 'node:24-slim', env: [{name: RKC_PAGE, value: ${page}}]}]}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: hit-counter-lb}
+spec: {type: LoadBalancer, selector: {app: myapp}, ports: [{port: 80}]}
+`,
+    'kept.yaml',
+  );
+  expect((await existing(null, {}, {}, [...running, ...kept])).app).toEqual(app);
 });
