@@ -1,4 +1,5 @@
 import * as core from '@actions/core';
+import { printable } from '../model/printable.ts';
 import { systemClock } from '../platform/clock.ts';
 import { type PollResult, waitFor } from '../platform/wait.ts';
 import type { Undo } from '../provider/provider.ts';
@@ -31,6 +32,7 @@ export async function postStep(signal: AbortSignal): Promise<'success' | 'failur
   const keeps = isKept(state);
   const outcome = await undoJournal(journal, signal, (undo) => keeps && keepable.has(undo.kind));
   for (const undo of outcome.undone) core.info(`undid ${nameOf(undo)}`);
+  for (const note of outcome.notes) core.info(printable(note));
   for (const undo of outcome.kept) core.info(`kept, as asked: ${nameOf(undo)}`);
   for (const { undo, reason } of outcome.failed) {
     logAnnotation('error', `cannot undo ${nameOf(undo)}: ${reason}`, {

@@ -18,6 +18,7 @@ export async function cleanCommand(
   };
   let undone = 0;
   const failures: string[] = [];
+  const notes: string[] = [];
   for (const found of findJournals(journalDir(stateDir()))) {
     const journal = claimForCleaning(found);
     if (journal === null) {
@@ -30,6 +31,10 @@ export async function cleanCommand(
     const outcome = await undoJournal(journal, signal);
     undone += outcome.undone.length;
     for (const { kind } of outcome.undone) say(`run ${journal.runId}: undid ${kind}`);
+    for (const note of outcome.notes.map((line) => `run ${journal.runId}: ${line}`)) {
+      notes.push(note);
+      say(printable(note));
+    }
     for (const { undo, reason } of outcome.failed) {
       failures.push(`run ${journal.runId}: ${undo.kind}: ${reason}`);
     }
@@ -38,6 +43,9 @@ export async function cleanCommand(
     process.stderr.write(printable(`redis-k8s-chaos: cannot undo ${failure}\n`));
   }
   if (undone === 0 && failures.length === 0) say('nothing to clean');
-  if (output.json) process.stdout.write(printableJson({ undone, failures }, 0));
+  if (output.json)
+    process.stdout.write(
+      printableJson({ undone, failures, ...(notes.length > 0 && { notes }) }, 0),
+    );
   return failures.length > 0 ? exitCodes.error : exitCodes.pass;
 }

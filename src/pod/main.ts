@@ -1,6 +1,7 @@
 import { describeError, UsageError } from '../model/errors.ts';
 import { exitCodes } from '../model/verdict.ts';
 import { exitProcess } from '../platform/exit.ts';
+import { sweepKeys } from './data/key-sweep.ts';
 import { startExporter } from './exporter.ts';
 import { startGenerator } from './generator/generator.ts';
 import { startHitCounter } from './hit-counter/hit-counter.ts';
@@ -13,6 +14,7 @@ import { startRoleLabeller } from './role-labeller.ts';
 /**
  * The programs that run inside the cluster: `node pod.cjs
  * hit-counter|observer|role-labeller|exporter|proxy|reaper|generator`. They exit with 0 on SIGTERM.
+ * `remove-keys` is no service: it prints its result and ends.
  */
 const programs: Readonly<Record<string, (env: NodeJS.ProcessEnv) => Promise<HttpService>>> = {
   'hit-counter': startHitCounter,
@@ -32,6 +34,7 @@ const lameDuckMs = 400;
 const graceMs = 1000;
 
 async function main(name: string | undefined): Promise<void> {
+  if (name === 'remove-keys') return console.log(JSON.stringify(await sweepKeys(process.env)));
   const start = programs[name ?? ''];
   if (!start) {
     throw new UsageError(`usage: node pod.cjs ${Object.keys(programs).join('|')}`);

@@ -3,7 +3,7 @@ import type { Plan, ProviderName } from '../model/plan.ts';
 import type { Provider } from '../provider/provider.ts';
 import { clientObjects, type PackedClient } from './clients/client-objects.ts';
 import { builtImages } from './clients/prepare-clients.ts';
-import { InsufficientLoad, type RunContext } from './context.ts';
+import { InsufficientLoad, type KeyCleanup, type RunContext } from './context.ts';
 import { isRunOutcome, recordEnd, rootCauseOfEnd } from './early-end.ts';
 import { collectLogs } from './evidence/collect-logs.ts';
 import type { Records } from './evidence/records.ts';
@@ -19,6 +19,7 @@ import type { Setup } from './setup/setup.ts';
 import { afterSteps } from './setup/steps/after-steps.ts';
 import { unwatchedPods } from './setup/steps/operator-logs.ts';
 import { type Journal, openJournal } from './undo/journal.ts';
+import { openKeyCleanup } from './undo/key-cleanup.ts';
 
 /** How far a run got, whatever ended it. */
 export interface Attempt {
@@ -26,6 +27,7 @@ export interface Attempt {
   plan: Plan;
   setup: Setup;
   journal: Journal | null;
+  keyCleanup?: KeyCleanup;
   /** Null when no provider came up. */
   provider: Provider | null;
   /** The provider that was chosen; null when even the choice failed. */
@@ -48,6 +50,8 @@ export async function attemptScenario(
   try {
     const undo = openJournal(options.journalDir, runId, onWriteFailure);
     attempt.journal = undo;
+    const keyCleanup = openKeyCleanup(undo, runId);
+    attempt.keyCleanup = keyCleanup;
     const chose = (name: ProviderName) => {
       attempt.chosen = name;
     };
@@ -66,7 +70,16 @@ export async function attemptScenario(
       Object.assign(attempt, { plan: now.plan, setup: now.setup });
       records.hideSecretsOf(now.setup);
     };
-    let context: RunContext = { plan, runId, setup, clients, provider, onSetupChange, ...services };
+    let context: RunContext = {
+      plan,
+      runId,
+      setup,
+      clients,
+      provider,
+      onSetupChange,
+      keyCleanup,
+      ...services,
+    };
     try {
       if (steps !== null) {
         const search = { signal: options.signal };

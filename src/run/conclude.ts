@@ -2,7 +2,7 @@ import { describeError, UsageError } from '../model/errors.ts';
 import type { Finding } from '../model/finding.ts';
 import { compareWithPrevious } from '../report/compare/previous-run.ts';
 import type { Attempt } from './attempt.ts';
-import { endProvider } from './end-provider.ts';
+import { endProvider, isKept } from './end-provider.ts';
 import { hideChartSecrets } from './evidence/chart-secrets.ts';
 import { publish, writeReport } from './evidence/publish.ts';
 import type { Records } from './evidence/records.ts';
@@ -15,7 +15,7 @@ import type { RunOptions, RunResult } from './run-options.ts';
 /** Judges the evidence, cleans up, and writes the report. */
 export async function conclude(
   options: RunOptions,
-  { plan, setup, journal, provider, chosen, failure: ended }: Attempt,
+  { plan, setup, journal, keyCleanup, provider, chosen, failure: ended }: Attempt,
   records: Records,
   signal: AbortSignal,
 ): Promise<RunResult> {
@@ -29,12 +29,16 @@ export async function conclude(
   recorder.record({ kind: 'phase', name: 'report', edge: 'begin' });
   const { verdict } = judgement.now();
   const ending = { plan, signal: options.signal, recorder, progress };
-  const leftover = await endProvider(provider, verdict, ending);
-  if (leftover !== null) judgement.record({ kind: 'leftover', message: leftover });
+  const kept = provider !== null && isKept(provider, verdict, ending);
+  const keysLeft = await keyCleanup?.finish({ kept, say: (line) => progress.say(line) });
+  const objectsLeft = await endProvider(provider, verdict, ending);
+  const leftovers = [keysLeft, objectsLeft].filter((message) => typeof message === 'string');
+  for (const message of leftovers) judgement.record({ kind: 'leftover', message });
   journal?.close();
   const failure = signal.aborted ? signal.reason : ended;
   redactError(failure, records.redact);
   if (failure instanceof UsageError) {
+    for (const message of leftovers) progress.say(message); // no report will say it
     folder.useReserve();
     await eventsFile.close();
     throw failure;

@@ -5,7 +5,7 @@ import type { Plan } from '../model/plan.ts';
 import type { PodState } from '../model/pod.ts';
 import type { Violation } from '../model/violation.ts';
 import type { Clock } from '../platform/clock.ts';
-import type { Provider } from '../provider/provider.ts';
+import type { Provider, Undo } from '../provider/provider.ts';
 import type { Topology } from '../topology/topology.ts';
 import type { PackedClient } from './clients/client-objects.ts';
 import type { Redact } from './evidence/redact.ts';
@@ -44,8 +44,30 @@ export interface RunContext {
   readonly onSetupChange?: (now: Pick<RunContext, 'plan' | 'setup'>) => void;
   /** Lists the pods of the plan's steps that the recorder does not watch, for their logs. */
   readonly unwatchedPods?: (signal: AbortSignal) => Promise<readonly PlacedPod[]>;
+  /** Left out where no key of ours is written. */
+  readonly keyCleanup?: KeyCleanup;
   /** The requests so far, in the order in which they ended. */
   readonly history: Pick<HistoryBuilder, 'add'>;
+}
+
+/** How the run's own attempt to delete its keys by name went. */
+export interface KeyRemoval {
+  /** Why some remain; null when all were deleted. */
+  readonly failure: string | null;
+  /** False when there may be keys whose names the run does not know. */
+  readonly complete: boolean;
+}
+
+/** Sees to it that the run's keys are deleted, or that the report says that they remain. */
+export interface KeyCleanup {
+  /** Records how to delete them from servers that outlive the run, before the first is written. */
+  arm(undo: Undo): Promise<void>;
+  report(removal: KeyRemoval): void;
+  /**
+   * Deletes what is left, before the provider ends. `kept` is true when the run's objects will stay.
+   * @returns what remains, or null
+   */
+  finish(end: { readonly kept: boolean; say(line: string): void }): Promise<string | null>;
 }
 
 /** What was done for the set-up's chart before the rest is deployed. */

@@ -4,9 +4,20 @@ import type { Provider } from '../provider/provider.ts';
 import type { RunContext } from './context.ts';
 import { phase } from './phase.ts';
 
+/** Whether what the run started will stay; an interrupted run is kept only with `always`. */
+export function isKept(
+  provider: Provider,
+  verdict: Verdict,
+  { plan, signal }: Pick<RunContext, 'plan' | 'signal'>,
+): boolean {
+  if (provider.name === 'embedded') return false;
+  return (
+    plan.keep === 'always' || (plan.keep === 'on-failure' && verdict !== 'pass' && !signal.aborted)
+  );
+}
+
 /**
- * Ends what the run started, or keeps it where the plan says so; an interrupted run is kept only
- * with `always`.
+ * Ends what the run started, or keeps it where the plan says so.
  * @returns what could not be ended, or null
  */
 export async function endProvider(
@@ -20,9 +31,7 @@ export async function endProvider(
   }: Pick<RunContext, 'plan' | 'signal' | 'recorder' | 'progress'>,
 ): Promise<string | null> {
   if (provider === null) return null;
-  const keep =
-    plan.keep === 'always' || (plan.keep === 'on-failure' && verdict !== 'pass' && !signal.aborted);
-  if (keep && provider.name !== 'embedded') {
+  if (isKept(provider, verdict, { plan, signal })) {
     progress.say('keeping the deployment as requested; `redis-k8s-chaos clean` removes it');
     provider.keep();
   }

@@ -8,7 +8,7 @@ import { openLibraryClient } from './clients/library-client.ts';
 import { watchConsumers } from './consumers/watch-consumers.ts';
 import { type RunContext, SetupBroken, type TopologyContext } from './context.ts';
 import { startChurn } from './data/churn.ts';
-import { emptyDataSet, fillDataSet, removeDataSet } from './data/fill.ts';
+import { emptyDataSet, fillDataSet } from './data/fill.ts';
 import { watchTransfers } from './data/transfers.ts';
 import { verifyDataSet } from './data/verify.ts';
 import { recordServers } from './evidence/around-fault.ts';
@@ -19,14 +19,16 @@ import { campaign } from './fault/campaign.ts';
 import { recoveryTimeoutMs } from './fault/fault-timing.ts';
 import { followFault } from './fault/follow-fault.ts';
 import { awaitLivenessProbes } from './fault/liveness-probes.ts';
+import { refuseDataLoss } from './fault/only-copy.ts';
 import { currentExpectation } from './fault/upgrade.ts';
 import { ownProxy, refuseForeignSentinels } from './find/foreign-servers.ts';
 import { refuseUnjoinedSetups } from './find/multiple-setups.ts';
-import { chooseKeys, type RunKeys, removeOwnKeys } from './load/keys.ts';
+import { chooseKeys, type RunKeys } from './load/keys.ts';
 import { awaitAcknowledgedLoad, steadyLoad } from './load/load.ts';
 import { openWorkload } from './load/open-workload.ts';
 import { plainClients } from './load/plain-clients.ts';
 import type { Load } from './load/recorded-load.ts';
+import { prepareKeyRemoval, removeOwnKeys } from './load/remove-keys.ts';
 import { phase } from './phase.ts';
 import { measureRates } from './profile/measure-rates.ts';
 import { recordProfiles } from './profile/record-profiles.ts';
@@ -81,10 +83,13 @@ async function runPhases(context: RunContext): Promise<void> {
     await measureRates(observed);
     return;
   }
+  await refuseDataLoss(observed);
   const proxy = await ownProxy(observed);
+  await prepareKeyRemoval(observed);
   const session = await phase(context, 'page', () => openWorkload(observed, formedBy === 'tool'));
   const keys = chooseKeys(observed, session, plainClients(observed, expectation, proxy));
   const data = emptyDataSet(observed);
+  let audited = false;
 
   try {
     await using clients = startClients(
@@ -116,10 +121,10 @@ async function runPhases(context: RunContext): Promise<void> {
     await phase(context, 'audit', () =>
       Promise.all([audit(observed, keys, session, load.acknowledged), clients.readFinal()]),
     );
+    audited = true;
     await measureRates(observed);
   } finally {
-    await removeOwnKeys(observed, keys);
-    await removeDataSet(observed, data);
+    await removeOwnKeys(observed, keys, data, audited);
   }
 }
 

@@ -4,7 +4,8 @@ import { settingValue } from '../../kube/server/server.ts';
 import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
 import { redisConf, yaml } from '../../model/fix.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
-import { formatBytes } from '../../model/size.ts';
+import { formatBytes, sizeArgument } from '../../model/size.ts';
+import { largestShareOfEmptyMib } from '../../run/data/capacity.ts';
 import { type LintRule, originOf } from '../rule.ts';
 import { hasSeveralPods, isReplicated, type Subject } from '../subject.ts';
 import { persists } from './storage.ts';
@@ -25,10 +26,21 @@ function maxmemoryBytes(server: Subject): number | null {
   return digits === undefined ? null : Number(digits) * (binary ? 1024 : 1000) ** power;
 }
 
+function shardsOf({ isCluster, replicas }: Subject): number {
+  return isCluster ? Math.max(1, Math.floor(Number(replicas) / 2)) : 1;
+}
+
+/** `--data` with the wanted size, or with the largest that a run admits on these servers. */
+export function dataFlag(wantedMib: number, server: Subject): string {
+  const shareMib = largestShareOfEmptyMib(maxmemoryBytes(server) ?? 0, limitBytes(server));
+  const mib = Math.min(wantedMib, shareMib * shardsOf(server));
+  return `--data ${sizeArgument(Math.max(1, mib) * 2 ** 20)}`;
+}
+
 /** The flags that fill each shard nearly to `bytes`, with Redis's overhead, and keep it changing. */
-function filledTo(bytes: number, { isCluster, replicas }: Subject): string {
-  const shards = isCluster ? Math.max(1, Math.floor(Number(replicas) / 2)) : 1;
-  return `--data ${Math.ceil((0.7 * bytes * shards) / 2 ** 20)}Mi --data-churn 5000`;
+function filledTo(bytes: number, server: Subject): string {
+  const wantedMib = Math.ceil((0.7 * bytes * shardsOf(server)) / 2 ** 20);
+  return `${dataFlag(wantedMib, server)} --data-churn 5000`;
 }
 
 /** Whether its pods stand in for each other, so that losing several at once matters. */

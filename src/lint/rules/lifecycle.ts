@@ -5,6 +5,7 @@ import { type Step, traceHandler } from '../../kube/server/trace.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import type { LintRule } from '../rule.ts';
 import { hasSeveralPods, isOnlyReplica, isReplicated } from '../subject.ts';
+import { dataFlag } from './capacity.ts';
 import { persistentFolder, persists } from './storage.ts';
 
 /** A liveness probe that waits this long is taken for a deliberate allowance for loading. */
@@ -66,6 +67,7 @@ export const lifecycleRules: readonly LintRule[] = [
       if (seconds >= enoughToLoadSeconds) return null;
       return {
         origin: below(container.origin, 'livenessProbe'),
+        confirm: `--fault master-delete ${dataFlag(1024, server)}`,
         message: `a server that needs more than about ${seconds} s to load its data is killed, at every start`,
       };
     },
@@ -97,6 +99,7 @@ export const lifecycleRules: readonly LintRule[] = [
       if (waitsElsewhere) return null;
       return {
         origin: below(container.origin, 'readinessProbe'),
+        confirm: `--fault rolling-restart ${dataFlag(256, server)}`,
         message:
           'a replica is ready while it still waits for its full sync, so a rolling update may stop the master before any replica has the data',
       };

@@ -19,6 +19,8 @@ export interface DataRequest {
   readonly removeOnStop?: boolean;
   /** For churn: the version to write. */
   readonly version?: number;
+  /** For churn: the last acknowledged version of each block, in order. */
+  readonly acknowledged?: readonly number[];
 }
 
 export interface DataReply {
@@ -26,6 +28,8 @@ export interface DataReply {
   readonly error: { readonly class: string; readonly message: string } | null;
   /** After a fill: whether the replicas confirmed it within a moment. */
   readonly replicated?: boolean;
+  /** After churn: the numbers of the blocks that were left alone, because they lost a rewrite. */
+  readonly behind?: readonly number[];
   /** After a verification: one entry for each block, in order. */
   readonly blocks?: readonly BlockState[];
 }
@@ -70,6 +74,7 @@ export function checkData(body: unknown): DataRequest {
     replicas: wholeNumber(given.replicas ?? 0, 'replicas'),
     removeOnStop: given.removeOnStop === true,
     version: wholeNumber(given.version ?? 0, 'version'),
+    acknowledged: [given.acknowledged ?? []].flat().map((one) => wholeNumber(one, 'acknowledged')),
   };
 }
 

@@ -1,16 +1,13 @@
 import { describeError } from '../../model/errors.ts';
-import { parseAddress } from '../../redis/address.ts';
 import type { Connection, Reply } from '../../redis/connection.ts';
-import { openConnection } from '../../redis/open-connection.ts';
 import { classify, NotSentError } from '../../redis/outcome.ts';
 import type { Login } from '../logins.ts';
 import type { BlockState, DataReply, DataRequest } from './data-protocol.ts';
 import { type Block, DataSet, keysOf, keysPerBlock, stringsPerBlock } from './data-set.ts';
+import { connected, deleteKeys } from './key-sweep.ts';
 
 /** Enough to keep a server busy, and little enough not to delay the observer's polls. */
 const blocksInFlight = 4;
-const connectTimeoutMs = 2000;
-const commandTimeoutMs = 10_000;
 const replicaWaitMs = 500;
 
 /** Writes, reads and removes the data set from inside the cluster. */
@@ -29,7 +26,7 @@ export class DataWorker {
     if (request.removeOnStop) for (const { name } of request.blocks) this.#toRemove.add(name);
     const dataSet = this.#dataSet;
     try {
-      return await this.#connected(request.address, (connection) =>
+      return await connected(request.address, this.#login, (connection) =>
         this.#act(connection, dataSet, request),
       );
     } catch (error) {
@@ -45,17 +42,16 @@ export class DataWorker {
     if (names.length === 0) return;
     await Promise.allSettled(
       masters.map((address) =>
-        this.#connected(address, (connection) =>
-          pipelined(names, async (name) => {
-            await connection.pipeline([removal({ name })]);
-          }),
+        connected(address, this.#login, (connection) =>
+          // The error of a block that another master owns must not end the others' deletion.
+          pipelined(names, (name) => deleteKeys(connection, [keysOf({ name })]).catch(() => 0)),
         ),
       ),
     );
   }
 
   async #act(connection: Connection, dataSet: DataSet, request: DataRequest): Promise<DataReply> {
-    const { action, blocks, replicas = 0, version = 0 } = request;
+    const { action, blocks, replicas = 0, version = 0, acknowledged = [] } = request;
     if (action === 'verify') {
       // Lets a replica in a cluster answer; any other server refuses or ignores it.
       await connection.pipeline([['READONLY']]);
@@ -64,12 +60,23 @@ export class DataWorker {
       );
       return { error: null, blocks: states };
     }
+    const behind: number[] = [];
     const send = {
       fill: (block: Block) =>
         connection.pipelineEncoded(dataSet.encodedWrites(block), keysPerBlock),
-      refill: (block: Block) => connection.pipeline([removal(block), ...dataSet.writes(block)]),
-      churn: (block: Block) => connection.pipeline(dataSet.rewrites(block, version)),
-      remove: (block: Block) => connection.pipeline([removal(block)]),
+      refill: async (block: Block) => {
+        await deleteKeys(connection, [keysOf(block)]);
+        return await connection.pipeline(dataSet.writes(block));
+      },
+      churn: async (block: Block) => {
+        const expected = acknowledged[blocks.indexOf(block)] ?? 0;
+        if (!(await lostRewrite(connection, dataSet, block, expected))) {
+          return await connection.pipeline(dataSet.rewrites(block, version));
+        }
+        behind.push(block.number);
+        return [];
+      },
+      remove: async (block: Block) => [await deleteKeys(connection, [keysOf(block)])],
     }[action];
     let applied = false;
     await pipelined(blocks, async (block) => {
@@ -80,32 +87,35 @@ export class DataWorker {
       }
       if (action === 'remove') this.#toRemove.delete(block.name);
     });
-    // A master that returned empty answers nil to SET XX, which acknowledges no rewrite.
-    if (action === 'churn' && !applied) {
-      return { error: { class: 'no-keys', message: 'it has none of the keys' } };
+    if (action === 'churn') {
+      // A master that returned empty answers nil to SET XX, which acknowledges no rewrite.
+      return applied || behind.length === blocks.length
+        ? { error: null, behind }
+        : { error: { class: 'no-keys', message: 'it has none of the keys' } };
     }
     if (replicas === 0) return { error: null, replicated: true };
     const [confirmed] = await connection.pipeline([['WAIT', `${replicas}`, `${replicaWaitMs}`]]);
     return { error: null, replicated: typeof confirmed === 'number' && confirmed >= replicas };
   }
-
-  async #connected<T>(address: string, use: (connection: Connection) => Promise<T>): Promise<T> {
-    const connection = await openConnection({
-      ...this.#login,
-      address: parseAddress(address),
-      connectTimeoutMs,
-      commandTimeoutMs,
-    });
-    try {
-      return await use(connection);
-    } finally {
-      connection.close();
-    }
-  }
 }
 
-function removal(block: Pick<Block, 'name'>): readonly string[] {
-  return ['UNLINK', ...keysOf(block)];
+/**
+ * Whether a string of the block is older than its last acknowledged rewrite. A server loses only the
+ * end of what was written, so the string that is rewritten last decides, unless it is gone.
+ */
+async function lostRewrite(
+  connection: Connection,
+  dataSet: DataSet,
+  block: Block,
+  acknowledged: number,
+): Promise<boolean> {
+  if (acknowledged === 0) return false;
+  const reads = dataSet.reads(block).slice(0, stringsPerBlock);
+  const [last = null] = await connection.pipeline(reads.slice(-1));
+  const version = dataSet.judge(block, stringsPerBlock - 1, last);
+  if (typeof version === 'number') return version < acknowledged;
+  const { versions } = stateOf(dataSet, block, await connection.pipeline(reads));
+  return versions.some(([found]) => found < acknowledged);
 }
 
 /** Maps the items in order, a few at a time. */

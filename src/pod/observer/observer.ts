@@ -4,6 +4,7 @@ import { UsageError } from '../../model/errors.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { kernelClock } from '../../platform/kernel-clock.ts';
 import { parseAddress } from '../../redis/address.ts';
+import { deleteCommands, isUnavailable } from '../../redis/run-keys.ts';
 import { checkData } from '../data/data-protocol.ts';
 import { DataWorker } from '../data/data-worker.ts';
 import { type Environment, integer, requiredText } from '../environment.ts';
@@ -65,10 +66,14 @@ export async function startObserver(env: Environment, host?: string): Promise<Ht
   const removeKeys = async () => {
     if (keys.length === 0) return;
     await clock.sleep(lastWritesMs);
-    const argvs = keys.map((key) => ['UNLINK', key]);
-    await Promise.all(
-      servers.masters().map((address) => ask({ address, timeoutMs: undoTimeoutMs }, argvs, logins)),
-    );
+    const removeFrom = async (address: string) => {
+      for (const command of deleteCommands) {
+        const argvs = keys.map((key) => [command, key]);
+        const replies = await ask({ address, timeoutMs: undoTimeoutMs }, argvs, logins);
+        if (!replies.some((reply) => !reply.ok && isUnavailable(reply.error.message))) return;
+      }
+    };
+    await Promise.all(servers.masters().map(removeFrom));
   };
 
   const routes: Readonly<Record<string, Route>> = {

@@ -23,6 +23,11 @@ export class RewriteLog {
     }
   }
 
+  /** The version of the block's last acknowledged rewrite; 0 without one. */
+  versionOf({ number }: Block): number {
+    return this.#byBlock.get(number)?.at(-1)?.version ?? 0;
+  }
+
   fail(version: number): void {
     this.#unanswered.add(version);
   }
@@ -52,7 +57,10 @@ export interface Churn extends AsyncDisposable {
 
 const tickMs = 100;
 
-/** Rewrites the data set's strings in turn at the rate of `--data-churn`, until it is disposed. */
+/**
+ * Rewrites the data set's strings in turn at the rate of `--data-churn`, until it is disposed. A block
+ * that lost a rewrite is left alone until it is verified, or the next one would hide the loss.
+ */
 export function startChurn(context: TopologyContext, shards: readonly ShardData[]): Churn {
   const { plan, recorder, clock } = context;
   const log = new RewriteLog();
@@ -69,10 +77,13 @@ export function startChurn(context: TopologyContext, shards: readonly ShardData[
     const version = ++lastVersion;
     const fromUs = recorder.nowUs();
     const address = serversOf(context, data.key)?.master.address;
-    const { error } = await askData(context, address, { action: 'churn', blocks, version });
+    const acknowledged = blocks.map((block) => log.versionOf(block));
+    const request = { action: 'churn', blocks, version, acknowledged } as const;
+    const { error, behind = [] } = await askData(context, address, request);
     if (error === null) {
-      log.acknowledge(blocks, { version, fromUs, toUs: recorder.nowUs() });
-      rewrittenKeys += blocks.length * stringsPerBlock;
+      const rewritten = blocks.filter(({ number }) => !behind.includes(number));
+      log.acknowledge(rewritten, { version, fromUs, toUs: recorder.nowUs() });
+      rewrittenKeys += rewritten.length * stringsPerBlock;
     } else if (address !== undefined) log.fail(version);
     return blocks.length;
   };

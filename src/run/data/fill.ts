@@ -6,7 +6,15 @@ import { keyOfCounter } from '../../redis/counter.ts';
 import { keySlot } from '../../redis/slot.ts';
 import type { TopologyContext } from '../context.ts';
 import type { RunKeys } from '../load/keys.ts';
-import { defaultRoom, doesNotFit, limitsOf } from './capacity.ts';
+import {
+  defaultRoom,
+  doesNotFit,
+  largestShareMib,
+  limitsOf,
+  type ShardMemory,
+  shardMemoryOf,
+} from './capacity.ts';
+import { reasonToStop } from './memory-watch.ts';
 import { catchesUp, positionOf, serversOf } from './servers.ts';
 
 /** One shard's part of the data set. */
@@ -47,7 +55,7 @@ export function emptyDataSet({ topology, recorder, runId }: TopologyContext): re
  * Writes the data set and records how much that was. The default set never ends a run: it is
  * smaller, or left out, where it does not fit or cannot be written.
  * @throws UsageError when the size of `--data` cannot fit; InfrastructureError when it cannot be
- * written
+ * written, or when a server evicts keys meanwhile
  */
 export async function fillDataSet(
   context: TopologyContext,
@@ -57,7 +65,8 @@ export async function fillDataSet(
   const { plan, clock, recorder, progress } = context;
   const startUs = clock.nowUs();
   const requested = plan.load.dataBytes !== undefined;
-  const size = await chooseSize(context, shards);
+  const memory = await memoryBefore(context, shards);
+  const size = chooseSize(context, memory);
   const total = size.blocksPerShard * shards.length;
   const written = () => shards.reduce((sum, { blocks }) => sum + blocks.length, 0);
   const { blocks: perBatch, inFlight } = batching[requested ? 'requested' : 'default'];
@@ -73,7 +82,8 @@ export async function fillDataSet(
         }
         if (stopped !== null) return;
         const error = await writeBatch(context, data, blocks, requested ? maxAttempts : 1);
-        stopped ??= error;
+        const full = error === null ? await reasonToStop(context, memory[index] ?? []) : null;
+        stopped ??= error ?? full;
         progress.status(progressBar(written(), total));
       }
     };
@@ -98,32 +108,51 @@ export async function fillDataSet(
   });
 }
 
-async function chooseSize(
+/** The memory of each shard; null where it is not known, or where no data will be written. */
+async function memoryBefore(
   context: TopologyContext,
   shards: readonly ShardData[],
-): Promise<{ readonly blocksPerShard: number; readonly reason: string | null }> {
+): Promise<readonly (ShardMemory | null)[]> {
+  const { load, setup } = context.plan;
+  const isWanted = load.dataBytes === undefined ? !setup.existing : load.dataBytes > 0;
+  return await Promise.all(
+    shards.map(({ key }) => {
+      const servers = isWanted ? serversOf(context, key) : null;
+      return servers && shardMemoryOf(context, servers);
+    }),
+  );
+}
+
+function chooseSize(
+  context: TopologyContext,
+  shards: readonly (ShardMemory | null)[],
+): { readonly blocksPerShard: number; readonly reason: string | null } {
+  const existing = Boolean(context.plan.setup.existing);
   const { dataBytes } = context.plan.load;
   const none = (reason: string) => ({ blocksPerShard: 0, reason });
   if (dataBytes === 0) return none('--data 0');
-  if (dataBytes === undefined && context.plan.setup.existing) {
+  if (dataBytes === undefined && existing) {
     return none('an existing set-up gets data only with --data');
   }
   const blocksPerShard = Math.ceil((dataBytes ?? defaultBytes) / shards.length / bytesPerBlock);
-  const ofShards = await Promise.all(
-    shards.map(({ key }) => {
-      const servers = serversOf(context, key);
-      return servers && limitsOf(context, servers);
-    }),
-  );
-  const limits = ofShards.flatMap((one) => one ?? []);
+  const limits = shards.flatMap((shard) => shard ?? []).flatMap((one) => limitsOf(one, existing));
+  const unknown = shards.includes(null) ? 'a server does not report its memory' : null;
   if (dataBytes !== undefined) {
+    const flag = `--data ${sizeArgument(dataBytes)}`;
+    if (unknown !== null && existing) {
+      throw new UsageError(
+        `${flag} may not fit: ${unknown} (INFO). Nothing was written; run without --data`,
+      );
+    }
     const why = doesNotFit(limits, blocksPerShard * bytesPerBlock);
     if (why === null) return { blocksPerShard, reason: null };
+    const mostMib = largestShareMib(limits) * shards.length;
+    const smaller = mostMib > 0 ? `choose at most ${mostMib}Mi` : 'run without --data';
     throw new UsageError(
-      `--data ${sizeArgument(dataBytes)} does not fit: ${why}. Nothing was written; choose a smaller size, or raise the limit`,
+      `${flag} does not fit: ${why}. Nothing was written; ${smaller}, or raise the limit`,
     );
   }
-  if (ofShards.includes(null)) return none('a server does not report its memory');
+  if (unknown !== null) return none(unknown);
   const room = defaultRoom(limits);
   return room && room.bytes < blocksPerShard * bytesPerBlock
     ? { blocksPerShard: Math.floor(room.bytes / bytesPerBlock), reason: room.reason }
@@ -180,22 +209,22 @@ async function writeBatch(
   }
 }
 
-/** Deletes the data set from a user's set-up; a shipped one is removed as a whole. */
+/** Deletes the data set. Returns the error of each shard that may still have some of it. */
 export async function removeDataSet(
   context: TopologyContext,
   shards: readonly ShardData[],
-): Promise<void> {
-  if (context.setup.shipped || context.signal.aborted) return;
+): Promise<readonly string[]> {
+  const errors: string[] = [];
   for (const { shard, key, touched } of shards) {
     for (const blocks of batchesOf(touched, batching.requested.blocks)) {
-      const address = serversOf(context, key)?.master.address;
-      const { error } = await askData(context, address, { action: 'remove', blocks });
+      const master = serversOf(context, key)?.master;
+      const { error } = await askData(context, master?.address, { action: 'remove', blocks });
       if (error === null) continue;
-      const text = `not all of our keys {rkc:${context.runId}:data:… could be deleted from ${shard}: ${error.message}`;
-      context.recorder.record({ kind: 'note', text });
+      errors.push(`the data set on ${master?.pod ?? shard}: ${error.message}`);
       break;
     }
   }
+  return errors;
 }
 
 /** `address` is undefined for a shard without a master. */

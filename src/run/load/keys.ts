@@ -1,4 +1,3 @@
-import { describeError } from '../../model/errors.ts';
 import type { ClientRequest } from '../../pod/observer/observer-protocol.ts';
 import type { Session } from '../../workload/driver.ts';
 import type { TopologyContext } from '../context.ts';
@@ -47,32 +46,4 @@ export async function armKeyCleanup(
   keys: RunKeys,
 ): Promise<void> {
   if (setup.observerPod !== null) await observer.setKeys(keysOfRun(keys));
-}
-
-/**
- * Deletes our keys from a user's set-up after they were read; a shipped set-up is removed as a
- * whole. A key that cannot be deleted is only a note, because the evidence is complete without it.
- */
-export async function removeOwnKeys(context: TopologyContext, keys: RunKeys): Promise<void> {
-  const { observer, recorder, setup, runId } = context;
-  if (setup.shipped || context.signal.aborted) return;
-  const left: string[] = [];
-  const all = keysOfRun(keys);
-  try {
-    await observer.setProbes([]);
-    await observer.setClients([]);
-    for (const key of all) {
-      const owner = context.topology.ownerOf(recorder.world, key);
-      // UNLINK frees a long ledger in the background and does not block other commands (Redis 4.0).
-      const answer = owner ? await observer.ask(owner.address, ['UNLINK', key]) : null;
-      if (!answer?.ok) left.push(`${key} (${answer?.error.message ?? 'it has no owner'})`);
-    }
-  } catch (error) {
-    left.push(describeError(error));
-  }
-  const text =
-    left.length === 0
-      ? `our ${all.length} keys rkc:${runId}:… were deleted`
-      : `not all of our keys rkc:${runId}:… could be deleted: ${left.join(', ')}`;
-  recorder.record({ kind: 'note', text });
 }

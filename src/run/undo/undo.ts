@@ -1,7 +1,7 @@
 import { InfrastructureError } from '../../model/errors.ts';
 import type { Undo } from '../../provider/provider.ts';
 
-type UndoHandler = (undo: Undo, signal: AbortSignal) => Promise<void>;
+type UndoHandler = (undo: Undo, signal: AbortSignal, say: (line: string) => void) => Promise<void>;
 
 /** The handler of each kind of undo, loaded only when needed so that `clean` starts quickly. */
 const handlers: Readonly<Record<string, () => Promise<UndoHandler>>> = {
@@ -15,18 +15,31 @@ const handlers: Readonly<Record<string, () => Promise<UndoHandler>>> = {
   hold: async () => (await import('../../provider/kubeconfig/hold.ts')).undoHold,
   'kubeconfig-run': async () =>
     (await import('../../provider/kubeconfig/kubeconfig.ts')).undoKubeconfigRun,
+  'redis-keys': async () => (await import('./redis-keys.ts')).undoKeys,
   'helm-release': async () => (await import('../../provider/kubeconfig/releases.ts')).undoRelease,
   'embedded-node': async () =>
     (await import('../../provider/embedded/node-process.ts')).undoEmbeddedNode,
 };
 
-/** Carries out one undo from the journal. If its object is already gone, it is done. */
-export async function executeUndo(undo: Undo, signal: AbortSignal): Promise<void> {
+const defaultTimeoutMs = 120_000;
+/** For the kinds that need longer: all keys of a large database must be scanned. */
+const timeoutsMs: Readonly<Record<string, number>> = { 'redis-keys': 480_000 };
+
+/**
+ * Carries out one undo from the journal. If its object is already gone, it is done.
+ * @param say is told what the user should know although the undo succeeds
+ */
+export async function executeUndo(
+  undo: Undo,
+  signal: AbortSignal,
+  say: (line: string) => void = () => {},
+): Promise<void> {
   const load = handlers[undo.kind];
   if (!load) {
     throw new InfrastructureError(
       `the journal contains an undo of kind '${undo.kind}', which this version does not know; use the version that wrote it`,
     );
   }
-  await (await load())(undo, AbortSignal.any([signal, AbortSignal.timeout(120_000)]));
+  const deadline = AbortSignal.timeout(timeoutsMs[undo.kind] ?? defaultTimeoutMs);
+  await (await load())(undo, AbortSignal.any([signal, deadline]), say);
 }

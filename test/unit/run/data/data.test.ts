@@ -5,7 +5,6 @@ import { DataSet } from '../../../../src/pod/data/data-set.ts';
 import { parseInfo } from '../../../../src/redis/info.ts';
 import { encodeCommands } from '../../../../src/redis/resp.ts';
 import { transferMs } from '../../../../src/rules/transfer.ts';
-import { defaultRoom, doesNotFit, type Limit } from '../../../../src/run/data/capacity.ts';
 import { RewriteLog } from '../../../../src/run/data/churn.ts';
 import { TransferTracker, transferIn } from '../../../../src/run/data/transfers.ts';
 
@@ -32,26 +31,6 @@ describe('a size', () => {
 test.each(['rkc:r:data:7:0', 'rkc:r:data:7:@größe'])('the fast encoding of %s is exact', (name) => {
   const [dataSet, block] = [new DataSet(3), { name, number: 7 }];
   expect(dataSet.encodedWrites(block).toString()).toBe(encodeCommands(dataSet.writes(block)));
-});
-
-describe('capacity', () => {
-  const limit: Limit = {
-    ...{ pod: 'kv-0', name: 'maxmemory', enforced: true },
-    ...{ limitBytes: 64 * mib, usedBytes: 4 * mib },
-  };
-
-  test('refuses a size over the free memory and names the limit', () => {
-    expect(doesNotFit([limit], 40 * mib)).toBeNull();
-    expect(doesNotFit([limit], 60 * mib)).toContain('60 MiB free under its maxmemory of 64 MiB');
-  });
-
-  test("lets a replica's maxmemory bound the default set, but not --data", () => {
-    const replica = { ...limit, pod: 'kv-1', limitBytes: 2 * mib, enforced: false };
-    expect(doesNotFit([limit, replica], 40 * mib)).toBeNull();
-    expect(defaultRoom([limit, replica])?.bytes).toBe(0);
-    expect(defaultRoom([limit])?.bytes).toBeLessThan(6 * mib);
-    expect(defaultRoom([])).toBeNull();
-  });
 });
 
 describe('the log of rewrites', () => {

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
-import type { TopologyContext } from '../../../../src/run/context.ts';
-import { keysOfRun, removeOwnKeys } from '../../../../src/run/load/keys.ts';
+import { UsageError } from '../../../../src/model/errors.ts';
+import type { KeyRemoval, TopologyContext } from '../../../../src/run/context.ts';
+import { keysOfRun } from '../../../../src/run/load/keys.ts';
+import { prepareKeyRemoval, removeOwnKeys } from '../../../../src/run/load/remove-keys.ts';
 import { clusterTopology } from '../../../../src/topology/cluster/cluster.ts';
 import { emptyWorld, type WorldState } from '../../../../src/topology/state.ts';
 import { podState, viewEvent } from '../../checker/script-cluster.ts';
@@ -33,13 +35,20 @@ function stageOf(
   shipped: boolean,
   aborted: boolean,
   world: WorldState = emptyWorld,
-  answer: (key: string | undefined) => object = () => ({ ok: true }),
+  answer: (argv: readonly string[]) => object = () => ({ ok: true }),
+  { existing = true, workload = 'counter' } = {},
 ) {
   const said: unknown[] = [];
   const noted: { text?: string }[] = [];
+  const lines: string[] = [];
+  const reported: KeyRemoval[] = [];
   const context = {
+    plan: { setup: { existing }, load: { workload } },
+    provider: {},
+    progress: { say: (line: string) => lines.push(line) },
+    keyCleanup: { report: (removal: KeyRemoval) => reported.push(removal) },
     runId: 'r1',
-    setup: { shipped },
+    setup: { shipped, applied: [] },
     topology: clusterTopology,
     signal: aborted ? AbortSignal.abort() : new AbortController().signal,
     recorder: { world, record: (event: { text?: string }) => noted.push(event) },
@@ -48,11 +57,11 @@ function stageOf(
       setClients: async (clients: unknown) => void said.push(clients),
       ask: async (address: string, argv: readonly string[]) => {
         said.push([address, ...argv]);
-        return answer(argv[1]);
+        return answer(argv);
       },
     },
   } as unknown as TopologyContext;
-  return { stage: context, said, noted };
+  return { stage: context, said, noted, lines, reported };
 }
 
 test.each([
@@ -60,15 +69,15 @@ test.each([
   [false, true],
 ])('shipped %s, interrupted %s: nothing to delete one by one', async (shipped, aborted) => {
   const { stage: context, said, noted } = stageOf(shipped, aborted);
-  await removeOwnKeys(context, keys);
+  await removeOwnKeys(context, keys, [], true);
   expect([said, noted]).toEqual([[], []]);
 });
 
-test('what could not be deleted is named, and is no error', async () => {
+test('a key without an owner is named', async () => {
   const { stage: context, said, noted } = stageOf(false, false);
-  await removeOwnKeys(context, keys);
+  await removeOwnKeys(context, keys, [], true);
   expect(said).toEqual([[], []]); // probes and clients were stopped: they would make theirs again
-  expect(noted[0]?.text).toContain('rkc:r1:1 (it has no owner)');
+  expect(noted[0]?.text).toContain('rkc:r1:1 has no owner');
 });
 
 const quiet = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
@@ -95,22 +104,58 @@ const deletions = [
 
 test('once their writers have stopped, our keys are unlinked at their owners, and no other key is', async () => {
   const { stage: context, said, noted } = stageOf(false, false, formed);
-  await removeOwnKeys(context, keys);
+  await removeOwnKeys(context, keys, [], true);
   expect(said).toEqual([[], [], ...deletions]);
   expect(noted).toEqual([{ kind: 'note', text: 'our 5 keys rkc:r1:… were deleted' }]);
 });
 
-test('a key that is refused is named, and the others go all the same', async () => {
-  const {
-    stage: context,
-    said,
-    noted,
-  } = stageOf(false, false, formed, (key) =>
-    key === 'rkc:r1:1' ? { ok: false, error: { message: 'NOPERM' } } : { ok: true },
+const refusing =
+  (message: string, ...commands: readonly string[]) =>
+  ([command = '']: readonly string[]) =>
+    commands.includes(command) ? { ok: false, error: { message } } : { ok: true };
+
+test('a key that is refused is reported, and the others go all the same', async () => {
+  const { stage, said, reported } = stageOf(false, false, formed, ([, key]) =>
+    key === 'rkc:r1:1' ? { ok: false, error: { message: 'NOREPLICAS' } } : { ok: true },
   );
-  await removeOwnKeys(context, keys);
+  await removeOwnKeys(stage, keys, [], true);
   expect(said).toEqual([[], [], ...deletions]);
-  expect(noted.map(({ text }) => text)).toEqual([
-    'not all of our keys rkc:r1:… could be deleted: rkc:r1:1 (NOPERM)',
-  ]);
+  expect(reported[0]?.failure).toContain('NOREPLICAS');
+});
+
+test('DEL deletes the keys where UNLINK is renamed, and the run says so beforehand', async () => {
+  const renamed = refusing("ERR unknown command 'UNLINK'", 'UNLINK');
+  const { stage, said, lines, reported } = stageOf(false, false, formed, renamed);
+  await prepareKeyRemoval(stage);
+  expect(lines).toEqual([expect.stringContaining('deleted with DEL')]);
+  await removeOwnKeys(stage, keys, [], true);
+  for (const [address, , key] of deletions) expect(said).toContainEqual([address, 'DEL', key]);
+  expect(reported).toEqual([{ failure: null, complete: true }]);
+});
+
+test('an existing set-up that lets us delete nothing is refused, and a deployed one is not', async () => {
+  const denied = refusing('NOPERM no', 'UNLINK', 'DEL');
+  await expect(prepareKeyRemoval(stageOf(false, false, formed, denied).stage)).rejects.toThrow(
+    UsageError,
+  );
+  const deployed = stageOf(false, false, formed, denied, { existing: false });
+  await prepareKeyRemoval(deployed.stage);
+  expect(deployed.lines).toEqual([expect.stringContaining('cannot be deleted')]);
+});
+
+test('a passing error is no reason to refuse a set-up', async () => {
+  const { stage, lines } = stageOf(false, false, formed, refusing('LOADING', 'UNLINK', 'DEL'));
+  await prepareKeyRemoval(stage);
+  expect(lines).toEqual([]);
+});
+
+test.each([
+  ['counter', false, true],
+  ['queue', true, true],
+  ['queue', false, false],
+  ['bullmq', true, false],
+])('workload %s, audited %s: all names are known is %s', async (workload, audited, complete) => {
+  const { stage, reported } = stageOf(false, false, formed, undefined, { workload });
+  await removeOwnKeys(stage, keys, [], audited);
+  expect(reported).toEqual([{ failure: null, complete }]);
 });
