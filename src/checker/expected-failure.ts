@@ -68,7 +68,7 @@ export function withExpectedFailure(
             : finding,
         )
       : findings.map((finding) => (named(finding) ? { ...finding, asPlanned: true } : finding));
-  return [...others, ownFinding(met, verdict)];
+  return [...others, ownFinding(met, verdict, findings)];
 }
 
 /** Whether the plan expects a failure anywhere. */
@@ -101,13 +101,20 @@ function metBy(found: readonly Finding[], findings: readonly Finding[]): CheckVe
 function ownFinding(
   met: readonly { readonly want: Wanted; readonly verdict: CheckVerdict }[],
   verdict: CheckVerdict,
+  findings: readonly Finding[],
 ): Finding {
   const names = (of: CheckVerdict) =>
     met.filter((one) => one.verdict === of).map(({ want }) => wantText(want));
   const [unmet, open] = [names('fail'), names('inconclusive')];
+  const isAllowed = ({ want, verdict: of }: (typeof met)[number]) =>
+    of === 'fail' &&
+    findings.some(({ id, dataLoss }) => id === want.check && dataLoss === 'allowed');
+  const hint = met.some(isAllowed)
+    ? '; data was lost, but --loss any or the claims allow that, so it fails no check'
+    : '';
   const observed = {
     pass: `failed as the plan expects: ${names('pass').join(', ')}`,
-    fail: `did not fail, although the plan expects it: ${unmet.join(', ')}`,
+    fail: `did not fail, although the plan expects it: ${unmet.join(', ')}${hint}`,
     inconclusive: `the run does not show whether it fails: ${open.join(', ')}`,
   };
   return {

@@ -9,6 +9,7 @@ import { faultOfOperation, type IndexedFault, type RunIndex } from '../run-index
 import { accountsOf, type KeyAccount } from './accounting.ts';
 import { type Losses, lossesOf } from './losses.ts';
 import { faultsCausingRollback } from './rollback-faults.ts';
+import { withoutLostCounters } from './set-aside.ts';
 
 /** What differs between the counter workloads. */
 export interface CounterRules {
@@ -36,7 +37,11 @@ export function analyseCounters(
     totals: () => totalsOf(run, accounts, rules),
     check(windows, dataKept) {
       const losses = lossesOf(run, accounts, windows);
-      const findings = dataKept ? rules.findings(run, accounts, losses, dataKept) : [];
+      const findings = dataKept
+        ? withoutLostCounters(run, accounts, losses, (some) =>
+            rules.findings(run, some, losses, dataKept),
+          )
+        : [];
       return { findings, ...attributionOf(run, accounts, losses) };
     },
   };
@@ -83,7 +88,10 @@ export function attributionOf(
     knowsAllLosses: (findings) =>
       findings
         .filter(({ id }) => id === 'counter-continuity')
-        .every(({ verdict }) => verdict !== 'inconclusive' && (verdict !== 'fail' || hasLedgers)),
+        .every(
+          ({ verdict, dataLoss }) =>
+            verdict !== 'inconclusive' && (hasLedgers || (verdict === 'pass' && !dataLoss)),
+        ),
     witnesses,
   };
 }

@@ -7,7 +7,7 @@ import { describe } from '../history.ts';
 import { type RunIndex, worldAt } from '../run-index.ts';
 import type { KeyAccount } from './accounting.ts';
 import { type Anomaly, findingsOf } from './anomaly.ts';
-import type { Losses } from './losses.ts';
+import { type Losses, whyAllowed } from './losses.ts';
 import { type Stale, staleReads } from './stale.ts';
 import { finalUnread, repeatedIds, unanswered } from './unread.ts';
 
@@ -35,11 +35,15 @@ export function continuityResult(
   { anomalies, severities, suspicious, missing = [], caveat = '' }: Continuity,
 ): Finding {
   const windows = [...new Set(losses.windows.map(({ text }) => text))].join('; ');
-  const result = findingsOf(
-    'counter-continuity',
+  const kept =
     windows === ''
       ? 'no acknowledged increment is missing'
-      : `none is missing except those acknowledged ${windows}`,
+      : `none is missing except those acknowledged ${windows}`;
+  const result = findingsOf(
+    'counter-continuity',
+    losses.allowsAny
+      ? 'increments may be lost (--loss any); only a loss makes a counter go back'
+      : kept,
   );
   if (run.history.size === 0) return result.inconclusive(['there was no load'], []);
   const [first] = anomalies;
@@ -63,12 +67,16 @@ export function continuityResult(
   if (unknown.length > 0) return { ...result.inconclusive(unknown), ...unanswered(run, unknown) };
   const total = accounts.reduce((sum, { counts }) => sum + counts.ok, 0);
   const lines = shortened(accounts.map(sumLine));
-  return losses.allowed.size === 0
-    ? result.pass(`all ${total} acknowledged increments are there${caveat}`, lines)
-    : result.pass(`${losses.allowed.size} of ${total} were lost, all within the fault's window`, [
-        ...lines,
-        ...losses.windows.map(({ faultId, text }) => `${faultId}: allowed ${text}`),
-      ]);
+  if (losses.allowed.size === 0) {
+    return result.pass(`all ${total} acknowledged increments are there${caveat}`, lines);
+  }
+  const observed = `${losses.allowed.size} of ${total} were lost${whyAllowed(losses)}`;
+  if (losses.allowsAny) {
+    const note = `${losses.allowed.size} of ${total} acknowledged increments were lost${whyAllowed(losses)}`;
+    return { ...result.pass(observed, lines), note, dataLoss: 'allowed' };
+  }
+  const allowed = losses.windows.map(({ faultId, text }) => `${faultId}: allowed ${text}`);
+  return result.pass(observed, [...lines, ...allowed]);
 }
 
 /** `hits: 0 before + 540 in the ledger = 540; acknowledged 538, unknown 2, rejected 20`. */

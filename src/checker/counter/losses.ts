@@ -1,3 +1,4 @@
+import { allowedByPlan, allowsAnyLoss } from '../data/allowed-loss.ts';
 import {
   acknowledgedBy,
   clockErrorUs,
@@ -23,6 +24,8 @@ const maxClockErrorUs = 5000;
  */
 export interface Losses {
   readonly windows: readonly LossWindow[];
+  /** Whether the plan allows every loss (`--loss any`), so that none is forbidden. */
+  readonly allowsAny: boolean;
   readonly allowed: ReadonlySet<OpIndex>;
   readonly forbidden: readonly OpIndex[];
   /** Whether an operation ran during a window, whoever acknowledged it. */
@@ -47,8 +50,23 @@ export interface Losses {
   readonly clockError: string | null;
 }
 
-/** Assigns the lost writes to the windows of the faults. */
+/** Sorts the lost writes into those that the plan allows and the others. */
 export function lossesOf(
+  run: RunIndex,
+  accounts: readonly KeyAccount[],
+  windows: readonly LossWindow[],
+): Losses {
+  if (!allowsAnyLoss(run)) return lossesInWindows(run, accounts, windows);
+  const allowed = new Set(accounts.flatMap(({ lost }) => lost));
+  return { ...lossesInWindows(run, [], windows), allowsAny: true, allowed };
+}
+
+/** Why the allowed losses are no failure, for the end of a sentence that counts them. */
+export function whyAllowed({ allowsAny }: Losses): string {
+  return allowsAny ? `; ${allowedByPlan}` : ", all within the fault's window";
+}
+
+function lossesInWindows(
   run: RunIndex,
   accounts: readonly KeyAccount[],
   windows: readonly LossWindow[],
@@ -104,6 +122,7 @@ export function lossesOf(
       : `the clocks may differ by ${bothUs / 1000} ms, more than the ${maxClockErrorUs / 1000} ms that the window of loss allows`;
   return {
     windows,
+    allowsAny: false,
     allowed: new Set(windowOf.keys()),
     forbidden,
     mayCost: (index) =>

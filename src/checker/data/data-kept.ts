@@ -4,12 +4,7 @@ import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 import { mostSevere, storageOf } from '../structure/storage.ts';
 import { agreedText, nodeOf, readText } from './canary-reads.ts';
-import {
-  isEvicting,
-  type KeyspaceChange,
-  keyspaceChanges,
-  mayEvictAnyKey,
-} from './keyspace-changes.ts';
+import { cacheOf } from './evictions.ts';
 
 /** `data-kept`: the canaries, which are never written again, are still there and unchanged. */
 export function dataKeptFinding(run: RunIndex): Finding {
@@ -38,10 +33,14 @@ export function dataKeptFinding(run: RunIndex): Finding {
   const changed = answered.filter(
     ({ key, value, expected }) => value !== expected || value !== was.get(key),
   );
-  const changes = keyspaceChanges(run);
-  const changesOf = (key: string) => changes.filter(({ shard }) => run.covers(shard, key));
-  const evicted = changed.filter(({ key, value }) => value === null && isCache(changesOf(key)));
-  const lost = changed.filter((read) => !evicted.includes(read));
+  // A canary is never used, so it is among the first keys that a cache evicts.
+  const evicted = changed.filter(
+    ({ key, value }) => value === null && cacheOf(run, key)?.wasEmptied === false,
+  );
+  // A changed value comes first, because it is worse than a missing one.
+  const lost = changed
+    .filter((read) => !evicted.includes(read))
+    .sort((a, b) => Number(a.value === null) - Number(b.value === null));
   if (lost.length > 0) {
     const storage = storageOf(run);
     const graves = lost.map(({ key, value }) => (value === null ? storage.ofKey(key) : 'sure'));
@@ -69,28 +68,21 @@ export function dataKeptFinding(run: RunIndex): Finding {
     const gone = [...new Set(evicted.map(({ key }) => key))];
     const text = `${gone.length} of ${keys.length} canary keys are missing from a full cache that evicts any key, with or without a fault`;
     const lines = evicted.map(readText);
+    const caches = gone.flatMap((key) => cacheOf(run, key) ?? []);
     // A server that restarted may have lost its data and been filled again.
-    return gone.flatMap(changesOf).every(({ survived }) => survived)
-      ? { ...result('pass', 'no key is missing that eviction does not explain', lines), note: text }
-      : result('inconclusive', `${text}, and its master restarted`, lines);
+    const doubt = caches.some(({ survived }) => !survived)
+      ? 'and its master restarted'
+      : caches.some(({ hasEvicted }) => !hasEvicted) && 'but no eviction was counted';
+    if (doubt === false) {
+      const explained = result('pass', 'no key is missing that eviction does not explain', lines);
+      return { ...explained, note: text };
+    }
+    const undecided = result('inconclusive', `${text}, ${doubt}`, lines);
+    return { ...undecided, dataLoss: 'unexplained' };
   }
   const lines = keys.map((key) => agreedText(answered.filter((read) => read.key === key)));
   const kept = `all ${keys.length} canary keys, one for each shard, were kept`;
   return result('pass', kept, shortened(lines));
-}
-
-/**
- * Whether a shard was evicting keys of any kind before its first fault, and no fault emptied it. A
- * canary is never used, so it is among the first to go there.
- */
-function isCache(changes: readonly KeyspaceChange[]): boolean {
-  const first = changes[0]?.before;
-  return (
-    first !== undefined &&
-    isEvicting(first) &&
-    mayEvictAnyKey(first) &&
-    changes.every(({ before, after }) => after !== null && 2 * after.keys >= before.keys)
-  );
 }
 
 /** Whether two servers belonged to different shards right before one of the faults. */

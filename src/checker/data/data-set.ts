@@ -1,13 +1,13 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import type { DataVerifiedEvent } from '../../model/event/data.ts';
-import type { KeyspaceEvent } from '../../model/event/keyspace.ts';
 import { masteredShards } from '../../model/fault.ts';
 import type { Finding } from '../../model/finding.ts';
 import { formatBytes } from '../../model/size.ts';
 import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 import { mostSevere, storageOf } from '../structure/storage.ts';
-import { isFull } from './keyspace-changes.ts';
+import { evictedByMasters, evictedUnseen } from './evictions.ts';
+import { isFull, keyspaceChanges } from './keyspace-changes.ts';
 import { clockErrorUs, type LossWindow } from './loss-window.ts';
 
 type Windows = readonly Pick<LossWindow, 'fromUs' | 'toUs'>[];
@@ -129,21 +129,37 @@ function damageOf(run: RunIndex, read: DataVerifiedEvent & { atUs: number }, win
 /** How many of a shard's keys eviction may have removed by the time of a read. */
 function evictableKeys(run: RunIndex, read: DataVerifiedEvent & { atUs: number }): number {
   const servers = ofKind(run.events, 'keyspace').filter(
-    ({ shard, atUs }) => shard === read.shard && atUs <= read.atUs,
+    ({ shard, atUs, stage, faultId }) =>
+      shard === read.shard &&
+      (atUs <= read.atUs || (stage === 'verified' && faultId === read.faultId)),
   );
-  // An overlapping fault may end that master before it is asked for its evictions.
-  const wasMadeFull = run.faults.some(
-    ({ name, beginUs, targets }) =>
-      traitsOf(name).fillsMemory &&
-      beginUs <= read.atUs &&
-      masteredShards(targets).includes(read.shard),
+  const evicting = servers.filter(({ maxmemoryPolicy }) => maxmemoryPolicy !== 'noeviction');
+  const onlyWithTtl = evicting.every((one) => one.maxmemoryPolicy.startsWith('volatile-'));
+  const eligible = onlyWithTtl ? read.keys * maxTtlShare : read.keys;
+  const changes = keyspaceChanges(run).filter(({ before }) =>
+    servers.some((one) => one === before),
   );
-  const mayHaveEvicted = (server: KeyspaceEvent) =>
-    server.evictedKeys > 0 ||
-    ((wasMadeFull || isFull(server)) && server.maxmemoryPolicy !== 'noeviction');
-  if (!servers.some(mayHaveEvicted)) return 0;
-  const onlyWithTtl = servers.every((one) => one.maxmemoryPolicy.startsWith('volatile-'));
-  return onlyWithTtl ? read.keys * maxTtlShare : read.keys;
+  // An overlapping fault may end a master that we made full before it is asked for its evictions.
+  const endedFull = changes.some(
+    ({ before, after }) =>
+      after?.runId !== before.runId &&
+      before.maxmemoryPolicy !== 'noeviction' &&
+      run.faults.some(
+        ({ id, name, targets }) =>
+          id === before.faultId &&
+          traitsOf(name).fillsMemory &&
+          masteredShards(targets).includes(read.shard),
+      ),
+  );
+  // Without a reading after the verification, a full master's last evictions are not counted.
+  const last = servers.findLast(({ master }) => master);
+  const goesOn =
+    last !== undefined && last.stage !== 'verified' && evicting.includes(last) && isFull(last);
+  if (endedFull || goesOn) return eligible;
+  // A replica evicts by itself with `replica-ignore-maxmemory no`.
+  const own = servers.findLast(({ pod, master }) => pod === read.pod && !master && !read.master);
+  const counted = evictedByMasters(servers) + (own?.evictedKeys ?? 0);
+  return Math.min(eligible, counted + sum(changes.map(evictedUnseen)));
 }
 
 /** A replica that only mirrors its master's damage adds nothing. */

@@ -11,6 +11,8 @@ export interface KeyspaceChange {
   readonly survived: boolean;
   /** How many keys that master evicted in between. */
   readonly evicted: number;
+  /** How many deletions that master got in between; null when it restarted or does not tell. */
+  readonly deleted: number | null;
   /** Whether no write but those of our load reached the shard in between; false when unknown. */
   readonly quiet: boolean;
 }
@@ -40,6 +42,10 @@ export function keyspaceChanges({ events }: Pick<RunIndex, 'events'>): readonly 
       after,
       survived: start !== undefined,
       evicted,
+      deleted:
+        start?.deletes === undefined || after?.deletes === undefined
+          ? null
+          : growth(start.deletes, after.deletes),
       // A server that restarted does not remember the writes that came before.
       quiet: start !== undefined && witnesses.every(sawNoWrite),
     };
@@ -58,9 +64,4 @@ export function isFull({ maxmemoryBytes, usedMemoryBytes }: KeyspaceEvent): bool
 /** A cache at its limit, for which evictions are normal. */
 export function isEvicting(server: KeyspaceEvent): boolean {
   return server.evictedKeys > 0 && isFull(server);
-}
-
-/** A full server whose policy lets it evict keys without a TTL too. */
-export function mayEvictAnyKey(server: KeyspaceEvent): boolean {
-  return isFull(server) && server.maxmemoryPolicy.startsWith('allkeys-');
 }

@@ -5,6 +5,7 @@ import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
 import { mostSevere } from '../structure/storage.ts';
 import { agreedText, nodeOf, type CanaryRead as Read, readText } from './canary-reads.ts';
+import { cacheOf } from './evictions.ts';
 import { readDuringStall } from './stalled-read.ts';
 
 /** The symptom of values or owners that depend on which server is asked. */
@@ -53,9 +54,10 @@ function finding(
 
 /** Pods lead to different values or owners, or to a value that is older than the counter. */
 function contradiction(run: RunIndex, byKey: ReadsByKey): Finding | null {
-  const still = [...byKey].filter(([, reads]) => !isMoving(reads));
+  const kept = [...byKey].map(([key, reads]) => [key, withoutEvicted(run, key, reads)] as const);
+  const still = kept.filter(([, reads]) => !isMoving(reads));
   const split = still.flatMap(([key, reads]) => disagreements(key, reads));
-  const otherwise = [...byKey].flatMap(([key, reads]) => [
+  const otherwise = kept.flatMap(([key, reads]) => [
     ...fewer(reads),
     ...countedElsewhere(run, key, reads),
   ]);
@@ -65,6 +67,16 @@ function contradiction(run: RunIndex, byKey: ReadsByKey): Finding | null {
   const found = { ...finding('fail', texts[0] ?? '', texts), symptoms };
   if (otherwise.length > 0) return { ...found, contradiction: 'sure' };
   return { ...found, ...mostSevere(still.map(([, reads]) => (contradict(reads) ? 'sure' : null))) };
+}
+
+/** A cache may evict a key between two reads. Reads from two owners are always compared. */
+function withoutEvicted(run: RunIndex, key: string, reads: readonly Read[]): readonly Read[] {
+  const answered = reads.filter(({ error }) => error === null);
+  const owners = new Set(answered.map(({ owner }) => nodeOf(owner)));
+  if (owners.size !== 1 || owners.has('') || cacheOf(run, key) === null) return reads;
+  // One read stays in any case, because it names the owner.
+  const found = answered.filter(({ value }) => value !== null);
+  return found.length > 0 ? found : answered.map((read) => ({ ...read, expected: null }));
 }
 
 /** A server was there and refused to answer a new client. */
@@ -108,7 +120,8 @@ function silence(reads: readonly Read[]): Finding | null {
  */
 function restlessness(run: RunIndex, byKey: ReadsByKey): Finding | null {
   const restless = [...byKey].filter(
-    ([key, reads]) => isMoving(reads) && !workloadOf(run).mayBeShared(run, key),
+    ([key, reads]) =>
+      isMoving(withoutEvicted(run, key, reads)) && !workloadOf(run).mayBeShared(run, key),
   );
   if (restless.length === 0) return null;
   const text = `${restless.map(([key]) => key).join(', ')} still grew while it was read`;

@@ -1,25 +1,36 @@
-import type { KeyspaceEvent } from '../../model/event/keyspace.ts';
+import type { KeyspaceEvent, SampleCounts } from '../../model/event/keyspace.ts';
 import type { Finding } from '../../model/finding.ts';
 import type { Symptom } from '../../model/symptom.ts';
 import { shortened } from '../evidence.ts';
+import { isClaimed } from '../expectations.ts';
 import type { RunIndex } from '../run-index.ts';
-import {
-  isEvicting,
-  type KeyspaceChange,
-  keyspaceChanges,
-  mayEvictAnyKey,
-} from './keyspace-changes.ts';
+import { evictedUnseen, evictsAnyKey } from './evictions.ts';
+import { isEvicting, type KeyspaceChange, keyspaceChanges } from './keyspace-changes.ts';
+
+/** A handful of keys, such as locks and the lists of a queue, all come and go in a healthy app. */
+const minSampleKeys = 20;
 
 /**
  * Extends `data-kept` from our canaries to the user's keys. It fails when a master evicted keys
  * that the one before had room for, or when sampled keys without a TTL vanished while no other
- * client wrote. Any other drop in a shard's key count is a note.
+ * client wrote. If others did, a sample that has mostly vanished is inconclusive. Any other drop in
+ * a shard's key count is a note.
  */
-export function withUserKeys(canaries: Finding, run: Pick<RunIndex, 'events'>): Finding {
+export function withUserKeys(canaries: Finding, run: RunIndex): Finding {
   const changes = keyspaceChanges(run);
   if (changes.length === 0) return canaries;
   const expected = `${canaries.expected}; no master evicts keys that the one before had room for; no sampled key without a TTL vanishes while no other client writes`;
-  const losses = changes.flatMap((change) => forcedEviction(change) ?? vanished(change) ?? []);
+  const isToSurvive = ({ before }: KeyspaceChange) => {
+    const fault = run.faults.find(({ id }) => id === before.faultId);
+    return isClaimed(fault?.name ?? run.plan.faults.name, run.plan.faults.claims);
+  };
+  const losses = changes.flatMap(
+    (change) =>
+      forcedEviction(change) ??
+      vanished(change) ??
+      (isToSurvive(change) ? goneAtRestart(change) : null) ??
+      [],
+  );
   const [first] = losses;
   if (canaries.verdict === 'fail') {
     // Missing canaries already tell that a shard lost keys; only an eviction adds a cause.
@@ -39,11 +50,31 @@ export function withUserKeys(canaries: Finding, run: Pick<RunIndex, 'events'>): 
       observed: first.text,
       evidence: shortened(losses.map(({ text }) => text)),
       symptoms: losses.map(({ symptom }) => symptom),
-      // The data reached a server that outlived the fault, so lost storage does not explain it.
+      // A server or a canary outlived the fault, so lost storage does not explain it.
       contradiction: 'sure',
     };
   }
-  const notes = [canaries.note ?? [], ...changes.map((change) => noteOf(change) ?? [])].flat();
+  const emptied = changes.filter((change) => mostlyVanished(change) !== null);
+  const undecided = emptied.filter(isToSurvive).map(undecidedText);
+  if (undecided[0] !== undefined) {
+    return {
+      id: canaries.id,
+      verdict: 'inconclusive',
+      expected,
+      observed: undecided[0],
+      evidence: shortened([...undecided, ...canaries.evidence]),
+      dataLoss: 'unexplained',
+    };
+  }
+  const notes = [
+    ...emptied.map(
+      (change) => `${goneText(change)}; the plan does not claim to survive that fault`,
+    ),
+    ...(canaries.note === undefined ? [] : [canaries.note]),
+    ...changes
+      .filter((change) => !emptied.includes(change))
+      .flatMap((change) => noteOf(change, ownJobKeys(run)) ?? []),
+  ];
   const more = notes.length > 1 ? ` (and ${notes.length - 1} more)` : '';
   const read = changes.reduce((sum, { after }) => sum + (after?.sample?.read ?? 0), 0);
   const missing = changes.reduce((sum, { after }) => sum + (after?.sample?.missing ?? 0), 0);
@@ -52,6 +83,7 @@ export function withUserKeys(canaries: Finding, run: Pick<RunIndex, 'events'>): 
     ...canaries,
     expected,
     evidence: shortened([...notes, ...(read > 0 ? [sampled] : []), ...canaries.evidence]),
+    ...(emptied.length > 0 && canaries.verdict === 'pass' && { dataLoss: 'allowed' }),
     ...(notes.length > 0 && canaries.verdict === 'pass' ? { note: `${notes[0]}${more}` } : {}),
   };
 }
@@ -73,26 +105,75 @@ function forcedEviction({ shard, before, after, evicted, quiet }: KeyspaceChange
   };
 }
 
-function vanished({ shard, before, after, evicted, quiet }: KeyspaceChange): Loss | null {
+function vanished(change: KeyspaceChange): Loss | null {
+  const { shard, before, after, quiet } = change;
   if (!after?.sample || after.sample.missing === 0 || !quiet) return null;
   // An app that makes new keys with INCR looks like our load, and may lose its very last ones.
   if (after.keys >= before.keys) return null;
-  // Evictions by the old master after it was last asked are not counted anywhere.
-  if (mayEvictAnyKey(before) || (evicted > 0 && mayEvictAnyKey(after))) return null;
+  if (after.sample.missing <= evictedWithoutTtl(change)) return null;
   return {
     text: `${missingText(after.sample)} on ${after.pod}, the master of ${shard}, and no other client wrote; the key count went from ${before.keys} to ${after.keys}`,
     symptom: { kind: 'sample-missing' },
   };
 }
 
+/** A restarted server lacks most of the sample, and no other client has written to it since. */
+function goneAtRestart(change: KeyspaceChange): Loss | null {
+  const { before, after, survived } = change;
+  if (survived || after?.otherWrites !== 0 || after.keys >= before.keys) return null;
+  if (mostlyVanished(change) === null) return null;
+  return {
+    text: `${goneText(change)}; no other client wrote since it started`,
+    symptom: { kind: 'sample-missing' },
+  };
+}
+
+/** The sample of a database, in words, if more than half is gone and eviction does not explain it. */
+function mostlyVanished(change: KeyspaceChange): string | null {
+  const { before, after } = change;
+  if (!after?.sample) return null;
+  const { sample } = after;
+  const isGone = ({ read, missing }: SampleCounts) => read >= minSampleKeys && 2 * missing > read;
+  const database = Object.entries(sample.databases ?? {}).find(([, one]) => isGone(one));
+  if (!database && !isGone(sample)) return null;
+  // The sample stands for more keys than its own; the fall of the count shows for how many.
+  if (Math.max(sample.missing, before.keys - after.keys) <= evictedWithoutTtl(change)) return null;
+  return database
+    ? `${missingText(database[1])} from database ${database[0]}`
+    : missingText(sample);
+}
+
+function goneText(change: KeyspaceChange): string {
+  const { shard, before, after } = change;
+  return `after fault ${before.faultId}, ${mostlyVanished(change)} on ${after?.pod}, the master of ${shard}; the key count went from ${before.keys} to ${after?.keys}`;
+}
+
+function undecidedText(change: KeyspaceChange): string {
+  const writers = change.after?.otherWrites === null ? 'may have written' : 'wrote';
+  const others = change.quiet ? 'the app' : `a client or script that ${writers} meanwhile`;
+  return `${goneText(change)}; either the fault lost them or ${others} removed them`;
+}
+
+/** How many keys without a TTL the shard's masters evicted during a fault, at most. */
+function evictedWithoutTtl(change: KeyspaceChange): number {
+  const { before, after, evicted } = change;
+  const byNew = after !== null && evictsAnyKey(after) ? evicted : 0;
+  return byNew + (evictsAnyKey(before) ? evictedUnseen(change) : 0);
+}
+
+/** How many keys may have gone because our own jobs finished. BullMQ has a hash and a lock for each. */
+function ownJobKeys({ plan, history }: RunIndex): number {
+  return plan.load.workload === 'bullmq' ? 2 * history.size : 0;
+}
+
 /** A change that may be the app's own doing, or that of a TTL. */
-function noteOf({ shard, before, after, evicted }: KeyspaceChange): string | null {
+function noteOf({ shard, before, after, evicted }: KeyspaceChange, ownKeys: number): string | null {
   if (after === null) {
     return `the keys of ${shard} could not be counted after fault ${before.faultId}`;
   }
   const { sample } = after;
   const seen = [
-    ...(after.keys < before.keys
+    ...(after.keys + ownKeys < before.keys
       ? [`the key count went from ${before.keys} to ${after.keys}`]
       : []),
     ...(evicted > 0 ? [`${after.pod} evicted ${keysText(evicted)}`] : []),
@@ -105,7 +186,7 @@ function noteOf({ shard, before, after, evicted }: KeyspaceChange): string | nul
   return `in ${shard} during fault ${before.faultId}, ${seen.join(', ')}; ${reason}`;
 }
 
-function missingText({ missing, read }: NonNullable<KeyspaceEvent['sample']>): string {
+function missingText({ missing, read }: SampleCounts): string {
   return `${missing} of ${read} sampled keys without a TTL ${missing === 1 ? 'is' : 'are'} missing`;
 }
 

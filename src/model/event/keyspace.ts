@@ -1,7 +1,8 @@
 /** What one server holds right before or after a fault. It has counts only, never names or values. */
 export interface KeyspaceEvent {
   readonly kind: 'keyspace';
-  readonly stage: 'before' | 'after';
+  /** `verified`: once more after the data set was read, because a cache goes on evicting. */
+  readonly stage: 'before' | 'after' | 'verified';
   readonly faultId: string;
   readonly shard: string;
   readonly pod: string;
@@ -20,6 +21,16 @@ export interface KeyspaceEvent {
    * server does not tell.
    */
   readonly otherWrites: number | null;
+  /** Calls of DEL and UNLINK, which is how a replica gets evictions; left out when unknown. */
+  readonly deletes?: number;
   /** For a master after the fault: keys without a TTL that were sampled before it and read again. */
-  readonly sample?: { readonly read: number; readonly missing: number };
+  readonly sample?: SampleCounts & {
+    /** The same by database number; left out by earlier versions. */
+    readonly databases?: Readonly<Record<string, SampleCounts>>;
+  };
+}
+
+export interface SampleCounts {
+  readonly read: number;
+  readonly missing: number;
 }

@@ -43,6 +43,12 @@ export const finding = object('What one check found', {
       'A contradiction, which no claim excuses; possible: unless the storage was lost with the fault',
     ),
   ),
+  dataLoss: optional(
+    oneOf(
+      ['allowed', 'unexplained'],
+      'Data is missing although the check did not fail. allowed: by --loss any or the claims; unexplained: the evidence does not tell what removed it',
+    ),
+  ),
   unanswered: optional(flag('Inconclusive because the set-up did not answer')),
   starved: optional(flag('Inconclusive because the host of the run stalled')),
   expectedRed: optional(

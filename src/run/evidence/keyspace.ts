@@ -1,7 +1,9 @@
 import { describeError, WriteError } from '../../model/errors.ts';
-import type { KeyspaceEvent } from '../../model/event/keyspace.ts';
+import type { KeyspaceEvent, SampleCounts } from '../../model/event/keyspace.ts';
+import { hasJobs } from '../../model/schema/workloads.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { parseInfo } from '../../redis/info.ts';
+import { streamKey } from '../../redis/queue-keys.ts';
 import type { TopologyContext } from '../context.ts';
 
 type Observer = Pick<TopologyContext['observer'], 'ask' | 'askAll'>;
@@ -48,6 +50,10 @@ export async function recordKeyspaces(
   samples.set(recorder, kept);
   const filled = recorder.events.find((event) => event.kind === 'data-filled');
   const ownKeys = (filled?.keys ?? 0) / Math.max(1, shards.length);
+  // A shipped set-up's load has the key `hits`, whose queue lacks the run's prefix.
+  const ownPrefixes = recorder.events.flatMap((event) =>
+    event.kind === 'initial' && hasJobs(context.plan.load.workload) ? [streamKey(event.key)] : [],
+  );
   const servers = [...recorder.world.views.values()].flatMap((view) => {
     const id = topology.identityOf(view);
     const shard = shards.find(({ members }) => id !== null && members.includes(id));
@@ -66,7 +72,7 @@ export async function recordKeyspaces(
         recorder.record({ kind: 'keyspace', ...where, ...read.counts, ...sample });
         if (earlier) kept.delete(name);
         if (master && when === 'before') {
-          kept.set(name, await sampleKeys(observer, address, read.databases, ownKeys));
+          kept.set(name, await sampleKeys(observer, address, read.databases, ownKeys, ownPrefixes));
         }
       } catch (error) {
         signal.throwIfAborted();
@@ -96,12 +102,15 @@ export async function readKeyspace(
     maxmemoryBytes: number('memory', 'maxmemory'),
   };
   if (!Object.values(numbers).every(Number.isFinite)) return null;
+  const commandStats = info.get('commandstats');
+  const deletes = ['del', 'unlink'].map((name) => callsOf(commandStats?.get(`cmdstat_${name}`)));
   return {
     counts: {
       runId,
       ...numbers,
       maxmemoryPolicy: info.get('memory')?.get('maxmemory_policy') ?? 'unknown',
-      otherWrites: await otherWrites(observer, address, info.get('commandstats')),
+      otherWrites: await otherWrites(observer, address, commandStats),
+      ...(commandStats && { deletes: sum(deletes) }),
     },
     databases: [...keyspace.keys()].flatMap((name) => /^db(\d+)$/.exec(name)?.[1] ?? []),
   };
@@ -116,7 +125,7 @@ async function otherWrites(
   const used = [...(commandStats ?? [])]
     .map(([name, line]) => ({
       name: name.replace(/^cmdstat_/, ''),
-      calls: Number(/\bcalls=(\d+)/.exec(line)?.[1] ?? 0),
+      calls: callsOf(line),
     }))
     .filter(({ name }) => !ownWrites.has(name));
   if (used.length === 0) return null;
@@ -141,7 +150,9 @@ export async function sampleKeys(
   address: string,
   databases: readonly string[],
   ownKeys = 0,
+  ownPrefixes: readonly string[] = [],
 ): Promise<Sample> {
+  const isOwn = (key: string) => ownKey.test(key) || ownPrefixes.some((one) => key.startsWith(one));
   const sample = new Map<string, readonly string[]>();
   for (const database of databases.slice(0, maxDatabases)) {
     const ask = (argvs: readonly string[][]) => askIn(observer, address, database, argvs);
@@ -153,7 +164,7 @@ export async function sampleKeys(
       const [answer] = await ask([['SCAN', cursor, 'COUNT', String(pageKeys)]]);
       if (!answer?.ok) break;
       const [next, keys] = answer.reply as readonly [string, readonly string[]];
-      for (const key of keys) if (key.length <= maxNameLength && !ownKey.test(key)) found.add(key);
+      for (const key of keys) if (key.length <= maxNameLength && !isOwn(key)) found.add(key);
       cursor = next;
       if (cursor === '0') break;
     }
@@ -175,16 +186,16 @@ export async function readSample(
   address: string,
   sample: Sample,
 ): Promise<NonNullable<KeyspaceEvent['sample']>> {
-  let read = 0;
-  let missing = 0;
+  const databases: Record<string, SampleCounts> = {};
   for (const [database, keys] of sample) {
     const argvs = keys.map((key) => ['EXISTS', key]);
-    for (const answer of await askIn(observer, address, database, argvs)) {
-      if (answer.ok) read++;
-      if (answer.ok && answer.reply === 0) missing++;
-    }
+    const answers = await askIn(observer, address, database, argvs);
+    const replies = answers.flatMap((answer) => (answer.ok ? [answer.reply] : []));
+    const missing = replies.filter((reply) => reply === 0).length;
+    databases[database] = { read: replies.length, missing };
   }
-  return { read, missing };
+  const total = (name: keyof SampleCounts) => sum(Object.values(databases).map((one) => one[name]));
+  return { read: total('read'), missing: total('missing'), databases };
 }
 
 /** No replies when the database cannot be selected. */
@@ -197,6 +208,10 @@ async function askIn(
   if (database === '0' || argvs.length === 0) return observer.askAll(address, argvs);
   const [selected, ...replies] = await observer.askAll(address, [['SELECT', database], ...argvs]);
   return selected?.ok ? replies : [];
+}
+
+function callsOf(commandStat = ''): number {
+  return Number(/\bcalls=(\d+)/.exec(commandStat)?.[1] ?? 0);
 }
 
 function sum(numbers: readonly number[]): number {

@@ -70,6 +70,7 @@ function end({ recorder, progress }: CampaignContext, text: string): void {
 /** Whether a planned fault may lose acknowledged writes, so that a counter may repeat a value. */
 function mayLoseWrites({ plan, setup }: CampaignContext): boolean {
   return (
+    plan.assert.loss === 'any' ||
     !workloadFor(setup.app, plan).keepsLedger ||
     stepsOf(plan.faults).some(({ fault }) => traitsOf(fault).losses !== 'none')
   );

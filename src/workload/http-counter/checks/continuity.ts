@@ -2,6 +2,7 @@ import type { KeyAccount } from '../../../checker/counter/accounting.ts';
 import type { Anomaly } from '../../../checker/counter/anomaly.ts';
 import { continuityResult, dropsOf, inconsistent } from '../../../checker/counter/continuity.ts';
 import type { Losses } from '../../../checker/counter/losses.ts';
+import { asAllowedLoss } from '../../../checker/data/allowed-loss.ts';
 import type { RunIndex } from '../../../checker/run-index.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { boundsProblems } from './bounds.ts';
@@ -75,11 +76,13 @@ export function behindTotals(
   finding: Finding,
   accounts: readonly KeyAccount[],
   dataKept: Finding | null,
+  allowsAnyLoss = false,
 ): Finding {
   const isEmptied =
     dataKept?.verdict === 'fail' && dataKept.symptoms?.some(({ kind }) => kind === 'key-missing');
   const unknown = accounts.reduce((sum, { counts }) => sum + counts.indeterminate, 0);
   if (finding.verdict !== 'pass' || !isEmptied || unknown === 0) return finding;
   const observed = `a server came back empty, and ${unknown} requests without an answer may have filled up the total since: the number of acknowledged increments lost is unknown`;
+  if (allowsAnyLoss) return asAllowedLoss({ ...finding, observed }, finding.expected);
   return { ...finding, verdict: 'inconclusive', observed };
 }

@@ -14,7 +14,7 @@ import { sinceReset } from './since-reset.ts';
 
 export const boundsRules: CounterRules = {
   findings: (run, accounts, losses, dataKept) => [
-    behindTotals(continuityFinding(run, accounts, losses), accounts, dataKept),
+    behindTotals(continuityFinding(run, accounts, losses), accounts, dataKept, losses.allowsAny),
     duplicatesFinding(run, accounts),
     linearizableFinding(run, accounts, losses),
   ],
