@@ -54,7 +54,13 @@ export async function renderOnCluster(
   command: 'install' | 'upgrade',
   release: Release,
 ): Promise<HelmResult> {
-  const flags = [...helm.flags, '--dry-run=server', '--output=json'];
+  const flags = [
+    ...helm.flags,
+    '--dry-run=server',
+    '--output=json',
+    // Given no values, Helm would reuse the release's, which are those of `runRelease`.
+    ...(command === 'upgrade' ? ['--reset-values'] : []),
+  ];
   const { stdout, error } = await runOnChart(helm, command, release, flags);
   if (error !== null) return { stdout: '', error };
   try {

@@ -84,6 +84,14 @@ test('Helm gets a Secret on standard input, and neither as a file nor as an argu
   expect(saved('visible')).not.toContain('only-by-pipe');
 });
 
+test("an upgrade is rendered without the release's values, which are our objects", async () => {
+  const { context, saved } = cluster('refused');
+  const installer = await openInstaller(context, 'ns', [secret]);
+  if (installer === null || typeof installer === 'string') throw new Error(String(installer));
+  await expect(installer.render('upgrade', chartOf(secret))).rejects.toThrow('refused');
+  expect(saved('visible')).toMatch(/^upgrade .*--dry-run=server .*--reset-values/);
+});
+
 async function whyApplied(context: ChartContext, rendered = chartOf(secret)) {
   const finish = (objects: readonly KubeObject[]) =>
     addRunLabels(objects, { runId: 'id', namespace: 'ns', clusterScoped: 'refuse' });
