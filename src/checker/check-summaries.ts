@@ -24,7 +24,8 @@ export const passesWhen: Readonly<Record<CheckId, string>> = {
   'sentinels-agree': 'every Sentinel names the same master',
   'no-ghosts': 'no Sentinel has stale or duplicate entries',
   'endpoint-follows-master': "the master's Service leads only to the current master",
-  'upgrade-accepted': 'the API server accepts the new set-up, and every server its password',
+  'upgrade-accepted':
+    'the API server accepts the new set-up, every server its password, and its Services still reach Redis',
   'app-consumers-resume': "the app's consumer groups and subscribers work again",
   'subscribers-resume': 'subscribers hear again within the budget',
   metrics: 'the exporter agrees with its server',

@@ -118,7 +118,11 @@ interface ConsumerSymptom {
 
 /** The new set-up of an upgrade did not take effect. */
 interface UpgradeSymptom {
-  readonly kind: 'change-refused' | 'upgrade-hook-failed' | 'new-password-rejected';
+  readonly kind:
+    | 'change-refused'
+    | 'upgrade-hook-failed'
+    | 'new-password-rejected'
+    | 'service-broken';
 }
 
 /**

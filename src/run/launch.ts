@@ -67,11 +67,11 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<RunRes
     // The provider is chosen only now, so that mistakes in the plan or the manifests are reported
     // first.
     openProvider: async (context) => {
-      const name = await chooseProvider(plan, signal);
+      const say = (line: string) => progress.say(line);
+      const name = await chooseProvider(plan, signal, context.imageChanges, say);
       context.chose(name);
       progress.say(`provider ${name}`);
       refuseUnsupportedFault(plan, name);
-      const say = (line: string) => progress.say(line);
       const provider = await open(name, plan, { runId, stateDir, say }, context);
       if (name !== 'embedded') return provider;
       return withStandInNotices(provider, plan.setup.images, say);

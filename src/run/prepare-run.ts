@@ -33,7 +33,7 @@ export async function prepareRun(options: RunOptions): Promise<PreparedRun> {
   const adjusted = withoutUnsupportedHolds(plan, serversIn(setup.objects));
   const { name } = plan.provider;
   const isKnown = name !== 'auto' || !packingNeedsProvider(plan);
-  const provider = isKnown ? name : await chooseProvider(plan, signal);
+  const provider = isKnown ? name : await chooseProvider(plan, signal, setup.imageChanges);
   const clients = await prepareClients(plan, setup, {
     provider: provider === 'auto' ? 'embedded' : provider,
     env: process.env,

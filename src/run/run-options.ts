@@ -5,6 +5,7 @@ import type { Provider, ProviderOptions } from '../provider/provider.ts';
 import type { Comparison } from '../report/compare/compare.ts';
 import type { RunPatched } from './patch/verify.ts';
 import type { Where } from './setup/source.ts';
+import type { ImageChange } from './setup/upgrade/image-changes.ts';
 import type { Progress } from './watch/progress.ts';
 
 export interface RunOptions {
@@ -30,6 +31,8 @@ export interface ProviderContext extends ProviderOptions {
   readonly chose: (name: ProviderName) => void;
   /** Local images that were built for the clients. */
   readonly clientImages?: readonly string[];
+  /** The provider must be able to tell these images apart. */
+  readonly imageChanges?: readonly ImageChange[] | undefined;
 }
 
 export interface RunResult {

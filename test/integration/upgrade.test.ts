@@ -16,5 +16,5 @@ test('switching appendonly on in a rollout loses the data', async () => {
   const output = stderr + stdout;
   expect(exitCode, output).toBe(1);
   expect(redChecks(readReport(workspace.reportDir).report).join(), output).toContain('data-kept');
-  expect(output).toContain("no server's pod template changed");
+  expect(output).toContain('whose pod template did not change');
 });

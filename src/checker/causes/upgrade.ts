@@ -24,4 +24,13 @@ export const upgradeCauses: readonly Cause[] = [
       'A server does not use the password in the new Secret, so its clients are rejected',
     matches: anySymptom('new-password-rejected'),
   },
+  {
+    id: 'service-broken-by-upgrade',
+    checks: ['upgrade-accepted'],
+    evidence:
+      'A Service that reached Redis before the upgrade did not afterwards, while every server was ready',
+    explanation:
+      'In the new set-up a Service no longer leads to the servers, so new connections through it fail',
+    matches: anySymptom('service-broken'),
+  },
 ];

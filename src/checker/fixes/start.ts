@@ -186,6 +186,15 @@ export const startFixes = {
     snippet: shell('kubectl rollout restart statefulset redis'),
     at: [],
   },
+  'service-broken-by-upgrade': {
+    summary:
+      "In the new set-up, make the Service's selector match the pods' labels, and its targetPort the number or name of the server's container port; if it leads to a proxy, check the proxy too",
+    snippet: shell(
+      'kubectl describe service redis # compare Selector, TargetPort and Endpoints',
+      'kubectl get pods --show-labels',
+    ),
+    at: [],
+  },
 } satisfies Record<string, Advice>;
 
 function exporterAtLocalhost() {

@@ -1,5 +1,6 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import { momentText } from '../../model/duration.ts';
+import { changesReplicaCount } from '../../model/event/fault.ts';
 import type { CheckId, Finding } from '../../model/finding.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
@@ -22,7 +23,7 @@ const before: Missing = (run, fault) => (fault ? unknownBefore(run, fault) : [])
 /** One line for each check, so that a new check has to say what it depends on. */
 const missing: Readonly<Record<CheckId, Missing>> = {
   'topology-formed': nothing, // judged over every live pod and every slot
-  'fault-landed': (_, fault) => (fault ? unconfirmed(fault) : []),
+  'fault-landed': (run, fault) => (fault ? unconfirmed(run, fault) : []),
   'load-sufficient': shardsWithoutLoad,
   promotion: nothing, // a server reported it
   'ip-rewrite': (run, fault) =>
@@ -94,9 +95,13 @@ function unknownBefore({ coverage, events }: RunIndex, fault: IndexedFault): rea
 }
 
 /** A fault that does something must be confirmed by its targets. */
-function unconfirmed(fault: IndexedFault): readonly string[] {
+function unconfirmed({ events }: RunIndex, fault: IndexedFault): readonly string[] {
   if (traitsOf(fault.name).harmless) return [];
-  if (fault.targets.length === 0) return ['a target of the fault'];
+  if (fault.targets.length === 0) {
+    // An upgrade that only adds pods stops none. The structure's checks require the new ones.
+    const rollout = ofKind(events, 'rollout').find(({ faultId }) => faultId === fault.id);
+    return rollout && changesReplicaCount(rollout.resize) ? [] : ['a target of the fault'];
+  }
   return fault.targets
     .filter(({ uid }) => !fault.confirmed.has(uid))
     .map(({ pod }) => `whether it hit ${pod}`);

@@ -1,10 +1,12 @@
+import type { ServiceEvent } from '../../model/event/fault.ts';
 import type { Finding } from '../../model/finding.ts';
 import { shortened } from '../evidence.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
 /**
  * `upgrade-accepted`: the API server accepted the new set-up, and afterwards every server accepts
- * its password. Null for a fault that applied no new set-up.
+ * its password and every Service that reached Redis still does. Null for a fault that applied no new
+ * set-up.
  */
 export function upgradeFinding(
   { events }: Pick<RunIndex, 'events'>,
@@ -17,7 +19,7 @@ export function upgradeFinding(
   const result = (
     verdict: Finding['verdict'],
     observed: string,
-    lines: string[] = [],
+    lines: readonly string[] = [],
   ): Finding => ({
     id: 'upgrade-accepted',
     verdict,
@@ -45,6 +47,17 @@ export function upgradeFinding(
     const rejected = result('fail', rejections[0], rejections);
     return { ...rejected, symptoms: [{ kind: 'new-password-rejected' }] };
   }
+  const services = judgeServices(
+    ofKind(events, 'service').filter(({ faultId }) => faultId === fault.id),
+  );
+  const expected = 'every Service that reached Redis before the upgrade reaches it afterwards';
+  if (services.broken[0] !== undefined) {
+    const broken = result('fail', services.broken[0], services.broken);
+    return { ...broken, expected, symptoms: [{ kind: 'service-broken' }] };
+  }
+  if (services.undecided[0] !== undefined) {
+    return { ...result('inconclusive', services.undecided[0], services.undecided), expected };
+  }
   const unanswered = logins.find(({ accepted }) => accepted === null);
   if (unanswered) {
     const { pod, answer } = unanswered;
@@ -58,12 +71,52 @@ export function upgradeFinding(
   const passed = result(
     'pass',
     `${applied}${newPassword ? ', and every server accepts the new password' : ''}`,
+    services.working,
   );
   if (restarted.length === 0) return passed;
-  const note = `no server's pod template changed, so the run restarted ${restarted.join(', ')}; in production the change takes effect only when the pods next restart`;
+  const note = `the run restarted ${restarted.join(', ')}, whose pod template did not change; in production the change takes effect only when the pods next restart`;
   return {
     ...passed,
     note:
       changes.length === 0 ? `${applied}, so the run only restarted ${restarted.join(', ')}` : note,
   };
+}
+
+type ServiceOutcome = 'working' | 'broken' | 'undecided';
+
+/** One line for each port that reached Redis before the upgrade, or may have. */
+function judgeServices(
+  events: readonly ServiceEvent[],
+): Readonly<Record<ServiceOutcome, readonly string[]>> {
+  const lines: Record<ServiceOutcome, string[]> = { working: [], broken: [], undecided: [] };
+  for (const before of events.filter(({ stage }) => stage === 'before')) {
+    const after = events.find(
+      ({ stage, service, portBefore }) =>
+        stage === 'after' && service === before.service && portBefore === before.port,
+    );
+    const [outcome, text] = judgeService(before, after);
+    lines[outcome].push(`Service ${before.service} ${text}`);
+  }
+  return lines;
+}
+
+function judgeService(
+  before: ServiceEvent,
+  after: ServiceEvent | undefined,
+): readonly [ServiceOutcome, string] {
+  if (before.reached === null) {
+    return ['undecided', `could not be tried before the upgrade: ${before.answer}`];
+  }
+  if (after === undefined) return ['undecided', 'was not tried after the upgrade'];
+  const { reached, port, answer, serversUnready } = after;
+  if (reached === null) return ['undecided', `could not be tried after the upgrade: ${answer}`];
+  if (reached) return ['working', `still reaches Redis, at port ${port}`];
+  if (serversUnready) {
+    return ['undecided', `does not reach Redis, but not every server is ready: ${answer}`];
+  }
+  const where = port === null || port === before.port ? '' : ` at port ${port}`;
+  return [
+    'broken',
+    `reached Redis at port ${before.port} before the upgrade, and no longer does${where}: ${answer}`,
+  ];
 }

@@ -6,6 +6,7 @@ import type { ConsumersEvent } from './consumers.ts';
 export type AroundFaultEvent =
   | UpgradeEvent
   | LoginEvent
+  | ServiceEvent
   | FaultEvent
   | ShortenedEvent
   | SnapshotEvent
@@ -50,6 +51,10 @@ export interface Resize {
   readonly removed: readonly string[];
 }
 
+export function changesReplicaCount({ addedServers, addedSentinels, removed }: Resize): boolean {
+  return addedServers.length + addedSentinels.length + removed.length > 0;
+}
+
 /**
  * The API server's answer to the new set-up of an upgrade. A second one, with a refusal, follows if
  * Helm fails after the rollout has begun.
@@ -63,7 +68,7 @@ export interface UpgradeEvent {
   readonly hookFailed?: true;
   /** What differs between the two set-ups, one line each and without values. */
   readonly changes: readonly string[];
-  /** The workloads that were restarted because no server's pod template changed. */
+  /** The workloads that the run restarted although their pod template is the same. */
   readonly restarted: readonly string[];
   readonly resize: Resize;
   /** The servers or the Sentinels get another password. */
@@ -78,6 +83,28 @@ export interface LoginEvent {
   /** Null when the server gave no answer. */
   readonly accepted: boolean | null;
   readonly answer: string;
+}
+
+/**
+ * What answered at a port of a Service that both set-ups of an upgrade declare. Before it, ports at
+ * which no Redis answers are left out. Old versions recorded none.
+ */
+export interface ServiceEvent {
+  readonly kind: 'service';
+  readonly faultId: string;
+  readonly stage: 'before' | 'after';
+  readonly service: string;
+  /** Null when the Service has no port left. */
+  readonly port: number | null;
+  /** With `after`: the port of the event that this one is compared with. */
+  readonly portBefore?: number | null;
+  /** Null when the observer did not answer. */
+  readonly reached: boolean | null;
+  /** Null when the server did not say. */
+  readonly role: 'server' | 'sentinel' | null;
+  readonly answer: string;
+  /** A server was not ready either, so the Service may not be to blame. */
+  readonly serversUnready?: true;
 }
 
 /** The files of one pod that were saved under nodes/, and what its nodes.conf says. */

@@ -1,13 +1,14 @@
 import type { TopologyContext } from '../context.ts';
 import { probeUnauthenticated } from '../fault/auth-probe.ts';
 import { probeNewPasswords } from '../fault/upgrade.ts';
+import { dialServicesAfter, dialServicesBefore } from '../fault/upgrade-services.ts';
 import { askExporters } from './exporters.ts';
 import { takeSnapshots } from './snapshot.ts';
 import { recordFailedHooks, recordStopHooks } from './stop-hooks.ts';
 
 /**
  * Records right before or after a fault what every server has on disk, whether it refuses clients
- * without a password, what its exporter reports, and its preStop hooks.
+ * without a password, what its exporter reports, its preStop hooks, and which Services reach it.
  */
 export async function recordServers(
   context: TopologyContext,
@@ -19,6 +20,7 @@ export async function recordServers(
     probeUnauthenticated(context, when, faultId),
     askExporters(context, when, faultId),
     when === 'after' ? probeNewPasswords(context, faultId) : null,
+    when === 'after' ? dialServicesAfter(context, faultId) : dialServicesBefore(context, faultId),
     when === 'after' ? recordFailedHooks(context, faultId) : recordStopHooks(context),
   ]);
 }

@@ -7,7 +7,8 @@ import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { resized } from '../../topology/resize.ts';
 import type { Expectation } from '../../topology/topology.ts';
 import { NoFaultTarget, SetupBroken, type TopologyContext } from '../context.ts';
-import { nameOf } from '../setup/upgrade/rollout.ts';
+import { allowingAll, loadPolicySelector } from '../setup/harness/network-policies.ts';
+import { objectsAfter } from '../setup/upgrade/rollout.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../watch/world.ts';
 
 /**
@@ -15,10 +16,11 @@ import { type RedisServer, redisServers, sentinelServers } from '../watch/world.
  * @throws NoFaultTarget after a refusal, which ends the faults; the checker fails the run for it
  */
 export async function injectAndRecordUpgrade(
-  { setup, recorder, progress, installation }: TopologyContext,
+  context: TopologyContext,
   fault: Fault,
   injection: Injection,
 ): Promise<readonly Hold[]> {
+  const { setup, recorder, progress, installation } = context;
   const { upgrade } = setup;
   if (fault.rollsTo !== 'to-setup' || !upgrade) return fault.inject(injection);
   const { changes, restarted, resize } = upgrade;
@@ -27,6 +29,7 @@ export async function injectAndRecordUpgrade(
   const { faultId } = injection;
   const event = { kind: 'rollout', faultId, changes, restarted, resize, newPassword } as const;
   for (const change of changes) progress.say(change);
+  await openLoadPolicies(context);
   try {
     const rollOut = installation?.upgrade;
     const holds = await fault.inject(
@@ -34,10 +37,13 @@ export async function injectAndRecordUpgrade(
     );
     recorder.record({ ...event, refusal: null });
     if (restarted.length > 0) {
-      progress.say(`no server's pod template changed: restarting ${restarted.join(', ')}`);
+      progress.say(`restarting ${restarted.join(', ')}, whose pod template did not change`);
     }
     return holds;
   } catch (error) {
+    if (error instanceof SetupBroken || error instanceof UpgradeRefused) {
+      await closeLoadPolicies(context, false);
+    }
     if (error instanceof SetupBroken) {
       recorder.record({ ...event, refusal: error.message, hookFailed: true });
       throw new NoFaultTarget(`a Helm hook failed and stopped the upgrade: ${error.message}`);
@@ -50,23 +56,48 @@ export async function injectAndRecordUpgrade(
   }
 }
 
-/** Waits for the end of this fault's `helm upgrade`, and records it if that fails after all. */
-export async function awaitUpgradeEnd(
-  context: Pick<TopologyContext, 'recorder' | 'installation'>,
-  faultId: string,
-): Promise<void> {
+/** Waits for the end of this fault's upgrade, and records it if Helm fails after all. */
+export async function awaitUpgradeEnd(context: TopologyContext, faultId: string): Promise<void> {
   const { installation, recorder } = context;
   const applied = appliedUpgrade(context);
-  if (!installation?.upgrade || applied?.faultId !== faultId) return;
-  await installation.finished().catch((error: unknown) => {
+  if (applied?.faultId !== faultId) return;
+  try {
+    if (installation?.upgrade) await installation.finished();
+  } catch (error) {
     if (!(error instanceof UsageError || error instanceof SetupBroken)) throw error;
     const { kind, changes, restarted, resize, newPassword } = applied;
     const refusal = error.message;
     recorder.record({ kind, faultId, changes, restarted, resize, newPassword, refusal });
-  });
+    return closeLoadPolicies(context, false);
+  }
+  await closeLoadPolicies(context, true);
 }
 
-function appliedUpgrade({ recorder }: Pick<TopologyContext, 'recorder'>): UpgradeEvent | null {
+/**
+ * Our policies for the load cannot change at the same moment as the user's. Those that come or go
+ * allow everything meanwhile, so that they neither isolate a pod nor keep the load out.
+ */
+async function openLoadPolicies({ setup, provider, signal }: TopologyContext): Promise<void> {
+  const { added = [], removed = [] } = setup.upgrade?.loadPolicies ?? {};
+  const changing = [...added, ...removed];
+  if (changing.length > 0) await provider.apply(changing.map(allowingAll), signal);
+}
+
+/** After a failure it is unknown which of the user's policies exist, so none of these stays. */
+async function closeLoadPolicies(
+  { setup, provider, signal }: TopologyContext,
+  isApplied: boolean,
+): Promise<void> {
+  const { added = [], removed = [] } = setup.upgrade?.loadPolicies ?? {};
+  const unwanted = isApplied ? removed : [...added, ...removed];
+  if (isApplied && added.length > 0) await provider.apply(added, signal);
+  if (unwanted.length > 0) await provider.remove(loadPolicySelector(unwanted), signal);
+}
+
+/** The last upgrade that was accepted; null before the first. */
+export function appliedUpgrade({
+  recorder,
+}: Pick<TopologyContext, 'recorder'>): UpgradeEvent | null {
   const event = recorder.events.findLast((one) => one.kind === 'rollout' && one.refusal === null);
   return event?.kind === 'rollout' ? event : null;
 }
@@ -79,9 +110,7 @@ export function currentExpectation(context: TopologyContext, initial: Expectatio
 /** The objects that are deployed now. Those that an upgrade dropped stay, unless Helm deleted them. */
 export function currentObjects(context: TopologyContext): readonly KubeObject[] {
   const { objects, upgrade } = context.setup;
-  if (!upgrade || !appliedUpgrade(context)) return objects;
-  const replaced = new Set([...upgrade.objects.map(nameOf), ...(upgrade.deleted ?? [])]);
-  return [...objects.filter((object) => !replaced.has(nameOf(object))), ...upgrade.objects];
+  return upgrade && appliedUpgrade(context) ? objectsAfter(objects, upgrade) : objects;
 }
 
 /** The servers' password, which is the new set-up's once that is applied. */

@@ -21,7 +21,12 @@ import {
   withLoadBalancerSettings,
   withoutLoadBalancers,
 } from './harness/exposure.ts';
-import { harnessNetworkPolicies } from './harness/network-policies.ts';
+import {
+  admittingOurPods,
+  doorPolicies,
+  loadPolicies,
+  ownPodsPolicies,
+} from './harness/network-policies.ts';
 import { harnessObjects } from './harness/objects.ts';
 import { connectionSettings, ownAppObjects } from './harness/own-app.ts';
 import { openQuestions, upgradedCredentials } from './login/pending-login.ts';
@@ -32,6 +37,7 @@ import { requireAccess } from './servers/server-access.ts';
 import { serverWorkloads } from './servers/workloads.ts';
 import type { Setup } from './setup.ts';
 import { objectsOf, type Where } from './source.ts';
+import { changesByToImages, serverImages } from './upgrade/image-changes.ts';
 import {
   hasUpgrade,
   type PreparedSetup,
@@ -130,6 +136,19 @@ async function prepareOne(
       : app.entry;
   const forwarded = plan.provider.name === 'kubeconfig';
   const access = newAccess(runId, shipped, userObjects);
+  const images = [
+    ...serverImages(redis, servers.redisPorts, 'server'),
+    ...serverImages(sentinels, servers.sentinelPorts, 'sentinel'),
+  ];
+  const imageChanges = changesByToImages(plan, images);
+  const policies =
+    existing && forwarded
+      ? []
+      : [
+          ...(existing ? doorPolicies(userObjects) : []),
+          ...loadPolicies(userObjects, app.admitted),
+          ...ownPodsPolicies(userObjects),
+        ];
   return { ...(await assemble(given)), open, assemble };
 
   async function assemble(credentials: Credentials): Promise<PreparedSetup> {
@@ -145,14 +164,13 @@ async function prepareOne(
       const part = partIn(object);
       return part === null ? object : marked([object], part);
     });
-    const policies = existing && forwarded ? [] : harnessNetworkPolicies(userObjects, app.admitted);
     const { clients = [] } = plan.load;
     const hasNamedClient = clients.some(({ informational }) => !informational);
     // An existing set-up stays as it is, and its objects may have the same names as ours.
     const { objects, used } = mapImages(
       existing
         ? [...renamedForExisting(harness, app.entry[0] ?? null, runId), ...policies]
-        : [...labelled, ...harness, ...policies],
+        : [...labelled.map(admittingOurPods), ...harness, ...policies],
       setup.images,
       // An image may be in only one of the two set-ups, or be a client's or a step's.
       { allowUnused: hasUpgrade(plan) || hasNamedClient || setup.steps !== undefined },
@@ -180,6 +198,7 @@ async function prepareOne(
         own: app.own,
       },
       ...(source.chart && { chart: source.chart }),
+      ...(imageChanges.length > 0 && { imageChanges }),
       token: access.token,
       observerService: runName(observerService),
       observerPod: forwarded ? runName(observerService) : null,
@@ -205,7 +224,14 @@ async function prepareOne(
         ...cronJobRemarks(userObjects),
       ],
     };
-    return { setup: prepared, credentials, harness, mappedImages: used.map(({ from }) => from) };
+    return {
+      setup: prepared,
+      credentials,
+      harness: [...harness, ...policies],
+      admitted: app.admitted,
+      serverImages: images,
+      mappedImages: used.map(({ from }) => from),
+    };
   }
 }
 

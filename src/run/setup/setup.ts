@@ -6,6 +6,7 @@ import type { Access } from './harness/access.ts';
 import type { Credentials, OpenQuestions } from './harness/credentials.ts';
 import type { ServerChoice } from './servers/part.ts';
 import type { SetupChart } from './source.ts';
+import type { ImageChange } from './upgrade/image-changes.ts';
 import type { DescribedRollout } from './upgrade/rollout.ts';
 
 /** What is deployed, and how its parts are told apart. Prepared before anything is touched. */
@@ -70,7 +71,16 @@ export interface Setup {
   /** The set-up's Secrets as they are in the cluster; left out when they were not read. */
   readonly liveSecrets?: readonly KubeObject[];
   /** What the fault `upgrade` rolls out, with its passwords; left out without that fault. */
-  readonly upgrade?: DescribedRollout & Pick<Setup, 'password' | 'sentinelPassword'>;
+  readonly upgrade?: DescribedRollout &
+    Pick<Setup, 'password' | 'sentinelPassword'> & {
+      /** Our policies for the load that only the new set-up needs, and those that only the old one does. */
+      readonly loadPolicies: {
+        readonly added: readonly KubeObject[];
+        readonly removed: readonly KubeObject[];
+      };
+    };
+  /** The servers' images that the plan's faults change; left out when there are none. */
+  readonly imageChanges?: readonly ImageChange[];
   /** What the pods of client libraries need; left out when the plan has none. */
   readonly clientAccess?: {
     /** The variables that say where Redis is, as for the built-in app. */

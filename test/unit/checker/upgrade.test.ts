@@ -96,3 +96,41 @@ test('a pod that the upgrade removes counts as observed before the fault', () =>
     observed: 'no observation of redis-5 right before the fault',
   });
 });
+
+test('an upgrade that only adds pods needs no target, and any other does', () => {
+  const landed = { ...failed('fault-landed'), verdict: 'pass', faultId: 'f1' } as const;
+  const verdictWith = (addedServers: readonly string[]) => {
+    const resize = { addedServers, addedSentinels: [], removed: [] };
+    const run = indexEvidence(upgradeEvidence({ resize }));
+    const faults = run.faults.map((fault) => ({ ...fault, targets: [] }));
+    return requireCoverage({ ...run, faults }, landed).verdict;
+  };
+  expect(verdictWith(['redis-6'])).toBe('pass');
+  expect(verdictWith([])).toBe('inconclusive');
+});
+
+test('a Service that an upgrade breaks fails the run with its cause', () => {
+  const evidence = upgradeEvidence({});
+  const before = {
+    kind: 'service',
+    faultId: 'f1',
+    stage: 'before',
+    service: 'redis',
+    port: 6379,
+    reached: true,
+    role: 'server',
+    answer: 'PONG',
+    atUs: 20_000_000,
+  } as const;
+  const judgeAfter = (reached: boolean) => {
+    const after = { ...before, stage: 'after', portBefore: 6379, reached } as const;
+    const events = [...evidence.events, before, after].sort((a, b) => a.atUs - b.atUs);
+    return evaluate({ ...evidence, events });
+  };
+  expect(judgeAfter(true).verdict).toBe('pass');
+  const { verdict, findings } = judgeAfter(false);
+  expect(verdict).toBe('fail');
+  expect(findings.find(({ id }) => id === 'upgrade-accepted')?.cause).toEqual({
+    id: 'service-broken-by-upgrade',
+  });
+});

@@ -106,8 +106,9 @@ export async function installChart(context: RunContext, where: Where): Promise<R
 }
 
 /**
- * Whether the workloads exist with their pods' annotations, which every rollout changes. From then
- * on the pods are watched, and explain a failure better than a hook that waits for them.
+ * Whether the workloads exist with their replica counts and their pods' annotations, one of which
+ * every upgrade changes. From then on the pods are watched, and explain a failure better than a hook
+ * that waits for them.
  */
 async function workloadsApplied(
   { provider, signal }: ChartContext,
@@ -124,11 +125,14 @@ async function workloadsApplied(
   );
   const annotations = (workload: KubeObject) =>
     asMap(valueAt(workload, ['spec', 'template', 'metadata', 'annotations']));
+  const replicas = (workload: KubeObject) => asMap(workload.spec).replicas;
   const isApplied = (wanted: KubeObject) =>
-    among(found.flat(), [wanted]).some((live) =>
-      Object.entries(annotations(wanted)).every(
-        ([key, value]) => annotations(live)[key] === (value ?? ''),
-      ),
+    among(found.flat(), [wanted]).some(
+      (live) =>
+        (replicas(wanted) ?? replicas(live)) === replicas(live) &&
+        Object.entries(annotations(wanted)).every(
+          ([key, value]) => annotations(live)[key] === (value ?? ''),
+        ),
     );
   return workloads.length > 0 && workloads.every(isApplied);
 }

@@ -6,16 +6,21 @@ import { UsageError } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
 import type { Credentials } from '../harness/credentials.ts';
+import { loadPolicies, ownPodsPolicies } from '../harness/network-policies.ts';
 import { withNextPassword } from '../harness/password.ts';
 import type { Setup } from '../setup.ts';
-import { nameOf, rolloutBetween } from './rollout.ts';
+import { changesBetween, type ServerImage } from './image-changes.ts';
+import { nameOf, objectsAfter, rolloutBetween } from './rollout.ts';
 
 /** A set-up, with what is needed to compare it with another. */
 export interface PreparedSetup {
   readonly setup: Setup;
   readonly credentials: Credentials;
-  /** Our app and observer with their Secrets. They stay as they are during an upgrade. */
+  /** Our app and observer with their Secrets and policies. They are no part of the rollout. */
   readonly harness: readonly KubeObject[];
+  /** The LoadBalancer of the user's app, if the load is admitted through their NetworkPolicies. */
+  readonly admitted: KubeObject | null;
+  readonly serverImages: readonly ServerImage[];
   /** The `from` of each `--image` pair that matched. */
   readonly mappedImages: readonly string[];
 }
@@ -63,11 +68,12 @@ export function upgradedPlan(plan: Plan, namespace: string): Plan {
  * @throws UsageError for a change that the run could not follow
  */
 export function withUpgrade(
-  { setup: { images, auth, sentinelAuth } }: Plan,
+  plan: Plan,
   runId: string,
   first: PreparedSetup,
   next: PreparedSetup,
 ): Setup {
+  const { images, auth, sentinelAuth } = plan.setup;
   refuseChangedAccess(first, next);
   const mapped = [...first.mappedImages, ...next.mappedImages];
   const unused = images.find(({ from }) => !mapped.includes(from));
@@ -95,7 +101,16 @@ export function withUpgrade(
     },
   );
   const labels = { runId, namespace: setup.namespace, clusterScoped: 'allow' } as const;
-  const applied = [...tested, ...addRunLabels(harness, labels)];
+  const upgraded = objectsAfter(tested, rollout);
+  // Our pods are exempt from a new policy before it exists.
+  const exemption = without(ownPodsPolicies(upgraded), harness);
+  const applied = [...tested, ...addRunLabels([...harness, ...exemption], labels)];
+  const loadBefore = addRunLabels(loadPolicies(tested, first.admitted), labels);
+  const loadAfter = addRunLabels(loadPolicies(upgraded, next.admitted), labels);
+  const imageChanges = [
+    ...(setup.imageChanges ?? []),
+    ...changesBetween(plan, first.serverImages, next.serverImages),
+  ];
   return {
     ...setup,
     objects: applied,
@@ -103,13 +118,28 @@ export function withUpgrade(
     redisPorts: new Map([...next.setup.redisPorts, ...setup.redisPorts]),
     sentinelPorts: new Map([...next.setup.sentinelPorts, ...setup.sentinelPorts]),
     remarks: [...new Set([...setup.remarks, ...next.setup.remarks])],
-    upgrade: { ...rollout, password, sentinelPassword, ...(chart && { chart }) },
+    ...(imageChanges.length > 0 && { imageChanges }),
+    upgrade: {
+      ...rollout,
+      password,
+      sentinelPassword,
+      loadPolicies: {
+        added: without(loadAfter, loadBefore),
+        removed: without(loadBefore, loadAfter),
+      },
+      ...(chart && { chart }),
+    },
   };
 }
 
 function withoutHarness({ setup, harness }: PreparedSetup): readonly KubeObject[] {
-  const ours = new Set(harness.map(nameOf));
-  return setup.applied.filter((object) => !ours.has(nameOf(object)));
+  return without(setup.applied, harness);
+}
+
+/** Those of `objects` that do not have the kind and name of one of `others`. */
+function without(objects: readonly KubeObject[], others: readonly KubeObject[]): KubeObject[] {
+  const names = new Set(others.map(nameOf));
+  return objects.filter((object) => !names.has(nameOf(object)));
 }
 
 /** Our pods keep their settings, so they would lose the servers and the verdict would be wrong. */

@@ -3,7 +3,7 @@ import type { Rollout } from '../../../fault/fault.ts';
 import { rolloutObstacle } from '../../../fault/pods/rolling-restart.ts';
 import { hookEvents } from '../../../kube/render/chart-hooks.ts';
 import { UsageError } from '../../../model/errors.ts';
-import type { Resize } from '../../../model/event/fault.ts';
+import { changesReplicaCount, type Resize } from '../../../model/event/fault.ts';
 import { asMap, isMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { partLabel } from '../servers/part.ts';
@@ -14,13 +14,16 @@ import type { SetupChart } from '../source.ts';
 export interface DescribedRollout extends Rollout {
   /** What differs, one line each. They name objects and never values, which may be secret. */
   readonly changes: readonly string[];
-  /** The workloads that are restarted because no server's pod template changed. */
+  /** The workloads that are restarted although their pod template is the same. */
   readonly restarted: readonly string[];
   /** The objects that Helm deletes, by `nameOf`. */
   readonly deleted?: readonly string[];
   /** The new chart; left out for manifests. */
   readonly chart?: SetupChart;
 }
+
+/** What a pod can read of a ConfigMap or Secret. */
+const contentFields = ['data', 'binaryData', 'stringData'];
 
 /**
  * Compares two set-ups whose pods are labelled with their part, and decides which workloads roll.
@@ -58,9 +61,25 @@ export function rolloutBetween(
   const changed = objects.filter((object) => differs(object));
   const kept = objects.filter((object) => isServerWorkload(object) && old.has(nameOf(object)));
   const updated = kept.filter((workload) => differs(workload, ['spec', 'template']));
-  const reconfigured = kept.filter((workload) => readsAny(workload, changed));
-  const restarted =
-    updated.length > 0 ? [] : reconfigured.length > 0 ? reconfigured : kept.filter(holdsData);
+  // A chart's labels change with every version, and no pod reads those.
+  const changedContent = [
+    ...changed
+      .filter((object) => contentFields.some((field) => differs(object, [field])))
+      .map(nameOf),
+    ...deleted,
+  ];
+  const reconfigured = objects.filter(
+    (object) =>
+      old.has(nameOf(object)) &&
+      !differs(object, ['spec', 'template']) &&
+      readsAny(object, changedContent),
+  );
+  const resize = resizeOf(old, objects.filter(isServerWorkload));
+  const reconfiguredServers = reconfigured.filter(isServerWorkload);
+  // Without any of these, a restart still shows whether the servers start in the new set-up.
+  const affectsServers =
+    updated.length > 0 || reconfiguredServers.length > 0 || changesReplicaCount(resize);
+  const restarted = affectsServers ? reconfiguredServers : kept.filter(holdsData);
   const rolled = [...updated, ...restarted];
   for (const workload of rolled) {
     const why =
@@ -76,14 +95,24 @@ export function rolloutBetween(
           `${name} is not in the new set-up, and is ${deleted.includes(name) ? 'deleted' : 'left in place'}`,
       ),
     ...reconfigured
-      .filter((workload) => !rolled.includes(workload))
+      .filter(
+        (workload) => !rolled.includes(workload) && !isHook(workload) && workload.kind !== 'Job',
+      )
       .map(
         (workload) =>
-          `${nameOf(workload)} reads a changed ConfigMap or Secret but does not roll, because its pod template is the same`,
+          `${nameOf(workload)} reads a changed ConfigMap or Secret but is not restarted, because it runs no server and its pod template is the same`,
       ),
   ];
-  const resize = resizeOf(old, objects.filter(isServerWorkload));
   return { objects, rolled, resize, changes, restarted: restarted.map(nameOf), deleted };
+}
+
+/** The objects after a rollout. Those that it drops stay, unless Helm deletes them. */
+export function objectsAfter(
+  before: readonly KubeObject[],
+  { objects, deleted = [] }: Pick<DescribedRollout, 'objects' | 'deleted'>,
+): readonly KubeObject[] {
+  const replaced = new Set([...objects.map(nameOf), ...deleted]);
+  return [...before.filter((object) => !replaced.has(nameOf(object))), ...objects];
 }
 
 export function nameOf({ kind, metadata }: KubeObject): string {
@@ -117,9 +146,9 @@ function changeText(old: KubeObject | undefined, next: KubeObject): string {
 }
 
 /** Whether the workload's pods mount one of these ConfigMaps or Secrets, or read variables from it. */
-function readsAny(workload: KubeObject, objects: readonly KubeObject[]): boolean {
+function readsAny(workload: KubeObject, names: readonly string[]): boolean {
   const read = new Set(configurationIn(asMap(workload.spec).template));
-  return objects.some((object) => read.has(nameOf(object)));
+  return names.some((name) => read.has(name));
 }
 
 function configurationIn(value: unknown): readonly string[] {

@@ -139,17 +139,27 @@ async function haproxyPrograms(file: string): Promise<Programs> {
   };
 }
 
+/** The families in the order in which their programs are tried for an image. */
+function familyOrder({ family }: Match): readonly ('redis' | 'valkey')[] {
+  return family === 'valkey' ? ['valkey', 'redis'] : ['redis', 'valkey'];
+}
+
 /**
  * The server is one program with three names (argv[0] decides). Debian's redis-tools contains it as
  * redis-check-rdb, which is the same binary but without the system service of the redis-server
  * package.
  */
+export function serverFile(match: Match): string | null {
+  const candidates = familyOrder(match).flatMap((name) => [`${name}-server`, `${name}-check-rdb`]);
+  return (
+    match.program ?? candidates.map((name) => findProgram(name)).find((f) => f !== null) ?? null
+  );
+}
+
 async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Programs | string> {
   const valkeyFirst = match.family === 'valkey';
-  const order = valkeyFirst ? (['valkey', 'redis'] as const) : (['redis', 'valkey'] as const);
-  const candidates = order.flatMap((name) => [`${name}-server`, `${name}-check-rdb`]);
-  const server =
-    match.program ?? candidates.map((name) => findProgram(name)).find((f) => f !== null);
+  const order = familyOrder(match);
+  const server = serverFile(match);
   if (!server) return 'no Redis server is installed here (Debian: apt-get install redis-tools)';
   const sibling = order.map((name) => join(dirname(server), `${name}-cli`)).find(existsSync);
   const cli = sibling ?? order.map((name) => findProgram(`${name}-cli`)).find((f) => f !== null);

@@ -4,7 +4,10 @@ import type { KubeObject } from '../../../../../src/model/kube-object.ts';
 import type { Plan, ProviderName } from '../../../../../src/model/plan.ts';
 import { validateObject } from '../../../../../src/provider/embedded/agent/store/validate.ts';
 import { generatorJob } from '../../../../../src/run/setup/harness/generator-job.ts';
-import { harnessNetworkPolicies } from '../../../../../src/run/setup/harness/network-policies.ts';
+import {
+  admittingOurPods,
+  ownPodsPolicies,
+} from '../../../../../src/run/setup/harness/network-policies.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
 import { partLabel } from '../../../../../src/run/setup/servers/part.ts';
 import { podChanges } from '../../../../../src/run/watch/pod-changes.ts';
@@ -71,10 +74,15 @@ test('generators run on the control plane when the plan stops nodes', async () =
 test('our NetworkPolicies admit generators, and their pods are in no event', async () => {
   const setup = await setupOn('kind');
   const pod = podOf(generatorJob(setup, plan, 1));
-  const denyAll = { apiVersion: '', kind: 'NetworkPolicy', metadata: { name: 'none' }, spec: {} };
+  const denyAll = {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata: { name: 'none' },
+    spec: {},
+  };
   const values = expect.arrayContaining([pod.metadata.labels?.[partLabel]]);
   const podSelector = { matchExpressions: [{ key: partLabel, values }] };
-  expect(harnessNetworkPolicies([denyAll])).toMatchObject([
+  expect([admittingOurPods(denyAll), ...ownPodsPolicies([denyAll])]).toMatchObject([
     { spec: { ingress: [{ from: [{ podSelector }] }] } },
     { spec: { podSelector, egress: [{}] } },
   ]);

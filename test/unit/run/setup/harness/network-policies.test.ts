@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { harnessNetworkPolicies } from '../../../../../src/run/setup/harness/network-policies.ts';
+import {
+  admittingOurPods,
+  doorPolicies,
+  loadPolicies,
+  ownPodsPolicies,
+} from '../../../../../src/run/setup/harness/network-policies.ts';
 
 /** Our NetworkPolicies admit the observer and the built-in app, and nothing else. */
 const policy = (name: string, spec: object) => ({
@@ -10,16 +15,29 @@ const policy = (name: string, spec: object) => ({
 });
 
 test('nothing is added where there is no policy', () => {
-  expect(
-    harnessNetworkPolicies([{ apiVersion: 'v1', kind: 'Service', metadata: { name: 'a' } }]),
-  ).toEqual([]);
+  const objects = [{ apiVersion: 'v1', kind: 'Service', metadata: { name: 'a' } }];
+  expect([...doorPolicies(objects), ...ownPodsPolicies(objects)]).toEqual([]);
 });
 
-test('admits our pods only to pods that a policy isolates', () => {
+test("our rule follows the user's own in a policy that isolates", () => {
+  const theirs = { ports: [{ port: 6379 }] };
+  const { spec } = admittingOurPods(policy('in', { policyTypes: [], ingress: [theirs] }));
+  expect(spec).toMatchObject({ ingress: [theirs, { from: [{ podSelector: {} }] }] });
+});
+
+test.each([
+  policy('out', { podSelector: {}, policyTypes: ['Egress'] }),
+  { ...policy('calico', { selector: 'app == "a"' }), apiVersion: 'projectcalico.org/v3' },
+])('$metadata.name isolates no ingress that we know of, so we add nothing to it', (object) => {
+  expect(admittingOurPods(object)).toBe(object);
+  expect(doorPolicies([object])).toEqual([]);
+});
+
+test('in an existing set-up, our pods are admitted only to pods that a policy isolates', () => {
   const podSelector = { matchLabels: { app: 'redis' } };
   const egressOnly = policy('out', { podSelector: {}, policyTypes: ['Egress'] });
-  const added = harnessNetworkPolicies([policy('in', { podSelector, ingress: [] }), egressOnly]);
-  expect(added.map(({ metadata }) => metadata.name)).toEqual(['rkc-door-0', 'rkc-own']);
+  const added = doorPolicies([policy('in', { podSelector, ingress: [] }), egressOnly]);
+  expect(added.map(({ metadata }) => metadata.name)).toEqual(['rkc-door-0']);
   expect(added[0]?.spec).toMatchObject({ podSelector, ingress: [{ from: [{}] }] });
   expect(JSON.stringify(added[0]?.spec)).toContain('"values":["app","observer","generator"]');
 });
@@ -32,8 +50,12 @@ test("the load is admitted to the app's target ports, on those of its pods that 
     spec: { selector: { app: 'shop' }, ports: [{ port: 80, targetPort: 'http' }, { port: 81 }] },
   };
   const isolated = { matchLabels: { tier: 'web' } };
-  const added = harnessNetworkPolicies([policy('in', { podSelector: isolated })], app);
-  expect(added.find(({ metadata }) => metadata.name === 'rkc-load-0')?.spec).toEqual({
+  const isolating = policy('in', { podSelector: isolated });
+  const annotations = { 'helm.sh/hook-delete-policy': 'hook-succeeded' };
+  const hook = { ...policy('hook', { podSelector: {} }), metadata: { name: 'hook', annotations } };
+  const added = loadPolicies([isolating, isolating, hook], app);
+  expect(added).toHaveLength(1);
+  expect(added[0]?.spec).toEqual({
     podSelector: {
       ...isolated,
       matchExpressions: [{ key: 'app', operator: 'In', values: ['shop'] }],

@@ -6,9 +6,12 @@ import type { Injection } from '../../../../../src/fault/fault.ts';
 import { UpgradeRefused, upgrade } from '../../../../../src/fault/pods/upgrade.ts';
 import { KubeApiError } from '../../../../../src/kube/client/errors.ts';
 import { ForeignObjectError, UsageError } from '../../../../../src/model/errors.ts';
+import type { KubeObject } from '../../../../../src/model/kube-object.ts';
 import type { Plan } from '../../../../../src/model/plan.ts';
+import type { TopologyContext } from '../../../../../src/run/context.ts';
 import { hideChartSecrets } from '../../../../../src/run/evidence/chart-secrets.ts';
 import { recoveryTimeoutMs } from '../../../../../src/run/fault/fault-timing.ts';
+import { awaitUpgradeEnd, injectAndRecordUpgrade } from '../../../../../src/run/fault/upgrade.ts';
 import { workloadsBeforeFault } from '../../../../../src/run/fault/workloads-before.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
 import { workloadsOf } from '../../../../../src/run/setup/servers/wanted-pods.ts';
@@ -50,13 +53,118 @@ test('a changed setting restarts the pods, and none of our objects is applied ag
   );
 });
 
-test('only the workload with a new template rolls', async () => {
-  const other = `---\n${standalone.split('---\n')[2]?.replace('{name: store}', '{name: other}')}`;
+const other = `---\n${standalone.split('---\n')[2]?.replace('{name: store}', '{name: other}')}`;
+
+test('a workload whose configuration changed is restarted although another one rolls', async () => {
   const next = standalone.replace('appendonly no', 'appendonly yes').replace(':7.0', ':8.0');
   const { upgrade } = await prepare(standalone + other, next + other);
+  expect(upgrade?.rolled.map(({ metadata }) => metadata.name)).toEqual(['store', 'other']);
+  expect(upgrade?.restarted).toEqual(['StatefulSet other']);
+});
+
+test('a new label on a ConfigMap restarts nothing beside the workload that rolls', async () => {
+  const next = standalone
+    .replace('ConfigMap\nmetadata: {name: store', '$&, labels: {chart: v2}')
+    .replace(':7.0', ':8.0');
+  const { upgrade } = await prepare(standalone + other, next + other);
+  expect(upgrade?.changes).toContain('ConfigMap store changes');
   expect(upgrade?.rolled.map(({ metadata }) => metadata.name)).toEqual(['store']);
-  expect(upgrade?.restarted).toEqual([]);
-  expect(upgrade?.changes.at(-1)).toMatch(/^StatefulSet other reads a changed .* does not roll/);
+});
+
+test.each([1, 4])('a replica count of %i alone restarts nothing', async (count) => {
+  const next = replicated.replace('replicas: 2', `replicas: ${count}`);
+  expect((await prepare(replicated, next, { auth })).upgrade?.rolled).toEqual([]);
+  const rotated = await prepare(replicated, next.replace('first-Pw', 'second-Pw'), { auth });
+  expect(rotated.upgrade?.restarted).toEqual(['StatefulSet store']);
+});
+
+const policy = (spec: string) =>
+  `---\napiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: guard}\nspec: ${spec}\n`;
+const ingressPolicy = policy('{podSelector: {matchLabels: {app: store}}}');
+const egressPolicy = policy('{podSelector: {}, policyTypes: [Egress], egress: [{}]}');
+const policiesIn = (objects: readonly KubeObject[] = []) =>
+  Object.fromEntries(
+    objects.flatMap(({ kind, metadata, spec }) =>
+      kind === 'NetworkPolicy' ? [[metadata.name, spec]] : [],
+    ),
+  );
+
+test('no policy of ours selects the servers after an upgrade has opened them', async () => {
+  const { applied, upgrade } = await prepare(standalone + ingressPolicy, standalone + egressPolicy);
+  expect(Object.keys(policiesIn(applied))).toEqual(['guard', 'rkc-own']);
+  expect(policiesIn(applied).guard).toHaveProperty('ingress.length', 1);
+  expect(policiesIn(upgrade?.objects)).toEqual({
+    guard: { podSelector: {}, policyTypes: ['Egress'], egress: [{}] },
+  });
+});
+
+test('a policy that an upgrade adds admits our pods, which are exempt from the start', async () => {
+  const { applied, upgrade } = await prepare(standalone, standalone + ingressPolicy);
+  expect(Object.keys(policiesIn(applied))).toEqual(['rkc-own']);
+  expect(policiesIn(upgrade?.objects).guard).toHaveProperty('ingress.length', 1);
+  expect(upgrade?.changes).toEqual(['NetworkPolicy guard is new']);
+});
+
+const userApp = `---
+apiVersion: v1
+kind: Service
+metadata: {name: hit-counter-lb}
+spec: {type: LoadBalancer, selector: {app: shop}, ports: [{port: 80}]}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: shop}
+spec:
+  selector: {matchLabels: {app: shop}}
+  template:
+    metadata: {labels: {app: shop}}
+    spec: {containers: [{name: shop, image: 'shop:1', envFrom: [{configMapRef: {name: store}}]}]}
+`;
+
+test('a workload without a server is not restarted, and the changes say so', async () => {
+  const next = standalone.replace('appendonly no', 'appendonly yes');
+  const { upgrade } = await prepare(standalone + userApp, next + userApp);
+  expect(upgrade?.restarted).toEqual(['StatefulSet store']);
+  expect(upgrade?.changes.at(-1)).toMatch(/^Deployment shop reads a changed .* is not restarted/);
+});
+
+/** What an upgrade does to our policies for the load, in order with the rollout itself. */
+async function loadPolicySteps(before: string, after: string, refusal?: Error) {
+  const setup = await prepare(standalone + userApp + before, standalone + userApp + after);
+  const steps: string[] = [];
+  const provider = {
+    async apply(objects: readonly KubeObject[]) {
+      const [first] = objects;
+      if (!first?.metadata.name.startsWith('rkc-load-')) {
+        steps.push('rollout');
+        if (refusal) throw refusal;
+      } else steps.push(JSON.stringify(first.spec).includes('"ingress":[{}]') ? 'open' : 'narrow');
+    },
+    remove: async (selector: string) =>
+      void steps.push(selector.replace(/.* in \(rkc-load-\w+\)$/, 'remove')),
+  };
+  const events: unknown[] = [];
+  const recorder = { events, record: (event: unknown) => events.push(event) };
+  const context = {
+    setup,
+    provider,
+    recorder,
+    progress: { say() {} },
+  } as unknown as TopologyContext;
+  const injection = { provider, rollout: setup.upgrade, workloads: [], faultId: 'f1' };
+  await injectAndRecordUpgrade(context, upgrade, injection as unknown as Injection).catch(() => {});
+  await awaitUpgradeEnd(context, 'f1');
+  return steps;
+}
+
+test("our policy for the load isolates the app only while the user's does", async () => {
+  const denyAll = policy('{podSelector: {}}');
+  expect(await loadPolicySteps(denyAll, egressPolicy)).toEqual(['open', 'rollout', 'remove']);
+  expect(await loadPolicySteps('', denyAll)).toEqual(['open', 'rollout', 'narrow']);
+  const refusal = new UsageError('spec: Forbidden');
+  expect(await loadPolicySteps('', denyAll, refusal)).toEqual(['open', 'rollout', 'remove']);
+  // Without Helm, a policy that the new set-up lacks stays in place.
+  expect(await loadPolicySteps(denyAll, '')).toEqual(['rollout']);
 });
 
 test('a later fault starts from the new workloads', async () => {
