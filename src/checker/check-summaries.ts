@@ -16,7 +16,7 @@ export const passesWhen: Readonly<Record<CheckId, string>> = {
   'no-duplicates': 'no write was applied twice',
   linearizable: 'each key behaves like one counter',
   'outage-within-budget': 'the write outage fits its budget',
-  'jobs-processed': 'every acknowledged job is processed, or lost within a loss window',
+  'jobs-processed': 'every acknowledged job is kept and processed, or lost within a loss window',
   'consumers-resume': 'jobs are processed again within the budget',
   'data-kept': 'untouched keys survive',
   'auth-enforced': 'unauthenticated clients are refused',

@@ -135,7 +135,7 @@ async function prepareOne(
           .then((own) => (loadStaysInside(plan) ? withoutLoadBalancers(own) : own))
       : app.entry;
   const forwarded = plan.provider.name === 'kubeconfig';
-  const access = newAccess(runId, shipped, userObjects);
+  const access = newAccess(runId, shipped, userObjects, plan.provider);
   const images = [
     ...serverImages(redis, servers.redisPorts, 'server'),
     ...serverImages(sentinels, servers.sentinelPorts, 'sentinel'),
