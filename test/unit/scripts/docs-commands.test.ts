@@ -135,7 +135,6 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'test/unit/run/clients/prepare-clients.test.ts',
     'all says which it left out',
   ],
-  'run --hold none': ['test/integration/campaign.test.ts', 'none'],
   'run --topology sentinel': ['test/integration/replication.test.ts', 'sentinel'],
   'run --topology sentinel-handover --fault rolling-restart --loss strict': [
     'test/integration/replication.test.ts',
@@ -154,7 +153,6 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'tls',
   ],
   'run --manifests k8s/ --service web': ['test/integration/tutorials.test.ts', "'--service'"],
-  'run --fault shard-delete': ['test/integration/known-bad.test.ts', 'a shard is deleted'],
   'run --fault process-kill --target replica-of:hits': [
     'test/integration/faults.test.ts',
     "'process-kill', hold: 'none', target: 'replica-of:hits'",
@@ -162,7 +160,6 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   'run --failovers 10': ['test/integration/campaign.test.ts', 'failovers: 10'],
   'run --hold none --beside process-kill': ['test/integration/campaign.test.ts', "'--beside'"],
   'run --must-fail topology-converged': ['test/integration/tutorials.test.ts', "'--must-fail'"],
-  'run --fault rolling-restart': ['test/integration/faults.test.ts', "'rolling-restart'"],
   'run --topology cluster-dns --fault all-delete': [
     'test/integration/known-bad.test.ts',
     'all pods of cluster-dns are deleted',

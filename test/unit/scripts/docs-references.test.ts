@@ -1,5 +1,5 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { causes } from '../../../src/checker/causes/catalogue.ts';
 import { warningCatalogue } from '../../../src/checker/warnings/catalogue.ts';
@@ -63,9 +63,10 @@ describe('links', () => {
     expect(manualLink('cause', 'a) [b](//c "')).toMatch(/causes\.md#abc$/);
   });
 
-  test('the README links to every page of the manual', () => {
-    const readme = read('README.md');
-    expect(files('docs/*.md').filter((page) => !readme.includes(`](${page}`))).toEqual([]);
+  test('docs/README.md links to every page of the manual', () => {
+    const index = read('docs/README.md');
+    const isListed = (page: string) => index.includes(`](${basename(page)})`);
+    expect(files('docs/*.md').filter((page) => !isListed(page))).toEqual(['docs/README.md']);
   });
 });
 
