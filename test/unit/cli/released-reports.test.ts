@@ -1,7 +1,6 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { brotliDecompressSync } from 'node:zlib';
+import { join } from 'node:path';
 import Ajv2020 from 'ajv/dist/2020.js';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { checkCommand, judgeStored } from '../../../src/cli/check-command.ts';
@@ -12,17 +11,18 @@ import { checkIds } from '../../../src/model/finding.ts';
 import type { Report } from '../../../src/model/report.ts';
 import { reportJsonSchema } from '../../../src/model/schema/report.ts';
 import { compareFolders } from '../../../src/run/evidence/compare-folders.ts';
+import { unpackReleased } from './released-fixture.ts';
 
 /**
  * Reports that the releases wrote with `run --provider embedded --node-timeout 2s --rate 60 --seed 7`,
  * and of known-bad/no-persistence.yaml (`--hold none`) and hit-counter-retries.yaml; without logs,
- * manifests and page.
+ * manifests and page. That of 0e00f318 has `--fault partition`, and lost writes.
  */
-const fixtures = join(import.meta.dirname, '..', '..', 'fixtures', 'released-reports');
 const releases = [
   ['aa341914', 0],
   ['aa341914-no-persistence', 1],
   ['11f00d1b', 0],
+  ['0e00f318', 0],
 ] as const;
 
 let dir: string;
@@ -40,15 +40,7 @@ afterEach(() => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-function unpack(name: string, as = name): string {
-  const packed = brotliDecompressSync(readFileSync(join(fixtures, `${name}.json.br`)));
-  const files = JSON.parse(packed.toString('utf8')) as Readonly<Record<string, string>>;
-  for (const [file, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(dir, as, file)), { recursive: true });
-    writeFileSync(join(dir, as, file), text);
-  }
-  return join(dir, as);
-}
+const unpack = (name: string, as = name) => unpackReleased(name, join(dir, as));
 const stored = (folder: string) =>
   JSON.parse(readFileSync(join(folder, 'report.json'), 'utf8')) as Report;
 const editReport = (folder: string, change: (report: Report) => unknown) =>
