@@ -23,8 +23,9 @@ export function outcomeName(fault: Outcome): string {
   return endedByHandover(fault) ? 'planned handover' : outcomes[fault.mode];
 }
 
-/** The recovery mode for a heading. */
-export function modeName(fault: Outcome): string {
+/** The recovery mode for a heading. A fault that ends no process restarts nothing. */
+export function modeName(fault: Outcome & Pick<FaultRecord, 'name'>): string {
+  if (fault.mode === 'restarted' && traitsOf(fault.name).ends === 'never') return 'kept its role';
   return endedByHandover(fault) ? 'handover' : fault.mode;
 }
 

@@ -36,14 +36,20 @@ export function podReady(run: RunIndex, fault: IndexedFault, target: FaultTarget
   return null;
 }
 
-/** When replication was first as before again, after the fault had reduced it. */
-export function redundant(parts: readonly ViolationSpan[]): number | null {
+/**
+ * When replication was first as before again, after the loss of a victim had reduced it. In a
+ * rollout it may be whole between two pods, so only the time from the victim's own exit on counts.
+ */
+export function redundant(
+  parts: readonly ViolationSpan[],
+  stoppedUs: number | null,
+): number | null {
   const isShort = (part: ViolationSpan) => ofCheck(part, 'replication-restored').length > 0;
   // While a pod cannot be seen, the replicas cannot be counted.
   const isWhole = (part: ViolationSpan) =>
     !isShort(part) &&
     part.violations.every(({ code }) => code !== 'no-answer' && code !== 'unobserved');
-  const broken = parts.findIndex(isShort);
+  const broken = parts.findIndex((part) => part.toUs > (stoppedUs ?? -1) && isShort(part));
   if (broken < 0) return null;
   return parts.slice(broken).find(isWhole)?.fromUs ?? null;
 }

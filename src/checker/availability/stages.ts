@@ -25,13 +25,15 @@ export function stageSamples(faults: readonly FaultRecord[]): readonly StageSamp
       const [fromMs, toMs] = [timeline[from], timeline[to]];
       return fromMs === null || toMs === null ? [] : [{ number: number + 1, ms: toMs - fromMs }];
     });
-    return samples.length > 0 ? [{ stage, samples }] : [];
+    const sampled = samples.flatMap(({ number }) => firsts[number - 1] ?? []);
+    const kinds = new Set(sampled.map(({ name, hold }) => `${name} ${hold}`));
+    return samples.length > 0 ? [{ stage, samples, ...(kinds.size > 1 && { mixed: true }) }] : [];
   });
 }
 
 /**
- * Mean, spread and trend of each stage. The samples of several runs are taken together and have no
- * trend.
+ * Mean, spread and trend of each stage. The samples of several runs are taken together. They have no
+ * trend, and neither have those of different faults.
  */
 export function stageStatistics(
   runs: readonly (readonly StageSamples[])[],
@@ -48,7 +50,7 @@ export function stageStatistics(
         count: samples.length,
         meanMs: Math.round(mean),
         spreadMs: Math.round(Math.sqrt(squares / (samples.length - 1))),
-        trendMs: perRun.length === 1 ? trend(samples) : null,
+        trendMs: perRun.length === 1 && !perRun[0]?.mixed ? trend(samples) : null,
       },
     ];
   });

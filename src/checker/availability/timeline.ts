@@ -43,7 +43,7 @@ export function momentsOf(
     firstOkUs: target ? firstOk(run, fault, target, stoppedUs, probe) : null,
     endpointUs: target ? endpointFollows(run, fault, target) : null,
     podReadyUs: target ? podReady(run, fault, target) : null,
-    redundantUs: redundant(parts),
+    redundantUs: redundant(parts, stoppedUs),
   };
 }
 

@@ -1,6 +1,17 @@
 import { recoveryMode } from './fault.ts';
 import { faultNames } from './names.ts';
-import { count, list, migrated, number, object, oneOf, optional, orNull, text } from './nodes.ts';
+import {
+  count,
+  flag,
+  list,
+  migrated,
+  number,
+  object,
+  oneOf,
+  optional,
+  orNull,
+  text,
+} from './nodes.ts';
 
 const proportion = (what: string) =>
   object(what, {
@@ -88,6 +99,7 @@ export const trials = object('The result of each failover; those of several runs
           }),
           'The failovers in which it happened',
         ),
+        mixed: optional(flag('The samples come from different faults, so they have no trend')),
       }),
       'How long each stage took',
     ),
