@@ -3,8 +3,11 @@ import { isFile } from '../kube/place.ts';
 import type { Position, UsageError } from '../model/errors.ts';
 import type { Finding } from '../model/finding.ts';
 import type { Fix } from '../model/fix.ts';
+import type { Report } from '../model/report.ts';
 import type { Warning } from '../model/warning.ts';
 import { fixLines } from '../report/fix-text.ts';
+import { lossOfPass } from '../report/losses.ts';
+import { writesLost } from '../report/rpo-answer.ts';
 import { adjustmentLines } from '../report/warning-text.ts';
 import type { PlaceOf } from './manifest-place.ts';
 import { logAnnotation } from './step-log.ts';
@@ -48,6 +51,21 @@ export function annotationsOf(
   return (['error', 'warning', 'notice'] as const).flatMap((level) =>
     limited(all.filter((annotation) => annotation.level === level)),
   );
+}
+
+/** What no check's annotation says: that a pass lost data, and what the run could not remove. */
+export function runAnnotations(report: Report): readonly Annotation[] {
+  const loss = lossOfPass(report);
+  const { answer, more } = writesLost(report);
+  const said = [
+    ...(loss === null ? [] : [[`pass, ${loss}`, `${answer}: ${more} (seed ${report.run.seed})`]]),
+    ...(report.leftovers ? [['left behind', report.leftovers.join('\n')]] : []),
+  ];
+  return said.map(([title, message = '']) => ({
+    level: 'warning',
+    title: `redis-k8s-chaos: ${title}`,
+    message: cut(message),
+  }));
 }
 
 export function annotate(annotations: readonly Annotation[]): void {

@@ -11,7 +11,7 @@ import { launch, newRunId } from '../run/launch.ts';
 import { isInterrupted } from '../run/run.ts';
 import { planFrom } from '../run/setup/plan-from.ts';
 import { journalDir } from '../run/undo/journal.ts';
-import { annotate, annotateUsageError, annotationsOf } from './annotations.ts';
+import { annotate, annotateUsageError, annotationsOf, runAnnotations } from './annotations.ts';
 import { heldAgainst } from './baseline.ts';
 import { defaultProvider } from './input-table.ts';
 import { type ActionInputs, readInputs } from './inputs.ts';
@@ -85,6 +85,8 @@ async function run(
     setOutputs({ ...reportOutputs(report, reportDir, summaryFile), verdict });
     logText(summaryText(report, plan.reportDir, lastTime));
     await publishSummary(summaryFile);
+    // First, because the runner shows only so many.
+    annotate(runAnnotations(report));
     annotate(annotationsOf(report.checks, await placesIn(plan, report), report.warnings));
     if (failure !== null) throw failure;
     const concluded = conclude(report, failOnInconclusive);

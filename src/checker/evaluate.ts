@@ -38,7 +38,7 @@ import { assertOnlyFindings } from './structure/assert-only.ts';
 import { authFinding } from './structure/auth.ts';
 import { formedFinding } from './structure/formed.ts';
 import { metricsFinding } from './structure/metrics.ts';
-import { runVerdict } from './verdict/run-verdict.ts';
+import { leftovers, runVerdict } from './verdict/run-verdict.ts';
 import { applyVerdictSteps } from './verdict/steps.ts';
 import { warningsOf } from './warnings/warnings.ts';
 
@@ -60,6 +60,8 @@ export interface Evaluation {
   readonly projection?: Projection;
   /** What the provider cannot show and this set-up depends on; left out when there is nothing. */
   readonly untested?: readonly string[];
+  /** What the run could not remove; left out when there is nothing. */
+  readonly leftovers?: readonly string[];
 }
 
 /**
@@ -149,6 +151,7 @@ export function judge({ run, clients = [], ...analysis }: JoinedEvidence): Evalu
   const trials = failoverTrials(run, workload, ofRedis, records);
   const projection = project(run);
   const untested = embeddedGaps(run);
+  const left = leftovers(run);
   return {
     findings,
     warnings: warningsOf(run, weighed),
@@ -164,6 +167,7 @@ export function judge({ run, clients = [], ...analysis }: JoinedEvidence): Evalu
     ...(judged.length > 0 && { clients: judged.map(({ result }) => result) }),
     ...(projection && { projection }),
     ...(untested.length > 0 && { untested }),
+    ...(left.length > 0 && { leftovers: left }),
   };
 }
 

@@ -4,7 +4,7 @@ import type { FaultRecord } from '../model/fault.ts';
 import { masteredShard, silentFromMs } from '../model/fault.ts';
 import type { Report } from '../model/report.ts';
 import type { Comparison, FigureChange } from './compare/compare.ts';
-import { type FigureId, lostWrites, outageDecided } from './compare/figures.ts';
+import { type FigureId, outageDecided } from './compare/figures.ts';
 import {
   countedText,
   endedByHandover,
@@ -13,10 +13,12 @@ import {
   targetText,
   withoutRefusedUpgrade,
 } from './fault-text.ts';
+import { lossOfPass } from './losses.ts';
 import { escapedCell } from './markdown.ts';
 import { plural } from './plural.ts';
+import { writesLost } from './rpo-answer.ts';
 import { type Rto, rtoOf } from './rto.ts';
-import { duplicateTally, lostTally, tallyText } from './tally.ts';
+import { amount } from './tally.ts';
 
 export const answerLabels = {
   verdict: 'Result',
@@ -63,7 +65,9 @@ export function answersMarkdown(all: readonly Answer[]): string {
 
 type Answered = Omit<Answer, 'topic' | 'label'>;
 
-function result({ checks, verdict }: Report): Answered {
+function result(report: Report): Answered {
+  const { checks, verdict } = report;
+  const loss = lossOfPass(report);
   const deciding = checks.filter(({ expectedRed }) => expectedRed !== true);
   const share = (what: string) =>
     `${deciding.filter((check) => check.verdict === what).length} of ${plural(deciding.length, 'check')}`;
@@ -71,7 +75,11 @@ function result({ checks, verdict }: Report): Answered {
   const apart = excused === 0 ? '' : `; ${plural(excused, 'expected failure')}`;
   switch (verdict) {
     case 'pass':
-      return { answer: 'Passed', tone: 'good', more: `${share('pass')} passed${apart}` };
+      return {
+        answer: 'Passed',
+        tone: loss === null ? 'good' : 'open',
+        more: `${share('pass')} passed${apart}${loss === null ? '' : `; ${loss}`}`,
+      };
     case 'fail':
       return { answer: 'Failed', tone: 'bad', more: `${share('fail')} failed${apart}` };
     case 'inconclusive':
@@ -127,15 +135,15 @@ function writeOutage(report: Report): Answered {
   };
 }
 
-function gapText({ operations: { longestOutageMs } }: Report, { ms, lost }: Rto): string {
+function gapText({ operations: { longestOutageMs } }: Report, { ms }: Rto): string {
   const acknowledged = formatMs(longestOutageMs ?? 0);
   if (acknowledged === formatMs(ms)) return 'the longest of any key';
-  return `the longest gap between surviving writes of a key (${acknowledged} if the ${amount(lost)} acknowledged and lost in it counted)`;
+  return `the longest gap between surviving writes of a key (${acknowledged} counting writes that were later lost)`;
 }
 
 function outageCaveats({ faults }: Report, { atLeast, heldMs }: Rto): readonly string[] {
-  const isDelete = faults.every(({ name }) => name === 'master-delete');
-  const hint = isDelete ? ' (--hold none measures a plain restart)' : '';
+  const restarts = faults.every(({ name }) => traitsOf(name).ends === 'exit');
+  const hint = restarts ? ' (--hold none measures a plain restart)' : '';
   return [
     ...(atLeast === 'never-ended' ? ['writes had not resumed when the load ended'] : []),
     ...(atLeast === 'unplaced-losses'
@@ -179,76 +187,6 @@ const modeTexts = {
   unrecovered: 'no replica took over',
 } as const;
 
-function writesLost(report: Report): Answered {
-  const { operations: o, checks } = report;
-  const continuity = checks.filter(({ id }) => id === 'counter-continuity');
-  if (o.jobs) return jobsLost(report, o.jobs);
-  if (lostWrites(report) === null) {
-    return { answer: 'Not measured', tone: 'open', more: 'the evidence is insufficient' };
-  }
-  const lost = lostTally(report);
-  const twice =
-    o.duplicate === 0 ? '' : `; ${tallyText(duplicateTally(report), amount)} applied twice`;
-  if (o.lost === 0) {
-    const failed = continuity.find(({ verdict }) => verdict === 'fail');
-    if (failed) return { answer: 'Yes', tone: 'bad', more: `${failed.observed}${twice}` };
-    const kept = lost.exact
-      ? `all ${amount(o.ok)} acknowledged writes were kept`
-      : o.generators?.unreported
-        ? `no loss showed among ${amount(o.ok)} acknowledged writes, but a lost generator left ${amount(o.generators.unreported)} requests unreported`
-        : `the counter's total covers all ${amount(o.ok)} acknowledged writes, but without a ledger other increments can hide a loss`;
-    const keysLost = checks.some(({ id, verdict }) => id === 'data-kept' && verdict === 'fail');
-    if (keysLost) {
-      return {
-        answer: 'Yes',
-        tone: 'bad',
-        more: `other keys are gone (data-kept); of the load, ${kept}${twice}`,
-      };
-    }
-    return {
-      answer: lost.exact ? 'None' : 'None proven',
-      tone: o.duplicate === 0 ? 'good' : 'bad',
-      more: `${kept}${twice}`,
-    };
-  }
-  const isAllowed = continuity.some(({ verdict }) => verdict === 'pass');
-  const allowed = isAllowed ? ', within what this fault is allowed to lose' : '';
-  return {
-    answer: `${lost.exact ? '' : 'At least '}${amount(o.lost)} lost`,
-    tone: isAllowed ? 'open' : 'bad',
-    more: `of ${amount(o.ok)} acknowledged writes${allowed}${twice}`,
-  };
-}
-
-type Jobs = NonNullable<Report['operations']['jobs']>;
-
-function jobsLost(report: Report, { unprocessed }: Jobs): Answered {
-  const { operations: o, checks } = report;
-  const judged = checks.find(({ id }) => id === 'jobs-processed');
-  const total = `${amount(o.ok)} acknowledged jobs`;
-  if (!judged || (judged.verdict === 'inconclusive' && o.lost === 0)) {
-    return { answer: 'Not measured', tone: 'open', more: 'the evidence is insufficient' };
-  }
-  const left = unprocessed === 0 ? '' : `; ${amount(unprocessed)} were never processed`;
-  if (o.lost > 0) {
-    const isAllowed = judged.verdict === 'pass';
-    const allowed = isAllowed ? ', within what this fault is allowed to lose' : '';
-    const tone = judged.verdict === 'fail' ? 'bad' : 'open';
-    return { answer: `${amount(o.lost)} lost`, tone, more: `of ${total}${allowed}${left}` };
-  }
-  if (checks.some(({ id, verdict }) => id === 'data-kept' && verdict === 'fail')) {
-    return {
-      answer: 'Yes',
-      tone: 'bad',
-      more: `other keys are gone (data-kept), but no job${left}`,
-    };
-  }
-  if (unprocessed > 0) return { answer: 'None', tone: 'bad', more: `of ${total}${left}` };
-  return judged.note
-    ? { answer: 'No job', tone: 'open', more: judged.note }
-    : { answer: 'None', tone: 'good', more: `all ${total} were processed` };
-}
-
 /** Only with a queue workload. */
 function consumerPause({ operations: { jobs }, checks }: Report): readonly Answer[] {
   if (!jobs) return [];
@@ -260,15 +198,10 @@ function consumerPause({ operations: { jobs }, checks }: Report): readonly Answe
       topic: 'consumers',
       label: answerLabels.consumers,
       answer: longestPauseMs === null ? 'Not measured' : formatMs(longestPauseMs),
-      more: `${longestPauseMs === null ? '' : 'of any queue under load; '}${amount(redelivered)} redelivered`,
+      more: `${longestPauseMs === null ? '' : "of the built-in app's queues; "}${amount(redelivered)} redelivered`,
       ...(verdicts.includes('fail') && { tone: 'bad' }),
     },
   ];
-}
-
-/** `12,345`. */
-function amount(count: number): string {
-  return count.toLocaleString('en');
 }
 
 const figureLabels: Readonly<Record<FigureId, string>> = {

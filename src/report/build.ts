@@ -39,6 +39,7 @@ export function buildReport(input: ReportInput): Report {
     beside: evaluation.beside,
     ...(evaluation.projection && { projection: evaluation.projection }),
     ...(evaluation.untested && { untested: evaluation.untested }),
+    ...(evaluation.leftovers && { leftovers: evaluation.leftovers }),
     evidence: input.evidence,
     phases,
     time: timeShares(phases, input.run.wallMs),

@@ -10,6 +10,8 @@ interface Cause {
   readonly checks: readonly Finding[];
   /** It decides nothing: the plan or the fault says that these checks fail. */
   readonly expected?: true;
+  /** It names what the run could not remove, which no summary may leave out. */
+  readonly leftover?: true;
 }
 
 /**
@@ -17,7 +19,8 @@ interface Cause {
  * them names it. Reasons that come from no check (trouble with the machine, objects left behind)
  * follow unchanged, and so does the caveat of a failure on another version than the image's.
  */
-export function causesOf({ checks, reasons, verdict, environment }: Report): readonly Cause[] {
+export function causesOf(report: Report): readonly Cause[] {
+  const { checks, reasons, verdict, environment, leftovers = [] } = report;
   const deciding = checks.filter(({ verdict, expectedRed }) => verdict !== 'pass' && !expectedRed);
   const failed = deciding.filter(({ verdict }) => verdict === 'fail');
   const shown = failed.length > 0 ? failed : deciding;
@@ -32,7 +35,9 @@ export function causesOf({ checks, reasons, verdict, environment }: Report): rea
   const others = reasons
     .filter((line) => !fromChecks.has(line))
     .concat(verdict === 'fail' ? standInCaveat({ environment }) : [])
-    .map((text) => ({ text, checks: [] }));
+    .map(
+      (text): Cause => ({ text, checks: [], ...(leftovers.includes(text) && { leftover: true }) }),
+    );
   return verdict === 'error'
     ? [...others, ...causes]
     : [...causes, ...others, ...(verdict === 'pass' ? notes(checks) : []), ...expected];

@@ -7,7 +7,7 @@ export interface Rto {
   readonly ms: number;
   /** Why `ms` is only a lower bound; null when it is exact. */
   readonly atLeast: 'never-ended' | 'unplaced-losses' | null;
-  /** The writes that were acknowledged during it and then lost. */
+  /** The writes to its key that were acknowledged during it and then lost. */
   readonly lost: number;
   /** For how much of it the run itself kept the fault in force; null when no release ended it. */
   readonly heldMs: number | null;
@@ -23,10 +23,13 @@ export function rtoOf({ operations, faults, checks }: Report): Rto | null {
       : !gap.ended;
   const hasLosses =
     operations.lost > 0 ||
-    checks.some(({ id, verdict }) => id === 'counter-continuity' && verdict === 'fail');
+    checks.some(
+      ({ id, verdict, dataLoss }) =>
+        id === 'counter-continuity' && (verdict === 'fail' || dataLoss),
+    );
   const isUnplaced = hasLosses && gap?.lossesKnown !== true;
   return {
-    ms: Math.max(longestOutageMs, gap?.ms ?? 0),
+    ms: gap?.lost ? gap.ms : longestOutageMs,
     atLeast: isOpen ? 'never-ended' : isUnplaced ? 'unplaced-losses' : null,
     lost: gap?.lost ?? 0,
     heldMs: gap?.heldMs ?? null,

@@ -10,6 +10,7 @@ import type { Comparison } from './compare/compare.ts';
 import { environmentText } from './environment-text.ts';
 import { headline, modeName, outcomeName, shownPrediction } from './fault-text.ts';
 import { fixMarkdown, patchMarkdown, withFixes } from './fix-text.ts';
+import { lossOfPass } from './losses.ts';
 import { escapedCell as cell, folded, withinLimit } from './markdown.ts';
 import { faultGantt, rateChart } from './mermaid.ts';
 import { mostRelevant } from './most-relevant.ts';
@@ -41,8 +42,9 @@ export function summaryMarkdown(
   report: Report,
   { rates, lastTime }: SummaryExtras = { rates: null, lastTime: null },
 ): string {
+  const loss = lossOfPass(report);
   const parts = [
-    `## ${verdictMarks[report.verdict]}: ${cell(headline(report))}`,
+    `## ${loss === null ? verdictMarks[report.verdict] : `⚠️ Pass, ${loss}`}: ${cell(headline(report))}`,
     answersMarkdown(answers(report, lastTime)),
     causes(report),
     patchMarkdown(report.patch),
@@ -67,11 +69,12 @@ export function summaryMarkdown(
 function causes(report: Report): string {
   const lines = withFixes(causesOf(report));
   if (lines.length === 0) return '';
-  const shown = lines.slice(0, maxLines).flatMap(({ text, checks, fix }) => {
+  const listed = lines.filter(({ leftover }, at) => at < maxLines || leftover);
+  const shown = listed.flatMap(({ text, checks, fix }) => {
     const ids = [...new Set(checks.map(({ id }) => id))];
     return [`- ${cell(text)}${ids.length > 0 ? ` (${ids.join(', ')})` : ''}`, ...fixMarkdown(fix)];
   });
-  const more = lines.length > maxLines ? [`- and ${lines.length - maxLines} more`] : [];
+  const more = lines.length > listed.length ? [`- and ${lines.length - listed.length} more`] : [];
   return [report.verdict === 'pass' ? '### Notes' : '### Why', '', ...shown, ...more].join('\n');
 }
 

@@ -12,6 +12,7 @@ import type { Comparison } from './compare/compare.ts';
 import { environmentText } from './environment-text.ts';
 import { headline, modeName, shownPrediction } from './fault-text.ts';
 import { fixLines, patchLines, withFixes } from './fix-text.ts';
+import { lossOfPass, verdictText } from './losses.ts';
 import { beyondTheRun } from './projection-text.ts';
 import { replayOf } from './replay.ts';
 import { rtoOf, rtoText } from './rto.ts';
@@ -94,8 +95,13 @@ export function summaryText(...args: Parameters<typeof summaryLines>): string {
 
 function verdictLines(report: Report, lastTime: Comparison | null): Line[] {
   const { verdict } = report;
+  const loss = lossOfPass(report);
   return [
-    { mark: verdict.toUpperCase(), tone: tones[verdict], rest: `  ${headline(report)}` },
+    {
+      mark: verdictText(verdict.toUpperCase(), loss),
+      tone: loss === null ? tones[verdict] : 'open',
+      rest: `  ${headline(report)}`,
+    },
     ...causeLines(report),
     ...warningLines(report.warnings).map(markWarning),
     '',

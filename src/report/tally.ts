@@ -21,6 +21,11 @@ function agrees(count: number, checks: Report['checks'], id: CheckId): boolean {
   return count > 0 || checks.some((check) => check.id === id && check.verdict === 'pass');
 }
 
+/** `12,345`. */
+export function amount(count: number): string {
+  return count.toLocaleString('en');
+}
+
 /** `58`, `at least 58` or `none proven`. */
 export function tallyText({ count, exact }: Tally, format: (n: number) => string = String): string {
   if (exact) return format(count);

@@ -37,7 +37,8 @@ export function runVerdict(
   };
 }
 
-function leftovers(run: RunIndex): readonly string[] {
+/** What the run could not remove. */
+export function leftovers(run: RunIndex): readonly string[] {
   return ofKind(run.events, 'leftover').map(({ message }) => message);
 }
 

@@ -215,6 +215,9 @@ export const report = object(
         'What the embedded provider cannot show and this set-up depends on',
       ),
     ),
+    leftovers: optional(
+      list(text('One sentence'), 'What the run could not remove; each is among the reasons too'),
+    ),
     notApplicable: optional(
       list(
         oneOf(checkIds, 'Check'),

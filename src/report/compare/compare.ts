@@ -57,13 +57,17 @@ export function compareReports(
   head: Report,
   thresholdPercent: number,
 ): Comparison {
+  // A report of an earlier release that lost writes counts them as service.
+  const isAlike = base.every(({ operations: o }) => o.lost === 0 || o.longestSurvivingGap);
+  const figuresAlike = (report: Report) =>
+    figuresOf(isAlike ? report : withoutSurvivingGap(report));
   // A target that is held down longer is back in sync later, through no fault of the set-up.
   const baseFigures = base.map((report) =>
-    figuresOf(report)
+    figuresAlike(report)
       .filter(({ id }) => id !== 'redundancy' || awayText(report) === awayText(head))
       .filter(({ id }) => !growsWithData(id, head) || dataText(report) === dataText(head)),
   );
-  const figures = figuresOf(head).map((figure) =>
+  const figures = figuresAlike(head).map((figure) =>
     figureChange(
       figure,
       baseFigures.flat().filter(({ id }) => id === figure.id),
@@ -83,6 +87,11 @@ export function compareReports(
     regressed,
     differences: differencesOf(base[0], head),
   };
+}
+
+function withoutSurvivingGap(report: Report): Report {
+  const { longestSurvivingGap: _, ...operations } = report.operations;
+  return { ...report, operations };
 }
 
 /** Why two reports cannot be compared; null when they can. */

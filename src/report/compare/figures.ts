@@ -1,6 +1,7 @@
 import type { FaultRecord } from '../../model/fault.ts';
 import { silentFromMs } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
+import { rtoOf } from '../rto.ts';
 import { lostTally } from '../tally.ts';
 
 export type FigureId = 'outage' | 'promotion' | 'redundancy' | 'latency' | 'lost';
@@ -49,7 +50,8 @@ export function figuresOf(report: Report): readonly Figure[] {
         return fromMs === null || atMs === null ? null : Math.max(0, atMs - fromMs);
       }),
     );
-  const { longestOutageMs, latencyUs, lost } = operations;
+  const { latencyUs, lost } = operations;
+  const rto = rtoOf(report);
   const timed = outageDecided(checks);
   const ms = (id: FigureId, value: number | null, slack: number): Figure => ({
     id,
@@ -58,7 +60,10 @@ export function figuresOf(report: Report): readonly Figure[] {
     spread: slack,
   });
   return [
-    ms('outage', longestOutageMs, spread),
+    {
+      ...ms('outage', rto?.ms ?? null, spread),
+      ...(rto?.atLeast === 'never-ended' && { atLeast: true }),
+    },
     ms(
       'promotion',
       sinceExit(({ timeline }) => timeline.promotedMs),
@@ -95,7 +100,8 @@ export function lostWrites({ operations, checks }: Report): boolean | null {
   if (operations.lost > 0) return true;
   if (operations.jobs) return operations.lostExact ? false : null;
   const found = checks.filter(({ id }) => id === 'counter-continuity');
-  if (found.some(({ verdict }) => verdict === 'fail')) return true;
+  if (found.some(({ verdict, dataLoss }) => verdict === 'fail' || dataLoss === 'allowed'))
+    return true;
   return found.some(({ verdict }) => verdict === 'pass') ? false : null;
 }
 

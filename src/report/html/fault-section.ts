@@ -62,7 +62,7 @@ function chartOf(fault: FaultRecord, evidence: JoinedEvidence, dots: number): Ma
     const svg = faultChartSvg({
       ...axis,
       timeline,
-      silence: longestOutage(evidence.run, fault.id),
+      silence: longestOutage(evidence.run, fault),
       points,
       contradictions: contradictions.drawn,
       rates: rateSlices(evidence.run.history, span, slices),

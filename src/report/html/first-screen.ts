@@ -8,6 +8,7 @@ import type { Comparison } from '../compare/compare.ts';
 import { environmentText } from '../environment-text.ts';
 import { headline, outcomeName, shownPrediction } from '../fault-text.ts';
 import { patchOutlook, patchTitle, withFixes } from '../fix-text.ts';
+import { lossOfPass, verdictText } from '../losses.ts';
 import { mostRelevant } from '../most-relevant.ts';
 import { beyondTheRun, type NoteSection } from '../projection-text.ts';
 import { detailLines, detailsTitle, failoverLines } from '../statistics-lines.ts';
@@ -41,8 +42,9 @@ type Drawn = Pick<ReadonlyMap<FaultRecord, unknown>, 'has'>;
  */
 export function firstScreen(report: Report, lastTime: Comparison | null, drawn: Drawn): Markup {
   const { verdict, run } = report;
+  const loss = lossOfPass(report);
   return html`<header>
-<h1><span class="verdict ${verdict}">${verdict.toUpperCase()}</span> ${headline(report)}</h1>
+<h1><span class="verdict ${loss === null ? verdict : 'lossy'}">${verdictText(verdict.toUpperCase(), loss)}</span> ${headline(report)}</h1>
 ${causes(report)}
 ${answerCards(answers(report, lastTime))}
 ${warningList(report.warnings)}
@@ -58,8 +60,11 @@ export function wallClockText(iso: string): string {
 }
 
 function causes(report: Report): Markup {
-  const all = withFixes(causesOf(report));
-  if (all.length === 0) return nothing;
+  const reasons = withFixes(causesOf(report));
+  if (reasons.length === 0) return nothing;
+  const all = reasons.filter(({ leftover }) => !leftover);
+  // The reader has to remove these, so they are never folded away.
+  const left = reasons.flatMap(({ leftover, text }) => (leftover ? html`<li>${text}</li>` : []));
   const firstFix = all.find(({ fix }) => fix)?.fix;
   const linkTo = linksToChecks(report.checks);
   const lines = all.slice(0, maxCauses).map(({ text, checks, fix }) => {
@@ -80,7 +85,7 @@ function causes(report: Report): Markup {
     ? html`<p><b>${patchTitle(report.patch)}:</b> <code>${report.patch.file}</code> in the report folder, for <code>git apply</code>. ${patchOutlook(report.patch)}</p>`
     : nothing;
   const title = report.verdict === 'pass' ? 'Notes' : 'Why';
-  return html`<div class="why ${report.verdict}"><h2>${title}</h2><ul class="plain">${lines.slice(0, fewCauses)}</ul>${others}${patch}</div>`;
+  return html`<div class="why ${report.verdict}"><h2>${title}</h2><ul class="plain">${lines.slice(0, fewCauses)}${left}</ul>${others}${patch}</div>`;
 }
 
 function recoveries({ faults, statistics, beside, checks }: Report, drawn: Drawn): Markup {

@@ -4,16 +4,23 @@ import {
   outageSpan,
 } from '../../checker/availability/outage/longest-gaps.ts';
 import type { RunIndex } from '../../checker/run-index.ts';
+import type { FaultRecord } from '../../model/fault.ts';
+
+export type ShownOutage = Gap & { readonly hasLostWrites?: true };
 
 /** An outage that is shorter than this is not worth a mark in a chart, µs. */
 const minOutageUs = 500_000;
 
 /**
- * The longest time without an acknowledged write that belongs to a fault: the one that the first
+ * The longest time without a surviving write that belongs to a fault: the one that the first
  * screen shows. Null when clients noticed next to nothing.
  */
-export function longestOutage(run: RunIndex, faultId: string): Gap | null {
-  const fault = run.faults.find(({ id }) => id === faultId);
+export function longestOutage(run: RunIndex, record: FaultRecord): ShownOutage | null {
+  if (record.survivingGap && record.survivingGap.ms * 1000 >= minOutageUs) {
+    const { key, fromMs, ms } = record.survivingGap;
+    return { key, fromUs: fromMs * 1000, toUs: (fromMs + ms) * 1000, hasLostWrites: true };
+  }
+  const fault = run.faults.find(({ id }) => id === record.id);
   const span = fault === undefined ? null : outageSpan(run, fault);
   if (span === null) return null;
   const lengthUs = ({ fromUs, toUs }: Gap) => toUs - fromUs;

@@ -5,6 +5,7 @@ import type { Report } from '../../model/report.ts';
 import { formatPlan } from '../../plan/format.ts';
 import type { Comparison } from '../compare/compare.ts';
 import { headline } from '../fault-text.ts';
+import { lossOfPass, verdictText } from '../losses.ts';
 import { mostRelevant } from '../most-relevant.ts';
 import { plural } from '../plural.ts';
 import { replayOf } from '../replay.ts';
@@ -56,7 +57,8 @@ ${load(report, run.history)}
 ${lastTime === null ? nothing : previousRunSection(lastTime)}
 ${nodeFiles(files, report.faults.length === 1 ? (report.faults[0]?.target.pod ?? null) : null)}
 ${settings(report)}`;
-  return documentOf(`${report.verdict.toUpperCase()}: ${headline(report)}`, main);
+  const verdict = verdictText(report.verdict.toUpperCase(), lossOfPass(report));
+  return documentOf(`${verdict}: ${headline(report)}`, main);
 }
 
 /** The charts of the most interesting faults. */

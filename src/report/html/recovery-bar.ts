@@ -1,5 +1,5 @@
 import type { FaultRecord } from '../../model/fault.ts';
-import { silentFromMs } from '../../model/fault.ts';
+import { masteredShard, silentFromMs } from '../../model/fault.ts';
 import { html, type Markup, nothing } from './markup.ts';
 
 /** The time to full recovery, ms after the loss of the target. */
@@ -9,13 +9,16 @@ export function recoveryMs({ timeline }: FaultRecord): number {
 }
 
 /**
- * One fault as a bar, with one scale for all faults: red while there were no writes, grey while a
- * replica was missing. A master that is cut off goes on taking writes for a while, and a fault that
- * clients did not notice has no red at all. With `staysDegraded` a replica was missing to the end. The numbers are
- * next to it.
+ * One fault as a bar, with one scale for all faults: red while no write survived, grey while a
+ * replica was missing. A fault that clients did not notice has no red at all. With `staysDegraded`
+ * a replica was missing to the end. The numbers are next to it.
  */
 export function recoveryBar(fault: FaultRecord, longestMs: number, staysDegraded = false): Markup {
-  const { lastAckMs, firstOkMs } = fault.timeline;
+  const { firstOkMs } = fault.timeline;
+  const gap = masteredShard(fault.target) === null ? undefined : fault.survivingGap;
+  const lastAckMs = gap
+    ? Math.min(gap.fromMs, fault.timeline.lastAckMs ?? Infinity)
+    : fault.timeline.lastAckMs;
   const fromMs = silentFromMs(fault.timeline);
   if (fromMs === null) return nothing;
   const percent = (ms: number) => Math.min(100, Math.max(0, (100 * ms) / longestMs));

@@ -7,7 +7,7 @@ body{margin:0 auto;max-width:1180px;padding:1rem 1.2rem;font:1rem/1.5 system-ui,
 h1{font-size:1.5rem;line-height:1.25;margin:.5rem 0 .8rem}h2{font-size:1.15rem;margin:2rem 0 .4rem;border-top:1px solid var(--line);padding-top:1rem}header h2{margin:1rem 0 .2rem;border:0;padding:0;font-size:1rem}h3{font-size:.9rem;margin:.3rem 0}
 a{color:inherit}p{margin:.5rem 0}p,li,h1,h2{overflow-wrap:anywhere}
 .verdict{display:inline-block;font-size:1rem;vertical-align:.15em;margin-right:.4rem;padding:.1rem .7rem;border-radius:.4rem;border:2px solid;font-weight:700;letter-spacing:.04em}
-.pass{color:var(--good)}.fail,.error{color:var(--bad)}.inconclusive{color:var(--open)}
+.pass{color:var(--good)}.fail,.error{color:var(--bad)}.inconclusive,.lossy{color:var(--open)}
 .dim,.caption,figcaption{color:var(--dim);font-weight:400;font-size:.88rem}
 .answers{display:grid;grid-template-columns:repeat(auto-fit,minmax(11.5rem,1fr));gap:.6rem;margin:.6rem 0 1rem}
 .answers div{background:var(--soft);border:1px solid var(--line);border-top:4px solid var(--line);border-radius:.5rem;padding:.5rem .7rem}

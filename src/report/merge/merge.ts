@@ -6,7 +6,9 @@ import type { Verdict } from '../../model/verdict.ts';
 import type { Warning } from '../../model/warning.ts';
 import { causesOf } from '../causes.ts';
 import { worst } from '../compare/compare.ts';
-import { lostWrites } from '../compare/figures.ts';
+import { lostWrites, outageDecided } from '../compare/figures.ts';
+import { findingOfLoss } from '../losses.ts';
+import { type Rto, rtoOf } from '../rto.ts';
 import { duplicateTally, lostTally } from '../tally.ts';
 
 /** The merged reports of a matrix; the content of merged.json. */
@@ -49,11 +51,15 @@ interface MergedRun {
   /** The size of the data set; absent when the report does not say. */
   readonly dataBytes?: number;
   readonly longestOutageMs: number | null;
+  /** The write outage as it is shown; absent without load, and when the host may have caused it. */
+  readonly rto?: Rto;
   readonly lost: number;
   /** False when `lost` is only a lower bound. */
   readonly lostExact: boolean;
   /** Whether acknowledged writes were lost, also uncounted ones; null when it could not be judged. */
   readonly lostWrites: boolean | null;
+  /** Set when `data-kept` found keys missing. */
+  readonly otherKeysLost?: true;
   readonly reason: string | null;
 }
 
@@ -140,7 +146,12 @@ function reasonsOf(reports: readonly Report[]): readonly string[] {
         ? causes.filter(({ checks, expected }) => checks.length > 0 && !expected)
         : [];
     const { verdict, run } = report;
-    return (failed.length > 0 ? failed : causes).map(({ text }) => ({ text, verdict, run }));
+    const left = causes.filter(({ leftover }) => leftover);
+    return (failed.length > 0 ? [...failed, ...left] : causes).map(({ text }) => ({
+      text,
+      verdict,
+      run,
+    }));
   });
   const causes = Map.groupBy(said, ({ verdict, text }) => `${verdict} ${text}`);
   return [...causes.values()].map((runs) => {
@@ -156,6 +167,7 @@ function reasonsOf(reports: readonly Report[]): readonly string[] {
 
 function runOf(report: Report): MergedRun {
   const { run, verdict, environment, plan, operations } = report;
+  const rto = outageDecided(report.checks) ? rtoOf(report) : null;
   return {
     id: run.id,
     seed: run.seed,
@@ -166,9 +178,11 @@ function runOf(report: Report): MergedRun {
     fault: faultsText(plan.faults),
     ...(report.data && { dataBytes: report.data.bytes }),
     longestOutageMs: operations.longestOutageMs,
+    ...(rto && { rto }),
     lost: operations.lost,
     lostExact: lostTally(report).exact,
     lostWrites: lostWrites(report),
+    ...(findingOfLoss(report.checks, 'data-kept') && { otherKeysLost: true }),
     reason: verdict === 'pass' ? null : (causesOf(report)[0]?.text ?? null),
   };
 }

@@ -1,6 +1,7 @@
 import { formatMs } from '../../model/duration.ts';
 import { formatBytes } from '../../model/size.ts';
 import { type Answer, answerLabels } from '../answers.ts';
+import { lostWritesText } from '../losses.ts';
 import { plural } from '../plural.ts';
 import type { MergedReport } from './merge.ts';
 
@@ -8,24 +9,47 @@ import type { MergedReport } from './merge.ts';
 export function mergedAnswers(merged: MergedReport): Answer[] {
   const { verdict, runs, counts } = merged;
   const allPassed = counts.pass === runs.length;
-  const outages = runs.flatMap(({ longestOutageMs }) => longestOutageMs ?? []);
+  const loss = lossOfPasses(merged);
   return [
     {
       topic: 'verdict',
       label: answerLabels.verdict,
       answer: allPassed ? 'Passed' : verdict === 'fail' ? 'Failed' : 'Inconclusive',
-      more: `${counts.pass} of ${plural(runs.length, 'run')} passed`,
-      tone: allPassed ? 'good' : verdict === 'fail' ? 'bad' : 'open',
+      more: `${counts.pass} of ${plural(runs.length, 'run')} passed${loss === null ? '' : `; ${loss}`}`,
+      tone: allPassed && loss === null ? 'good' : verdict === 'fail' ? 'bad' : 'open',
     },
     { topic: 'target', label: answerLabels.target, ...faultTargets(merged) },
-    {
-      topic: 'outage',
-      label: answerLabels.outage,
-      answer: outages.length === 0 ? 'Not measured' : formatMs(Math.max(...outages)),
-      more: outages.length === 0 ? 'there was no load' : 'the longest of any run',
-    },
+    { topic: 'outage', label: answerLabels.outage, ...writeOutage(merged) },
     { topic: 'losses', label: answerLabels.losses, ...writesLost(merged) },
   ];
+}
+
+/** What the runs lost although all passed; null when they lost nothing or one did not pass. */
+export function lossOfPasses({ verdict, runs, operations: o }: MergedReport): string | null {
+  if (verdict !== 'pass') return null;
+  if (runs.some((run) => run.lostWrites))
+    return lostWritesText({ count: o.lost, exact: o.lostExact });
+  return runs.some((run) => run.otherKeysLost) ? 'keys lost' : null;
+}
+
+function writeOutage({ runs }: MergedReport): Pick<Answer, 'answer' | 'more'> {
+  const rtos = runs.flatMap(({ rto }) => rto ?? []).sort((a, b) => b.ms - a.ms);
+  const [longest] = rtos;
+  const undecided = runs.filter((run) => run.longestOutageMs !== null && !run.rto).length;
+  const doubt = `inconclusive in ${plural(undecided, 'run')}`;
+  if (!longest)
+    return { answer: 'Not measured', more: undecided > 0 ? doubt : 'there was no load' };
+  const open = rtos.filter(({ atLeast }) => atLeast === 'never-ended').length;
+  const more = [
+    `the longest ${longest.lost > 0 ? 'gap between surviving writes ' : ''}of any run`,
+    ...(open > 0 ? [`writes never resumed in ${plural(open, 'run')}`] : []),
+    ...(longest.heldMs === null
+      ? []
+      : [`the run itself held the fault for ${formatMs(longest.heldMs)} of it`]),
+    ...(undecided > 0 ? [doubt] : []),
+  ];
+  const isBound = rtos.some(({ atLeast }) => atLeast !== null);
+  return { answer: `${isBound ? 'At least ' : ''}${formatMs(longest.ms)}`, more: more.join('; ') };
 }
 
 function faultTargets({ faults, runs }: MergedReport): Pick<Answer, 'answer' | 'more'> {
@@ -58,6 +82,14 @@ function writesLost({ runs, operations: o }: MergedReport): Omit<Answer, 'topic'
           : `${o.lostExact ? '' : 'At least '}${o.lost.toLocaleString('en')} lost`,
       more: `of ${written}, in ${lossy.length} of ${plural(runs.length, 'run')}${allowed ? ', within what these faults are allowed to lose' : ''}`,
       tone: allowed ? 'open' : 'bad',
+    };
+  }
+  const emptied = runs.filter((run) => run.otherKeysLost);
+  if (emptied.length > 0) {
+    return {
+      answer: 'Keys missing',
+      more: `in ${emptied.length} of ${plural(runs.length, 'run')} (data-kept); no loss showed among the load's ${written}`,
+      tone: emptied.some(({ verdict }) => verdict === 'fail') ? 'bad' : 'open',
     };
   }
   return inconclusive > 0

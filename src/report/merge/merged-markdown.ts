@@ -1,11 +1,12 @@
-import { formatMs } from '../../model/duration.ts';
 import { answersMarkdown } from '../answers.ts';
+import { verdictText } from '../losses.ts';
 import { escapedCell, folded, withinLimit } from '../markdown.ts';
+import { rtoText } from '../rto.ts';
 import { detailLines, detailsTitle, failoverLines } from '../statistics-lines.ts';
 import { tallyText } from '../tally.ts';
 import { warningsMarkdown } from '../warning-text.ts';
 import type { MergedReport } from './merge.ts';
-import { mergedAnswers } from './merged-answers.ts';
+import { lossOfPasses, mergedAnswers } from './merged-answers.ts';
 
 export const marks = { pass: '✅', fail: '❌', inconclusive: '❔', error: '💥' } as const;
 
@@ -25,11 +26,12 @@ export function mergedMarkdown(merged: MergedReport): string {
   const { verdict, runs, reasons, statistics, operations: o } = merged;
   const rows = runs.map(
     (run) =>
-      `| ${marks[run.verdict]} ${run.verdict} | ${run.seed} | ${escapedCell(run.provider)} | ${escapedCell(run.redis)} | ${escapedCell(run.fault)} | ${run.longestOutageMs === null ? '–' : formatMs(run.longestOutageMs)} | ${lostText(run)} | ${run.id} |`,
+      `| ${marks[run.verdict]} ${run.verdict} | ${run.seed} | ${escapedCell(run.provider)} | ${escapedCell(run.redis)} | ${escapedCell(run.fault)} | ${run.rto ? rtoText(run.rto) : '–'} | ${lostText(run)} | ${run.id} |`,
   );
   const why = shownReasons(reasons).map((reason) => listed(escapedCell(reason)));
+  const loss = lossOfPasses(merged);
   const parts = [
-    `## ${marks[verdict]} ${countsText(merged)}`,
+    `## ${loss === null ? marks[verdict] : '⚠️'} ${verdictText(countsText(merged), loss)}`,
     answersMarkdown(mergedAnswers(merged)),
     why.length > 0 ? ['### Why', '', ...why].join('\n') : '',
     warningsMarkdown(merged.warnings),
@@ -55,7 +57,9 @@ export function mergedMarkdown(merged: MergedReport): string {
 }
 
 /** A run without the evidence must not show 0. */
-export function lostText({ lost, lostExact, lostWrites }: MergedReport['runs'][number]): string {
+export function lostText(run: MergedReport['runs'][number]): string {
+  const { lost, lostExact, lostWrites, otherKeysLost } = run;
+  if (otherKeysLost && !lostWrites) return 'other keys';
   if (lost > 0 || lostWrites === false) return tallyText({ count: lost, exact: lostExact });
   return lostWrites === null ? 'not measured' : 'yes';
 }

@@ -1,12 +1,13 @@
-import { formatMs } from '../../model/duration.ts';
 import { answerCards } from '../html/answer-cards.ts';
 import { documentOf } from '../html/document.ts';
 import { html, nothing } from '../html/markup.ts';
 import { table } from '../html/table.ts';
 import { warningList } from '../html/warning-list.ts';
+import { verdictText } from '../losses.ts';
+import { rtoText } from '../rto.ts';
 import { detailLines, detailsTitle, failoverLines } from '../statistics-lines.ts';
 import type { MergedReport } from './merge.ts';
-import { mergedAnswers } from './merged-answers.ts';
+import { lossOfPasses, mergedAnswers } from './merged-answers.ts';
 import { countsText, lostText, shownReasons } from './merged-markdown.ts';
 
 const heads = [
@@ -23,17 +24,19 @@ export function mergedPage(merged: MergedReport): string {
   const { verdict, runs, reasons, statistics } = merged;
   const rows = runs.map(
     (run) =>
-      html`<tr><td class="${run.verdict}">${run.verdict}</td><th scope="row">${run.id}</th><td>${run.seed}</td><td>${run.provider}</td><td>${run.redis}</td><td>${run.fault}</td><td>${run.longestOutageMs === null ? '–' : formatMs(run.longestOutageMs)}</td><td>${lostText(run)}</td><td>${run.reason}</td></tr>`,
+      html`<tr><td class="${run.verdict}">${run.verdict}</td><th scope="row">${run.id}</th><td>${run.seed}</td><td>${run.provider}</td><td>${run.redis}</td><td>${run.fault}</td><td>${run.rto ? rtoText(run.rto) : '–'}</td><td>${lostText(run)}</td><td>${run.reason}</td></tr>`,
   );
   const stages = (statistics === null ? [] : detailLines(statistics)).map(item);
   const why = shownReasons(reasons).map(item);
+  const loss = lossOfPasses(merged);
+  const badge = verdictText(verdict.toUpperCase(), loss);
   const main = html`<header>
-<h1><span class="verdict ${verdict}">${verdict.toUpperCase()}</span> ${countsText(merged)}</h1>
+<h1><span class="verdict ${loss === null ? verdict : 'lossy'}">${badge}</span> ${countsText(merged)}</h1>
 ${why.length > 0 ? html`<div class="why ${verdict}"><h2>Why</h2><ul class="plain">${why}</ul></div>` : nothing}
 ${answerCards(mergedAnswers(merged))}
 ${warningList(merged.warnings)}
 ${statistics === null ? nothing : html`<ul class="plain">${failoverLines(statistics).map(item)}</ul>${stages.length === 0 ? nothing : html`<details><summary>${detailsTitle}</summary><ul class="plain">${stages}</ul></details>`}`}
 </header>
 <section><h2>Runs</h2>${table(null, heads, rows)}</section>`;
-  return documentOf(`${verdict.toUpperCase()}: ${countsText(merged)}`, main);
+  return documentOf(`${badge}: ${countsText(merged)}`, main);
 }

@@ -1,6 +1,6 @@
-import type { Gap } from '../../../checker/availability/outage/longest-gaps.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { type FaultTimeline, silentFromMs } from '../../../model/fault.ts';
+import type { ShownOutage } from '../longest-outage.ts';
 import { ink, letterWidth, plotWidth } from './style.ts';
 
 /** One edge of an area that ECharts fills. */
@@ -49,10 +49,10 @@ export function bandsOf({ timeline, fromS, toS }: OutageSpan) {
 }
 
 /** The band of a key's write outage. */
-export function outageBand(silence: Gap | null, fromS: number, toS: number) {
+export function outageBand(silence: ShownOutage | null, fromS: number, toS: number) {
   if (silence === null) return {};
-  const { key, fromUs, toUs } = silence;
-  const name = `no write to ${key ?? 'any key'} for ${formatMs((toUs - fromUs) / 1000)}`;
+  const { key, fromUs, toUs, hasLostWrites } = silence;
+  const name = `no ${hasLostWrites ? 'surviving ' : ''}write to ${key ?? 'any key'} for ${formatMs((toUs - fromUs) / 1000)}`;
   const band: [Band, Band] = [
     { name, xAxis: Math.max(fromS, fromUs / 1e6) },
     { xAxis: Math.min(toS, toUs / 1e6) },

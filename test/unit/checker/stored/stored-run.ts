@@ -40,7 +40,10 @@ export interface StoredRun {
 /** A new copy each time: it may be changed. */
 export function storedRun(name: RunName): StoredRun {
   const packed = brotliDecompressSync(readFileSync(join(folder, `${name}.json.br`)));
-  const files = JSON.parse(packed.toString('utf8')) as Readonly<Record<string, string>>;
+  return runOfFiles(JSON.parse(packed.toString('utf8')) as StoredRun['files']);
+}
+
+export function runOfFiles(files: StoredRun['files']): StoredRun {
   return {
     files,
     report: JSON.parse(files['report.json'] ?? '') as Report,
