@@ -41,20 +41,20 @@ const shortHelpExamples = 3;
 
 /** The flags that most users need, in the order of the short help. */
 export const commonFlags: readonly string[] = [
-  'manifests',
-  'chart',
-  'values',
-  'set',
-  'topology',
-  'provider',
-  'fault',
-  'failovers',
-  'rate',
-  'client',
-  'outage-budget',
-  'loss',
-  'report-dir',
-  'json',
+  '--manifests',
+  '--chart',
+  '--values',
+  '--set',
+  '--topology',
+  '--provider',
+  '--fault',
+  '--failovers',
+  '--rate',
+  '--client',
+  '--outage-budget',
+  '--loss',
+  '--report-dir',
+  '--json',
 ];
 
 /** The topics of the plan's flags, in the order of the help. Any other flag is general. */
@@ -128,7 +128,7 @@ function commandHelp(name: CommandName, spec: CommandSpec, options: HelpOptions)
 }
 
 function commonPlanFlags(name: CommandName, spec: CommandSpec): Section[] {
-  const flags = commonFlags.flatMap((flag) => spec.flags.filter((one) => one.name === flag));
+  const flags = commonFlags.flatMap((flag) => spec.flags.filter((one) => `--${one.name}` === flag));
   const someFaults = 'such as process-kill, partition, rolling-restart or node-stop';
   return [
     exampleSection(name, examples.slice(0, shortHelpExamples)),
