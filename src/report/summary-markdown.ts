@@ -2,6 +2,7 @@ import { loadEntryText } from '../checker/generators.ts';
 import { formatMs } from '../model/duration.ts';
 import type { FaultRecord } from '../model/fault.ts';
 import { masteredShard, silentFromMs, targetRoleText } from '../model/fault.ts';
+import { manualLink } from '../model/manual-link.ts';
 import type { Report } from '../model/report.ts';
 import { answers, answersMarkdown } from './answers.ts';
 import { causesOf } from './causes.ts';
@@ -72,7 +73,10 @@ function causes(report: Report): string {
   const listed = lines.filter(({ leftover }, at) => at < maxLines || leftover);
   const shown = listed.flatMap(({ text, checks, fix }) => {
     const ids = [...new Set(checks.map(({ id }) => id))];
-    return [`- ${cell(text)}${ids.length > 0 ? ` (${ids.join(', ')})` : ''}`, ...fixMarkdown(fix)];
+    const cause = checks[0]?.cause?.id;
+    const about = cause ? `; cause [${cell(cause)}](${manualLink('cause', cause)})` : '';
+    const source = ids.length > 0 ? ` (${ids.join(', ')}${about})` : '';
+    return [`- ${cell(text)}${source}`, ...fixMarkdown(fix)];
   });
   const more = lines.length > listed.length ? [`- and ${lines.length - listed.length} more`] : [];
   return [report.verdict === 'pass' ? '### Notes' : '### Why', '', ...shown, ...more].join('\n');

@@ -1,4 +1,5 @@
 import type { Finding } from '../model/finding.ts';
+import { manualLink } from '../model/manual-link.ts';
 import type { Warning } from '../model/warning.ts';
 import { fixLines, fixMarkdown } from './fix-text.ts';
 import { escapedCell } from './markdown.ts';
@@ -19,7 +20,7 @@ export function warningLines(warnings: readonly Warning[] = []): string[] {
 /** The warnings as a section of a summary; empty without any. */
 export function warningsMarkdown(warnings: readonly Warning[] = []): string {
   const lines = warnings.flatMap(({ id, message, evidence, fix }) => [
-    `- ⚠️ **${escapedCell(id)}**: ${escapedCell(message)}`,
+    `- ⚠️ [**${escapedCell(id)}**](${manualLink('warning', id)}): ${escapedCell(message)}`,
     ...evidence.slice(0, maxEvidenceLines).map((line) => `  - ${escapedCell(line)}`),
     ...fixMarkdown(fix),
   ]);

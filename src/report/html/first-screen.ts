@@ -1,6 +1,7 @@
 import { formatMs } from '../../model/duration.ts';
 import type { FaultRecord } from '../../model/fault.ts';
 import { silentFromMs } from '../../model/fault.ts';
+import { manualLink } from '../../model/manual-link.ts';
 import type { Report } from '../../model/report.ts';
 import { answers } from '../answers.ts';
 import { causesOf } from '../causes.ts';
@@ -74,7 +75,11 @@ function causes(report: Report): Markup {
     const links = firsts.map(
       (first, index) => html`${index > 0 ? ', ' : ''}<a href="${linkTo(first)}">${first.id}</a>`,
     );
-    return html`<li>${text}${firsts.length > 0 ? html` <span class="dim">(${links})</span>` : nothing}${fixBox(fix, fix === firstFix ? 'open' : 'folded')}</li>`;
+    const cause = checks[0]?.cause?.id;
+    const about = cause
+      ? html`; cause <a href="${manualLink('cause', cause)}">${cause}</a>`
+      : nothing;
+    return html`<li>${text}${firsts.length > 0 ? html` <span class="dim">(${links}${about})</span>` : nothing}${fixBox(fix, fix === firstFix ? 'open' : 'folded')}</li>`;
   });
   const more = all.length > maxCauses ? html`<li>and ${all.length - maxCauses} more</li>` : nothing;
   const others =

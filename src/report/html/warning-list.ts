@@ -1,3 +1,4 @@
+import { manualLink } from '../../model/manual-link.ts';
 import type { Warning } from '../../model/warning.ts';
 import { fixBox } from './fix-box.ts';
 import { html, type Markup, nothing } from './markup.ts';
@@ -8,7 +9,8 @@ export function warningList(warnings: readonly Warning[] = []): Markup {
   const items = warnings.map(({ id, message, evidence, fix }) => {
     const text = html`<b>${id}</b>: ${message}`;
     const lines = evidence.map((line) => html`${line}\n`);
-    return html`<li>${lines.length === 0 ? text : html`<details><summary>${text}</summary><pre>${lines}</pre></details>`}${fixBox(fix, 'folded')}</li>`;
+    const link = html`<a href="${manualLink('warning', id)}">About this warning</a>`;
+    return html`<li>${lines.length === 0 ? html`${text} (${link})` : html`<details><summary>${text}</summary><pre>${lines}</pre>${link}</details>`}${fixBox(fix, 'folded')}</li>`;
   });
   return html`<div id="warnings" class="why inconclusive"><h2>Warnings</h2><ul class="plain">${items}</ul></div>`;
 }

@@ -24,11 +24,20 @@ describe('a warning', () => {
       '  WARN  stale-reads: pod <b> serves old data\n        - f1: 3 reads',
     );
     expect(summaryMarkdown(report)).toContain(
-      '**stale-reads**: pod &lt;b&gt; serves old data\n  - f1: 3 reads',
+      'warnings.md#stale-reads): pod &lt;b&gt; serves old data\n  - f1: 3 reads',
     );
     expect(firstScreen(report, null, new Map()).markup).toContain(
       '<b>stale-reads</b>: pod &lt;b&gt; serves old data',
     );
+  });
+
+  test('and a cause link to their headings in the manual', () => {
+    const failed = findingOf({ verdict: 'fail', why: 'gone', cause: { id: 'nodes-conf-lost' } });
+    const both = reportOf({ verdict: 'fail', checks: [failed], warnings: [warning] });
+    for (const text of [summaryMarkdown(both), firstScreen(both, null, new Map()).markup]) {
+      expect(text).toMatch(/[("]https:\S+\/docs\/causes\.md#nodes-conf-lost[)"]/);
+      expect(text).toMatch(/[("]https:\S+\/docs\/warnings\.md#stale-reads[)"]/);
+    }
   });
 
   test('is a warning annotation', () => {
