@@ -1,4 +1,4 @@
-import type { ServiceEvent } from '../../model/event/fault.ts';
+import type { ServiceEvent, UpgradeEvent } from '../../model/event/fault.ts';
 import type { Finding } from '../../model/finding.ts';
 import { shortened } from '../evidence.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
@@ -15,7 +15,7 @@ export function upgradeFinding(
   // A second event says that Helm failed after the rollout had begun.
   const [upgrade, failed] = ofKind(events, 'rollout').filter(({ faultId }) => faultId === fault.id);
   if (!upgrade) return null;
-  const { refusal, changes, restarted, newPassword } = upgrade;
+  const { refusal, changes, newPassword } = upgrade;
   const result = (
     verdict: Finding['verdict'],
     observed: string,
@@ -73,13 +73,21 @@ export function upgradeFinding(
     `${applied}${newPassword ? ', and every server accepts the new password' : ''}`,
     services.working,
   );
-  if (restarted.length === 0) return passed;
-  const note = `the run restarted ${restarted.join(', ')}, whose pod template did not change; in production the change takes effect only when the pods next restart`;
-  return {
-    ...passed,
-    note:
-      changes.length === 0 ? `${applied}, so the run only restarted ${restarted.join(', ')}` : note,
-  };
+  const notes = restartNotes(upgrade);
+  return notes.length === 0 ? passed : { ...passed, note: notes.join('; ') };
+}
+
+/** Where the run's restarts differ from production's, or leave a change untested. */
+function restartNotes({ changes, restarted, notRestarted = [] }: UpgradeEvent): readonly string[] {
+  const ofRestart =
+    changes.length === 0
+      ? `the two set-ups are identical, so the run only restarted ${restarted.join(', ')}`
+      : `the run restarted ${restarted.join(', ')}, whose pod template did not change; in production the change takes effect only when the pods next restart`;
+  const ofOthers = `the run did not restart ${notRestarted.join(', ')}, so it does not show that the changed configuration works there; a checksum annotation on the pod template rolls it`;
+  return [
+    ...(restarted.length > 0 ? [ofRestart] : []),
+    ...(notRestarted.length > 0 ? [ofOthers] : []),
+  ];
 }
 
 type ServiceOutcome = 'working' | 'broken' | 'undecided';

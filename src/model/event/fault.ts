@@ -70,6 +70,8 @@ export interface UpgradeEvent {
   readonly changes: readonly string[];
   /** The workloads that the run restarted although their pod template is the same. */
   readonly restarted: readonly string[];
+  /** The workloads without a server that kept their old configuration. Old versions left it out. */
+  readonly notRestarted?: readonly string[];
   readonly resize: Resize;
   /** The servers or the Sentinels get another password. */
   readonly newPassword: boolean;

@@ -23,7 +23,7 @@ export async function injectAndRecordUpgrade(
   const { setup, recorder, progress, installation } = context;
   const { upgrade } = setup;
   if (fault.rollsTo !== 'to-setup' || !upgrade) return fault.inject(injection);
-  const { changes, restarted, resize } = upgrade;
+  const { changes, restarted, notRestarted = [], resize } = upgrade;
   const newPassword =
     upgrade.password !== setup.password || upgrade.sentinelPassword !== setup.sentinelPassword;
   const { faultId } = injection;
@@ -35,7 +35,7 @@ export async function injectAndRecordUpgrade(
     const holds = await fault.inject(
       rollOut ? { ...injection, rollout: { ...upgrade, rollOut } } : injection,
     );
-    recorder.record({ ...event, refusal: null });
+    recorder.record({ ...event, notRestarted, refusal: null });
     if (restarted.length > 0) {
       progress.say(`restarting ${restarted.join(', ')}, whose pod template did not change`);
     }

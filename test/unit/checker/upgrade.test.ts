@@ -49,6 +49,13 @@ test('an accepted change passes, and a restart by the run is among the reasons',
   expect(reasons).toContainEqual(expect.stringContaining('the run restarted StatefulSet store'));
 });
 
+test('a pass names the workloads whose new configuration was not tested', () => {
+  expect(judge({ notRestarted: ['Deployment proxy'] }).reasons).toContainEqual(
+    expect.stringContaining('the run did not restart Deployment proxy'),
+  );
+  expect(judge({ notRestarted: [] }).finding).not.toHaveProperty('note');
+});
+
 test('a refused change fails with the API server’s message', () => {
   const { verdict, finding } = judge({ refusal: 'spec: Forbidden' });
   expect(verdict).toBe('fail');

@@ -7,6 +7,7 @@ import { changesReplicaCount, type Resize } from '../../../model/event/fault.ts'
 import { asMap, isMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { partLabel } from '../servers/part.ts';
+import { portsOf } from '../servers/redis-service.ts';
 import { sentinelContainer } from '../servers/server-container.ts';
 import type { SetupChart } from '../source.ts';
 
@@ -16,6 +17,8 @@ export interface DescribedRollout extends Rollout {
   readonly changes: readonly string[];
   /** The workloads that are restarted although their pod template is the same. */
   readonly restarted: readonly string[];
+  /** The workloads without a server that go on running with their old configuration. */
+  readonly notRestarted?: readonly string[];
   /** The objects that Helm deletes, by `nameOf`. */
   readonly deleted?: readonly string[];
   /** The new chart; left out for manifests. */
@@ -86,6 +89,12 @@ export function rolloutBetween(
       holdsData(workload) || workload.kind === 'StatefulSet' ? rolloutObstacle(workload) : null;
     if (why !== null) throw new UsageError(`fault upgrade ${why}`);
   }
+  const notRestarted = reconfigured
+    .filter(
+      (object) =>
+        !isServerWorkload(object) && /^(Deployment|StatefulSet|DaemonSet)$/.test(object.kind),
+    )
+    .map(nameOf);
   const changes = [
     ...changed.map((object) => changeText(old.get(nameOf(object)), object)),
     ...dropped
@@ -94,16 +103,20 @@ export function rolloutBetween(
         (name) =>
           `${name} is not in the new set-up, and is ${deleted.includes(name) ? 'deleted' : 'left in place'}`,
       ),
-    ...reconfigured
-      .filter(
-        (workload) => !rolled.includes(workload) && !isHook(workload) && workload.kind !== 'Job',
-      )
-      .map(
-        (workload) =>
-          `${nameOf(workload)} reads a changed ConfigMap or Secret but is not restarted, because it runs no server and its pod template is the same`,
-      ),
+    ...notRestarted.map(
+      (name) =>
+        `${name} reads a changed ConfigMap or Secret but is not restarted, because it runs no server and its pod template is the same`,
+    ),
   ];
-  return { objects, rolled, resize, changes, restarted: restarted.map(nameOf), deleted };
+  return {
+    objects,
+    rolled,
+    resize,
+    changes,
+    restarted: restarted.map(nameOf),
+    notRestarted,
+    deleted,
+  };
 }
 
 /** The objects after a rollout. Those that it drops stay, unless Helm deletes them. */
@@ -141,6 +154,10 @@ function replicasOf(workload: KubeObject): number {
 
 function changeText(old: KubeObject | undefined, next: KubeObject): string {
   if (!old) return `${nameOf(next)} is new`;
+  const closed = portsOf(old).filter(({ port }) => portsOf(next).every((one) => one.port !== port));
+  if (closed.length > 0) {
+    return `${nameOf(next)} changes and no longer lists port ${closed.map(({ port }) => port).join(', ')}; running clients, ours too, keep the port that they started with`;
+  }
   const [from, to] = [replicasOf(old), replicasOf(next)];
   return `${nameOf(next)} changes${from === to ? '' : `, from ${from} to ${to} replicas`}`;
 }

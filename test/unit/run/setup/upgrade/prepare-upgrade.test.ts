@@ -126,6 +126,14 @@ test('a workload without a server is not restarted, and the changes say so', asy
   const { upgrade } = await prepare(standalone + userApp, next + userApp);
   expect(upgrade?.restarted).toEqual(['StatefulSet store']);
   expect(upgrade?.changes.at(-1)).toMatch(/^Deployment shop reads a changed .* is not restarted/);
+  expect(upgrade?.notRestarted).toEqual(['Deployment shop']);
+});
+
+test('the changes say that running clients lose a port of a Service', async () => {
+  const next = standalone.replace('port: 6379}', 'port: 7000, targetPort: 6379}');
+  expect((await prepare(standalone, next)).upgrade?.changes).toEqual([
+    expect.stringContaining('Service store changes and no longer lists port 6379'),
+  ]);
 });
 
 /** What an upgrade does to our policies for the load, in order with the rollout itself. */
