@@ -67,19 +67,32 @@ async function readServer(
     return Array.isArray(reply) && typeof reply[1] === 'string' ? reply[1] : null;
   };
   const { asks, disk } = context.topology.snapshot;
-  const [info, replies, dir, file, announceIp, nodeTimeout, aof, save, ...fence] =
-    await Promise.all([
-      ask('INFO'),
-      Promise.all(asks.map(({ argv }) => ask(...argv))),
-      config('dir'),
-      disk === null ? null : config(disk.setting),
-      config('cluster-announce-ip'),
-      config('cluster-node-timeout'),
-      config('appendonly'),
-      config('save'),
-      config('min-replicas-to-write'),
-      config('min-replicas-max-lag'),
-    ]);
+  const [
+    info,
+    replies,
+    dir,
+    file,
+    announceIp,
+    nodeTimeout,
+    aof,
+    aofFile,
+    aofFolder,
+    save,
+    ...fence
+  ] = await Promise.all([
+    ask('INFO'),
+    Promise.all(asks.map(({ argv }) => ask(...argv))),
+    config('dir'),
+    disk === null ? null : config(disk.setting),
+    config('cluster-announce-ip'),
+    config('cluster-node-timeout'),
+    config('appendonly'),
+    config('appendfilename'),
+    config('appenddirname'),
+    config('save'),
+    config('min-replicas-to-write'),
+    config('min-replicas-max-lag'),
+  ]);
   if (typeof info === 'string') saveFile('info.txt', info);
   for (const [index, { file: name }] of asks.entries()) {
     const text = replies[index];
@@ -102,6 +115,8 @@ async function readServer(
       {
         aof: hasAof(aof, info),
         dataFolder: dir,
+        aofFile,
+        aofFolder,
         stateFolder: disk && dirname(pathOf(dir, file ?? disk.name)),
       },
       context.setup.objects,

@@ -7,6 +7,8 @@ function forgets(
     readonly stateFolder?: string | null;
     readonly command?: string;
     readonly script?: string;
+    readonly aofFolder?: string;
+    readonly init?: object;
     readonly volumes?: readonly object[];
   } = {},
 ): boolean | null {
@@ -17,7 +19,8 @@ function forgets(
     metadata: { name: 'scripts' },
     data: { 'start.sh': script },
   };
-  const redis = { name: 'redis', command: ['sh', '-c', command] };
+  const env = [{ name: 'DATA', value: '/data' }];
+  const redis = { name: 'redis', command: ['sh', '-c', command], env };
   const mounts = [
     { name: 'data', mountPath: '/data' },
     { name: 'state', mountPath: '/state' },
@@ -29,9 +32,17 @@ function forgets(
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
     metadata: { name: 'redis' },
-    spec: { template: { spec: { containers: [{ ...redis, volumeMounts: mounts }], volumes } } },
+    spec: {
+      template: {
+        spec: {
+          initContainers: [change.init ?? []].flat(),
+          containers: [{ ...redis, volumeMounts: mounts }],
+          volumes,
+        },
+      },
+    },
   };
-  const disk = { aof, dataFolder: '/data', stateFolder };
+  const disk = { aof, dataFolder: '/data', stateFolder, aofFolder: change.aofFolder ?? null };
   return mayLoseDataOnRestart(disk, [configMap, workload], workload, 'redis');
 }
 
@@ -47,6 +58,36 @@ describe('mayLoseDataOnRestart', () => {
   ])('is false when a flush is only forbidden: %s', (text) => {
     expect(forgets({ command: text })).toBe(false);
     expect(forgets({ script: text })).toBe(false);
+  });
+  test.each([
+    'rm -f /data/generated.conf\nexec redis-server /data/generated.conf --dir /data',
+    '[ -f x ] && rm x',
+    'rm -rf /tmp/* /state/*',
+    'rm -f /data/*.pid /data/temp-*.rdb',
+    'rm -f /data/dump.rdb',
+    'rm -rf /data/lost+found',
+    'rm -f "$DATA/redis.conf" "$UNKNOWN/redis.sock"',
+    'conf=$DATA/redis.conf; rm -f "$conf"',
+    'tmp=$(mktemp); rm "$tmp"',
+    "trap 'rm -f /tmp/ready' EXIT",
+  ])('is false when a script removes other files: %s', (text) => {
+    expect(forgets({ command: text })).toBe(false);
+    expect(forgets({ script: text })).toBe(false);
+  });
+  test('goes by the names that the server gives its files', () => {
+    const command = 'rm -rf /data/log';
+    expect(forgets({ command })).toBe(false);
+    expect(forgets({ command, aofFolder: 'log' })).toBe(true);
+  });
+  test('follows the data volume to its path in another container', () => {
+    const init = (name: string) => ({
+      name: 'prepare',
+      command: ['rm'],
+      args: ['-rf', '/mnt/appendonlydir'],
+      volumeMounts: [{ name, mountPath: '/mnt' }],
+    });
+    expect(forgets({ init: init('data') })).toBe(true);
+    expect(forgets({ init: init('state') })).toBe(false);
   });
   test('is false when only a comment mentions a deletion', () => {
     expect(forgets({ script: '# never rm the data\nexec redis-server' })).toBe(false);
@@ -65,7 +106,23 @@ describe('mayLoseDataOnRestart', () => {
   test.each([
     'rm -f /data/*.aof; redis-server',
     'redis-cli shutdown NOSAVE',
-    '[ -f x ] && rm x',
+    '[ -f x ] && rm appendonly.aof',
+    'echo start\nrm -rf /data/*',
+    '/bin/rm -rf -- /data/',
+    'cd /data && rm -rf ./*',
+    'cd /data && rm -rf .',
+    'rm -f /tmp/x \\\n  /data/appendonlydir/*.incr.aof',
+    'rm -rf /data/{appendonlydir,dump.rdb}',
+    'rm -rf "$DATA"/append*',
+    'dir=$DATA/appendonlydir; rm -r "$dir"',
+    'for f in /tmp/x /data/*; do rm -r $f; done',
+    'rm -rf "$UNKNOWN"',
+    'rm -rf $(ls)',
+    'ls /data | xargs rm -rf',
+    'find /data -type f -exec rm {} +',
+    "trap 'rm -rf /data/appendonlydir' EXIT",
+    "trap 'echo bye; rm -rf /data/appendonlydir' EXIT",
+    'rm -f /tmp/x; rm -rf /data',
     'redis-server --rename-command FLUSHDB "" & redis-cli flushall',
   ])('is true when a script may delete the data: %s', (text) => {
     expect(forgets({ command: text })).toBe(true);
