@@ -6,8 +6,9 @@ import { runProcess } from '../../platform/process.ts';
 import { waitFor } from '../../platform/wait.ts';
 import type { Undo } from '../provider.ts';
 import { giveUpAddresses } from './address-claim.ts';
-import { type ContainerRuntime, nodeContainers } from './container-runtime.ts';
+import { type ContainerRuntime, type NodeContainer, nodeContainers } from './container-runtime.ts';
 import type { KindProgram } from './kind-program.ts';
+import { holdsLock, releaseLock } from './name-lock.ts';
 
 /** The names of our clusters start with this, because kind cannot label its containers for us. */
 export const clusterPrefix = 'rkc-';
@@ -34,9 +35,16 @@ export interface KindClusterUndo extends Undo {
   readonly name: string;
   readonly provider: ContainerRuntime['program'];
   readonly kubeconfig: string;
-  /** One of its containers, for a cluster whose name the user chose. */
+  /** While it is being created: the lock under which the containers of its name are ours. */
+  readonly lockId?: string;
+  /** Once it has been created: its containers. */
+  readonly nodeIds?: readonly string[];
+  /** Only in the journals of earlier versions: one container of a reused cluster. */
   readonly nodeId?: string | undefined;
 }
+
+/** The containers under a cluster's name are those of somebody who does not take our lock. */
+export class NameTakenError extends UsageError {}
 
 /** Where a reused cluster's state is kept between runs. */
 export const stateFileOf = (kubeconfig: string) => `${kubeconfig}.state.json`;
@@ -52,7 +60,7 @@ export async function refuseTakenName(
   }
   const nodes = await nodeContainers(runtime.program, name, signal);
   if (nodes.length === 0) return;
-  throw new UsageError(
+  throw new NameTakenError(
     `a kind cluster ${name} exists already (${nodes.map((node) => node.name).join(', ')})`,
   );
 }
@@ -81,7 +89,7 @@ export function refuseCgroupV1(
 
 /**
  * @param onStep is told each step that kind has finished, in kind's words
- * @throws InfrastructureError with kind's last message
+ * @throws InfrastructureError with kind's last message; NameTakenError
  */
 export async function createKindCluster(
   kind: KindProgram,
@@ -92,6 +100,7 @@ export async function createKindCluster(
 ): Promise<void> {
   const args = ['create', 'cluster', '--name', cluster.name, '--config', '-'];
   args.push('--kubeconfig', cluster.kubeconfig, '--wait', readyTimeout);
+  args.push('--retain'); // or else kind would delete every container of the name when it fails
   if (cluster.nodeImage !== null) args.push('--image', cluster.nodeImage);
   const done = await runProcess(kind.path, args, {
     timeoutMs: createTimeoutMs,
@@ -106,6 +115,11 @@ export async function createKindCluster(
   });
   if (done.exitCode === 0) return;
   const said = done.stderr.toString('utf8').trim();
+  if (/already exist for a cluster|container name .* is already in use/.test(said)) {
+    throw new NameTakenError(
+      `somebody else has created a kind cluster ${cluster.name} meanwhile; no container was deleted: choose another name`,
+    );
+  }
   const reason = /ERROR: ([^\n]*)/.exec(said)?.[1] ?? said.slice(-400);
   const next = /pull image|manifest unknown|not found/i.test(said)
     ? ` Give a node image that can be pulled or is there with --node-image (now ${cluster.nodeImage ?? "kind's default"}).`
@@ -135,64 +149,71 @@ export function clusterConfig({ nodes, zones, mappedPorts }: KindCluster): objec
   };
 }
 
-/**
- * Deletes a cluster's containers with their volumes, as `kind delete cluster` does, and our
- * kubeconfig file. Does not need the kind program. Idempotent; resolves when no container is left.
- */
-export async function deleteKindCluster(
-  program: ContainerRuntime['program'],
-  name: string,
-  kubeconfig: string,
-  signal: AbortSignal,
-): Promise<void> {
-  await waitFor(
-    { what: `kind cluster ${name} to be gone`, timeoutMs: 60_000, everyMs: 250, signal },
-    async () => {
-      const nodes = await nodeContainers(program, name, signal);
-      if (nodes.length === 0) return { done: true, value: null };
-      // While a container is still being created after its client was killed, Docker (20.10) lists
-      // it for some seconds and yet says that it does not exist. So this needs a loop and not a
-      // single call.
-      const args = ['rm', '--force', '--volumes', ...nodes.map(({ id }) => id)];
-      const { stderr } = await runProcess(program, args, { timeoutMs: 90_000, signal });
-      const left = await nodeContainers(program, name, signal);
-      if (left.length === 0) return { done: true, value: null };
-      const said = stderr.toString('utf8').trim();
-      return { done: false, seen: `${left.map((node) => node.name).join(', ')}: ${said}` };
-    },
-  );
-  for (const file of [kubeconfig, stateFileOf(kubeconfig)]) await rm(file, { force: true });
-  await giveUpAddresses(name);
+/** Among the containers under a cluster's name, those of the cluster that the record created. */
+export function ownNodes(
+  { nodeIds, nodeId }: KindClusterUndo,
+  nodes: readonly NodeContainer[],
+): readonly NodeContainer[] {
+  if (nodeIds !== undefined) return nodes.filter(({ id }) => nodeIds.includes(id));
+  return nodeId === undefined || nodes.some(({ id }) => id === nodeId) ? nodes : [];
+}
+
+/** Whether the record is of a creation that never got the lock, or no longer has it. */
+export async function lacksLock(record: KindClusterUndo, signal: AbortSignal): Promise<boolean> {
+  const { lockId } = record;
+  return lockId !== undefined && !(await holdsLock({ ...record, lockId }, signal));
 }
 
 /**
- * For a creation that was interrupted: the daemon may still create the container that the killed
- * client had requested.
+ * Deletes the containers that the record created, with their volumes, and our files of the cluster.
+ * Does not need the kind program. Idempotent; resolves when none of them is left.
  */
-export async function deleteHalfMadeCluster(
-  program: ContainerRuntime['program'],
-  name: string,
-  kubeconfig: string,
+export async function deleteKindCluster(
+  record: KindClusterUndo,
   signal: AbortSignal,
 ): Promise<void> {
-  await deleteKindCluster(program, name, kubeconfig, signal);
-  await systemClock.sleep(1000, signal);
-  await deleteKindCluster(program, name, kubeconfig, signal);
+  const { provider, name, kubeconfig, lockId } = record;
+  if (!(await lacksLock(record, signal))) {
+    await deleteNodes(record, signal);
+    if (lockId !== undefined) {
+      // The daemon may still create the container that a killed client had requested.
+      await systemClock.sleep(1000, signal);
+      await deleteNodes(record, signal);
+      await releaseLock({ provider, name, lockId }, signal);
+    }
+  }
+  for (const file of [kubeconfig, stateFileOf(kubeconfig)]) await rm(file, { force: true });
+  if ((await nodeContainers(provider, name, signal)).length === 0) await giveUpAddresses(name);
+}
+
+async function deleteNodes(record: KindClusterUndo, signal: AbortSignal): Promise<void> {
+  const { provider, name } = record;
+  const list = () => nodeContainers(provider, name, signal);
+  const ids = ownNodes(record, await list()).map(({ id }) => id);
+  const what = `kind cluster ${name} to be gone`;
+  let left = ids;
+  // While a container is still being created after its client was killed, Docker (20.10) lists it
+  // for some seconds and yet says that it does not exist. So this needs a loop and not a single call.
+  await waitFor({ what, timeoutMs: 60_000, everyMs: 250, signal }, async () => {
+    if (left.length === 0) return { done: true, value: null };
+    const args = ['rm', '--force', '--volumes', ...left];
+    const { stderr } = await runProcess(provider, args, { timeoutMs: 90_000, signal });
+    const nodes = (await list()).filter(({ id }) => ids.includes(id));
+    left = nodes.map(({ id }) => id);
+    if (left.length === 0) return { done: true, value: null };
+    const said = stderr.toString('utf8').trim();
+    return { done: false, seen: `${nodes.map((node) => node.name).join(', ')}: ${said}` };
+  });
 }
 
 /** Deletes a cluster from the journal. It is no error when it is already gone. */
 export async function undoKindCluster(undo: Undo, signal: AbortSignal): Promise<void> {
-  const { kind, name, provider, kubeconfig, nodeId } = undo as KindClusterUndo;
+  const { kind, name, provider } = undo as KindClusterUndo;
   if (kind !== 'kind-cluster' || !name.startsWith(clusterPrefix)) {
     throw new InfrastructureError(`not a kind cluster of ours: ${JSON.stringify(undo)}`);
   }
   if (provider !== 'docker' && provider !== 'podman') {
     throw new InfrastructureError(`unknown container program in ${JSON.stringify(undo)}`);
   }
-  if (nodeId !== undefined) {
-    const nodes = await nodeContainers(provider, name, signal);
-    // Our cluster is gone, and another has been created under its name.
-    if (nodes.length > 0 && nodes.every(({ id }) => id !== nodeId)) return;
-  }
-  await deleteKindCluster(provider, name, kubeconfig, signal);
+  await deleteKindCluster(undo as KindClusterUndo, signal);
 }

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { connectKube, type KubeConnection } from '../../kube/client/connection.ts';
@@ -11,20 +12,25 @@ import type { NodeAccess } from '../kubeconfig/node-faults.ts';
 import type { ProviderOptions, UndoLog } from '../provider.ts';
 import {
   createKindCluster,
-  deleteHalfMadeCluster,
   deleteKindCluster,
   type KindCluster,
   type KindClusterUndo,
+  NameTakenError,
   refuseCgroupV1,
   refuseTakenName,
 } from './cluster.ts';
-import { type ContainerRuntime, findContainerRuntime } from './container-runtime.ts';
+import {
+  type ContainerRuntime,
+  findContainerRuntime,
+  nodeContainers,
+} from './container-runtime.ts';
 import { emptyCluster, type Inventory, takeInventory } from './empty-cluster.ts';
 import { reachCluster } from './host-access.ts';
 import { type InnerUndos, innerUndos } from './inner-undos.ts';
 import { findKind, type KindProgram } from './kind-program.ts';
 import { createLoadBalancing, mappedNodePorts } from './load-balancer.ts';
 import { loadImages, refuseMissingImages } from './load-images.ts';
+import { releaseLock, takeLock } from './name-lock.ts';
 import { createNodeDisturbances, onNode } from './node-disturbance.ts';
 import { createNodePower } from './node-power.ts';
 import { killFirstScript } from './node-scripts.ts';
@@ -93,11 +99,11 @@ export async function openKind(options: KindOptions): Promise<KindProvider> {
   const { clusterName, undo, signal } = options;
   const host = await findKindHost(options);
   await refuseTakenName(host.runtime, clusterName, signal);
-  return withNewCluster(options, host, undo, (undoId) =>
+  return withNewCluster(options, host, undo, ({ record, undoId }) =>
     attach(options, host, {
       async end({ kept, inner }, during) {
         if (kept) return; // its undo stays in the journal
-        await deleteKindCluster(host.runtime.program, clusterName, host.record.kubeconfig, during);
+        await deleteKindCluster(record, during);
         await inner.goneWithCluster();
         await undo.done(undoId);
       },
@@ -119,29 +125,54 @@ export async function findKindHost(options: KindOptions): Promise<KindHost> {
   return { runtime, kind, record };
 }
 
+/** A cluster's undo, and its id in the journal. */
+interface Recorded {
+  readonly record: KindClusterUndo;
+  readonly undoId: string;
+}
+
 /**
- * Creates the cluster and then calls `open`. The undo is in `journal` first, and if anything fails
- * on the way, the cluster is deleted at once.
+ * Creates the cluster under the lock on its name, and then calls `open`. The undo is in `journal`
+ * first, and if anything fails on the way, what was created is deleted at once.
+ * @param beforeCreate is called when the name is locked and has no containers
+ * @throws UsageError when somebody else gets the name
  */
 export async function withNewCluster<T>(
   options: KindOptions,
   host: KindHost,
   journal: UndoLog,
-  open: (undoId: string) => Promise<T>,
+  open: (created: Recorded) => Promise<T>,
+  beforeCreate?: () => Promise<void>,
 ): Promise<T> {
   const { clusterName, loadImages: images, log, signal } = options;
-  const { runtime, kind, record } = host;
-  const undoId = await journal.record(record);
+  const { runtime, kind } = host;
+  const lock = { ...host.record, lockId: randomUUID() };
+  const entries: Recorded[] = [{ record: lock, undoId: await journal.record(lock) }];
   try {
+    await takeLock(lock, signal);
+    await refuseTakenName(runtime, clusterName, signal);
+    await beforeCreate?.();
     await create(options, host);
+    const nodes = await nodeContainers(runtime.program, clusterName, signal);
+    const record = { ...host.record, nodeIds: nodes.map(({ id }) => id) };
+    const created = { record, undoId: await journal.record(record) };
+    entries.push(created);
+    await releaseLock(lock, signal); // the containers hold the name now
+    for (const { undoId } of entries.splice(0, 1)) await journal.done(undoId);
     await loadImages(kind, runtime, clusterName, images, log, signal);
-    return await open(undoId);
+    return await open(created);
   } catch (error) {
     const until = AbortSignal.timeout(cleanupTimeoutMs);
-    await deleteHalfMadeCluster(runtime.program, clusterName, record.kubeconfig, until).then(
-      () => journal.done(undoId),
-      (cause) => log(`the cluster ${clusterName} is left for \`clean\`: ${String(cause)}`),
-    );
+    try {
+      // Without the lock, the undo deletes no container.
+      if (error instanceof NameTakenError) await releaseLock(lock, until);
+      for (const { record, undoId } of entries) {
+        await deleteKindCluster(record, until);
+        await journal.done(undoId);
+      }
+    } catch (cause) {
+      log(`the cluster ${clusterName} is left for \`clean\`: ${String(cause)}`);
+    }
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import type { KubeConnection } from '../../kube/client/connection.ts';
 import { describeError, UsageError } from '../../model/errors.ts';
 import type { ApiProvider } from '../kubeconfig/api-provider.ts';
@@ -8,6 +8,8 @@ import {
   clusterPrefix,
   deleteKindCluster,
   type KindClusterUndo,
+  lacksLock,
+  ownNodes,
   refuseTakenName,
   stateFileOf,
 } from './cluster.ts';
@@ -67,7 +69,9 @@ export async function openReusedKind(options: ReuseOptions): Promise<ApiProvider
   const [entry] = journal.pending();
   const nodes = await nodeContainers(runtime.program, clusterName, signal);
   const state = await readState(record.kubeconfig);
-  const found = { record: entry?.undo as KindClusterUndo | undefined, nodes, state };
+  const last = entry?.undo as KindClusterUndo | undefined;
+  const createdNothing = last?.provider === runtime.program && (await lacksLock(last, signal));
+  const found = { record: createdNothing ? undefined : last, nodes, state };
   const wanted = { ...options, program: runtime.program, shape: shapeOf(options, kind.version) };
   let unfit = obstacleToReuse(found, wanted);
   if (nodes.length === 0) await refuseNamesake(host, signal);
@@ -82,18 +86,14 @@ export async function openReusedKind(options: ReuseOptions): Promise<ApiProvider
     }
   }
   if (nodes.length > 0) options.say(`replacing kind cluster ${clusterName}: ${unfit}`);
-  await deleteKindCluster(runtime.program, clusterName, record.kubeconfig, signal);
-  for (const { id } of journal.pending()) await journal.done(id);
-  await options.settleDeadRuns();
+  for (const { id, undo } of journal.pending()) {
+    await deleteKindCluster(undo as KindClusterUndo, signal);
+    await journal.done(id);
+  }
+  await rm(stateFileOf(record.kubeconfig), { force: true });
   await refuseTakenName(runtime, clusterName, signal);
-  return withNewCluster(options, host, journal, async (undoId) => {
-    // It distinguishes this cluster from a later one with the same name.
-    const [node] = await nodeContainers(runtime.program, clusterName, signal);
-    const provider = await attach(options, host, borrowing(options, host, null));
-    await journal.record({ ...record, nodeId: node?.id });
-    await journal.done(undoId);
-    return provider;
-  });
+  const open = () => attach(options, host, borrowing(options, host, null));
+  return withNewCluster(options, host, journal, open, options.settleDeadRuns);
 }
 
 function shapeOf({ nodes, zones, nodeImage }: KindOptions, kindVersion: string): string {
@@ -124,7 +124,7 @@ export function obstacleToReuse(
     );
   }
   if (nodes.length === 0) return 'it does not exist';
-  if (!record || (record.nodeId !== undefined && !nodes.some(({ id }) => id === record.nodeId))) {
+  if (!record || ownNodes(record, nodes).length < nodes.length) {
     throw new UsageError(
       `a kind cluster ${clusterName} exists, but this user did not create it with --reuse-cluster: choose another name`,
     );

@@ -52,6 +52,7 @@ test.each([
 test.each([
   [{ record: undefined }, /did not create it/],
   [{ nodes: [{ ...node, id: 'b2' }] }, /did not create it/],
+  [{ record: { ...record, nodeId: undefined, nodeIds: ['b2'] } }, /did not create it/],
   [{ state: { ...state, shape: 'three nodes' } }, /has three nodes.*needs one node.*clean/],
   [{ record: { ...record, provider: 'podman' as const }, nodes: [] }, /runs on podman/],
 ])('a cluster with %j is refused', (changed, message) => {
@@ -123,6 +124,24 @@ test('`clean` leaves a cluster that somebody has created under the name of ours'
   docker(`[ "$1" = ps ] && echo b2 ${node.name} running || touch ${dir}/touched`);
   await undoKindCluster(record, signal);
   expect(existsSync(join(dir, 'touched'))).toBe(false);
+});
+
+test.each([
+  ['its containers by id', { nodeIds: ['a1'] }, ['a1']],
+  ['all containers of the name while it holds the lock', { lockId: 'mine' }, ['a1', 'b2']],
+  ['nothing when another run got the lock', { lockId: 'lost' }, []],
+  ['all containers of the name, from a journal without ids', {}, ['a1', 'b2']],
+])('the undo of a cluster deletes %s', async (_, known, deleted) => {
+  const [nodes, removed] = [join(dir, 'nodes'), join(dir, 'removed')];
+  writeFileSync(nodes, `a1 ${node.name} running\nb2 rkc-dev-worker running\n`);
+  writeFileSync(removed, '');
+  docker(`case "$*" in
+    ps*) cat ${nodes};;
+    rm*) shift 3; for id; do echo $id >> ${removed}; left=$(grep -v "^$id " ${nodes}); echo "$left" > ${nodes}; done;;
+    'volume ls'*=mine) echo rkc-dev-lock;;
+  esac`);
+  await undoKindCluster({ ...record, nodeId: undefined, ...known }, signal);
+  expect(readFileSync(removed, 'utf8').split('\n').filter(Boolean)).toEqual(deleted);
 });
 
 test("a dead run's node timer is ended before the successor exists, and its other undos stay", async () => {
