@@ -304,7 +304,12 @@ describe.skipIf(lab.missing !== null)('kind provider', () => {
   });
 
   describe('as somebody’s cluster', () => {
-    const open = (namespace: string, runId: string, journal = memoryJournal()) =>
+    const open = (
+      namespace: string,
+      runId: string,
+      journal = memoryJournal(),
+      say = (_: string) => {},
+    ) =>
       openKubeconfig({
         addressTimeoutMs: 500,
         kubeconfig: cluster.kubeconfig,
@@ -314,6 +319,7 @@ describe.skipIf(lab.missing !== null)('kind provider', () => {
         runId,
         undo: journal,
         log: () => {},
+        say,
         signal,
       });
     const map = (name: string, labels = {}) => ({
@@ -335,6 +341,40 @@ describe.skipIf(lab.missing !== null)('kind provider', () => {
       const names = (await namespaces()).map(({ metadata }) => metadata.name);
       expect(names).not.toContain('made-here');
       expect(names).toContain('rkc-e2e');
+    });
+
+    test('a namespace that it made stays when another run has put something into it', async () => {
+      const said: string[] = [];
+      const own = await open('shared', 'r7', memoryJournal(), (line) => void said.push(line));
+      const other = await open('shared', 'r8');
+      await own.apply([map('ours', { [runLabel]: 'r7', app: 'z' })], signal);
+      await other.apply([map('theirs', { [runLabel]: 'r8', app: 'z' })], signal);
+      await own.dispose();
+      expect(said).toEqual([expect.stringMatching(/shared stays.*\(ConfigMap theirs\)/)]);
+      expect((await namespaces()).map(({ metadata }) => metadata.name)).toContain('shared');
+      const left = await other.list('ConfigMap', 'app=z', signal);
+      expect(left.map(({ metadata }) => metadata.name)).toEqual(['theirs']);
+      await other.dispose();
+    });
+
+    test('it starts no pod that would mount a claim of others, or that their Service selects', async () => {
+      const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
+      const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', spec };
+      const [, service] = webService('taken', 'x', { type: 'ClusterIP' });
+      if (!service) throw new Error('no service');
+      await cluster.provider.apply(
+        [{ ...claim, metadata: { name: 'data-taken-1' } }, service],
+        signal,
+      );
+      const provider = await open('rkc-e2e', 'r9');
+      const set = statefulSet('taken', { labels: { [runLabel]: 'r9' } });
+      const volumeClaimTemplates = [{ metadata: { name: 'data' }, spec }];
+      const withClaims = { ...set, spec: { ...(set.spec as object), volumeClaimTemplates } };
+      await expect(provider.apply([withClaims], signal)).rejects.toThrow(
+        /PersistentVolumeClaim data-taken-1: pod taken-1 .*\n.*Service taken: /,
+      );
+      expect(await provider.list('StatefulSet', `${runLabel}=r9`, signal)).toEqual([]);
+      await provider.dispose();
     });
 
     test('it deletes what carries its label, and nothing else', async () => {
@@ -465,19 +505,25 @@ describe.skipIf(lab.missing !== null)('kind cluster that is not finished', () =>
     await expect(undoKindCluster(undo, signal)).resolves.toBeUndefined();
   });
 
-  test('what is kept is not taken for a reused cluster, and is undone from the journal', async () => {
-    const cluster = await openLabCluster(lab);
+  test('of two creations of one name one wins; what is kept is not taken for a reused cluster, and is undone from the journal', async () => {
+    const clusterName = `rkc-e2e-race-${process.pid}`;
+    const raced = await Promise.allSettled([1, 2].map(() => openLabCluster(lab, { clusterName })));
+    const [cluster] = raced.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
+    const refusals = raced.flatMap((one) => (one.status === 'rejected' ? [one.reason] : []));
+    if (!cluster) throw new AggregateError(refusals, 'both creations failed');
     try {
+      expect(refusals).toEqual([expect.any(UsageError)]);
       cluster.provider.keep();
       await cluster.provider.dispose();
-      const name = cluster.context.replace(/^kind-/, '');
-      await expect(reusable(name)('r1')).rejects.toThrow(/did not create it with --reuse-cluster/);
-      expect(containersOf(name)).toHaveLength(1);
+      await expect(reusable(clusterName)('r1')).rejects.toThrow(
+        /did not create it with --reuse-cluster/,
+      );
+      expect(containersOf(clusterName)).toHaveLength(1);
       const [undo] = [...cluster.journal.pending.values()];
       if (!undo) throw new Error('no undo');
       await undoKindCluster(undo, signal);
       await undoKindCluster(undo, signal);
-      expect(containersOf(name)).toEqual([]);
+      expect(containersOf(clusterName)).toEqual([]);
       expect(existsSync(cluster.kubeconfig)).toBe(false);
     } finally {
       await cluster.close();

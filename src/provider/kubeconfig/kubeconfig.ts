@@ -15,13 +15,14 @@ import { waitFor } from '../../platform/wait.ts';
 import type { ProviderOptions, Undo } from '../provider.ts';
 import { type ApiProvider, createApiProvider } from './api-provider.ts';
 import { awaitEndpoint } from './load-balancer.ts';
-import { deleteOwnNamespace, ensureNamespace } from './namespace.ts';
+import { ensureNamespace, removeWithNamespace } from './namespace.ts';
 import { ownershipOf } from './ownership.ts';
 import { createReaper } from './reaper.ts';
 import { openReleases } from './releases.ts';
 import { getAfterRemoval, type ObjectType, otherTypesOf, removeSelected } from './removal.ts';
 import { helmRights, optionalRights, ownerRights, runRights } from './run-rights.ts';
 import { serviceForwards } from './service-forward.ts';
+import { refuseTakeover } from './takeover.ts';
 import { whyUnreachable } from './unreachable.ts';
 
 export interface KubeconfigOptions extends ProviderOptions {
@@ -32,6 +33,8 @@ export interface KubeconfigOptions extends ProviderOptions {
   /** The context that the user named with --allow-context. Any other is refused. */
   readonly allowContext: string | null;
   readonly runId: string;
+  /** Prints a line that stays, whereas `log`, the default, only shows the current step. */
+  readonly say?: (line: string) => void;
   /** Whether pods will be held down. */
   readonly holds?: boolean;
   /** The image for our own pods; left out for the default. */
@@ -76,11 +79,14 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
       ];
       await demandRights(connection, namespace, wanted, signal, optional);
     }
-    const otherTypes = otherTypesOf([...(applied ?? []), ...(released ?? [])]);
+    const ofRun = ownershipOf(connection, namespace, runId);
+    const planned = [...(applied ?? []), ...(released ?? [])];
+    // Now, so that an upgrade is not refused halfway through the run. `admit` sees what comes later.
+    await refuseTakeover(connection, { namespace, runId, ofRun }, planned, signal);
+    const otherTypes = otherTypesOf(planned);
     const record: RunUndo = { kind: 'kubeconfig-run', ...target, namespace, runId, otherTypes };
     const undoId = await options.undo.record(record);
     if (!adopted) await ensureNamespace(connection, namespace, runId, signal);
-    const ofRun = ownershipOf(connection, namespace, runId);
     const internal = serviceForwards(connection, namespace);
     const fidelity: string[] = [];
     const image = options.podImage ?? ownImage;
@@ -92,6 +98,7 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
     const servicesCreatedMs = new Map<string, number>();
     const admit = async (objects: readonly KubeObject[], during: AbortSignal) => {
       await refuseForeign(connection, namespace, runId, objects, during);
+      await refuseTakeover(connection, { namespace, runId, ofRun }, objects, during);
       for (const { kind, metadata } of objects) {
         if (kind === 'Service') servicesCreatedMs.set(metadata.name, performance.now());
       }
@@ -156,8 +163,7 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
       end: async (kept, during) => {
         await internal[Symbol.asyncDispose]();
         if (kept) return; // its undo stays in the journal
-        await releases.uninstall(during);
-        await removeRun(connection, record, during);
+        await removeRun(connection, record, options.say ?? log, during, releases.uninstall);
         await options.undo.done(undoId);
       },
     });
@@ -168,14 +174,18 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
 }
 
 /** Deletes what a run from the journal left on the user's cluster. Idempotent. */
-export async function undoKubeconfigRun(undo: Undo, signal: AbortSignal): Promise<void> {
+export async function undoKubeconfigRun(
+  undo: Undo,
+  signal: AbortSignal,
+  say: (line: string) => void = () => {},
+): Promise<void> {
   const { kind, kubeconfig, context } = undo as RunUndo;
   if (kind !== 'kubeconfig-run') {
     throw new InfrastructureError(`not a kubeconfig run: ${JSON.stringify(undo)}`);
   }
   const connection = await connectKube({ kubeconfig, context });
   try {
-    await removeRun(connection, undo as RunUndo, signal);
+    await removeRun(connection, undo as RunUndo, say, signal);
   } finally {
     await connection.close();
   }
@@ -238,11 +248,17 @@ async function refuseForeign(
 async function removeRun(
   connection: KubeConnection,
   { namespace, runId, otherTypes }: RunUndo,
+  say: (line: string) => void,
   signal: AbortSignal,
+  uninstall?: (signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
   const selector = `${runLabel}=${runId}`;
-  await removeSelected(connection, namespace, selector, signal, otherTypes);
-  if (await deleteOwnNamespace(connection, namespace, runId, signal)) return;
+  const removeObjects = async () => {
+    await uninstall?.(signal);
+    await removeSelected(connection, namespace, selector, signal, otherTypes);
+  };
+  if (await removeWithNamespace(connection, { namespace, runId }, removeObjects, say, signal))
+    return;
   await waitFor(
     {
       what: `the run's pods in namespace ${namespace} to be gone`,

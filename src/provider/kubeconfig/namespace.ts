@@ -6,7 +6,11 @@ import { resourcePath } from '../../kube/client/resource.ts';
 import { runLabel } from '../../kube/labels.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { waitFor } from '../../platform/wait.ts';
+import { foreignObjects, isInEachNamespace, listContents } from './namespace-contents.ts';
 import { getAfterRemoval } from './removal.ts';
+import { nameOf } from './takeover.ts';
+
+const mostNamed = 5;
 
 /**
  * Creates the namespace with the run's label if it does not exist. Then waits for its default
@@ -60,19 +64,49 @@ async function isThere(namespace: Promise<KubeObject | null>): Promise<boolean> 
 }
 
 /**
- * Deletes the namespace if this run created it.
- * @returns false when it is gone or not ours
+ * Calls `removeObjects`, and then deletes the namespace if this run created it and nothing in it is
+ * from others. If the run's namespace has to stay, `say` is told why.
+ * @returns whether the namespace is being deleted
  */
-export async function deleteOwnNamespace(
+export async function removeWithNamespace(
   connection: KubeConnection,
-  name: string,
-  runId: string,
+  { namespace: name, runId }: { readonly namespace: string; readonly runId: string },
+  removeObjects: () => Promise<void>,
+  say: (line: string) => void,
   signal: AbortSignal,
 ): Promise<boolean> {
   const resource = knownResource('Namespace');
-  if (!(await isThere(getObject(connection, '', resource, name, signal)))) return false;
-  const found = await getObject(connection, '', resource, name, signal).catch(() => null);
-  if (!found || found.metadata.labels?.[runLabel] !== runId) return false;
+  const found = await getObject(connection, '', resource, name, signal).catch((error: unknown) => {
+    if (error instanceof KubeApiError && error.status === 403) return null;
+    throw error;
+  });
+  const isOwn = found?.metadata.labels?.[runLabel] === runId;
+  if (!isOwn || found.metadata.deletionTimestamp) {
+    await removeObjects();
+    return isOwn;
+  }
   const uid = found.metadata.uid ?? '';
-  return deleteObject(connection, '', resource, { name, uid }, null, signal);
+  const earlier = await listContents(connection, name, signal);
+  await removeObjects();
+  const { objects, unlisted } = await listContents(connection, name, signal);
+  const foreign: string[] = [];
+  for (const object of foreignObjects(objects, earlier.objects, { runId, namespaceUid: uid })) {
+    if (!(await isInEachNamespace(connection, object, signal))) foreign.push(nameOf(object));
+  }
+  if (foreign.length === 0 && unlisted.length === 0) {
+    return deleteObject(connection, '', resource, { name, uid }, null, signal);
+  }
+  const why =
+    foreign.length > 0
+      ? `it holds objects that are not known to come from the run (${abridged(foreign)})`
+      : `it may hold objects of others that context ${connection.context} cannot list (${abridged(unlisted)})`;
+  say(
+    `the run's objects were deleted, but namespace ${name} stays, because ${why}; delete it yourself if nothing in it is needed`,
+  );
+  return false;
+}
+
+function abridged(names: readonly string[]): string {
+  const rest = names.length > mostNamed ? ` and ${names.length - mostNamed} more` : '';
+  return `${names.slice(0, mostNamed).join(', ')}${rest}`;
 }

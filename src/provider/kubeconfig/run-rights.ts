@@ -5,6 +5,7 @@ import { hookEvents } from '../../kube/render/chart-hooks.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
+import { needsClaimList } from './takeover.ts';
 
 const own = ['get', 'list', 'create', 'patch', 'delete'] as const;
 
@@ -26,6 +27,9 @@ export async function runRights(
     ...(objects.some(hasClaimTemplates)
       ? rights('', 'persistentvolumeclaims', 'list', 'delete')
       : []),
+    // To see that the set-up takes over no claim and no Service of others.
+    ...(needsClaimList(objects) ? rights('', 'persistentvolumeclaims', 'list') : []),
+    ...rights('', 'services', 'list'),
     ...rights('', 'serviceaccounts', 'get'), // no pod is admitted before `default` exists
     ...rights('', 'pods', ...own),
     ...rights('', 'pods/exec', 'get', 'create'),
