@@ -1,6 +1,8 @@
 import type { KeyAccount } from '../../../checker/counter/accounting.ts';
-import { type Losses, lossesOf } from '../../../checker/counter/losses.ts';
+import { type Losses, lossesOf, whyAllowed } from '../../../checker/counter/losses.ts';
 import { repeatedIds } from '../../../checker/counter/unread.ts';
+import { howToAllow } from '../../../checker/data/allowed-loss.ts';
+import { cacheOf } from '../../../checker/data/evictions.ts';
 import { clockErrorUs, isDuring, type LossWindow } from '../../../checker/data/loss-window.ts';
 import { shortened } from '../../../checker/evidence.ts';
 import { impossibleTimes } from '../../../checker/guards/whole-history.ts';
@@ -63,8 +65,19 @@ function isOfOwner(run: RunIndex, window: LossWindow, key: string): boolean {
     }),
   );
   if (isVictim) return true;
-  const server = run.topology.ownerOf(worldAt(run.events, window.fromUs), key)?.view.server;
-  return server != null && (server.myId ?? server.runId) === window.node;
+  const world = worldAt(run.events, window.fromUs);
+  const owner = run.topology.owners(world).find(({ node }) => node.split('@')[0] === window.node);
+  const shard = owner && run.topology.shards(world).find(({ masterId }) => masterId === owner.id);
+  return shard !== undefined && run.covers(shard.name, key);
+}
+
+/** Why a queue may have been evicted; null if not. Eviction takes all its jobs, a failover the last. */
+function evictionOf(run: RunIndex, { key, members, lost }: Queue): string | null {
+  const first = members.find((index) => isAcknowledged(run.history, index));
+  const cache = first !== undefined && lost[0] === first ? cacheOf(run, key) : null;
+  if (cache === null || cache.wasEmptied) return null;
+  const { maxmemoryPolicy, pod } = cache.master;
+  return `the queue of ${key} vanished from a full cache that may evict any key (${maxmemoryPolicy} on ${pod}), so what the fault lost cannot be told; ${howToAllow}`;
 }
 
 /**
@@ -78,10 +91,13 @@ export function processedFinding(
   losses: Losses,
 ): Finding {
   const windows = [...new Set(losses.windows.map(({ text }) => text))].join('; ');
+  const expected = losses.allowsAny
+    ? 'jobs may be lost (--loss any); every job that Redis kept is processed'
+    : `every acknowledged job is kept and processed${windows && `, except those acknowledged ${windows}`}`;
   const finding = (verdict: Finding['verdict'], observed: string, evidence: readonly string[]) => ({
     id: 'jobs-processed' as const,
     verdict,
-    expected: `every acknowledged job is kept and processed${windows && `, except those acknowledged ${windows}`}`,
+    expected,
     observed,
     evidence: shortened(evidence),
   });
@@ -90,9 +106,12 @@ export function processedFinding(
   const { idle, incomplete, times } = deliveries;
   const isProcessed = (index: OpIndex) => (times[index] ?? 0) > 0;
 
-  const forbidden = queues.flatMap((queue) =>
-    queue.lost.filter((index) => !losses.allowed.has(index)).map((index) => ({ queue, index })),
-  );
+  const evictions = queues.map((queue) => (losses.allowsAny ? null : evictionOf(run, queue)));
+  const forbidden = queues
+    .filter((_, at) => evictions[at] === null)
+    .flatMap((queue) =>
+      queue.lost.filter((index) => !losses.allowed.has(index)).map((index) => ({ queue, index })),
+    );
   if (forbidden.length > 0) {
     const shown = forbidden
       .slice(0, 12)
@@ -131,6 +150,11 @@ export function processedFinding(
     };
   }
 
+  const evicted = evictions.filter((text) => text !== null);
+  if (evicted[0] !== undefined) {
+    return { ...finding('inconclusive', evicted[0], evicted), dataLoss: 'unexplained' };
+  }
+
   const unread = queues.filter(({ ledger }) => ledger === null);
   const unknown = [
     ...unread.map(({ key, waiting }) =>
@@ -155,7 +179,11 @@ export function processedFinding(
   const observed =
     losses.allowed.size === 0
       ? `all ${total} acknowledged jobs were processed`
-      : `${losses.allowed.size} of ${total} jobs were lost, all within the fault's window`;
+      : `${losses.allowed.size} of ${total} jobs were lost${whyAllowed(losses)}`;
+  if (losses.allowsAny && losses.allowed.size > 0) {
+    const evidence = taken > 0 ? [takenText(taken), ...lines] : lines;
+    return { ...finding('pass', observed, evidence), note: observed, dataLoss: 'allowed' };
+  }
   return { ...finding('pass', observed, lines), ...(taken > 0 && { note: takenText(taken) }) };
 }
 

@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { evaluate } from '../../../../src/checker/evaluate.ts';
+import type { LossWindow } from '../../../../src/checker/data/loss-window.ts';
+import { evaluate, joinEvidence } from '../../../../src/checker/evaluate.ts';
+import type { RunEvent } from '../../../../src/model/event.ts';
 import { check, failedChecks, inconclusiveChecks } from '../../checker/judging.ts';
-import { times } from '../../checker/script-plan.ts';
+import { ranges, times } from '../../checker/script-plan.ts';
 import { type QueueScript, queueRun } from './queue-run.ts';
 
 const judge = (script: QueueScript = {}) => evaluate(queueRun(script));
@@ -102,6 +104,70 @@ describe('jobs-processed', () => {
       expect(verdictOf(paused)).toBe('fail');
       expect(verdictOf({ ...paused, isGone: () => false })).toBe('pass');
     });
+  });
+
+  test('bullmq: a loss is undecided if a stall got the master of its queue replaced', () => {
+    const isGone = (key: string, ms: number) => key === 'k1' && ms > 20_000 && ms < 20_200;
+    const { operations } = queueRun({});
+    const { check: checkWith } = joinEvidence(queueRun({ workload: 'bullmq', isGone }));
+    const verdictAfterStallOf = (key: string) => {
+      const node = operations.find((one) => one.key === key && one.node)?.node?.split('@')[0];
+      const window: LossWindow = {
+        faultId: '',
+        fromUs: 19e6,
+        toUs: 21e6,
+        node: node ?? null,
+        text: 'by a master that was replaced',
+        doubt: { fromUs: Number.NEGATIVE_INFINITY, text: 'the host stalled' },
+        copiedAt: () => ({ copied: 'no' }),
+      };
+      return checkWith([window], check(judge(), 'data-kept')).findings[0]?.verdict;
+    };
+    expect(verdictAfterStallOf('k1')).toBe('inconclusive');
+    expect(verdictAfterStallOf('k2')).toBe('fail');
+  });
+
+  test.each([
+    'queue',
+    'bullmq',
+  ] as const)('%s: --loss any counts a loss, and fails only for jobs that stay in Redis', (workload) => {
+    const evaluation = judge({ ...lossy, workload, loss: 'any' });
+    expect(evaluation).toMatchObject({ verdict: 'pass', operations: { lost: 3 } });
+    expect(check(evaluation, 'jobs-processed')).toMatchObject({
+      note: expect.stringMatching(/^3 of \d+ jobs were lost; --loss any allows that/),
+      dataLoss: 'allowed',
+    });
+    const stuck = judge({ processed: lose, idleMs: 15_000, workload, loss: 'any' });
+    expect(failedChecks(stuck)).toEqual(['jobs-processed']);
+  });
+
+  test.each([
+    ['all its jobs', 'allkeys-random', 'window', 'inconclusive'],
+    ['all its jobs', 'allkeys-random', 'any', 'pass'],
+    ['all its jobs', 'noeviction', 'window', 'fail'],
+    ['its last jobs', 'allkeys-random', 'window', 'fail'],
+  ] as const)('a queue that loses %s in a full %s server, with --loss %s: %s', (what, maxmemoryPolicy, loss, verdict) => {
+    const isGone = (key: string, ms: number) =>
+      what === 'all its jobs' ? key === 'k0' && ms < 15_000 : lastMoments(key, ms);
+    const evidence = queueRun({ isGone, loss });
+    const full: RunEvent = {
+      kind: 'keyspace',
+      atUs: 19e6,
+      stage: 'before',
+      faultId: 'f1',
+      shard: ranges[0],
+      pod: 'redis-0',
+      master: true,
+      runId: 'run-0',
+      keys: 1000,
+      evictedKeys: 50,
+      usedMemoryBytes: 1e8,
+      maxmemoryBytes: 1e8,
+      maxmemoryPolicy,
+      otherWrites: 0,
+    };
+    const evaluation = evaluate({ ...evidence, events: [...evidence.events, full] });
+    expect(check(evaluation, 'jobs-processed').verdict).toBe(verdict);
   });
 
   test('fails for jobs that stay in Redis, whatever the window', () => {
