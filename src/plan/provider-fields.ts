@@ -160,7 +160,7 @@ export const providerFields = {
     codec: listOf(choice(exposables)),
     defaultText: null,
     description:
-      'kubeconfig: give your internal app or the shipped Redis Services a LoadBalancer (repeatable)',
+      'kubeconfig: give your internal app or the shipped Redis Services a LoadBalancer; app also opens the built-in page (repeatable)',
     of: (plan) => plan.provider.expose ?? [],
   },
 } satisfies Partial<PlanFieldsOf<PlanFieldId>>;

@@ -19,12 +19,12 @@ export function newAccess(
   runId: string,
   shipped: boolean,
   userObjects: readonly KubeObject[],
-  provider?: ProviderPlan,
+  provider: ProviderPlan,
 ): Access {
   const services = userObjects
     .filter(({ kind, spec }) => kind === 'Service' && asMap(spec).type !== 'ExternalName')
     .map(({ metadata }) => metadata.name);
-  const isOpen = provider === undefined || mayExpose(provider, 'app');
+  const isOpen = mayExpose(provider, 'app');
   const page = shipped ? (isOpen ? 'public' : 'token') : 'none';
   // Not derived from the seed or the run's id, because those are printed.
   return { token: randomBytes(24).toString('hex'), runId, page, services };

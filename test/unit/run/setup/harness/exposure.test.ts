@@ -158,6 +158,8 @@ test("beside the user's data our app has no public page, and the observer no ext
 
 test.each([
   ['kind', { name: 'kind' }, 'public'],
+  ['kubeconfig', {}, 'token'],
+  ['kubeconfig with --expose redis', { expose: ['redis'] }, 'token'],
   ['kubeconfig with --expose app', { expose: ['app'] }, 'public'],
 ] as const)('the page of a shipped topology on %s', async (_, settings, page) => {
   const app = textOf(await shipped(settings), 'hit-counter');
