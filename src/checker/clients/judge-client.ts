@@ -9,6 +9,7 @@ import type { CheckVerdict } from '../../model/verdict.ts';
 import { workloadOf } from '../../workload/catalogue.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
 import { accountsOf } from '../counter/accounting.ts';
+import { allowsAnyLoss } from '../data/allowed-loss.ts';
 import { acknowledgedBy, type LossWindow } from '../data/loss-window.ts';
 import { shortened } from '../evidence.ts';
 import { withClaims } from '../expectations.ts';
@@ -119,7 +120,10 @@ export function judgeClient(reference: Reference, evidence: ClientEvidence): Jud
   const claimed = parts.map((part) =>
     withClaims(part, faultOf(part)?.fault.name ?? planned, claims),
   );
-  return { result, finding: informational ? null : findingOf(result, unjudged ? [] : claimed) };
+  return {
+    result,
+    finding: informational ? null : findingOf(run, result, unjudged ? [] : claimed),
+  };
 }
 
 const redisLostThem =
@@ -127,14 +131,15 @@ const redisLostThem =
 
 function passText({ plan }: RunIndex, lost: number): string {
   if (!hasJobs(plan.load.workload)) {
-    return 'it resumed within the budget, and applied each acknowledged write once';
+    const writes = lost === 0 ? 'each acknowledged write once' : 'no write twice';
+    return `it resumed within the budget, and applied ${writes}`;
   }
   const jobs = lost === 0 ? 'left no job behind' : 'processed every job that Redis kept';
   return `its producers and consumers resumed within the budget, and ${jobs}`;
 }
 
 /** The client's check. Of `parts`, those that the plan's claims excuse decide nothing. */
-function findingOf(result: ClientResult, parts: readonly Finding[]): Finding {
+function findingOf(run: RunIndex, result: ClientResult, parts: readonly Finding[]): Finding {
   const label = clientLabel(result);
   const open = parts.filter(({ verdict }) => verdict !== 'pass');
   const deciding = open.filter(({ expectedRed }) => !expectedRed);
@@ -146,8 +151,9 @@ function findingOf(result: ClientResult, parts: readonly Finding[]): Finding {
     id: 'client-survives',
     client: result.id,
     verdict,
-    expected:
-      'the client resumes within the outage budget, loses no acknowledged write outside a loss window, and applies none twice',
+    expected: allowsAnyLoss(run)
+      ? 'the client resumes within the outage budget and applies no write twice; writes may be lost (--loss any)'
+      : 'the client resumes within the outage budget, loses no acknowledged write outside a loss window, and applies none twice',
     observed: `${label}: ${reason}`,
     evidence: shortened((open.length > 0 ? open : parts).map(({ observed }) => observed)),
     ...(verdict === 'fail' && { why: `${label} ${failureText(result, parts)}. ${result.advice}` }),
