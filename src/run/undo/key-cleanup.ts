@@ -4,15 +4,8 @@ import { keyPrefixOf, keysLeftText } from '../../redis/run-keys.ts';
 import type { KeyCleanup, KeyRemoval } from '../context.ts';
 import { executeUndo } from './undo.ts';
 
-/**
- * Follows a run's keys from before the first write to the end of the run.
- * @param execute carries out the undo; replaced in tests
- */
-export function openKeyCleanup(
-  journal: UndoLog,
-  runId: string,
-  execute: typeof executeUndo = executeUndo,
-): KeyCleanup {
+/** Follows a run's keys from before the first write to the end of the run. */
+export function openKeyCleanup(journal: UndoLog, runId: string): KeyCleanup {
   let pending: { readonly id: string; readonly undo: Undo } | null = null;
   /** Null until the run has tried to delete them, which an interrupted run does not. */
   let removal: KeyRemoval | null = null;
@@ -34,7 +27,7 @@ export function openKeyCleanup(
       try {
         if (!isDone) {
           say("deleting the run's keys from your Redis");
-          await execute(pending.undo, new AbortController().signal, say);
+          await executeUndo(pending.undo, new AbortController().signal, say);
         }
         return null;
       } catch (error) {

@@ -19,7 +19,7 @@ import { podsOf, serverOf } from '../watch/world.ts';
 import { FinalUndoError } from './undo-errors.ts';
 
 /** How to delete a run's keys from servers that outlive it. It holds no secret. */
-export interface KeysUndo extends Undo {
+interface KeysUndo extends Undo {
   readonly kind: 'redis-keys';
   readonly kubeconfig: string | null;
   readonly context: string;
@@ -40,8 +40,8 @@ interface Cluster {
   readonly signal: AbortSignal;
 }
 
-/** More than the grace period of an observer that deletes the data set. */
-const goneTimeoutMs = 60_000;
+/** The 45 s in which an observer may delete the data set, and time for a busy node. */
+const goneTimeoutMs = 120_000;
 /** A server that a fault has just stopped may need this long to come back. */
 const serversTimeoutMs = 30_000;
 const startTimeoutMs = 60_000;
@@ -170,7 +170,7 @@ async function serverAddresses(cluster: Cluster, undo: KeysUndo): Promise<readon
 }
 
 /** The observer's pod with another program. It keeps the labels that network policies admit. */
-export function sweepPod(undo: KeysUndo, addresses: readonly string[]): KubeObject {
+function sweepPod(undo: KeysUndo, addresses: readonly string[]): KubeObject {
   const { template, runId, prefix } = undo;
   const spec = asMap(template.spec);
   const { readinessProbe: _, ports: __, ...container } = asMap(asList(spec.containers)[0]);

@@ -23,7 +23,7 @@ const handlers: Readonly<Record<string, () => Promise<UndoHandler>>> = {
 
 const defaultTimeoutMs = 120_000;
 /** For the kinds that need longer: all keys of a large database must be scanned. */
-const timeoutsMs: Readonly<Record<string, number>> = { 'redis-keys': 480_000 };
+const timeoutsMs: Readonly<Record<string, number>> = { 'redis-keys': 540_000 };
 
 /**
  * Carries out one undo from the journal. If its object is already gone, it is done.

@@ -1,6 +1,7 @@
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { checkData, type DataRequest } from '../../../src/pod/data/data-protocol.ts';
 import { DataWorker } from '../../../src/pod/data/data-worker.ts';
+import { sweepKeys } from '../../../src/pod/data/key-sweep.ts';
 import { RedisProcess } from '../support/redis-process.ts';
 
 const blocks = [0, 1].map((number) => ({ name: `rkc:run:data:${number}`, number }));
@@ -70,4 +71,65 @@ test('removes only its own keys, on request and when it stops', async () => {
 
 test("refuses a block that is not a run's", () => {
   expect(() => ask('remove', { blocks: [{ name: 'user', number: 0 }] })).toThrow('rkc:RUN:data:');
+});
+
+test.each([
+  ['', []],
+  [', also when its last string was evicted', [key(111)]],
+])('churn leaves a block alone that lost a rewrite%s', async (_, evicted) => {
+  await ask('fill');
+  await ask('churn', { version: 1 });
+  for (const name of evicted) await redis.call('DEL', name);
+  // Version 2 was acknowledged for the first block by a master that this server replaced.
+  expect(await ask('churn', { version: 3, acknowledged: [2, 1] })).toEqual({
+    error: null,
+    behind: [0],
+  });
+  expect((await ask('verify')).blocks?.map(({ versions }) => versions)).toEqual([
+    [[1, 112 - evicted.length]],
+    [[3, 112]],
+  ]);
+});
+
+async function deny(...commands: readonly string[]): Promise<void> {
+  await redis.call('ACL', 'SETUSER', 'default', ...commands.map((command) => `-${command}`));
+  onTestFinished(async () => void (await redis.call('ACL', 'SETUSER', 'default', '+@all')));
+}
+
+test('removes the data set with DEL where UNLINK is denied', async () => {
+  await ask('fill');
+  await deny('unlink');
+  expect((await ask('remove')).error).toBeNull();
+  expect(await redis.call('DBSIZE')).toBe(0);
+});
+
+const sweep = (prefix = 'rkc:run:') =>
+  sweepKeys({ RKC_KEY_PREFIX: prefix, RKC_SERVERS: redis.address });
+
+test("a sweep deletes every key of the run, and neither the user's nor another run's", async () => {
+  const others = ['hits', 'backup:rkc:run:1', 'rkc:run2:1', '{rkc:run2:1}:ledger'];
+  await ask('fill');
+  for (const name of [...others, 'rkc:run:canary:1', '{rkc:run:1}:jobs:17']) {
+    await redis.call('SET', name, 'x');
+  }
+  expect(await sweep()).toEqual({ deleted: 258, failures: [] });
+  expect(((await redis.call('KEYS', '*')) as string[]).toSorted()).toEqual(others.toSorted());
+});
+
+test.each(['rkc:', 'rkc:*:', 'user:'])('a sweep refuses the prefix %s', async (prefix) => {
+  await expect(sweep(prefix)).rejects.toThrow('is not rkc:RUN_ID');
+});
+
+test('a sweep tells a denied command from a refusal that may pass', async () => {
+  await ask('fill');
+  await redis.call('CONFIG', 'SET', 'min-replicas-to-write', '1');
+  const fenced = await sweep();
+  await redis.call('CONFIG', 'SET', 'min-replicas-to-write', '0');
+  expect(fenced.failures).toEqual([
+    { message: expect.stringContaining('NOREPLICAS'), lasting: false },
+  ]);
+  await deny('unlink', 'del');
+  expect((await sweep()).failures).toEqual([
+    { message: expect.stringContaining('NOPERM'), lasting: true },
+  ]);
 });
