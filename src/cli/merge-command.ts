@@ -3,13 +3,16 @@ import { printable, printableJson } from '../model/printable.ts';
 import type { Report } from '../model/report.ts';
 import { exitCodeFor, exitCodes } from '../model/verdict.ts';
 import type { FailOn } from '../model/warning.ts';
+import { verdictText } from '../report/losses.ts';
 import { type MergedReport, mergeReports } from '../report/merge/merge.ts';
+import { lossOfPasses } from '../report/merge/merged-answers.ts';
 import { countsText, mergedMarkdown } from '../report/merge/merged-markdown.ts';
 import { mergedPage } from '../report/merge/merged-page.ts';
 import { failoverLines } from '../report/statistics-lines.ts';
 import { warningLines } from '../report/warning-text.ts';
 import { openReportFolder } from '../run/evidence/report-folder.ts';
 import { refuseInputs, reportsBelow } from '../run/evidence/stored-reports.ts';
+import { paint } from './colour.ts';
 
 /**
  * `merge REPORT_DIR…`: merges the reports of a matrix into one verdict, one page and one set of
@@ -28,7 +31,7 @@ export function mergeCommand(invocation: {
   const reports = reportDirs.flatMap((folder) => reportsBelow(folder));
   const merged = mergeReports(reports);
   const written = writeMerged(merged, reports, reportDir);
-  process.stdout.write(json ? printableJson(merged) : printable(mergedText(merged, reportDir)));
+  process.stdout.write(json ? printableJson(merged) : mergedText(merged, reportDir));
   if (written === null) return exitCodeFor(merged, invocation.failOn);
   process.stderr.write(`redis-k8s-chaos: ${written}\n`);
   return exitCodes.error;
@@ -55,13 +58,15 @@ function writeMerged(
 
 function mergedText(merged: MergedReport, reportDir: string): string {
   const { verdict, reasons, statistics } = merged;
+  const loss = lossOfPasses(merged);
+  const mark = verdictText(verdict.toUpperCase(), loss);
   const lines = [
-    `${verdict.toUpperCase()}  ${countsText(merged)}`,
+    `  ${countsText(merged)}`,
     ...reasons.slice(0, 20).map((reason) => `  ${reason}`),
     ...(statistics === null ? [] : failoverLines(statistics).map((line) => `  ${line}`)),
     ...warningLines(merged.warnings),
     '',
     `report: ${reportDir}/report.html, merged.json, summary.md`,
   ];
-  return `${lines.join('\n')}\n`;
+  return `${loss === null ? mark : paint(process.stdout, 'open', mark)}${printable(`${lines.join('\n')}\n`)}`;
 }

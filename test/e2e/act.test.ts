@@ -40,8 +40,8 @@ describe.skipIf(missing !== null)('act', () => {
     runUnderAct(copy, platform, variables, join(scratch, 'state'));
 
   function expectGreen({ exitCode, output }: Ended): void {
-    expect(output).toMatch(/PASS {2}Master redis-cluster-\d deleted/);
-    expect(output).toContain('## ✅ Pass'); // summary.md, at the path that the output names
+    expect(output).toMatch(/PASS(, \d+ writes? lost)? {2}Master redis-cluster-\d deleted/);
+    expect(output).toMatch(/## (✅|⚠️) Pass/); // summary.md, at the path that the output names
     const outputs = JSON.parse(/outputs: (\{.*\})/.exec(output)?.[1] ?? '{}') as unknown;
     expect(outputs).toEqual({
       verdict: 'pass',

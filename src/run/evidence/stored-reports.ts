@@ -6,7 +6,7 @@ import { firstViolation } from '../../model/schema/nodes.ts';
 import { comparedParts } from '../../model/schema/report.ts';
 import { toolVersion } from '../../platform/tool-version.ts';
 import { judgeAgain } from '../stored/judge-stored.ts';
-import { migrateReport } from '../stored/migrate.ts';
+import { isOfEarlierRelease, migrateReport } from '../stored/migrate.ts';
 import { historyPath } from '../stored/stored-evidence.ts';
 
 /**
@@ -39,7 +39,7 @@ export function readWholeReport(reportDir: string): Report {
       `${join(reportDir, 'report.json')} is not a complete report: ${lack}; name a folder as a run wrote it`,
     );
   }
-  const isCurrent = report.tool.version === toolVersion && report.tool.checks !== undefined;
+  const isCurrent = report.tool.version === toolVersion && !isOfEarlierRelease(report);
   const hasEvidence =
     existsSync(join(reportDir, 'events.ndjson')) && existsSync(historyPath(reportDir, report.plan));
   return !isCurrent && hasEvidence ? judgeAgain(reportDir, report) : migrateReport(report);

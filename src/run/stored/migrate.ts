@@ -5,10 +5,11 @@ import type { FailoverStatistics, Report } from '../../model/report.ts';
 
 /**
  * Brings what earlier releases stored into today's shape, in memory; the files stay as they are.
- * Both releases call themselves 0.1.0 and write `schemaVersion: 1`, so the fields of report.json tell
+ * All releases call themselves 0.1.0 and write `schemaVersion: 1`, so the fields of report.json tell
  * them apart:
  * - aa341914 has no `plan.faults.awayMs`;
- * - 11f00d1b has no `tool.checks`.
+ * - 11f00d1b has no `tool.checks`;
+ * - 0e00f318 has no `operations.longestSurvivingGap`, although it had load.
  *
  * Missing events never make a report count as old, so evidence that lost lines stays inconclusive.
  */
@@ -44,6 +45,12 @@ const checksOf11f00d1b: readonly CheckId[] = [
 
 function isAa341914({ plan, tool }: Report): boolean {
   return tool?.checks === undefined && plan.faults?.awayMs === undefined;
+}
+
+/** Whether one of those releases wrote it, so that its verdict and figures may differ from today's. */
+export function isOfEarlierRelease({ tool, operations }: Report): boolean {
+  const hadLoad = operations.longestOutageMs !== null;
+  return tool.checks === undefined || (hadLoad && operations.longestSurvivingGap === undefined);
 }
 
 /** A stored report.json in today's shape, with the checks that its version lacked. */

@@ -173,6 +173,12 @@ describe('compare and merge', () => {
     expect(merged).toMatchObject({ statistics: { failovers: 2, lossy: { count: 0, of: 2 } } });
   });
 
+  test('a report of 0e00f318 merges with today’s RTO, under a headline that names its loss', () => {
+    expect(merge(unpack('0e00f318'))).toBe(0);
+    expect(stdout).toContain('PASS, 84 writes lost');
+    expect(readFileSync(join(dir, 'merged', 'summary.md'), 'utf8')).toContain('(RTO)** 4.4s: ');
+  });
+
   test('both fail an old report that check fails, whatever verdict it stored', () => {
     const folder = unpack('aa341914', 'edited');
     editEvents(folder, (events) =>
