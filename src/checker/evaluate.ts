@@ -21,6 +21,7 @@ import { withCause } from './causes/catalogue.ts';
 import { causeContext } from './causes/context.ts';
 import { judgeClient } from './clients/judge-client.ts';
 import { compose } from './compose.ts';
+import { withAllowedLoss } from './data/allowed-loss.ts';
 import { dataKeptFinding } from './data/data-kept.ts';
 import { withDataSet } from './data/data-set.ts';
 import { lossWindow, stallWindows } from './data/loss-window.ts';
@@ -101,7 +102,7 @@ export function judge({ run, clients = [], ...analysis }: JoinedEvidence): Evalu
     ? [
         oneOwnerFinding(run),
         ...workload.findings,
-        withDataSet(withUserKeys(dataKept, run), run, allWindows),
+        withAllowedLoss(withDataSet(withUserKeys(dataKept, run), run, allWindows), run),
       ]
     : [];
   const reference = { run, perFault, windows: allWindows, dataKept, findings: whole };

@@ -105,7 +105,7 @@ export function targetText(target: FaultTarget): string {
  */
 export function headline(report: Report): string {
   const { faults } = withoutRefusedUpgrade(report);
-  const isRefused = faults.length < report.faults.length;
+  const isRefused = refusalOf(report) !== undefined;
   const [alone, after] =
     refusalOf(report)?.cause?.id === 'upgrade-hook-failed'
       ? ['A Helm hook failed and stopped the upgrade', 'upgrade stopped by a failed Helm hook']
@@ -131,6 +131,9 @@ export function withoutRefusedUpgrade(report: Report): Report {
 
 function withoutFault({ verdict, checks }: Report): string {
   if (verdict === 'error') return 'The run could not be completed';
+  if (checks.some((check) => check.id === 'upgrade-accepted' && check.verdict !== 'inconclusive')) {
+    return 'New set-up applied without stopping a pod';
+  }
   if (verdict === 'inconclusive') return 'No fault injected: not enough evidence';
   return checks.some(({ id, verdict: found }) => id === 'topology-formed' && found !== 'pass')
     ? 'The set-up was unhealthy before any fault'

@@ -3,8 +3,8 @@ import { redundant } from '../../../src/checker/availability/recovery-moments.ts
 import { stageSamples, stageStatistics } from '../../../src/checker/availability/stages.ts';
 import type { ViolationSpan } from '../../../src/checker/structure/violation-spans.ts';
 import type { FaultName } from '../../../src/model/fault.ts';
-import { modeName } from '../../../src/report/fault-text.ts';
-import { faultOf } from '../action/report.ts';
+import { headline, modeName } from '../../../src/report/fault-text.ts';
+import { faultOf, findingOf, reportOf } from '../action/report.ts';
 
 test('each pod of a rollout is in sync at its own time', () => {
   const short = [{ check: 'replication-restored' }] as unknown as ViolationSpan['violations'];
@@ -35,4 +35,13 @@ test('only repetitions of one fault have a trend', () => {
   };
   expect(trendMs('stall', 'stall', 'stall')).toEqual([1000]);
   expect(trendMs('master-delete', 'blackhole', 'stall')).toEqual([null]);
+});
+
+test('an upgrade that stopped no pod was applied, unless it was refused', () => {
+  const accepted = findingOf({ id: 'upgrade-accepted', faultId: 'f1' });
+  const refused = { ...accepted, verdict: 'fail', cause: { id: 'change-refused' } } as const;
+  expect(headline(reportOf({ checks: [accepted] }))).toContain('applied without stopping a pod');
+  expect(headline(reportOf({ verdict: 'fail', checks: [findingOf(refused)] }))).toContain(
+    'refused',
+  );
 });
