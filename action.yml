@@ -55,7 +55,7 @@ inputs:
     description: 'kubeconfig: annotation for the LoadBalancers we add, one a line'
     required: false
   expose:
-    description: 'kubeconfig: give your internal app or the shipped Redis Services a LoadBalancer, one a line: app, redis'
+    description: 'kubeconfig: give your internal app or the shipped Redis Services a LoadBalancer; app also opens the built-in page, one a line: app, redis'
     required: false
   topology:
     description: 'the Redis topology to test: cluster, cluster-auth, cluster-dns, cluster-handover, cluster-tls, standalone, sentinel, sentinel-claims, sentinel-handover, sentinel-proxy (default: cluster; with manifests, read from the servers)'
