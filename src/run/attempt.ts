@@ -58,6 +58,7 @@ export async function attemptScenario(
     const providerContext = {
       ...contextOf(plan, setup, clients, runId),
       clientImages: builtImages(clients),
+      imageChanges: setup.imageChanges,
       undo,
       signal,
       chose,

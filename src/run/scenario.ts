@@ -14,6 +14,7 @@ import { verifyDataSet } from './data/verify.ts';
 import { recordServers } from './evidence/around-fault.ts';
 import { audit } from './evidence/audit.ts';
 import { keepLogsBeforeFault } from './evidence/collect-logs.ts';
+import { recordKeyspaces } from './evidence/keyspace.ts';
 import { awaitStable } from './fault/after-handover.ts';
 import { campaign } from './fault/campaign.ts';
 import { recoveryTimeoutMs } from './fault/fault-timing.ts';
@@ -111,6 +112,8 @@ async function runPhases(context: RunContext): Promise<void> {
       if (data.every(({ blocks }) => blocks.length === 0)) return;
       const read = () => verifyDataSet(observed, data, churn.log, { faultId, recovered });
       await phase(observed, 'verify', () => churn.paused(read), faultId);
+      // A cache goes on evicting while its keys are read.
+      await recordKeyspaces(observed, 'verified', faultId);
     };
     await campaign(observed, {
       failover: (number) =>
