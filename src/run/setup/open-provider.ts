@@ -142,6 +142,7 @@ export async function openProvider(
         context: kubeContext,
         allowContext,
         runId,
+        say: run.say,
         podImage: mappedOwnImage(plan.setup.images),
         holds: stepsOf(plan.faults).some(({ fault, hold }) =>
           findFault(fault).needs(hold).includes('hold'),
