@@ -63,13 +63,6 @@ export const saveAgainstGrace: Rule = ({ save }, { settings, container }) =>
     ? `the save at shutdown takes about ${formatMs(save.projectedMs)}; the grace period ends after ${formatMs(container.graceMs)}`
     : null;
 
-export const syncAgainstTimeout: Rule = ({ fullSync }, { settings }) => {
-  const timeoutMs = 1000 * Number(settings['repl-timeout']);
-  return fullSync && fullSync.projectedMs > timeoutMs
-    ? `a full sync takes about ${formatMs(fullSync.projectedMs)}; repl-timeout is ${formatMs(timeoutMs)}, and the sync starts over if either side is silent for that long`
-    : null;
-};
-
 export const restartAgainstBacklog: Rule = (projection, { settings }) => {
   const { load, replicationBytesPerSecond: rate } = projection;
   // Only an RDB file lets a restarted replica continue from the backlog.

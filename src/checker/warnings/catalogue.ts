@@ -12,7 +12,6 @@ import {
   restartAgainstBacklog,
   saveAgainstGrace,
   syncAgainstOutputBuffer,
-  syncAgainstTimeout,
 } from '../profile/projected-limits.ts';
 import { unfitReplicas } from '../profile/replica-differences.ts';
 import type { RunIndex } from '../run-index.ts';
@@ -31,7 +30,7 @@ export interface Occurrence {
 interface WarningEntry {
   /** What was seen, for the table in docs/warnings.md. */
   readonly summary: string;
-  /** Finds the risk in the evidence, oldest first. Left out where a check reports it as a `Risk`. */
+  /** Finds the risk in the evidence, oldest first. Left out where a check reports it as a `Risk`, and for a retired id. */
   readonly detect?: (run: RunIndex, findings: readonly Finding[]) => readonly Occurrence[];
 }
 
@@ -133,8 +132,8 @@ export const warningCatalogue: Readonly<Record<WarningId | Risk['id'], WarningEn
     detect: projected(saveAgainstGrace),
   },
   'projected-sync-time': {
-    summary: 'projection: a full sync takes longer than repl-timeout',
-    detect: projected(syncAgainstTimeout),
+    summary:
+      'only in reports of earlier releases, and a false alarm: repl-timeout limits silence, not the length of a full sync',
   },
   'projected-backlog': {
     summary: 'projection: a restarting replica misses more than repl-backlog-size holds',

@@ -109,12 +109,6 @@ test.each<[string, string, Change, Change]>([
   ],
   ['projected-save-time', 'about 50.0s', { settings: { save: '60 1' } }, {}],
   [
-    'projected-sync-time',
-    'repl-timeout is 1m0s',
-    { settings: { 'repl-timeout': '60' } },
-    { settings: { 'repl-timeout': '600' } },
-  ],
-  [
     'projected-backlog',
     'misses about 100 MiB',
     { settings: { 'repl-backlog-size': String(MiB) } },
@@ -144,6 +138,10 @@ test.each<[string, string, Change, Change]>([
   expect(found).toMatchObject([{ id, message: expect.stringContaining(text) }]);
   expect(found[0]?.message).toMatch(/^Projection: at 9.8 GiB /);
   expect(warnings(enough)).toEqual([]);
+});
+
+test('a full sync that outlasts repl-timeout is no risk, because that limits only silence', () => {
+  expect(warnings({ settings: { 'repl-timeout': '1' } })).toEqual([]);
 });
 
 test('a server that dies of the provoked save does not change the findings', () => {
