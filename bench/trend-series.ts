@@ -87,3 +87,21 @@ export function detectionShares(trial: Trial, percent: number) {
     exact: share(marked.filter((at) => at === 20)),
   };
 }
+
+/**
+ * Series that are slower by `percent` on two nights of three from night 21 on: the share in which
+ * that is found within two weeks.
+ */
+export function intermittentShare(trial: Trial, percent: number): number {
+  const random = seededRandom(3);
+  const found = Array.from({ length: trial.series }).filter(() => {
+    const values = Array.from({ length: 34 }, (_, night) => {
+      const isSlow = night >= 20 && (night - 20) % 3 < 2;
+      return nightOf(trial, random) * (isSlow ? 1 + percent / 100 : 1);
+    });
+    return stepsOf(values, trial.source).some(
+      (step) => step.confirmedAt >= 20 && step.to > step.from,
+    );
+  });
+  return found.length / trial.series;
+}

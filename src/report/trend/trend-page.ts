@@ -39,7 +39,7 @@ time{white-space:nowrap}.found li{margin:.3rem 0}
 @media(max-width:700px){.nights tr{display:grid;grid-template-columns:22fr 25fr 22fr 17fr 14fr;border-bottom:1px solid var(--line)}.nights :is(th,td){border:0;white-space:normal;padding:.25rem .1rem;font-size:.78rem;min-width:0;overflow-wrap:anywhere}.nights td:last-child{grid-column:1/-1;width:auto;padding-top:0;font-size:.82rem}.nights thead th{font-weight:400}.nights .moved th{font-weight:400}.nights th:has(a){grid-column:1/-1}.nights th:has(a)+td{grid-column:2}.nights td:empty,.nights thead th:last-child{display:none}}
 `;
 
-const legend = html`<p class="dim">A dot is a night: red if it failed, hollow if it is not counted, above the chart if it is off the scale. Its line spans the night's failovers. Green is the usual range, and a dashed line a move.</p>`;
+const legend = html`<p class="dim">A dot is a night: red if it failed, hollow if it is not counted, above the chart if it is off the scale. Its line spans the night's failovers. Green is the usual range; while a figure is worse, it is the range from before. A dashed line is a move.</p>`;
 
 /** One page: what moved, then the charts and nights of each series. */
 export function trendPage(trend: Trend): string {
@@ -126,7 +126,9 @@ ${all.length > open.length ? html`<details><summary>${isWhole ? `All ${all.lengt
 const [plotTop, plotBottom] = [16, 128];
 
 /** Positions across are percentages, so that it fits any width without scaling its text. */
-function chart({ id, band, countedNights }: SeriesFigure, nights: readonly Night[]): Markup {
+function chart(shown: SeriesFigure, nights: readonly Night[]): Markup {
+  const { id, bandBefore, countedNights } = shown;
+  const band = bandBefore ?? shown.band;
   const values = nights.flatMap(({ figures }) => figures[id]?.value ?? []);
   if (values.length === 0) return nothing;
   // The scale is that of the nights that count, so that one starved night does not flatten them.
@@ -149,11 +151,12 @@ function chart({ id, band, countedNights }: SeriesFigure, nights: readonly Night
     const tone = !night.counted ? 'out' : night.verdict === 'fail' ? 'fail' : '';
     return html`${move ? html`<g class="move ${move.worse ? 'fail' : 'pass'}">${line(plotTop, plotBottom)}<text x="${x(at)}" y="11" text-anchor="middle">${move.worse ? '▲' : '▼'}</text></g>` : nothing}<g class="${tone}"><title>${night.name}: ${figureText(night, id)}</title>${figure.max > figure.min ? line(y(figure.min), y(figure.max)) : nothing}<circle cx="${x(at)}" cy="${y(figure.value)}" r="${nights.length > 60 ? 1.5 : 3}"/></g>`;
   });
-  const since = (100 * Math.max(0, nights.findLastIndex(moveOf))) / nights.length;
+  const lastMove = nights.findLastIndex((night) => moveOf(night) && !bandBefore);
+  const since = (100 * Math.max(0, lastMove)) / nights.length;
   const range = band
     ? html`<rect x="${since.toFixed(1)}%" width="${(100 - since).toFixed(1)}%" y="${y(band.high)}" height="${y(band.low) - y(band.high)}"/>`
     : nothing;
-  const usual = `${band ? `, usually ${amountText(id, band.median)}` : ''}${countedNights < leastNights ? ', too few nights to tell' : ''}`;
+  const usual = `${band ? `, usually ${amountText(id, band.median)}${bandBefore ? ' before it got worse' : ''}` : ''}${countedNights < leastNights ? ', too few nights to tell' : ''}`;
   return html`<figure><figcaption><b>${figureName(id)}</b>${usual}</figcaption><div class="plot"><svg role="img" aria-label="${figureName(id)} by night${usual}">${range}${grid}${marks}<text y="146">${nights[0]?.name ?? ''}</text><text x="100%" y="146" text-anchor="end">${nights.at(-1)?.name ?? ''}</text></svg></div></figure>`;
 }
 

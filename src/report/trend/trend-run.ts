@@ -31,8 +31,10 @@ export interface TrendRun {
   readonly verdict: Verdict;
   readonly reason: string | null;
   readonly warnings: readonly Warning[];
-  /** False when the set-up does not claim to survive the fault, so that the run decides nothing. */
+  /** False when the set-up does not claim to survive the fault. */
   readonly claimed: boolean;
+  /** Whether its verdict counts: the fault is claimed, or no claim excuses its failure. */
+  readonly decides: boolean;
   /** Why its figures do not describe the set-up; null when they do. */
   readonly leftOut: string | null;
   readonly samples: readonly Sample[];
@@ -70,6 +72,7 @@ export function trendRunOf(report: Report, claimed = true): TrendRun {
     reason: excused ?? (verdict === 'pass' ? null : (causesOf(report)[0]?.text ?? null)),
     warnings,
     claimed: claimed && !excused,
+    decides: (claimed && !excused) || report.verdict === 'fail',
     leftOut:
       undecided(verdict) ??
       (isStarved ? 'starved host' : outageDecided(report.checks) ? null : 'inconclusive outage'),
@@ -236,6 +239,7 @@ export function trendRunOfMerged(run: TypeOf<typeof mergedRuns>['runs'][number])
     ...{ id, seed, startedAt, verdict, reason },
     warnings: [],
     claimed: true,
+    decides: true,
     leftOut: undecided(verdict) ?? 'merged.json alone',
     samples: [
       ...sample('outage', longestOutageMs),

@@ -1,7 +1,7 @@
 import { formatMs } from '../../model/duration.ts';
 import { plural } from '../plural.ts';
 import { tallyText } from '../tally.ts';
-import { confirmingNights, maxBaselineNights, minBaselineNights } from './moves.ts';
+import { confirmingNights, intermittent, maxBaselineNights, minBaselineNights } from './moves.ts';
 import type { Change, Move, Night, Series, Trend } from './trend.ts';
 import type { TrendFigureId } from './trend-run.ts';
 
@@ -44,7 +44,9 @@ function moveText(move: Move): string {
     move.figure === 'verdict'
       ? [move.from, move.to]
       : [amountText(move.figure, move.from), amountText(move.figure, move.to)];
-  return `${figureName(move.figure)} ${from} → ${to}`;
+  const share = move.figure === 'verdict' ? undefined : move.share;
+  const when = share ? ` on ${share.high} of ${share.of} nights` : '';
+  return `${figureName(move.figure)} ${from} → ${to}${when}`;
 }
 
 function changesText(changes: readonly Change[]): string {
@@ -173,9 +175,9 @@ function movesText({ series, nights, regressed }: Trend): string {
 
 /** What the verdict next to the headline stands for. */
 export function latestText({ series, nights, regressed }: Trend): string {
-  const runs = series.flatMap(({ claimed, nights: own }) =>
-    (own.find(({ name }) => name === nights.at(-1))?.runs ?? []).map(({ verdict }) =>
-      claimed || verdict === 'pass' ? verdict : `${verdict} (not claimed)`,
+  const runs = series.flatMap(({ nights: own }) =>
+    (own.find(({ name }) => name === nights.at(-1))?.runs ?? []).map(({ verdict, decides }) =>
+      decides || verdict === 'pass' ? verdict : `${verdict} (not claimed)`,
     ),
   );
   const counts = [...Map.groupBy(runs, (verdict) => verdict)].map(
@@ -186,5 +188,5 @@ export function latestText({ series, nights, regressed }: Trend): string {
 }
 
 export function ruleText({ thresholdPercent }: Trend): string {
-  return `A time is the median of the night's failovers; lost writes are those of its worst run. A figure has moved (▲ worse, ▼ better) when ${confirmingNights} nights in a row lie on one side of its usual range. That range comes from up to ${maxBaselineNights} earlier nights: their median ± the largest of ${thresholdPercent} %, 0.5 s and 1.5 times their own variation. ? marks a night that is far worse but not confirmed yet. Inconclusive and starved runs are not counted.`;
+  return `A time is the median of the night's failovers; lost writes are those of its worst run. A figure has moved (▲ worse, ▼ better) when ${confirmingNights} nights in a row lie on one side of its usual range, or ${intermittent.high} of ${intermittent.of} above it. That range comes from up to ${maxBaselineNights} earlier nights: their median ± the largest of ${thresholdPercent} %, 0.5 s and 1.5 times their own variation. ? marks a night that is far worse but not confirmed yet. Inconclusive and starved runs are not counted.`;
 }

@@ -2,7 +2,7 @@ import type { Verdict } from '../../model/verdict.ts';
 import type { Warning } from '../../model/warning.ts';
 import { worst } from '../compare/compare.ts';
 import type { Tally } from '../tally.ts';
-import { type Band, findSteps, median } from './moves.ts';
+import { type Band, findSteps, median, type Step } from './moves.ts';
 import { type PlacedRun, placeInNights, splitIntoSeries } from './series.ts';
 import type { Facts, Sample, TrendFigureId, TrendRun } from './trend-run.ts';
 
@@ -26,7 +26,7 @@ export interface Series {
   readonly name: string;
   /** What tells it from the other series; empty when there are none. */
   readonly label: string;
-  /** False when the set-up does not claim to survive the fault; it then decides no verdict. */
+  /** False when the set-up does not claim to survive the fault; it then decides only by a failure that no claim excuses. */
   readonly claimed: boolean;
   /** Oldest first. */
   readonly nights: readonly Night[];
@@ -39,13 +39,18 @@ export interface SeriesFigure {
   readonly countedNights: number;
   /** Null while there are too few nights to tell. */
   readonly band: Band | null;
+  /** The band before a move for the worse that still lasts; left out without one. */
+  readonly bandBefore?: Band;
 }
 
 export interface Night {
   readonly name: string;
   readonly verdict: Verdict;
   readonly reason: string | null;
-  readonly runs: readonly Pick<TrendRun, 'id' | 'seed' | 'startedAt' | 'verdict' | 'leftOut'>[];
+  readonly runs: readonly Pick<
+    TrendRun,
+    'id' | 'seed' | 'startedAt' | 'verdict' | 'leftOut' | 'decides'
+  >[];
   /** The most that one of its runs lost, also one that is left out; null when none could tell. */
   readonly lost: Tally | null;
   /** False when all of its runs are left out: it is shown, and is part of no baseline. */
@@ -74,7 +79,7 @@ export type Move = {
   /** Since the last night before it that counts. */
   readonly changes: readonly Change[];
 } & (
-  | { readonly figure: TrendFigureId; readonly from: number; readonly to: number }
+  | ({ readonly figure: TrendFigureId } & Pick<Step, 'from' | 'to' | 'share'>)
   | { readonly figure: 'verdict'; readonly from: Verdict; readonly to: Verdict }
 );
 
@@ -115,7 +120,7 @@ export function buildTrend(runs: readonly TrendRun[], options: TrendOptions): Tr
         .filter(({ figure }) => figure !== 'verdict' && !informational.includes(figure))
         .some(({ worse, confirmedOn }) => worse && confirmedOn === nights.at(-1)),
   );
-  const latest = placed.filter(({ night, claimed }) => claimed && night === nights.length - 1);
+  const latest = placed.filter(({ night, decides }) => decides && night === nights.length - 1);
   const warnings = latest.flatMap((run) => run.warnings);
   return {
     schemaVersion: 1,
@@ -211,21 +216,25 @@ function followNights(
   const spreads = runs.flatMap(({ spreadMs }) => spreadMs || []);
   const figures = [...ids].map((id) => {
     const counted = nights.filter(({ night }) => night.counted && night.figures[id]);
-    const { steps, band, isUnconfirmed } = findSteps(
+    const { steps, band, bandBefore, isUnconfirmed } = findSteps(
       counted.map(({ night }) => night.figures[id]?.value ?? 0),
       id === 'lost'
         ? { thresholdPercent, floor: 0, spread: 0 }
         : { thresholdPercent, floor: floorMs, spread: spreads[0] ?? 0 },
     );
-    for (const { at, confirmedAt, from, to } of steps) {
+    for (const { at, confirmedAt, from, to, share } of steps) {
       counted[at]?.night.moves.push({
-        ...{ figure: id, from, to, worse: to > from },
+        figure: id,
+        from,
+        to,
+        ...(share && { share }),
+        worse: to > from,
         confirmedOn: counted[confirmedAt]?.night.name ?? '',
         changes: changesBetween(counted[at - 1]?.facts ?? {}, counted[at].facts),
       });
     }
     if (isUnconfirmed) counted.at(-1)?.night.unconfirmed.push(id);
-    return { id, countedNights: counted.length, band };
+    return { id, countedNights: counted.length, band, ...(bandBefore && { bandBefore }) };
   });
   return { nights: nights.map(({ night }) => night), figures };
 }
@@ -247,8 +256,8 @@ function nightOf(name: string, runs: readonly TrendRun[]) {
     lost: lost ? { count: lost.value, exact: !lost.atLeast } : null,
     reason: runs.find((run) => run.verdict === verdict)?.reason ?? null,
     runs: runs.map((run) => {
-      const { id, seed, startedAt, leftOut } = run;
-      return { id, seed, startedAt, verdict: run.verdict, leftOut };
+      const { id, seed, startedAt, leftOut, decides } = run;
+      return { id, seed, startedAt, verdict: run.verdict, leftOut, decides };
     }),
     counted: counted.length > 0,
     figures: Object.fromEntries(figures) as Night['figures'],

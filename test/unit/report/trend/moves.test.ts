@@ -44,6 +44,58 @@ describe('a step', () => {
   });
 });
 
+describe('a regression on some nights', () => {
+  /** `H` is a night of `highMs`, any other letter a usual one. */
+  const nights = (pattern: string, highMs = 12_900) =>
+    [...pattern].map((letter) => (letter === 'H' ? highMs : 5000));
+  const twoOfThree = nights('HH-'.repeat(9));
+
+  test.each([5, 12, 40])('is found once on two nights of three, after %i usual nights', (usual) => {
+    expect(findSteps([...level(5000, usual), ...twoOfThree], rule).steps).toEqual([
+      { at: usual, confirmedAt: usual + 7, from: 5000, to: 12_900, share: { high: 6, of: 8 } },
+    ]);
+  });
+
+  test('is found although it is small, or the baseline has a spike', () => {
+    expect(stepsOf(level(5000, 12), nights('HH-HH-HH', 7000))).toEqual([[12, 19]]);
+    expect(stepsOf(nights('--H'), level(5000, 12), twoOfThree)).toEqual([[15, 22]]);
+  });
+
+  test('is not a few slow nights', () => {
+    expect(stepsOf(level(5000, 12), nights('H--HH---H-H-----HH---'))).toEqual([]);
+  });
+
+  test.each(['HH-', 'H-', 'H--'])('never widens the range that is shown: %s', (pattern) => {
+    const slow = nights(pattern.repeat(14));
+    for (let count = 1; count <= slow.length; count++) {
+      const { band, bandBefore } = findSteps([...level(5000, 12), ...slow.slice(0, count)], rule);
+      expect((bandBefore ?? band)?.high).toBeLessThan(7000);
+    }
+  });
+
+  test('ends with nine usual nights', () => {
+    const { steps, bandBefore } = findSteps(
+      [...level(5000, 12), ...twoOfThree, ...level(5000, 20)],
+      rule,
+    );
+    expect(steps.map(({ at, to }) => [at, to])).toEqual([
+      [12, 12_900],
+      [38, 5000],
+    ]);
+    expect(bandBefore).toBeUndefined();
+  });
+
+  test('keeps its result when later nights arrive', () => {
+    const values = [...level(5000, 12), ...nights('HH-HHH-HH-H---------HH-HH-HH-')];
+    const all = findSteps(values, rule).steps;
+    for (let count = 0; count < values.length; count++) {
+      expect(findSteps(values.slice(0, count), rule).steps).toEqual(
+        all.filter(({ confirmedAt }) => confirmedAt < count),
+      );
+    }
+  });
+});
+
 test('a night that is far worse is unconfirmed until the next one is usual', () => {
   const spiked = [...level(4000, 12), 9000];
   expect(findSteps(spiked, rule)).toMatchObject({ steps: [], isUnconfirmed: true });

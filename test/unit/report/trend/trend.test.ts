@@ -48,6 +48,17 @@ describe('a move', () => {
     );
   });
 
+  test('on two nights of three fails a night, and is not shaded as usual', () => {
+    const until = (last: number) =>
+      trendOf(
+        usual,
+        Array.from({ length: last - 10 }, (_, at) => nightReport(11 + at, at % 3 < 2 ? slow : {})),
+      );
+    expect([17, 18, 19].map((last) => until(last).verdict)).toEqual(['pass', 'fail', 'pass']);
+    expect(trendMarkdown(until(18))).toContain('promotion 4.0s → 8.0s on 6 of 8 nights');
+    expect(trendPage(until(30))).toContain('<b>promotion</b>, usually 4.0s before it got worse');
+  });
+
   test('for the better fails nothing', () => {
     const trend = trendOf(nightReports(1, 10, slow), nightReports(11, 13));
     expect([trend.verdict, movesOf(trend).length]).toEqual(['pass', 2]);
@@ -136,6 +147,15 @@ describe('a night', () => {
     const at = (seed: number) => nightReport(1, { seed });
     expect(trendOf(at(20 * 60 + 55), at(21 * 60 + 5)).nights).toEqual(['2026-01-01']);
     expect(trendOf(at(0), at(600)).nights).toEqual(['2026-01-01 03:00', '2026-01-01 13:00']);
+  });
+
+  test('that fails although its fault is not claimed fails the night', () => {
+    const verdictOf = (verdict: Report['verdict']) =>
+      buildTrend([trendRunOf(nightReport(1, { verdict }), false)], {
+        thresholdPercent: 20,
+        nightGapMs: usualNightGapMs,
+      }).verdict;
+    expect([verdictOf('fail'), verdictOf('inconclusive')]).toEqual(['fail', 'pass']);
   });
 
   test('whose failure the claims excuse is shown as failed, and decides nothing', () => {
