@@ -1,6 +1,7 @@
 import { join, resolve } from 'node:path';
 import type { Plan } from '../model/plan.ts';
 import type { SuiteReport } from '../model/suite.ts';
+import { isDeciding } from '../report/suite/suite.ts';
 import { suiteText } from '../report/suite/suite-table.ts';
 import { runSuite } from '../run/suite/suite.ts';
 import { annotate, annotationsOf } from './annotations.ts';
@@ -20,7 +21,7 @@ export async function suiteStep(
   logText(suiteText(report, plan.reportDir));
   await publishSummary(summaryFile);
   const checks = results.flatMap(({ row, report: ofRow }) =>
-    row.claimed && row.outcome !== 'skipped' && row.outcome !== 'not-run'
+    isDeciding(row) && row.outcome !== 'skipped' && row.outcome !== 'not-run'
       ? (ofRow?.checks ?? []).map((check) => ({
           ...check,
           observed: `${row.id}: ${check.observed}`,

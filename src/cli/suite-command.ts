@@ -4,9 +4,10 @@ import type { SuiteSelection } from '../model/suite.ts';
 import { exitCodeFor, exitCodes } from '../model/verdict.ts';
 import { systemClock } from '../platform/clock.ts';
 import { stateDir } from '../platform/state-dir.ts';
-import { suiteText } from '../report/suite/suite-table.ts';
+import { suiteLines } from '../report/suite/suite-table.ts';
 import { newRunId } from '../run/launch.ts';
 import { runSuite } from '../run/suite/suite.ts';
+import { paint } from './colour.ts';
 import { openProgress } from './progress.ts';
 import type { RunOutput } from './run-command.ts';
 
@@ -23,6 +24,8 @@ export async function suiteCommand(
   const { report } = await runSuite(plan, {
     ...{ suiteId: newRunId(), stateDir: stateDir(), only, budgetMs, progress, signal },
   });
-  process.stdout.write(json ? printableJson(report) : printable(suiteText(report, plan.reportDir)));
+  const [{ mark, tone, rest }, ...lines] = suiteLines(report, plan.reportDir);
+  const text = paint(process.stdout, tone, mark) + printable(`${[rest, ...lines].join('\n')}\n`);
+  process.stdout.write(json ? printableJson(report) : text);
   return report.suite.interrupted ? exitCodes.interrupted : exitCodeFor(report, failOn);
 }

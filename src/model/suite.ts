@@ -75,8 +75,13 @@ export function parseSelection(
 export type RowOutcome = Verdict | 'skipped' | 'over-budget' | 'not-run';
 
 export interface SuiteRow extends Pick<BatteryEntry, 'id' | 'fault' | 'hold'> {
-  /** Whether the plan claims to survive this fault. Only such rows decide the verdict. */
+  /** Whether the plan claims to survive this fault. Such a row decides the verdict if it ran. */
   readonly claimed: boolean;
+  /**
+   * It decides although it is not claimed or did not run: no claim excuses its result, or the suite
+   * says too little without it.
+   */
+  readonly decides?: true;
   /** `fail` also where the run passed only because the claims excuse its failures. */
   readonly outcome: RowOutcome;
   /** Why it did not pass or did not run; after a pass, how the set-up recovered. */
@@ -85,13 +90,20 @@ export interface SuiteRow extends Pick<BatteryEntry, 'id' | 'fault' | 'hold'> {
   readonly report: string | null;
   /** Null when no fault was injected. */
   readonly figures: RowFigures | null;
+  /** What its run could not remove; left out when there is nothing. */
+  readonly leftovers?: readonly string[];
 }
 
 /** Each number is null when it was not measured. */
 export interface RowFigures {
+  /** The longest time without an acknowledged write. */
   readonly outageMs: number | null;
-  /** False when a shard had not recovered at the end, so that `outageMs` is a lower bound. */
+  /** The longest gap between surviving writes, which is shown as the RTO; left out unless longer. */
+  readonly survivingGapMs?: number;
+  /** False when the RTO is a lower bound, as when a shard had not recovered at the end. */
   readonly outageExact: boolean;
+  /** The part of the RTO in which the run itself kept the fault in force. */
+  readonly heldMs?: number;
   readonly lost: number | null;
   readonly lostExact: boolean;
   /** Whether keys other than the load's are gone. */

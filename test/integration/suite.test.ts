@@ -20,7 +20,7 @@ test.concurrent('a failed row is followed by a passed one on a new deployment', 
   using _berth = await takeBerth('many');
   const { exitCode, stdout, stderr } = await runTool(workspace, [
     ...['suite', '--provider', 'embedded', '--manifests', manifests, '--rate', '40'],
-    ...['--only', 'plain-delete,node-stop,stall'],
+    ...['--only', 'plain-delete,stall'],
   ]);
   expect(exitCode, stderr + stdout).toBe(1);
   const file = (name: string) => readFileSync(join(workspace.reportDir, name), 'utf8');
@@ -28,7 +28,7 @@ test.concurrent('a failed row is followed by a passed one on a new deployment', 
   expect(
     rows.map(({ id, outcome }) => `${id} ${outcome}`),
     stdout,
-  ).toEqual([...['plain-delete fail', 'node-stop skipped', 'stall pass']]);
+  ).toEqual(['plain-delete fail', 'stall pass']);
   for (const { id, outcome, figures } of rows.filter(({ report }) => report !== null)) {
     const { verdict, operations } = readReport(join(workspace.reportDir, id)).report;
     expect(outcome).toBe(verdict);

@@ -5,9 +5,13 @@ import { documentOf } from '../html/document.ts';
 import { html, nothing } from '../html/markup.ts';
 import { table } from '../html/table.ts';
 import { warningList } from '../html/warning-list.ts';
+import { lostWritesText, verdictText } from '../losses.ts';
 import { escapedCell, withinLimit } from '../markdown.ts';
+import { rtoText } from '../rto.ts';
+import type { MarkedLine } from '../summary-text.ts';
 import { tallyText } from '../tally.ts';
 import { warningLines, warningsMarkdown } from '../warning-text.ts';
+import { isDeciding } from './suite.ts';
 
 const heads = ['Fault', 'Outcome', answerLabels.outage, answerLabels.losses, 'Time degraded'];
 
@@ -21,20 +25,29 @@ const outcomeNames: Readonly<Record<RowOutcome, string>> = {
   'not-run': 'not run',
 };
 const marks = { pass: '✅', fail: '❌', inconclusive: '❔', error: '💥' } as const;
+const lossMark = '⚠️';
 const notMeasured = 'not measured';
 
 const hasRun = ({ outcome }: SuiteRow) => outcome in marks;
+const isExcused = (row: SuiteRow) => hasRun(row) && !isDeciding(row);
+const hasLoss = ({ figures }: SuiteRow) => Boolean(figures?.lost || figures?.otherKeysLost);
 
 export function outcomeText(row: SuiteRow): string {
-  return `${outcomeNames[row.outcome]}${hasRun(row) && !row.claimed ? ' (not claimed)' : ''}`;
+  return `${outcomeNames[row.outcome]}${isExcused(row) ? ' (not claimed)' : ''}`;
 }
+
+/** Among `figureCells`. */
+const lostColumn = 1;
 
 /** The cells of the last three columns. */
 export function figureCells({ figures }: SuiteRow): readonly string[] {
   if (figures === null) return ['–', '–', '–'];
-  const { outageMs, outageExact, degradedMs, recovered } = figures;
+  const { outageMs, survivingGapMs, outageExact, heldMs = null, degradedMs, recovered } = figures;
+  const ms = survivingGapMs ?? outageMs;
   return [
-    outageMs === null ? notMeasured : `${outageExact ? '' : 'at least '}${formatMs(outageMs)}`,
+    ms === null
+      ? notMeasured
+      : rtoText({ ms, atLeast: outageExact ? null : 'never-ended', heldMs }),
     lostText(figures),
     degradedMs !== null ? formatMs(degradedMs) : recovered ? notMeasured : 'not recovered',
   ];
@@ -51,35 +64,69 @@ function countsText({ rows, suite }: SuiteReport): string {
   return `${suite.interrupted ? 'Interrupted: ' : ''}${counts.join(', ')}`;
 }
 
+/** What a passed suite lost, and where: `170 writes lost in partition`. Null for any other suite. */
+function lossText({ verdict, rows }: SuiteReport): string | null {
+  const lossy = rows.filter(hasLoss);
+  if (verdict !== 'pass' || lossy.length === 0) return null;
+  const count = lossy.reduce((sum, { figures }) => sum + (figures?.lost ?? 0), 0);
+  const exact = lossy.every(({ figures }) => figures?.lostExact);
+  const what = count > 0 ? lostWritesText({ count, exact }) : 'keys lost';
+  return `${what} in ${lossy.map(({ id }) => id).join(', ')}`;
+}
+
 function contextLines({ environment, suite, rows }: SuiteReport): readonly string[] {
   const budget = suite.budgetMs === null ? '' : ` of a budget of ${formatMs(suite.budgetMs)}`;
   const took = `seed ${suite.seed}; took ${formatMs(suite.wallMs)}${budget}`;
   return [
     environment === null ? took : `${environment}; ${took}`,
-    ...(rows.some((row) => hasRun(row) && !row.claimed)
-      ? ['A fault that is not claimed (--claims) does not decide the verdict.']
+    ...(rows.some(isExcused)
+      ? ['A fault that is not claimed (--claims) decides only by a failure that no claim excuses.']
       : []),
+    ...rows.flatMap((row) =>
+      !row.claimed && row.decides && row.outcome === 'fail'
+        ? `${row.id} is not claimed (--claims), but no claim excuses this failure.`
+        : [],
+    ),
   ];
 }
 
-/** The reasons that no row shows. */
-function otherReasons({ reasons, rows }: SuiteReport): readonly string[] {
-  return reasons.filter((reason) => !rows.some(({ id, detail }) => reason === `${id}: ${detail}`));
+/** What the table does not show: the suite's own reasons, rows that it lacks, and leftovers. */
+function remarks({ reasons, rows }: SuiteReport): readonly string[] {
+  const untested = rows.filter((row) => row.decides && !hasRun(row) && row.outcome !== 'not-run');
+  return [
+    ...reasons.filter((reason) => !rows.some(({ id, detail }) => reason === `${id}: ${detail}`)),
+    ...(untested.length > 0
+      ? [`the suite cannot pass without ${untested.map(({ id }) => id).join(', ')}`]
+      : []),
+    ...rows.flatMap(({ id, detail, leftovers = [] }) =>
+      leftovers.flatMap((leftover) => (leftover === detail ? [] : `${id}: ${leftover}`)),
+    ),
+  ];
 }
 
-/** For a terminal or a log. Long details stand below the table. */
-export function suiteText(report: SuiteReport, reportDir: string): string {
+const tones = { pass: 'good', fail: 'bad', inconclusive: 'open', error: 'bad' } as const;
+
+/** For a terminal, which colours the verdict. Long details stand below the table. */
+export function suiteLines(
+  report: SuiteReport,
+  reportDir: string,
+): readonly [MarkedLine, ...string[]] {
   const { rows, verdict } = report;
   const cells = [heads, ...rows.map((row) => [row.id, outcomeText(row), ...figureCells(row)])];
   const widths = heads.map((_, at) => Math.max(...cells.map((line) => line[at]?.length ?? 0)));
   const notes = [
-    ...otherReasons(report),
-    ...rows.flatMap(({ id, outcome, detail, figures }) =>
-      outcome === 'pass' && !figures?.lost ? [] : `${id}: ${detail}`,
+    ...remarks(report),
+    ...rows.flatMap((row) =>
+      row.outcome === 'pass' && !hasLoss(row) ? [] : `${row.id}: ${row.detail}`,
     ),
   ];
-  return `${[
-    `${verdict.toUpperCase()}  ${countsText(report)}`,
+  const tone = lossText(report) === null ? tones[verdict] : 'open';
+  return [
+    {
+      mark: verdictText(verdict.toUpperCase(), lossText(report)),
+      tone,
+      rest: `  ${countsText(report)}`,
+    },
     ...contextLines(report),
     '',
     ...cells.map((line) =>
@@ -92,21 +139,35 @@ export function suiteText(report: SuiteReport, reportDir: string): string {
     ...warningLines(report.warnings),
     '',
     `report: ${reportDir}/report.html, suite.json, summary.md`,
-  ].join('\n')}\n`;
+  ];
+}
+
+/** The same without colour, for a log. */
+export function suiteText(report: SuiteReport, reportDir: string): string {
+  const [{ mark, rest }, ...lines] = suiteLines(report, reportDir);
+  return `${[mark + rest, ...lines].join('\n')}\n`;
+}
+
+function markOf(row: SuiteRow): string {
+  if (!hasRun(row) || isExcused(row)) return '';
+  const isLossy = row.outcome === 'pass' && hasLoss(row);
+  return `${isLossy ? lossMark : marks[row.outcome as keyof typeof marks]} `;
 }
 
 /** For a job summary, where links into the folder would lead nowhere. */
 export function suiteMarkdown(report: SuiteReport): string {
   const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
   const rows = report.rows.map((row) => {
-    const mark = row.claimed && hasRun(row) ? `${marks[row.outcome as keyof typeof marks]} ` : '';
     const detail = escapedCell(row.detail);
-    return line([row.id, `${mark}${outcomeText(row)}`, ...figureCells(row), detail]);
+    return line([row.id, `${markOf(row)}${outcomeText(row)}`, ...figureCells(row), detail]);
   });
   const all = [...heads, 'Details'];
+  const loss = lossText(report);
   const parts = [
-    `## ${marks[report.verdict]} ${countsText(report)}`,
-    ...otherReasons(report).map(escapedCell),
+    loss === null
+      ? `## ${marks[report.verdict]} ${countsText(report)}`
+      : `## ${lossMark} Pass, ${loss}: ${countsText(report)}`,
+    ...remarks(report).map(escapedCell),
     [line(all), line(all.map(() => '---')), ...rows].join('\n'),
     ...contextLines(report).map(escapedCell),
     warningsMarkdown(report.warnings),
@@ -120,15 +181,22 @@ export function suitePage(report: SuiteReport): string {
   const rows = report.rows.map((row) => {
     const { id, outcome, detail } = row;
     const name = row.report === null ? id : html`<a href="${row.report}/report.html">${id}</a>`;
-    const tone = !hasRun(row) ? 'dim' : row.claimed ? outcome : 'plain';
-    const figures = figureCells(row).map((cell) => html`<td>${cell}</td>`);
+    const tone = !hasRun(row) ? 'dim' : isExcused(row) ? 'plain' : outcome;
+    const figures = figureCells(row).map((cell, at) =>
+      at === lostColumn && hasLoss(row)
+        ? html`<td><b class="${outcome === 'pass' || isExcused(row) ? 'lossy' : 'fail'}">${cell}</b></td>`
+        : html`<td>${cell}</td>`,
+    );
     return html`<tr><th scope="row" style="white-space:nowrap">${name}</th><td class="${tone}">${outcomeText(row)}</td>${figures}<td class="dim" style="width:40%">${detail}</td></tr>`;
   });
-  const why = otherReasons(report).map((reason) => html`<li>${reason}</li>`);
-  const main = html`<h1><span class="verdict ${verdict}">${verdict.toUpperCase()}</span> ${countsText(report)}</h1>
+  const why = remarks(report).map((reason) => html`<li>${reason}</li>`);
+  const main = html`<h1><span class="verdict ${lossText(report) === null ? verdict : 'lossy'}">${verdictText(verdict.toUpperCase(), lossText(report))}</span> ${countsText(report)}</h1>
 ${why.length > 0 ? html`<div class="why ${verdict}"><ul class="plain">${why}</ul></div>` : nothing}
 ${table(null, [...heads, 'Details'], rows)}
 ${contextLines(report).map((text) => html`<p class="dim">${text}</p>`)}
 ${warningList(report.warnings)}`;
-  return documentOf(`${verdict.toUpperCase()}: ${countsText(report)}`, main);
+  return documentOf(
+    `${verdictText(verdict.toUpperCase(), lossText(report))}: ${countsText(report)}`,
+    main,
+  );
 }

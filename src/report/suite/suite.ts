@@ -5,6 +5,8 @@ import type { Verdict } from '../../model/verdict.ts';
 import { lostWrites, outageDecided } from '../compare/figures.ts';
 import { environmentText } from '../environment-text.ts';
 import { countedText, outcomeName } from '../fault-text.ts';
+import { findingOfLoss } from '../losses.ts';
+import { rtoOf } from '../rto.ts';
 import { lostTally } from '../tally.ts';
 
 export type RowHead = Pick<SuiteRow, 'id' | 'fault' | 'hold' | 'claimed'>;
@@ -24,6 +26,19 @@ export function emptyRow(
   return { id, fault, hold, claimed, outcome, detail, report: null, figures: null };
 }
 
+/** A row whose run began and ended without a result. */
+export function unfinishedRow(
+  head: RowHead,
+  outcome: SuiteRow['outcome'],
+  detail: string,
+  report: Report | null,
+): SuiteRow {
+  const row = emptyRow(head, outcome, detail);
+  if (report === null) return row;
+  const { leftovers = [] } = report;
+  return { ...row, report: head.id, ...(leftovers.length > 0 && { leftovers }) };
+}
+
 /** The row of a finished run. */
 export function rowOf(head: RowHead, report: Report): SuiteRow {
   const { verdict, faults, checks, reasons } = report;
@@ -36,19 +51,27 @@ export function rowOf(head: RowHead, report: Report): SuiteRow {
         ? (['fail', `${excused.id}: ${excused.observed}`] as const)
         : [verdict, recoveryText(report)];
   const wasNotHeld = head.hold === 'auto' && report.plan.faults.hold === 'none';
+  const text = wasNotHeld ? `these pods cannot be held; ${detail}` : detail;
   return {
-    ...emptyRow(head, outcome, wasNotHeld ? `these pods cannot be held; ${detail}` : detail),
-    report: head.id,
+    ...unfinishedRow(head, outcome, text, report),
+    ...(!head.claimed && isBeyondExcuse(report) && { decides: true }),
     figures: faults.length === 0 ? null : figuresOf(report),
   };
 }
 
-function recoveryText({ faults, operations }: Report): string {
+/** The run has applied the claims already. An error outranks a failure, and must not hide it. */
+function isBeyondExcuse({ verdict, checks, leftovers = [] }: Report): boolean {
+  const hasFailure = checks.some((check) => check.verdict === 'fail' && !check.expectedRed);
+  return verdict === 'fail' || (verdict === 'error' && (hasFailure || leftovers.length > 0));
+}
+
+function recoveryText({ faults, operations, plan }: Report): string {
   const names = faults.map(outcomeName);
   const text = new Set(names).size === 1 ? (names[0] ?? '') : countedText(names);
-  return operations.lost > 0
-    ? `${text}; this fault may lose such writes, unless --loss strict`
-    : text;
+  if (operations.lost === 0) return text;
+  return plan.assert.loss === 'any'
+    ? `${text}; --loss any allows the loss`
+    : `${text}; this fault may lose such writes, unless --loss strict`;
 }
 
 function figuresOf(report: Report): RowFigures {
@@ -59,15 +82,18 @@ function figuresOf(report: Report): RowFigures {
   const recovered = unrecovered.length === 0 && !has('replication-restored', 'fail');
   const isTimed = outageDecided(checks);
   const isRestored = recovered && !has('replication-restored', 'inconclusive');
+  const rto = isTimed ? rtoOf(report) : null;
   const lost = lostWrites(report);
   const { count, exact } = lostTally(report);
   return {
     outageMs: isTimed ? operations.longestOutageMs : null,
-    outageExact: unrecovered.every(({ target }) => target.role !== 'master'),
+    ...(rto && rto.ms > (operations.longestOutageMs ?? 0) && { survivingGapMs: rto.ms }),
+    outageExact: rto === null || rto.atLeast === null,
+    ...(rto?.heldMs != null && { heldMs: rto.heldMs }),
     // A loss that is proven but cannot be counted is at least one write.
     lost: lost === null ? null : Math.max(count, Number(lost)),
     lostExact: lost !== null && exact && lost === count > 0,
-    otherKeysLost: has('data-kept', 'fail'),
+    otherKeysLost: findingOfLoss(checks, 'data-kept') !== undefined,
     degradedMs: isTimed && isRestored ? degradedMs(report) : null,
     recovered,
   };
@@ -78,7 +104,8 @@ function figuresOf(report: Report): RowFigures {
  * every victim is ready; the longest of the run's faults. It is never less than the write outage,
  * which may begin before the victim exits and is all that a short freeze shows.
  */
-function degradedMs({ faults, operations }: Report): number | null {
+function degradedMs(report: Report): number | null {
+  const { faults } = report;
   const spans = [...Map.groupBy(faults, ({ id }) => id).values()].flatMap((victims) => {
     const begins = victims.flatMap(({ timeline }) => silentFromMs(timeline) ?? []);
     const ends = victims.flatMap(({ timeline: t }) =>
@@ -86,7 +113,7 @@ function degradedMs({ faults, operations }: Report): number | null {
     );
     return begins.length === 0 ? [] : [Math.max(0, Math.max(...ends) - Math.min(...begins))];
   });
-  return spans.length === 0 ? null : Math.max(...spans, operations.longestOutageMs ?? 0);
+  return spans.length === 0 ? null : Math.max(...spans, rtoOf(report)?.ms ?? 0);
 }
 
 interface SuiteInput extends Pick<SuiteReport, 'tool' | 'suite'> {
@@ -95,23 +122,33 @@ interface SuiteInput extends Pick<SuiteReport, 'tool' | 'suite'> {
   readonly errors: readonly string[];
 }
 
-/** The worst claimed row decides. A suite that ended early or tested no claim does not pass. */
+/** Whether a row counts for the verdict of its suite. */
+export function isDeciding({ claimed, decides, outcome }: SuiteRow): boolean {
+  return decides ?? (claimed && outcome !== 'skipped' && outcome !== 'over-budget');
+}
+
+/** The worst deciding row gives the verdict. A suite that ended early or tested no claim does not pass. */
 export function buildSuite({ tool, suite, results, errors }: SuiteInput): SuiteReport {
-  const claimed = results.filter(({ row }) => row.claimed);
-  const why = (outcome: SuiteRow['outcome']) =>
-    claimed.flatMap(({ row }) => (row.outcome === outcome ? `${row.id}: ${row.detail}` : []));
-  const notRun = claimed.flatMap(({ row }) => (row.outcome === 'not-run' ? row.id : []));
+  const rows = results.map(({ row }) => row);
+  const deciding = rows.filter(isDeciding);
+  const why = (...outcomes: SuiteRow['outcome'][]) =>
+    deciding.flatMap(({ id, outcome, detail }) =>
+      outcomes.includes(outcome) ? `${id}: ${detail}` : [],
+    );
+  const notRun = deciding.flatMap(({ id, outcome }) => (outcome === 'not-run' ? id : []));
   const ranked: readonly (readonly [Verdict, readonly string[]])[] = [
     ['error', [...errors, ...why('error')]],
     ['fail', why('fail')],
-    ['inconclusive', why('inconclusive')],
+    ['inconclusive', why('inconclusive', 'skipped', 'over-budget')],
     ['inconclusive', notRun.length > 0 ? [`not run: ${notRun.join(', ')}`] : []],
   ];
   const reasons = ranked.flatMap(([, lines]) => lines);
   const isUntested = reasons.length === 0 && why('pass').length === 0;
   const reports = results.flatMap(({ report }) => report ?? []);
   const described = reports.find(({ faults }) => faults.length > 0) ?? reports[0];
-  const warnings = claimed.flatMap(({ report }) => report?.warnings ?? []);
+  const warnings = results.flatMap(({ row, report }) =>
+    row.claimed || row.decides ? (report?.warnings ?? []) : [],
+  );
   return {
     schemaVersion: 1,
     tool,
@@ -121,7 +158,7 @@ export function buildSuite({ tool, suite, results, errors }: SuiteInput): SuiteR
       ? 'inconclusive'
       : (ranked.find(([, lines]) => lines.length > 0)?.[0] ?? 'pass'),
     reasons: isUntested ? ['no fault that the set-up claims to survive was run'] : reasons,
-    rows: results.map(({ row }) => row),
+    rows,
     warnings: warnings.filter(({ id }, at) => warnings.findIndex((one) => one.id === id) === at),
   };
 }

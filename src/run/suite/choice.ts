@@ -22,12 +22,14 @@ export interface SetupFacts {
 
 export interface PlannedRow extends BatteryEntry {
   readonly claimed: boolean;
+  /** Whether `--only` names it. */
+  readonly named: boolean;
   readonly plan: Plan;
   /** Why it cannot run here; null when it can. */
   readonly obstacle: string | null;
 }
 
-/** The rows in the order in which they run: claimed faults first, because only they decide. */
+/** The rows in the order in which they run: claimed faults first, because they tell most. */
 export function chooseRows(
   base: Plan,
   facts: SetupFacts,
@@ -36,17 +38,27 @@ export function chooseRows(
   return battery
     .filter(({ id }) => only?.includes(id) ?? true)
     .map((entry) => {
-      const unnamed = planOf(base, entry, facts);
-      const isNamed = base.setup.existing && only !== null;
-      const plan = isNamed ? { ...unnamed, faults: { ...unnamed.faults, named: true } } : unnamed;
+      const named = only !== null;
+      const own = planOf(base, entry, facts);
+      const plan =
+        base.setup.existing && named ? { ...own, faults: { ...own.faults, named } } : own;
       const claimed = isClaimed(entry.fault, base.faults.claims);
-      const isRisky = base.setup.existing && only === null && (entry.risksData || !claimed);
+      const isRisky = base.setup.existing && !named && (entry.risksData || !claimed);
       const obstacle =
         obstacleOf(plan, facts) ??
         (isRisky ? 'it may destroy data of an existing set-up; name it in --only to run it' : null);
-      return { ...entry, cost: entry.cost * (plan.faults.failovers ?? 1), claimed, plan, obstacle };
+      const cost = entry.cost * (plan.faults.failovers ?? 1);
+      return { ...entry, cost, claimed, named, plan, obstacle };
     })
     .sort((one, other) => Number(other.claimed) - Number(one.claimed));
+}
+
+/** @throws UsageError when a row that `--only` names cannot run here */
+export function refuseUnrunnableRows(rows: readonly PlannedRow[]): void {
+  const reasons = rows.flatMap(({ id, named, obstacle }) =>
+    named && obstacle !== null ? `row ${id} was asked for and cannot run: ${obstacle}` : [],
+  );
+  if (reasons.length > 0) throw new UsageError(reasons.join('; '));
 }
 
 /** The user's plan with one fault in place of its own. */

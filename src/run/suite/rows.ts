@@ -1,3 +1,4 @@
+import { findFault } from '../../fault/catalogue.ts';
 import {
   describeError,
   InterruptedError,
@@ -5,7 +6,7 @@ import {
   UnsuitableFaultError,
   UsageError,
 } from '../../model/errors.ts';
-import { emptyRow, type RowResult, rowOf } from '../../report/suite/suite.ts';
+import { emptyRow, type RowResult, rowOf, unfinishedRow } from '../../report/suite/suite.ts';
 import type { RunResult } from '../run-options.ts';
 import { overBudget, type PlannedRow, reasonToStop, type Timed } from './choice.ts';
 
@@ -43,7 +44,8 @@ export async function runRows(
           ? (['not-run', stop] as const)
           : (['over-budget', late] as const);
     if (why !== null) {
-      results.push({ row: emptyRow(row, outcome, why), report: null });
+      const empty = emptyRow(row, outcome, why);
+      results.push({ row: { ...empty, ...(row.named && { decides: true }) }, report: null });
       continue;
     }
     const beforeMs = spentMs();
@@ -59,15 +61,23 @@ async function runRow(row: PlannedRow, runner: RowRunner, isFirst: boolean): Pro
   const { report, failure } = await runner
     .run(row)
     .catch((error: unknown) => ({ report: null, failure: error }));
-  const without = (outcome: 'skipped' | 'not-run' | 'error') => ({
-    row: { ...emptyRow(row, outcome, describeError(failure)), report: report && row.id },
+  const without = (outcome: 'skipped' | 'not-run' | 'error', decides = row.named): RowResult => ({
+    row: {
+      ...unfinishedRow(row, outcome, describeError(failure), report),
+      ...(decides && { decides }),
+    },
     report,
   });
   // Only the running set-up shows its placement, and an operator's workloads.
-  if (failure instanceof UnfitTargetError || failure instanceof UnsuitableFaultError) {
-    return without('skipped');
+  if (failure instanceof UnfitTargetError) {
+    // A placement that cannot survive a claimed fault is no reason to pass without it.
+    const { takesNode = false, takesZone = false } = findFault(row.fault);
+    return without('skipped', row.named || (row.claimed && (takesNode || takesZone)));
   }
+  if (failure instanceof UnsuitableFaultError) return without('skipped');
   if (failure instanceof InterruptedError) return without('not-run');
   if (failure instanceof UsageError && isFirst) throw failure;
-  return report === null ? without('error') : { row: rowOf(row, report), report };
+  if (report === null) return without('error');
+  const isUntested = row.named && report.verdict !== 'pass' && report.faults.length === 0;
+  return { row: { ...rowOf(row, report), ...(isUntested && { decides: true }) }, report };
 }

@@ -15,7 +15,13 @@ import { serversIn } from '../setup/servers/redis-service.ts';
 import { prepareSteps } from '../setup/steps/prepare-steps.ts';
 import { journalDir, openJournal } from '../undo/journal.ts';
 import type { Progress } from '../watch/progress.ts';
-import { chooseRows, type PlannedRow, planOf, type SetupFacts } from './choice.ts';
+import {
+  chooseRows,
+  type PlannedRow,
+  planOf,
+  refuseUnrunnableRows,
+  type SetupFacts,
+} from './choice.ts';
 import { runRows } from './rows.ts';
 import { shareProvider } from './shared-provider.ts';
 
@@ -47,6 +53,7 @@ export async function runSuite(plan: Plan, options: SuiteOptions): Promise<Suite
   }
   checkReportFolder(plan.reportDir);
   const rows = chooseRows(plan, await readFacts(plan, suiteId, signal), options.only);
+  refuseUnrunnableRows(rows);
   const folder = openReportFolder(plan.reportDir);
   const journal = openJournal(journalDir(stateDir), suiteId);
   const shared = shareProvider(suiteId, journal, (line) => progress.say(line));

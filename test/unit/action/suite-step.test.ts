@@ -1,8 +1,11 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readInputs } from '../../../src/action/inputs.ts';
 import { mainStep } from '../../../src/action/main-step.ts';
+import { suiteStep } from '../../../src/action/suite-step.ts';
+import { InterruptedError } from '../../../src/model/errors.ts';
+import { resolvePlan } from '../../../src/plan/resolve.ts';
 import { openRunner } from './runner.ts';
 
 test.each([
@@ -17,17 +20,36 @@ test.each([
   expect(readInputs).toThrow(message);
 });
 
-test('a suite whose rows are all skipped reports them, and fails the step', async () => {
+test('a row that is named and cannot run is a usage error', async () => {
   using runner = openRunner();
   const reportDir = join(runner.dir, 'report');
-  runner.with({ suite: 'true', only: 'node-stop\nzone-outage', 'report-dir': reportDir });
+  runner.with({ suite: 'true', only: 'stall\nzone-outage', 'report-dir': reportDir });
   expect(await mainStep(new AbortController().signal)).toBe('failure');
+  expect(runner.summary()).toMatch(/row zone-outage was asked for and cannot run: .*--zones 3/);
+  expect(existsSync(reportDir)).toBe(false);
+});
+
+test('an interrupted suite reports its rows', async () => {
+  using runner = openRunner();
+  const reportDir = join(runner.dir, 'report');
+  const source = { values: { reportDir }, origins: {} };
+  const plan = resolvePlan(null, source, { seed: 7, provider: 'embedded', traits: {} });
+  const abort = new AbortController();
+  // The first line of progress announces the first row.
+  const say = () => abort.abort(new InterruptedError('stopped'));
+  const step = suiteStep(plan, {
+    suiteId: 'r1',
+    stateDir: runner.dir,
+    only: null,
+    budgetMs: null,
+    progress: { say, phase() {}, status() {}, end() {} },
+    signal: abort.signal,
+  });
+  await expect(step).rejects.toThrow(InterruptedError);
   expect(runner.values('GITHUB_OUTPUT')).toMatchObject({
-    verdict: 'inconclusive',
+    verdict: 'error',
     'summary-file': join(reportDir, 'summary.md'),
   });
   expect(runner.summary()).toMatch(/\| zone-outage \| skipped \|.*--zones 3/);
-  const { suite } = JSON.parse(readFileSync(join(reportDir, 'suite.json'), 'utf8'));
-  // The post step finds the suite's journal by this id.
-  expect(runner.values('GITHUB_STATE').runId).toBe(suite.id);
+  expect(JSON.parse(readFileSync(join(reportDir, 'suite.json'), 'utf8')).suite.id).toBe('r1');
 });

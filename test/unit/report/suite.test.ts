@@ -4,6 +4,7 @@ import type { RowOutcome } from '../../../src/model/suite.ts';
 import { buildSuite, emptyRow, type RowResult, rowOf } from '../../../src/report/suite/suite.ts';
 import {
   figureCells,
+  suiteLines,
   suiteMarkdown,
   suitePage,
   suiteText,
@@ -11,6 +12,7 @@ import {
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 
 const operations = { ...reportOf().operations, longestOutageMs: 7200 };
+const exactGap = { key: 'k', fromMs: 0, ms: 7200, lost: 0, ended: true, lossesKnown: true };
 const kept = findingOf({ id: 'counter-continuity' });
 const passed = reportOf({
   operations,
@@ -20,7 +22,7 @@ const passed = reportOf({
 const lossy: Partial<Report> = {
   verdict: 'fail',
   reasons: ['counter-continuity: 12 <b>lost</b> | gone'],
-  operations: { ...operations, lost: 12 },
+  operations: { ...operations, lost: 12, longestSurvivingGap: exactGap },
   checks: [{ ...kept, verdict: 'fail' }],
 };
 const excused: Partial<Report> = {
@@ -56,19 +58,24 @@ describe('the figures of a row', () => {
     faultOf({ stoppedMs: 20_000, redundantMs: 3000, podReadyMs: 25_000 }),
   ];
   const stalled = findingOf({ id: 'outage-within-budget', verdict: 'inconclusive' });
+  const withGap = (change: object) => ({
+    operations: { ...operations, longestSurvivingGap: { ...exactGap, ...change } },
+  });
   const failing = (id: 'data-kept' | 'replication-restored') => ({
     checks: [kept, findingOf({ id, verdict: 'fail' })],
   });
   test.each<[string, Partial<Report>, string[]]>([
     ['a failover', {}, ['7.2s', '0', '15.0s']],
     ['lost writes', lossy, ['7.2s', '12', '15.0s']],
-    ['an uncounted loss', { ...lossy, operations }, ['7.2s', 'at least 1', '15.0s']],
+    ['an uncounted loss', { ...lossy, operations }, ['at least 7.2s', 'at least 1', '15.0s']],
     ['lost keys', failing('data-kept'), ['7.2s', '0; other keys lost', '15.0s']],
     ['a missing replica', failing('replication-restored'), ['7.2s', '0', 'not recovered']],
     ['no recovery', excused, ['at least 7.2s', 'not measured', 'not recovered']],
     ['a stalled host', { checks: [kept, stalled] }, ['not measured', '0', 'not measured']],
     ['victims in turn', { faults: rolled }, ['7.2s', '0', '24.0s']],
     ['a short freeze', { faults: [faultOf({ injectedMs: 900 })] }, ['7.2s', '0', '7.2s']],
+    ['lost writes as outage', withGap({ ms: 16_500, lost: 12 }), ['16.5s', '0', '16.5s']],
+    ['our own hold', withGap({ heldMs: 7000 }), ['7.2s (held)', '0', '15.0s']],
     ['no fault', { faults: [] }, ['–', '–', '–']],
   ])('%s', (_, changes, cells) => {
     expect(figureCells(ran('a', changes).row)).toEqual(cells);
@@ -82,7 +89,12 @@ describe('the verdict', () => {
     ['failed', ran('b', lossy), 'fail'],
     ['inconclusive', ran('b', open), 'inconclusive'],
     ['broken', ran('b', { verdict: 'error' }), 'error'],
-    ['failed but unclaimed', ran('b', lossy, false), 'pass'],
+    ['failed but unclaimed', ran('b', lossy, false), 'fail'],
+    ['failed, broken and unclaimed', ran('b', { ...lossy, verdict: 'error' }, false), 'error'],
+    ['excused', ran('b', excused, false), 'pass'],
+    ['inconclusive and unclaimed', ran('b', open, false), 'pass'],
+    ['broken and unclaimed', ran('b', { verdict: 'error' }, false), 'pass'],
+    ['littering and unclaimed', ran('b', { verdict: 'error', leftovers: ['x'] }, false), 'error'],
     ['skipped', without('b', 'skipped'), 'pass'],
     ['over-budget', without('b', 'over-budget'), 'pass'],
     ['unfinished', without('b', 'not-run'), 'inconclusive'],
@@ -133,6 +145,32 @@ describe('the table', () => {
   test('says why a row passed although it lost writes', () => {
     const allowed = suiteOf([ran('a', { operations: { ...operations, lost: 80 } })]);
     expect(suiteText(allowed, 'out')).toContain('a: replica took over; this fault may lose');
+  });
+
+  test('a pass that lost writes says so in its headline, in a warning colour', () => {
+    const lost = (count: number) => ({ operations: { ...operations, lost: count } });
+    const allowed = suiteOf([ran('a', lost(80)), ran('b'), ran('c', lost(90))]);
+    const mark = 'PASS, 170 writes lost in a, c';
+    expect(suiteLines(allowed, 'out')[0]).toEqual({ mark, tone: 'open', rest: '  3 passed' });
+    expect(suiteMarkdown(allowed)).toMatch(/^## ⚠️ Pass, 170 writes lost in a, c: 3 passed/);
+    expect(suiteMarkdown(allowed)).toMatch(/\| a \| ⚠️ passed .*\n\| b \| ✅ passed/);
+    expect(suitePage(allowed)).toContain(`<span class="verdict lossy">${mark}</span>`);
+    const clean = suiteOf([ran('a')]);
+    expect(suiteLines(clean, 'out')[0]).toMatchObject({ mark: 'PASS', tone: 'good' });
+    expect(suitePage(clean)).toContain('<span class="verdict pass">PASS</span>');
+  });
+
+  test('says that no claim excuses the failure of an unclaimed row', () => {
+    const text = suiteText(suiteOf([ran('a'), ran('b', lossy, false)]), 'out');
+    expect(text).toMatch(/^FAIL {2}1 passed, 1 failed\n/);
+    expect(text).toContain('b is not claimed (--claims), but no claim excuses this failure.');
+  });
+
+  test('every summary has what a row left behind, also behind a failure', () => {
+    const left = suiteOf([ran('a', { ...lossy, leftovers: ['40 keys stay'] })]);
+    for (const summary of [suiteText(left, 'out'), suiteMarkdown(left), suitePage(left)]) {
+      expect(summary).toContain('a: 40 keys stay');
+    }
   });
 
   test('links the rows that ran, and keeps text as text', () => {

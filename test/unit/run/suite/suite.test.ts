@@ -5,7 +5,13 @@ import type { Report } from '../../../../src/model/report.ts';
 import { batteryIds, parseSelection } from '../../../../src/model/suite.ts';
 import type { PlanValues } from '../../../../src/plan/plan-values.ts';
 import { resolvePlan } from '../../../../src/plan/resolve.ts';
-import { chooseRows, type PlannedRow, type SetupFacts } from '../../../../src/run/suite/choice.ts';
+import { buildSuite } from '../../../../src/report/suite/suite.ts';
+import {
+  chooseRows,
+  type PlannedRow,
+  refuseUnrunnableRows,
+  type SetupFacts,
+} from '../../../../src/run/suite/choice.ts';
 import { runRows } from '../../../../src/run/suite/rows.ts';
 import { faultOf, reportOf } from '../../action/report.ts';
 
@@ -69,6 +75,14 @@ describe('the choice of rows', () => {
     expect(named({ fault: 'master-delete' })).toBeUndefined();
   });
 
+  test('refuses a row that is named and cannot run, and skips one that is not named', () => {
+    const refuse = (only?: string[]) => () => refuseUnrunnableRows(rowsOf({}, {}, only));
+    expect(refuse(['stall', 'node-stop'])).toThrow(UsageError);
+    expect(refuse(['stall', 'node-stop'])).toThrow(/^row node-stop .*--nodes 7/);
+    expect(refuse(['stall'])).not.toThrow();
+    expect(refuse()).not.toThrow();
+  });
+
   test('claimed rows come first', () => {
     expect(rowsOf({ claims: ['all'] })[0]?.id).toBe('all-delete');
   });
@@ -103,14 +117,14 @@ describe('running the rows', () => {
   const three = ['held-delete', 'plain-delete', 'stall'];
 
   /** A row takes a minute for each unit of its cost; the first also creates the cluster. */
-  async function outcomes(
+  async function resultsOf(
     rows: readonly PlannedRow[],
     ends: Record<string, Report | Error> = {},
     { budgetMs = null as number | null, creationMs = 0 } = {},
   ) {
     const abort = new AbortController();
     let nowMs = 0;
-    const results = await runRows(rows, budgetMs, {
+    return await runRows(rows, budgetMs, {
       async run({ id, cost }) {
         nowMs = (nowMs || creationMs) + cost * 60_000;
         const end = ends[id] ?? passed;
@@ -124,7 +138,20 @@ describe('running the rows', () => {
       oneOffMs: () => (nowMs === 0 ? 0 : creationMs),
       signal: abort.signal,
     });
-    return results.map(({ row }) => `${row.outcome}: ${row.detail}`);
+  }
+  const outcomes = async (...args: Parameters<typeof resultsOf>) =>
+    (await resultsOf(...args)).map(({ row }) => `${row.outcome}: ${row.detail}`);
+  async function verdictOf(...args: Parameters<typeof resultsOf>) {
+    const suite = {
+      id: 's',
+      seed: 7,
+      startedAt: '',
+      wallMs: 0,
+      budgetMs: null,
+      interrupted: false,
+    };
+    const results = await resultsOf(...args);
+    return buildSuite({ tool: { version: '0' }, suite, results, errors: [] }).verdict;
   }
   const pass = 'pass: replica took over';
 
@@ -151,6 +178,25 @@ describe('running the rows', () => {
   test('skips a fault that the running set-up has no target for', async () => {
     const ends = { 'held-delete': new UnfitTargetError('no peer') };
     expect(await outcomes(rowsOf({}, {}, three), ends)).toEqual(['skipped: no peer', pass, pass]);
+  });
+
+  test('does not pass without a row that is named', async () => {
+    const [ends, budget] = [{ partition: new UnfitTargetError('no peer') }, { budgetMs: 1 }];
+    const named = rowsOf({}, {}, ['held-delete', 'partition', 'all-delete']);
+    expect(await verdictOf(named)).toBe('pass');
+    expect(await verdictOf(named, ends)).toBe('inconclusive');
+    expect(await verdictOf(named, {}, budget)).toBe('inconclusive');
+    expect(await verdictOf(named, { 'all-delete': new Error('no image') })).toBe('error');
+    expect(await verdictOf(rowsOf(), ends)).toBe('pass');
+    expect(await verdictOf(rowsOf(), {}, budget)).toBe('pass');
+  });
+
+  test('does not pass on a placement that cannot survive a claimed fault', async () => {
+    const rows = rowsOf({ nodes: 7, zones: 3 });
+    const unfit = new UnfitTargetError('carries two masters');
+    expect(await verdictOf(rows)).toBe('pass');
+    expect(await verdictOf(rows, { 'node-stop': unfit })).toBe('inconclusive');
+    expect(await verdictOf(rows, { 'zone-outage': unfit })).toBe('inconclusive');
   });
 
   test('keeps the rows before an interruption', async () => {
