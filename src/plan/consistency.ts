@@ -33,6 +33,12 @@ export function checkConsistency(values: PlanValues, origins: Origins): void {
   if (values.releaseName !== undefined && values.chart === undefined) {
     refuse('releaseName', 'it names the release of a chart, and no chart is given');
   }
+  if (values.onlyRedis && !own) {
+    refuse('onlyRedis', 'it chooses among your own objects; name them with --manifests or --chart');
+  }
+  if (values.include !== undefined && !values.onlyRedis) {
+    refuse('include', 'it brings back an object that --only-redis leaves out; add --only-redis');
+  }
   if (own && values.nodeTimeoutMs !== undefined) {
     refuse(
       'nodeTimeoutMs',

@@ -49,6 +49,8 @@ export interface PlanValues {
   readonly setString?: readonly string[];
   readonly setFile?: readonly string[];
   readonly releaseName?: string;
+  readonly onlyRedis?: boolean;
+  readonly include?: readonly string[];
   readonly images?: readonly ImagePair[];
   readonly nodeTimeoutMs?: number;
   readonly form?: Plan['setup']['form'];

@@ -79,6 +79,8 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       ...(values.setString && { setString: values.setString }),
       ...(values.setFile && { setFile: values.setFile }),
       ...(values.releaseName && { releaseName: values.releaseName }),
+      ...(values.onlyRedis && { onlyRedis: true }),
+      ...(values.include && { include: values.include }),
       images: values.images ?? [],
       nodeTimeoutMs: shipped ? (values.nodeTimeoutMs ?? 5000) : null,
       ...(values.storageClass && { storageClass: values.storageClass }),

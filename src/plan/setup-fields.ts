@@ -110,6 +110,30 @@ export const setupFields = {
     description: "name of the chart's release",
     of: (plan) => plan.setup.releaseName ?? null,
   },
+  onlyRedis: {
+    path: 'setup.onlyRedis',
+    flag: 'only-redis',
+    placeholder: null,
+    codec: flag(),
+    defaultText: 'false',
+    description:
+      'deploy only Redis and what it depends on, and leave out the rest of the application',
+    of: (plan) => plan.setup.onlyRedis ?? null,
+  },
+  include: {
+    path: 'setup.include',
+    flag: 'include',
+    placeholder: 'KIND/NAME',
+    codec: listOf(
+      text({
+        expected: 'KIND/NAME, such as Deployment/web',
+        test: (name) => /^[a-z][a-z\d]*\/[^\s/]+$/i.test(name),
+      }),
+    ),
+    defaultText: null,
+    description: 'with --only-redis, also deploy this object and what it depends on (repeatable)',
+    of: (plan) => plan.setup.include ?? null,
+  },
   images: {
     path: 'setup.images',
     flag: 'image',

@@ -146,6 +146,8 @@ export const plan = object('The plan as carried out', {
       'Values of the chart; a list, except in reports of the first release',
     ),
     ...chartOptions,
+    onlyRedis: optional(flag('Whether only Redis and what it depends on was deployed')),
+    include: optional(list(text('KIND/NAME'), 'Objects that were deployed with it on request')),
     images: list(image, 'Replaced images'),
     nodeTimeoutMs: orNull(number('Node timeout of the shipped manifests, ms')),
     storageClass: optional(text('StorageClass of the shipped manifests’ claims')),
