@@ -75,7 +75,7 @@ export async function startLoad(
     onOperation: (operation) => {
       context.history.add(operation);
       const risk = session.observe(operation);
-      if (risk !== null) context.progress.say(risk, 'open');
+      if (risk !== null && context.plan.assert.loss !== 'any') context.progress.say(risk, 'open');
       pulse.add(operation);
       announceOutage(operation);
     },

@@ -1,4 +1,5 @@
 import type { KeyAccount } from '../../../checker/counter/accounting.ts';
+import { forksOf, isRestart } from '../../../checker/counter/forks.ts';
 import { faultsCausingRollback } from '../../../checker/counter/rollback-faults.ts';
 import { staleReads } from '../../../checker/counter/stale.ts';
 import { clockSlackUs, isUnreported } from '../../../checker/generators.ts';
@@ -54,4 +55,21 @@ export function sinceReset(
     },
     stale: staleReads(history, members),
   };
+}
+
+/**
+ * The account of a counter since it last started again, for whatever reason; null if it never did.
+ * It has every request that may have been applied since, so it can prove only a surplus.
+ */
+export function sinceRestart({ history }: RunIndex, account: KeyAccount): KeyAccount | null {
+  const { endUs, startUs, value, outcome } = history;
+  const fork = forksOf(history, account.members).findLast((one) => isRestart(history, one));
+  if (!fork) return null;
+  const members = account.members.filter(
+    (index) =>
+      !isAcknowledged(history, index) || (endUs[index] ?? 0) >= (startUs[fork.earlier] ?? 0),
+  );
+  const ok = members.filter((index) => outcome[index] === outcomeCodes.ok).length;
+  const initial = (value[fork.operation] ?? 1) - 1;
+  return { ...account, members, initial, counts: { ...account.counts, ok } };
 }

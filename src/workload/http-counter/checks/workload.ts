@@ -2,6 +2,7 @@ import { accountsOf, type KeyAccount } from '../../../checker/counter/accounting
 import { analyseCounters, type CounterRules } from '../../../checker/counter/analysis.ts';
 import { duplicatesResult } from '../../../checker/counter/anomaly.ts';
 import { openLedgers } from '../../../checker/counter/ledgers.ts';
+import { allowsAnyLoss } from '../../../checker/data/allowed-loss.ts';
 import type { RunIndex } from '../../../checker/run-index.ts';
 import { storageOf } from '../../../checker/structure/storage.ts';
 import type { Finding } from '../../../model/finding.ts';
@@ -10,7 +11,7 @@ import { boundsProblems } from './bounds.ts';
 import { behindTotals, continuityFinding } from './continuity.ts';
 import { externalRequestBound } from './external-requests.ts';
 import { linearizableFinding } from './linearizable.ts';
-import { sinceReset } from './since-reset.ts';
+import { sinceReset, sinceRestart } from './since-reset.ts';
 
 export const boundsRules: CounterRules = {
   findings: (run, accounts, losses, dataKept) => [
@@ -68,8 +69,10 @@ function duplicatesFinding(run: RunIndex, accounts: readonly KeyAccount[]): Find
 /** After a reset, only the requests since then can show a surplus. */
 function boundsSinceReset(run: RunIndex, accounts: readonly KeyAccount[]) {
   const storage = storageOf(run);
+  const since = (account: KeyAccount) =>
+    allowsAnyLoss(run) ? sinceRestart(run, account) : sinceReset(run, account, storage);
   return boundsProblems(
     run,
-    accounts.map((account) => sinceReset(run, account, storage) ?? account),
+    accounts.map((account) => since(account) ?? account),
   );
 }

@@ -15,6 +15,7 @@ async function run(
     readonly contradictionAfter?: number;
     readonly nothingLeftAt?: number;
     readonly ownApp?: boolean;
+    readonly loss?: 'any';
     /** A cluster whose servers may not have their data after a plain delete. */
     readonly forgetful?: boolean;
     /** The length of a host stall, in seconds. */
@@ -44,6 +45,7 @@ async function run(
     plan: {
       ...plan,
       seed: 7,
+      assert: { ...plan.assert, loss: deeds.loss ?? 'window' },
       faults: { ...plan.faults, failovers: null, jitterMs: 1000, ...faults },
     },
     clock: {
@@ -135,6 +137,7 @@ describe('when it ends early', () => {
     expect((await run({ failovers: 3, keepGoing: true }, after)).done).toHaveLength(3);
     expect((await run({ failovers: 3, name: 'process-kill' }, after)).done).toHaveLength(3);
     expect((await run({ failovers: 3 }, { ...after, ownApp: false })).done).toHaveLength(3);
+    expect((await run({ failovers: 3 }, { ...after, loss: 'any' })).done).toHaveLength(3);
   });
   test('continues when a host stall made the cluster replace a healthy master', async () => {
     const deeds = { contradictionAfter: 1, stillSeconds: 6, replacedAtMs: 7000 };

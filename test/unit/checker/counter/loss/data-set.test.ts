@@ -20,7 +20,7 @@ const master = (change: Partial<DataVerifiedEvent> = {}) =>
   });
 const replica = (change: Partial<DataVerifiedEvent> = {}) =>
   master({ pod: 'kv-0', master: false, ...change });
-const evicting = (stage: 'before' | 'after', change: Partial<KeyspaceEvent> = {}) =>
+const evicting = (stage: KeyspaceEvent['stage'], change: Partial<KeyspaceEvent> = {}) =>
   at(2000, {
     ...{ kind: 'keyspace', stage, faultId: 'f1', shard, pod: 'kv-1', runId: 'a', master: true },
     ...{ keys: 9000, evictedKeys: 40, otherWrites: 0, usedMemoryBytes: 10, maxmemoryBytes: 100 },
@@ -101,8 +101,31 @@ describe('eviction', () => {
     ['volatile-lru', 'fail'],
     ['allkeys-lru', 'pass'],
   ])('with %s, more missing keys than have a TTL is a %s', (maxmemoryPolicy, verdict) => {
-    const events = [evicting('before', { maxmemoryPolicy }), master({ missing: 5000 })];
+    const events = [
+      evicting('before', { maxmemoryPolicy, evictedKeys: 5000 }),
+      master({ missing: 5000 }),
+    ];
     expect(judged(events).finding.verdict).toBe(verdict);
+  });
+
+  test("excuses no more keys than the masters evicted, and none for a replica's evictions", () => {
+    const verdict = (missing: number, ...servers: RunEvent[]) =>
+      judged([...servers, master({ missing })]).finding.verdict;
+    expect(verdict(40, evicting('after'))).toBe('pass');
+    expect(verdict(41, evicting('after'))).toBe('fail');
+    expect(verdict(1, evicting('after', { master: false }))).toBe('fail');
+  });
+
+  test("counts the old master's last evictions by the deletions that its replica got", () => {
+    const full = { usedMemoryBytes: 100, evictedKeys: 0 };
+    const servers = [
+      evicting('before', { ...full, pod: 'kv-0', runId: 'old', evictedKeys: 40 }),
+      evicting('before', { ...full, master: false, deletes: 40 }),
+      evicting('after', { ...full, deletes: 100, evictedKeys: 5 }),
+      { ...evicting('verified', { ...full, deletes: 100, evictedKeys: 10 }), atUs: 6e6 },
+    ];
+    expect(judged([...servers, master({ missing: 110 })]).finding.verdict).toBe('pass');
+    expect(judged([...servers, master({ missing: 111 })]).finding.verdict).toBe('fail');
   });
 
   test.each([

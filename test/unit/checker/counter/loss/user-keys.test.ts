@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { dataKeptFinding } from '../../../../../src/checker/data/data-kept.ts';
 import { withUserKeys } from '../../../../../src/checker/data/user-keys.ts';
+import type { RunIndex } from '../../../../../src/checker/run-index.ts';
 import type { KeyspaceEvent } from '../../../../../src/model/event/keyspace.ts';
-import { at, initial, runIndexOf } from '../../small-index.ts';
+import { at, indexedFault, initial, request, runIndexOf } from '../../small-index.ts';
 
 const mib = 2 ** 20;
 type Change = Partial<KeyspaceEvent>;
@@ -21,15 +22,25 @@ const canary = (stage: 'before' | 'after', value: string | null) =>
   });
 
 /** kv-0 is the master before the fault; its replica kv-1 is the master after it. */
-function judged(change: { old?: Change; replica?: Change; promoted?: Change; canary?: null }) {
-  const run = runIndexOf([
-    at(0, initial('c', 5)),
-    canary('before', 'v'),
-    server({ pod: 'kv-0', runId: 'a', master: true, ...change.old }),
-    server({ ...change.replica }),
-    server({ stage: 'after', master: true, sample: { read: 500, missing: 0 }, ...change.promoted }),
-    canary('after', change.canary === null ? null : 'v'),
-  ]);
+function judged(
+  change: { old?: Change; replica?: Change; promoted?: Change; canary?: null },
+  adjust = (run: RunIndex) => run,
+) {
+  const run = adjust(
+    runIndexOf([
+      at(0, initial('c', 5)),
+      canary('before', 'v'),
+      server({ pod: 'kv-0', runId: 'a', master: true, ...change.old }),
+      server({ ...change.replica }),
+      server({
+        stage: 'after',
+        master: true,
+        sample: { read: 500, missing: 0 },
+        ...change.promoted,
+      }),
+      canary('after', change.canary === null ? null : 'v'),
+    ]),
+  );
   return withUserKeys(dataKeptFinding(run), run);
 }
 
@@ -135,4 +146,58 @@ test('keys that expire are a note', () => {
 
 test('says so when no master was counted after the fault', () => {
   expect(judged({ promoted: { master: false } }).note).toContain('could not be counted');
+});
+
+test('a cache that begins to evict after the first fault may evict the canary', () => {
+  expect(judged({ promoted: fullCache, canary: null }).verdict).toBe('pass');
+  expect(judged({ canary: null }).verdict).toBe('fail');
+  const uncounted = { ...fullCache, evictedKeys: 0 };
+  expect(judged({ promoted: uncounted, canary: null }).verdict).toBe('inconclusive');
+});
+
+describe('a sample that has mostly vanished', () => {
+  const gone = { keys: 17_000, sample: { read: 500, missing: 500 } };
+  const restarted = { ...gone, runId: 'c', otherWrites: 0 };
+
+  test('fails after a restart if no other client wrote, and is inconclusive if one did', () => {
+    expect(judged({ promoted: restarted }).verdict).toBe('fail');
+    expect(judged({ promoted: { ...restarted, otherWrites: 1 } })).toMatchObject({
+      verdict: 'inconclusive',
+      dataLoss: 'unexplained',
+    });
+  });
+
+  test('counts in one database among several, but not for a handful of keys', () => {
+    const verdict = (read: number) => {
+      const databases = { 0: { read: 500, missing: 0 }, 1: { read, missing: read } };
+      const sample = { read: 500 + read, missing: read, databases };
+      return judged({ promoted: { ...gone, otherWrites: 8, sample } }).verdict;
+    };
+    expect([verdict(100), verdict(3)]).toEqual(['inconclusive', 'pass']);
+  });
+
+  test('is excused by as many evictions, and not by one', () => {
+    const verdict = (evictedKeys: number) =>
+      judged({ promoted: { ...gone, otherWrites: 8, evictedKeys } }).verdict;
+    expect([verdict(3000), verdict(1)]).toEqual(['pass', 'inconclusive']);
+  });
+
+  test('is excused after a fault that the plan does not claim to survive', () => {
+    const faults = [indexedFault({ id: 'f1', name: 'all-delete' })];
+    expect(judged({ promoted: restarted }, (run) => ({ ...run, faults }))).toMatchObject({
+      verdict: 'pass',
+      dataLoss: 'allowed',
+    });
+  });
+});
+
+test("BullMQ's finished jobs are no falling key count", () => {
+  const { history } = runIndexOf([], [request({ id: 'a' }), request({ id: 'b' })]);
+  const withJobs = (run: RunIndex): RunIndex => ({
+    ...run,
+    history,
+    plan: { ...run.plan, load: { ...run.plan.load, workload: 'bullmq' } },
+  });
+  expect(judged({ promoted: { keys: 19_997 } }, withJobs).note).toBeUndefined();
+  expect(judged({ promoted: { keys: 19_000 } }, withJobs).note).toContain('key count went');
 });
