@@ -4,6 +4,7 @@ import type { Analysis, DataEffects, WorkloadResult } from '../../workload/workl
 import { firstFrom } from '../ascending.ts';
 import { latenciesOf } from '../availability/latencies.ts';
 import { longestOutageMs } from '../availability/outage/longest-gaps.ts';
+import { cacheOf } from '../data/evictions.ts';
 import { isAcknowledged, type OpIndex } from '../history.ts';
 import { faultOfOperation, type IndexedFault, type RunIndex } from '../run-index.ts';
 import { accountsOf, type KeyAccount } from './accounting.ts';
@@ -53,6 +54,9 @@ export function effectsOf(run: RunIndex, accounts: readonly KeyAccount[]): DataE
     wasWiped: ({ beginUs }, shard) =>
       accounts.some(({ key, ledger, lost }) => {
         if (!run.covers(shard, key)) return false;
+        // A cache that kept its keys through every fault evicted this one.
+        const cache = cacheOf(run, key);
+        if (cache?.survived && !cache.wasEmptied) return false;
         const acked = firstFrom(run.acknowledgedUs(key), beginUs, true);
         const lostBefore = lost.filter((index) => (run.history.endUs[index] ?? 0) <= beginUs);
         return ledger?.reset || (acked > 0 && lostBefore.length === acked);

@@ -146,7 +146,7 @@ describe('a full cache', () => {
     ['only the counter, after the load', ({ finals }) => finals.set('hits', 0)],
   ])('that evicted %s is inconclusive, and passes with --loss any', (_, history) => {
     const judged = judge({ history, events: cache() });
-    expect(judged.verdict).toBe('inconclusive');
+    expect([judged.verdict, judged.faults[0]?.mode]).toEqual(['inconclusive', 'promoted']);
     expect(check(judged, 'counter-continuity').observed).toContain('add --loss any');
     expect(judge({ history, events: cache(), plan: anyLoss }).verdict).toBe('pass');
   });
