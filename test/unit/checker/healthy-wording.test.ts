@@ -26,6 +26,14 @@ describe('a healthy held delete is told', () => {
       finalCounter: 866,
       latencyUs: { p50: 4000, p95: 4000, p99: 4000, max: 4000 },
       longestOutageMs: 7500,
+      longestSurvivingGap: {
+        key: 'hits',
+        fromMs: expect.any(Number),
+        ms: 7500,
+        lost: 0,
+        ended: true,
+        lossesKnown: true,
+      },
     });
   });
   test.each(healthyWording)('%s', (id, expected, observed, evidence) => {
