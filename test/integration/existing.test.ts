@@ -75,13 +75,20 @@ async function look(provider: Provider, runId: string, change: Change = noChange
   return (await lookOnce(provider, `${runId}b`, 'few', change)).report;
 }
 
-async function lookOnce(provider: Provider, runId: string, company: Company, change: Change) {
+async function lookOnce(
+  provider: Provider,
+  runId: string,
+  company: Company,
+  change: Change,
+  mode: 'assert-only' | 'existing' = 'assert-only',
+) {
   using _berth = await takeBerth(company);
   await change();
   using workspace = openWorkspace();
-  const given = { 'assert-only': 'true', provider: 'kubeconfig', 'allow-context': 'here' };
+  const given = { [mode]: 'true', provider: 'kubeconfig', 'allow-context': 'here' };
   const ids = {
     'assert-only': 'assertOnly',
+    existing: 'existing',
     provider: 'provider',
     'allow-context': 'allowContext',
   } as const;
@@ -125,6 +132,14 @@ test.concurrent('a master and its replica pass while healthy, and fail the match
   expect(healthy.verdict, healthy.reasons.join('\n')).toBe('pass');
   expect(healthy.checks.map(({ id }) => id)).toContain('single-master');
   expect(healthy.operations.attempted).toBe(0);
+
+  const writes = async () =>
+    /rdb_changes_since_last_save:\d+/.exec(await ask(provider, 'kv-0', 'info', 'persistence'))?.[0];
+  const before = await writes();
+  await expect(lookOnce(provider, 'r8', 'many', noChange, 'existing')).rejects.toThrow(
+    /deleting kv-0 may destroy the only copy of its data: .* no Sentinel/,
+  );
+  expect(await writes()).toBe(before);
 
   const lost = await look(provider, 'r2', () => ask(provider, 'kv-1', 'replicaof', 'kv-0.kv', '1'));
   expect(redChecks(lost), lost.reasons.join('\n')).toEqual(['replication-restored']);
