@@ -147,7 +147,7 @@ function outageCaveats({ faults }: Report, { atLeast, heldMs }: Rto): readonly s
   return [
     ...(atLeast === 'never-ended' ? ['writes had not resumed when the load ended'] : []),
     ...(atLeast === 'unplaced-losses'
-      ? ['lost writes count as service here, because it is not known which they were']
+      ? ['lost writes count as service here, because it is not known which the fault lost']
       : []),
     ...(heldMs === null
       ? []

@@ -97,3 +97,24 @@ test('an outage that lasts to the end of the load is "at least"', () => {
   expect(mergedMarkdown(mergeReports([decided]))).toMatch(/\| at least [\d.]+s \|/);
   expect(rtoOf(judged(stored))?.atLeast).toBeNull();
 });
+
+test('a ledger that a full cache may have evicted long after the fault is no outage', () => {
+  const gapWith = (cache: object) => {
+    const events = storedPartition.events.map((event) =>
+      event.kind === 'keyspace' ? { ...event, ...cache } : event,
+    );
+    const { run } = joinEvidence(evidenceOf({ ...storedPartition, events }));
+    const { endUs } = run.history;
+    const untilUs = (run.load?.toUs ?? 0) - 1e6;
+    const lost = [...endUs.keys()].filter(
+      (index) => isAcknowledged(run.history, index) && (endUs[index] ?? 0) < untilUs,
+    );
+    return survivingGaps(run, partition.faults, lost).totals.longestSurvivingGap;
+  };
+  const full = { maxmemoryPolicy: 'allkeys-random', maxmemoryBytes: 1, evictedKeys: 100 };
+  expect(gapWith(full)).toMatchObject({
+    ms: partition.operations.longestOutageMs,
+    lossesKnown: false,
+  });
+  expect(gapWith({})?.ms).toBeGreaterThan(10_000);
+});

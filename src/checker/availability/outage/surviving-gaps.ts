@@ -3,6 +3,7 @@ import type { Span } from '../../../model/duration.ts';
 import { type FaultRecord, masteredShard } from '../../../model/fault.ts';
 import type { OperationTotals, SurvivingGap } from '../../../model/report.ts';
 import { firstFrom, type Times } from '../../ascending.ts';
+import { cacheOf } from '../../data/evictions.ts';
 import { loadedUntilUs } from '../../generators.ts';
 import type { OpIndex } from '../../history.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
@@ -23,7 +24,9 @@ export function survivingGaps(
   records: readonly FaultRecord[],
   lost: readonly OpIndex[] | null,
 ): SurvivingGaps {
-  const surviving = withoutLostWrites(run, lost ?? []);
+  const byKey = lostTimes(run, lost ?? []);
+  const byFaults = [...byKey].filter(([key, lostUs]) => !mayBeEvicted(run, key, lostUs));
+  const surviving = withoutLostWrites(run, byFaults);
   const longestIn = (span: Span | null) =>
     span && longestGaps(surviving, span.fromUs, span.toUs).toSorted(longestFirst)[0];
   const longest = longestIn(run.load && { ...run.load, fromUs: run.load.fromUs - 1 });
@@ -43,7 +46,7 @@ export function survivingGaps(
       longestSurvivingGap: {
         ...described,
         ended,
-        lossesKnown: lost !== null,
+        lossesKnown: lost !== null && byFaults.length === byKey.size,
         ...(heldMs !== null && { heldMs }),
       },
     },
@@ -54,13 +57,24 @@ export function survivingGaps(
   };
 }
 
-function withoutLostWrites(run: RunIndex, lost: readonly OpIndex[]): RunIndex {
-  const { keys, key: codes, endUs } = run.history;
-  const served = new Map<string, Times>();
-  for (const [key, indices] of Map.groupBy(lost, (index) => keys[codes[index] ?? 0] ?? '')) {
-    const lostUs = Float64Array.from(indices, (index) => endUs[index] ?? 0).sort();
-    served.set(key, servedTimes(run.faults, run.acknowledgedUs(key), lostUs));
-  }
+/** When the lost writes of each key were acknowledged, ascending. */
+function lostTimes({ history }: RunIndex, lost: readonly OpIndex[]): ReadonlyMap<string, Times> {
+  const { keys, key: codes, endUs } = history;
+  const byKey = [...Map.groupBy(lost, (index) => keys[codes[index] ?? 0] ?? '')];
+  return new Map(
+    byKey.map(([key, all]) => [key, Float64Array.from(all, (index) => endUs[index] ?? 0).sort()]),
+  );
+}
+
+/** A cache evicts a ledger as a whole, and then nothing tells which of its writes a fault lost. */
+function mayBeEvicted(run: RunIndex, key: string, lostUs: Times): boolean {
+  return lostUs[0] === run.acknowledgedUs(key)[0] && cacheOf(run, key)?.wasEmptied === false;
+}
+
+function withoutLostWrites(run: RunIndex, lost: readonly (readonly [string, Times])[]): RunIndex {
+  const served = new Map(
+    lost.map(([key, lostUs]) => [key, servedTimes(run.faults, run.acknowledgedUs(key), lostUs)]),
+  );
   return { ...run, acknowledgedUs: (key) => served.get(key) ?? run.acknowledgedUs(key) };
 }
 
