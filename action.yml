@@ -87,6 +87,12 @@ inputs:
   release-name:
     description: 'name of the chart''s release (default: the last part of chart)'
     required: false
+  only-redis:
+    description: 'deploy only Redis and what it depends on, and leave out the rest of the application (default: false)'
+    required: false
+  include:
+    description: 'with --only-redis, also deploy this object and what it depends on, one a line'
+    required: false
   images:
     description: 'run the same manifests on another image, one a line'
     required: false
