@@ -8,11 +8,27 @@ import { serversOf } from '../../kube/server/server.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
+import type { PlanValues } from '../../plan/plan-values.ts';
 import { encodingOf } from '../../platform/input-text.ts';
 
 /** Something in a repository that deploys Redis. Paths start at the repository's root. */
-export interface Candidate {
-  readonly kind: 'manifests' | 'kustomization' | 'chart';
+export interface Candidate extends Found {
+  /** Short and unique; fit for a file name. */
+  readonly name: string;
+  /** The settings of a plan that deploy it. */
+  readonly source: PlanValues;
+}
+
+export interface SearchResult {
+  readonly candidates: readonly Candidate[];
+  /** Bases, duplicates and test data, which a flag may still name. */
+  readonly others: readonly Candidate[];
+  readonly invalid: readonly InvalidFile[];
+  readonly unsupported: readonly { readonly file: string; readonly description: string }[];
+}
+
+interface Found {
+  readonly kind: 'manifests' | 'kustomization' | 'chart' | 'release';
   readonly paths: readonly string[];
   /** The Redis in it, in words. */
   readonly description: string;
@@ -57,7 +73,9 @@ const { basename, dirname } = posix;
 export function findCandidates(
   root: string,
   files: readonly string[],
-): { readonly candidates: Candidate[]; readonly invalid: InvalidFile[] } {
+  signal?: AbortSignal,
+): SearchResult {
+  signal?.throwIfAborted();
   const read = (file: string) => {
     const bytes = readFileSync(join(root, file));
     return new TextDecoder(encodingOf(bytes)).decode(bytes);
@@ -88,7 +106,7 @@ export function findCandidates(
   };
   const deployable = [...packages].filter(([, { isDeployable }]) => isDeployable);
   const parts = new Set(deployable.flatMap(([folder]) => inputsOf(folder).slice(1)));
-  const packaged = deployable.flatMap(([folder, { kind }]): Candidate[] => {
+  const packaged = deployable.flatMap(([folder, { kind }]): Found[] => {
     const inputs = inputsOf(folder);
     const found = inputs.map((path) => packages.get(path)?.found).find(Boolean);
     return found ? [{ kind, paths: [folder], inputs, isPart: parts.has(folder), ...found }] : [];
@@ -113,7 +131,21 @@ export function findCandidates(
   const invalid = [...errors]
     .filter(([file]) => redisWord.test(read(file)) || isBesideRedis(file))
     .map(([file, message]) => ({ file, message }));
-  return { candidates, invalid };
+  const all = candidates.map((one, index): Candidate => {
+    const text = one.paths.join('\n');
+    const source = one.kind === 'chart' ? { chart: text } : { manifests: text };
+    return {
+      ...one,
+      name: `redis-${index + 1}`,
+      source: { ...source, ...(one.set && { set: one.set }) },
+    };
+  });
+  return {
+    candidates: all.filter(({ isPart }) => !isPart),
+    others: all.filter(({ isPart }) => isPart),
+    invalid,
+    unsupported: [],
+  };
 }
 
 type Read = (file: string) => string;
@@ -191,12 +223,12 @@ function kustomizationOf(file: string, files: readonly string[], read: Read, loa
 }
 
 /** The folder as a whole if `run` can load it; otherwise its manifests, or each variant alone. */
-function manifestsIn(folder: string, files: readonly string[], load: Load): Candidate[] {
+function manifestsIn(folder: string, files: readonly string[], load: Load): Found[] {
   const loaded = files.flatMap((file) => {
     const objects = load(file);
     return objects === null ? [] : { file, objects };
   });
-  const candidate = (paths: readonly string[], objects: readonly KubeObject[]): Candidate[] => {
+  const candidate = (paths: readonly string[], objects: readonly KubeObject[]): Found[] => {
     const found = redisIn(objects);
     return found ? [{ kind: 'manifests', paths, inputs: paths, ...found }] : [];
   };
