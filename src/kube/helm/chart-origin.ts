@@ -54,7 +54,9 @@ async function valuesOf(helm: Helm, { chart, values }: Rendered): Promise<Values
   await using folder = await privateFolder();
   const defaults = await runHelm(helm, ['show', 'values', await chartPath(chart, folder.path)]);
   const files = await Promise.all((values.values ?? []).map((file) => readTextOrNull(file)));
-  for (const text of [defaults.stdout, ...files]) add(parsed(text ?? ''), '');
+  add(parsed(defaults.stdout), '');
+  add(values.declared, '');
+  for (const text of files) add(parsed(text ?? ''), '');
   for (const { key, value } of assignments(values.set)) {
     const text = unescaped(value);
     add(/^[1-9]\d*$/.test(text) ? Number(text) : text, key);

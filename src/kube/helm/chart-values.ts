@@ -2,10 +2,13 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { UsageError } from '../../model/errors.ts';
+import type { JsonMap } from '../../model/json-value.ts';
 import { pathKind, readTextOrNull } from '../../platform/files.ts';
 
 /** A chart's values, as Helm's flags of the same names take them. */
 export interface ChartValues {
+  /** The values that a GitOps release declares; all others override them. */
+  readonly declared?: JsonMap | undefined;
   readonly values?: readonly string[] | undefined;
   readonly set?: readonly string[] | undefined;
   readonly setString?: readonly string[] | undefined;
@@ -23,6 +26,10 @@ const passwordKey = /(passwords?|passwd|passphrase|pass|pwd|token)(\[\d+\])?$/i;
 
 export function suggestsSecret(key: string): boolean {
   return secretKey.test(key) && !referenceKey.test(key);
+}
+
+export function isPasswordKey(key: string): boolean {
+  return passwordKey.test(key) && suggestsSecret(key);
 }
 
 export function unescaped(value: string): string {
@@ -46,7 +53,7 @@ export function assignments(texts: readonly string[] = [], flag = 'set'): readon
 }
 
 /** Whether setting `later` replaces what is at `key`. */
-function replaces(later: string, key: string): boolean {
+export function replaces(later: string, key: string): boolean {
   return key === later || key.startsWith(`${later}.`) || key.startsWith(`${later}[`);
 }
 
@@ -86,7 +93,13 @@ export async function valueArguments(chart: ChartValues, folder: string): Promis
     ...assignments(chart.set).map((one) => ({ ...one, typed: true })),
     ...assignments(chart.setString).map((one) => ({ ...one, typed: false })),
   ];
-  const args = (chart.values ?? []).flatMap((file) => ['--values', file]);
+  const files = [...(chart.values ?? [])];
+  if (chart.declared !== undefined) {
+    const file = join(folder, 'declared-values.json');
+    await writeFile(file, JSON.stringify(chart.declared), { mode: 0o600 });
+    files.unshift(file);
+  }
+  const args = files.flatMap((file) => ['--values', file]);
   for (const [index, { key, value, typed }] of given.entries()) {
     // Helm reads --set-file last, so an earlier text would win over a later number.
     if (given.slice(index + 1).some((later) => replaces(later.key, key))) continue;
@@ -114,7 +127,7 @@ export async function valueArguments(chart: ChartValues, folder: string): Promis
 }
 
 /** The items of `{a,b}`; null for another value. */
-function listItems(value: string): readonly string[] | null {
+export function listItems(value: string): readonly string[] | null {
   const inner = /^\{(.*)\}$/s.exec(value)?.[1];
   if (inner === undefined) return null;
   return [...`${inner},`.matchAll(/((?:\\.|[^,])*),/gs)].map(([, item = '']) => item);
@@ -122,7 +135,7 @@ function listItems(value: string): readonly string[] | null {
 
 /** The values whose keys say that they are passwords, wherever the chart may put them. */
 export async function passwordsIn(chart: ChartValues): Promise<readonly string[]> {
-  const isPassword = ({ key }: Assignment) => passwordKey.test(key) && suggestsSecret(key);
+  const isPassword = ({ key }: Assignment) => isPasswordKey(key);
   const single = assignments([...(chart.set ?? []), ...(chart.setString ?? [])])
     .filter(isPassword)
     .flatMap(({ value }) => (listItems(value) ?? [value]).map(unescaped));
@@ -143,7 +156,10 @@ export async function passwordsIn(chart: ChartValues): Promise<readonly string[]
       return []; // Helm reports the syntax error
     }
   });
-  return [...single, ...(await Promise.all([...inFiles, ...inValues])).flat()]
+  const declared = leaves(chart.declared ?? {}, '')
+    .filter(isPassword)
+    .map(({ value }) => value);
+  return [...single, ...declared, ...(await Promise.all([...inFiles, ...inValues])).flat()]
     .map((value) => value?.trim() ?? '')
     .filter((value) => !/^(|true|false|null)$/i.test(value));
 }
