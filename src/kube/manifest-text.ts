@@ -1,5 +1,12 @@
 import { UsageError } from '../model/errors.ts';
-import { asMap, canonicalJson, describeValue, isMap, type JsonMap } from '../model/json-value.ts';
+import {
+  asMap,
+  asText,
+  canonicalJson,
+  describeValue,
+  isMap,
+  type JsonMap,
+} from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube-object.ts';
 import { parseYaml, type YamlDocument, type YamlPath } from '../model/yaml/document.ts';
 import {
@@ -11,15 +18,60 @@ import {
 } from './manifest-source.ts';
 import { withoutNullFields } from './null-fields.ts';
 
+/** `lenient` puts the error of a malformed object off until `throwParseError`; it may be left out. */
+export type Parsing = 'strict' | 'lenient';
+
+const parseErrors = new WeakMap<KubeObject, UsageError>();
+
+export function throwParseError(object: KubeObject): void {
+  const error = parseErrors.get(object);
+  if (error) throw error;
+}
+
 /**
  * The Kubernetes objects in a YAML or JSON text; lists are split into their items.
  * @throws UsageError with the position, for a syntax error and for an object without apiVersion,
  * kind or metadata.name
  */
-export function parseManifests(text: string, file: string): KubeObject[] {
+export function parseManifests(
+  text: string,
+  file: string,
+  parsing: Parsing = 'strict',
+): KubeObject[] {
+  const read: Reader = parsing === 'strict' ? strictly : leniently;
   return parseYaml(text, file, 'kubernetes').flatMap((document) =>
-    objectsOf(document, [], document.value),
+    read(document, [], document.value),
   );
+}
+
+type Reader = (document: YamlDocument, prefix: YamlPath, value: unknown) => KubeObject[];
+
+function strictly(document: YamlDocument, prefix: YamlPath, value: unknown): KubeObject[] {
+  return objectsOf(document, prefix, value, strictly);
+}
+
+/** A malformed object gets a kind and a name, by which it can be chosen and listed. */
+function leniently(document: YamlDocument, prefix: YamlPath, value: unknown): KubeObject[] {
+  try {
+    return objectsOf(document, prefix, value, leniently);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    const given = asMap(value);
+    const metadata = asMap(given.metadata);
+    const { file, line } = document.positionOf(prefix);
+    const object: KubeObject = {
+      ...given,
+      apiVersion: asText(given.apiVersion) ?? '',
+      kind: asText(given.kind) || 'document',
+      metadata: {
+        ...metadata,
+        name: asText(metadata.name) || asText(metadata.generateName) || `${file}:${line}`,
+      },
+    };
+    rememberSource(object, { document, prefix });
+    parseErrors.set(object, error);
+    return [object];
+  }
 }
 
 /**
@@ -48,7 +100,12 @@ export function eachOnce(objects: readonly KubeObject[]): KubeObject[] {
   return [...seen.values()];
 }
 
-function objectsOf(document: YamlDocument, prefix: YamlPath, value: unknown): KubeObject[] {
+function objectsOf(
+  document: YamlDocument,
+  prefix: YamlPath,
+  value: unknown,
+  readItem: Reader,
+): KubeObject[] {
   const fail = (path: YamlPath, message: string) =>
     new UsageError(message, { position: document.positionOf([...prefix, ...path]) });
   if (!isMap(value)) {
@@ -67,7 +124,7 @@ function objectsOf(document: YamlDocument, prefix: YamlPath, value: unknown): Ku
     if (!Array.isArray(items)) {
       throw fail(['items'], `${kind}: items must be a list, got ${describeValue(items)}`);
     }
-    return items.flatMap((item, index) => objectsOf(document, [...prefix, 'items', index], item));
+    return items.flatMap((item, index) => readItem(document, [...prefix, 'items', index], item));
   }
   const metadata = value.metadata;
   if (!isMap(metadata)) {

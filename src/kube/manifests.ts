@@ -4,11 +4,15 @@ import { UsageError } from '../model/errors.ts';
 import type { KubeObject } from '../model/kube-object.ts';
 import { listFolder, pathKind } from '../platform/files.ts';
 import { inputLabel, readInputText, standardInput } from '../platform/input-text.ts';
-import { eachOnce, parseManifests } from './manifest-text.ts';
+import { type Parsing, parseManifests } from './manifest-text.ts';
 import { buildKustomization } from './render/kustomization.ts';
 import type { ProgramSearch } from './render/kustomize-program.ts';
 import { kustomizationNames } from './render/kustomize-words.ts';
-import { validateManifests } from './validate.ts';
+import { checkedObjects } from './validate.ts';
+
+interface Loading extends ProgramSearch {
+  readonly parsing: Parsing;
+}
 
 const manifestName = /\.(ya?ml|json)$/;
 
@@ -24,9 +28,18 @@ export async function loadManifests(
   paths: string,
   given: Partial<ProgramSearch> = {},
 ): Promise<KubeObject[]> {
+  return checkedObjects(await readManifests(paths, given, 'strict'));
+}
+
+/** Like `loadManifests`, for a caller that checks only the objects that it keeps. */
+export function readManifests(
+  paths: string,
+  given: Partial<ProgramSearch>,
+  parsing: Parsing,
+): Promise<KubeObject[]> {
   const { signal } = new AbortController();
-  const search = { env: process.env, log: () => {}, signal, ...given };
-  const objects = await loadEach(paths.split('\n'), async (path) => {
+  const search = { env: process.env, log: () => {}, signal, ...given, parsing };
+  return loadEach(paths.split('\n'), async (path) => {
     if (/^[a-z+]+:\/\//.test(path)) {
       throw pathError(path, 'URLs are not supported; download the file and pass its path');
     }
@@ -34,12 +47,9 @@ export async function loadManifests(
     if (loaded.length === 0) throw pathError(path, 'contains no Kubernetes objects');
     return loaded;
   });
-  const once = eachOnce(objects);
-  validateManifests(once);
-  return once;
 }
 
-async function loadPath(path: string, search: ProgramSearch): Promise<KubeObject[]> {
+async function loadPath(path: string, search: Loading): Promise<KubeObject[]> {
   const kind = path === standardInput ? 'file' : await pathKind(path);
   if (kind === 'folder') return loadFolder(path, search);
   if (kind === 'file') {
@@ -52,7 +62,7 @@ async function loadPath(path: string, search: ProgramSearch): Promise<KubeObject
   return loadEach(await filesMatching(path), (file) => loadPath(file, search));
 }
 
-async function loadFolder(path: string, search: ProgramSearch): Promise<KubeObject[]> {
+async function loadFolder(path: string, search: Loading): Promise<KubeObject[]> {
   const names = await listFolder(path);
   if (names.some((name) => kustomizationNames.includes(name))) {
     return buildKustomization(path, search);
@@ -93,8 +103,12 @@ async function manifestFiles(paths: readonly string[]): Promise<readonly string[
   return files;
 }
 
-async function loadFile(file: string, { signal }: ProgramSearch): Promise<KubeObject[]> {
-  return parseManifests(await readInputText(file, 'the manifests', signal), inputLabel(file));
+async function loadFile(file: string, { signal, parsing }: Loading): Promise<KubeObject[]> {
+  return parseManifests(
+    await readInputText(file, 'the manifests', signal),
+    inputLabel(file),
+    parsing,
+  );
 }
 
 /** One after the other, so that the first error is always the same. */

@@ -3,6 +3,7 @@ import type { KubeObject } from '../model/kube-object.ts';
 import { apiType, properApiVersion, typeOfKind } from './api-schema.ts';
 import { checkFields } from './field-check.ts';
 import { objectError } from './manifest-source.ts';
+import { eachOnce, throwParseError } from './manifest-text.ts';
 import { problemsOf } from './validation/kinds.ts';
 import { unknownKind } from './validation/known-kinds.ts';
 
@@ -18,6 +19,17 @@ export function validateManifests(objects: readonly KubeObject[]): void {
     const problem = unknownKind(object.apiVersion, object.kind);
     if (problem !== null) throw objectError(object, ['kind'], problem);
   }
+}
+
+/**
+ * The objects without repetitions, once they are known to be valid.
+ * @throws UsageError as `eachOnce` and `validateManifests` do, and for what lenient parsing put off
+ */
+export function checkedObjects(objects: readonly KubeObject[]): KubeObject[] {
+  for (const object of objects) throwParseError(object);
+  const once = eachOnce(objects);
+  validateManifests(once);
+  return once;
 }
 
 export function validateObject(object: KubeObject): void {

@@ -12,5 +12,7 @@ export const sourceFieldIds = [
   'setString',
   'setFile',
   'releaseName',
+  'onlyRedis',
+  'include',
   'namespace',
 ] as const satisfies readonly PlanFieldId[];

@@ -18,8 +18,8 @@ import {
   valueArguments,
 } from '../helm/chart-values.ts';
 import { type Helm, type HelmResult, privateFolder, runHelm } from '../helm/helm-program.ts';
-import { eachOnce, parseManifests } from '../manifest-text.ts';
-import { validateManifests } from '../validate.ts';
+import { parseManifests } from '../manifest-text.ts';
+import { checkedObjects } from '../validate.ts';
 import { byHooks, hookEvents, skippedHookRemark } from './chart-hooks.ts';
 import type { ProgramSearch } from './kustomize-program.ts';
 
@@ -40,6 +40,8 @@ interface Chart extends Omit<ChartSource, 'chart'>, ChartValues {
   /** By default the last part of `path`. */
   readonly releaseName?: string | undefined;
   readonly capabilities?: Capabilities | undefined;
+  /** Only some of its objects will be used, and the caller checks those. */
+  readonly onlyRedis?: boolean | undefined;
 }
 
 /** A chart with all that is needed to render it again. */
@@ -51,6 +53,8 @@ export interface Release {
   readonly values: ChartValues;
   /** The passwords among the values. */
   readonly passwords: readonly string[];
+  /** Only when a part of its objects is used: the flags that tell Helm about the cluster. */
+  readonly partial?: { readonly flags: readonly string[] };
 }
 
 export interface RenderedChart {
@@ -94,13 +98,20 @@ export async function renderChart(
   }
   const helm = { path, env, signal };
   const { kubeVersion, unknown, apiVersions = [] } = chart.capabilities ?? {};
-  const flags = [
-    ...['--namespace', chart.namespace, '--include-crds'],
+  const clusterFlags = [
     ...(kubeVersion ? ['--kube-version', kubeVersion] : []),
     ...apiVersions.flatMap((api) => ['--api-versions', api]),
   ];
+  const flags = ['--namespace', chart.namespace, '--include-crds', ...clusterFlags];
   const passwords = await passwordsIn(values);
-  let release: Release = { name, given, chart: await fetchChart(helm, source), values, passwords };
+  let release: Release = {
+    name,
+    given,
+    chart: await fetchChart(helm, source),
+    values,
+    passwords,
+    ...(chart.onlyRedis && { partial: { flags: clusterFlags } }),
+  };
   let result = await runOnChart(helm, 'template', release, flags);
   if (result.error?.includes('missing in charts/ directory') && release.chart.content === given) {
     release = { ...release, chart: await withDependencies(helm, release.chart, source) };
@@ -142,12 +153,12 @@ export function renderedChart(
   installer?: { readonly version: string },
 ): RenderedChart {
   const { name, given, chart } = release;
-  const sorted = byHooks(parseManifests(text, `helm template ${name} ${given}`));
+  const parsing = release.partial ? 'lenient' : 'strict';
+  const sorted = byHooks(parseManifests(text, `helm template ${name} ${given}`, parsing));
   if (sorted.objects.length === 0) {
     throw new UsageError(`chart ${given}: there is no Kubernetes object in what it renders`);
   }
-  const objects = eachOnce(sorted.objects);
-  validateManifests(objects);
+  const objects = release.partial ? sorted.objects : checkedObjects(sorted.objects);
   const app = chart.appVersion === null ? '' : ` (app version ${chart.appVersion})`;
   const which = `chart ${chart.name} ${chart.version}${app}, as release ${name}`;
   const definitions = text
@@ -159,7 +170,7 @@ export function renderedChart(
   );
   return {
     ...{ release, objects, laterHooks: sorted.laterHooks, isLive: installer !== undefined },
-    ...{ definitions, crds: parseManifests(definitions, given) },
+    ...{ definitions, crds: parseManifests(definitions, given, parsing) },
     remarks: installer
       ? [`${which}, installed by Helm ${installer.version}`, ...tests.map(skippedHookRemark)]
       : [which, ...sorted.remarks],

@@ -1,7 +1,7 @@
 import { crlfWarnings } from '../../kube/crlf-scripts.ts';
 import { namespaceOf } from '../../kube/labels.ts';
 import { eachOnce } from '../../kube/manifest-text.ts';
-import { loadManifests } from '../../kube/manifests.ts';
+import { loadManifests, readManifests } from '../../kube/manifests.ts';
 import { type Capabilities, type RenderedChart, renderChart } from '../../kube/render/chart.ts';
 import { isLaterHook, skippedHookRemark } from '../../kube/render/chart-hooks.ts';
 import type { ProgramSearch } from '../../kube/render/kustomize-program.ts';
@@ -9,9 +9,10 @@ import { shippedManifests, shippedNodeTimeoutMs } from '../../kube/shipped.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
 import { passwordOf } from './harness/password.ts';
+import { keptBeside, type Surroundings, selectForPlan } from './select/plan-selection.ts';
 
 /** Where the objects go if neither the plan nor the manifests name a namespace. */
-export interface Where {
+export interface Where extends Surroundings {
   readonly namespace: string;
   /** `allow` when the run owns the whole cluster, `refuse` on the user's cluster. */
   readonly clusterScoped: 'allow' | 'refuse';
@@ -34,40 +35,26 @@ interface Manifests {
   readonly remarks: readonly string[];
 }
 
-/** The set-up's chart, with the manifests beside it. */
+/** The set-up's chart, with all the manifests beside it, also those that were left out. */
 export interface SetupChart extends RenderedChart {
   readonly beside: Manifests & { readonly paths: string | null };
 }
 
+export interface Source extends Manifests {
+  readonly chart?: SetupChart;
+  /** What `--only-redis` dropped. Nobody has validated these. */
+  readonly leftOut?: readonly KubeObject[];
+}
+
 /** The objects under test, from files, a chart or the cluster. */
 export async function objectsOf(
-  { setup, provider }: Plan,
+  plan: Plan,
   where: Where,
   search: Partial<ProgramSearch>,
-): Promise<Manifests & { readonly chart?: SetupChart }> {
+): Promise<Source> {
+  const { setup } = plan;
   if (where.existing !== undefined) return { objects: where.existing, remarks: [] };
-  if (setup.chart !== null || setup.manifests !== null) {
-    const { capabilities } = where;
-    const { manifests: paths } = setup;
-    const files =
-      paths === null
-        ? { objects: [], remarks: [] }
-        : (where.read?.get(paths) ?? (await manifestsOf(paths, search)));
-    const beside = files.objects;
-    const namespace = provider.namespace ?? namespaceOf(beside) ?? where.namespace;
-    const chart =
-      setup.chart === null
-        ? null
-        : (where.chart ??
-          (await renderChart({ ...setup, path: setup.chart, namespace, capabilities }, search)));
-    const objects = eachOnce([...beside, ...(chart?.objects ?? [])]);
-    const remarks = [...(chart?.remarks ?? []), ...files.remarks];
-    return {
-      objects,
-      remarks: [...remarks, ...crlfWarnings(objects)],
-      ...(chart && { chart: { ...chart, beside: { ...files, paths } } }),
-    };
-  }
+  if (setup.chart !== null || setup.manifests !== null) return usersObjects(plan, where, search);
   const objects = await shippedManifests(setup.topology ?? 'cluster', {
     nodeTimeoutMs: setup.nodeTimeoutMs ?? shippedNodeTimeoutMs,
     user: setup.authUser ?? null,
@@ -78,12 +65,58 @@ export async function objectsOf(
   return { objects, remarks: [] };
 }
 
-/** The user's manifests, without the hooks that `helm template` prints but no installation runs. */
+async function usersObjects(
+  plan: Plan,
+  where: Where,
+  search: Partial<ProgramSearch>,
+): Promise<Source> {
+  const { setup, provider } = plan;
+  const { capabilities } = where;
+  const { manifests: paths, chart: path, onlyRedis = false } = setup;
+  const files =
+    paths === null
+      ? { objects: [], remarks: [] }
+      : (where.read?.get(paths) ?? (await manifestsOf(paths, search, onlyRedis)));
+  const render = async (namespace: string): Promise<RenderedChart | null> =>
+    path === null ? null : renderChart({ ...setup, path, namespace, capabilities }, search);
+  const chartNamespace = async (): Promise<string> => {
+    const named = new Set(files.objects.flatMap(({ metadata }) => metadata.namespace ?? []));
+    // Only the manifests that are kept have a say, and that takes a first rendering to find out.
+    const deciding =
+      onlyRedis && named.size > 1
+        ? keptBeside(plan, files.objects, await render(where.namespace))
+        : files.objects;
+    return namespaceOf(deciding) ?? where.namespace;
+  };
+  const whole =
+    path === null
+      ? null
+      : (where.chart ?? (await render(provider.namespace ?? (await chartNamespace()))));
+  const { beside, chart, ...selection } = onlyRedis
+    ? selectForPlan(plan, files.objects, whole, where)
+    : { beside: files.objects, chart: whole, remarks: [] };
+  const objects = eachOnce([...beside, ...(chart?.objects ?? [])]);
+  const remarks = [...(chart?.remarks ?? []), ...files.remarks, ...selection.remarks];
+  return {
+    ...selection,
+    objects,
+    remarks: [...remarks, ...crlfWarnings(objects)],
+    ...(chart && { chart: { ...chart, beside: { ...files, paths } } }),
+  };
+}
+
+/**
+ * The user's manifests, without the hooks that `helm template` prints but no installation runs.
+ * @param isPartial only some of them will be used, and the caller checks those
+ */
 export async function manifestsOf(
   paths: string,
   search: Partial<ProgramSearch>,
+  isPartial = false,
 ): Promise<Manifests> {
-  const all = await loadManifests(paths, search);
+  const all = await (isPartial
+    ? readManifests(paths, search, 'lenient')
+    : loadManifests(paths, search));
   return {
     objects: all.filter((object) => !isLaterHook(object)),
     remarks: all.filter(isLaterHook).map(skippedHookRemark),

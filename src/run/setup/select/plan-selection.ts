@@ -1,0 +1,179 @@
+/** `--only-redis` for a plan's source: what else the plan needs, and what to tell the user. */
+import { objectName } from '../../../kube/manifest-source.ts';
+import type { RenderedChart } from '../../../kube/render/chart.ts';
+import { skippedHookRemark } from '../../../kube/render/chart-hooks.ts';
+import { checkedObjects } from '../../../kube/validate.ts';
+import { UsageError } from '../../../model/errors.ts';
+import { asMap } from '../../../model/json-value.ts';
+import type { KubeObject } from '../../../model/kube-object.ts';
+import type { Plan } from '../../../model/plan.ts';
+import { closestName } from '../../../model/suggestion.ts';
+import { isCalled } from './closure.ts';
+import { podReferences } from './named-objects.ts';
+import { type SelectOptions, selectRedis } from './select-redis.ts';
+import { groupOf, isWorkload } from './source-index.ts';
+
+/** What exists before a set-up is applied. */
+export interface Surroundings {
+  /** For the set-up to upgrade to: the source of the first one. */
+  readonly previous?: {
+    readonly objects: readonly KubeObject[];
+    readonly leftOut?: readonly KubeObject[];
+  };
+  /** The objects of the plan's steps, which are applied whole. */
+  readonly ofSteps?: readonly KubeObject[];
+}
+
+interface PlanSelection {
+  readonly beside: readonly KubeObject[];
+  readonly chart: RenderedChart | null;
+  readonly leftOut: readonly KubeObject[];
+  readonly remarks: readonly string[];
+}
+
+/**
+ * The manifests and the chart with only what Redis needs.
+ * @throws UsageError for an invalid object that is kept, and for an `--include` that matches nothing
+ */
+export function selectForPlan(
+  plan: Plan,
+  manifests: readonly KubeObject[],
+  chart: RenderedChart | null,
+  surroundings: Surroundings,
+): PlanSelection {
+  const { previous, ofSteps = [] } = surroundings;
+  const own = [...manifests, ...(chart?.objects ?? [])];
+  const hooks = chart?.laterHooks ?? [];
+  // In an upgrade the object may be in either set-up, so the second one checks.
+  if (previous !== undefined || !namesNextSetup(plan)) {
+    const before = [...ofSteps, ...(previous?.objects ?? []), ...(previous?.leftOut ?? [])];
+    requireIncluded(plan.setup.include ?? [], [...own, ...hooks, ...before]);
+  }
+  const selection = selectRedis([...ofSteps, ...own, ...hooks], optionsOf(plan, surroundings));
+  const kept = new Set(selection.kept);
+  const isKept = (object: KubeObject): boolean => kept.has(object);
+  const leftOut = own.filter((object) => !isKept(object));
+  const inherited = inheritedObjects(own, selection.kept, previous?.leftOut ?? [], chart);
+  const others = new Set(leftOut.map(objectName));
+  const hookRemarks = hooks.filter((hook) => !isKept(hook)).map(skippedHookRemark);
+  const label =
+    previous === undefined ? '--only-redis' : 'in the set-up to upgrade to, --only-redis';
+  const isSame = leftOutText(previous?.leftOut ?? []) === leftOutText(leftOut);
+  return {
+    beside: checkedObjects([...inherited, ...manifests.filter(isKept)]),
+    chart: chart && {
+      ...chart,
+      objects: checkedObjects(chart.objects.filter(isKept)),
+      crds: chart.crds.filter((definition) => !others.has(objectName(definition))),
+      laterHooks: hooks.filter(isKept),
+      remarks: chart.remarks.filter((remark) => !hookRemarks.includes(remark)),
+    },
+    leftOut,
+    remarks: [
+      ...(isSame && previous ? [] : [`${label} leaves out ${leftOutText(leftOut)}`]),
+      ...selection.remarks,
+    ],
+  };
+}
+
+/** Those of the manifests beside a chart that are kept, whatever namespaces they name. */
+export function keptBeside(
+  plan: Plan,
+  manifests: readonly KubeObject[],
+  chart: RenderedChart | null,
+): readonly KubeObject[] {
+  const options = { ...optionsOf(plan, {}), ignoresNamespaces: true };
+  const { kept } = selectRedis([...manifests, ...(chart?.objects ?? [])], options);
+  return kept.filter((object) => manifests.includes(object));
+}
+
+function namesNextSetup({ faults }: Plan): boolean {
+  const { toManifests, toChart, toChartVersion, toValues, toSet } = faults;
+  return (toManifests ?? toChart ?? toChartVersion ?? toValues ?? toSet) !== undefined;
+}
+
+function optionsOf(
+  { setup, load, faults, provider }: Plan,
+  { previous, ofSteps = [] }: Surroundings,
+): SelectOptions {
+  const secrets = [setup.auth, setup.sentinelAuth, setup.tls, setup.tlsClient].flatMap((source) =>
+    source?.kind === 'secret' ? `Secret/${source.name}` : [],
+  );
+  const served = ofSteps
+    .filter(({ kind }) => kind === 'CustomResourceDefinition')
+    .map(({ spec }) => asMap(spec).group);
+  return {
+    selector: setup.selector,
+    container: setup.container,
+    namespace: provider.namespace,
+    include: [
+      ...(setup.include ?? []),
+      ...(load.service === null ? [] : [`Service/${load.service}`]),
+    ],
+    keep: [
+      ...secrets,
+      ...(load.through === undefined ? [] : [`Service/${load.through}`]),
+      ...(faults.operator ? [`Deployment/${faults.operator}`] : []),
+      // What runs already gets its new version, even if that no longer has to do with Redis.
+      ...(previous?.objects ?? []).map(({ kind, metadata }) => `${kind}/${metadata.name}`),
+    ],
+    evicts: JSON.stringify(faults).includes('"node-drain"'),
+    isServed: (resource) => provider.name === 'kubeconfig' || served.includes(groupOf(resource)),
+  };
+}
+
+/** New manifests may use a ConfigMap or a Secret of the old ones, which the old Redis did not need. */
+function inheritedObjects(
+  own: readonly KubeObject[],
+  kept: readonly KubeObject[],
+  leftOutBefore: readonly KubeObject[],
+  chart: RenderedChart | null,
+): readonly KubeObject[] {
+  // Helm deletes what the new release lacks.
+  if (chart !== null) return [];
+  const present = new Set(own.map(objectName));
+  const wanted = new Set(
+    kept
+      .filter(isWorkload)
+      .flatMap(podReferences)
+      .map(({ kind, name }) => `${kind} ${name}`),
+  );
+  return leftOutBefore.filter(
+    (object) => wanted.has(objectName(object)) && !present.has(objectName(object)),
+  );
+}
+
+function requireIncluded(include: readonly string[], objects: readonly KubeObject[]): void {
+  const unknown = include.find((one) => !objects.some((object) => isCalled(object, one)));
+  if (unknown === undefined) return;
+  const [kind = '', name = ''] = unknown.split('/');
+  const referenceOf = (object: KubeObject): string => `${object.kind}/${object.metadata.name}`;
+  const ofKind = objects.filter((object) => object.kind.toLowerCase() === kind.toLowerCase());
+  const names = ofKind.map(({ metadata }) => metadata.name);
+  // A chart puts the release's name in front.
+  const near = closestName(name, names) ?? names.find((one) => one.endsWith(`-${name}`));
+  const sameName = objects.filter(({ metadata }) => metadata.name === name);
+  const meant =
+    ofKind.find(({ metadata }) => metadata.name === near) ??
+    sameName.find(isWorkload) ??
+    sameName[0];
+  const workloads = objects.filter(isWorkload);
+  const listed = (ofKind.length > 0 ? ofKind : workloads).map(referenceOf);
+  const hint = meant
+    ? `; did you mean ${referenceOf(meant)}?`
+    : listed.length > 0
+      ? `; it has ${[...new Set(listed)].join(', ')}`
+      : '';
+  throw new UsageError(`include ${unknown}: the set-up has no such object${hint}`);
+}
+
+/** The objects by kind, workloads first. */
+function leftOutText(leftOut: readonly KubeObject[]): string {
+  if (leftOut.length === 0) return 'nothing';
+  const ordered = leftOut.toSorted((a, b) => Number(isWorkload(b)) - Number(isWorkload(a)));
+  const kinds = [...Map.groupBy(ordered, ({ kind }) => kind)].map(
+    ([kind, group]) =>
+      `${kind} ${[...new Set(group.map(({ metadata }) => metadata.name))].join(', ')}`,
+  );
+  return `${kinds.join('; ')} (--include KIND/NAME brings one back)`;
+}

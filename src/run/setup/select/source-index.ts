@@ -1,0 +1,95 @@
+import { podTemplatePath } from '../../../kube/pod-template.ts';
+import { asMap, isMap, type JsonMap, valueAt } from '../../../model/json-value.ts';
+import type { KubeObject } from '../../../model/kube-object.ts';
+
+/** The objects of a source, which nobody has validated yet, for look-ups within a namespace. */
+export interface SourceIndex {
+  /** Those with enough shape for the recognition of servers. */
+  readonly objects: readonly KubeObject[];
+  /** Those of them that create pods. */
+  readonly workloads: readonly KubeObject[];
+  /** The objects of these kinds that are visible from the namespace of `near`. */
+  ofKind(near: KubeObject, ...kinds: readonly string[]): readonly KubeObject[];
+  /** Every definition of that object, so that a contradiction is still refused. */
+  named(near: KubeObject, kind: string, name: unknown): readonly KubeObject[];
+  /** The readable objects that are visible from the namespace of `near`. */
+  around(near: KubeObject): readonly KubeObject[];
+  /** An object without a namespace goes wherever the run works, so it is near to all. */
+  areNear(one: KubeObject, other: KubeObject): boolean;
+}
+
+export function indexSource(all: readonly KubeObject[], ignoresNamespaces = false): SourceIndex {
+  const objects = all.filter(isReadable);
+  const byKind = Map.groupBy(all, ({ kind }) => kind);
+  const byName = Map.groupBy(all, ({ kind, metadata }) => `${kind}/${metadata.name}`);
+  const byNamespace = new Map<string | undefined, readonly KubeObject[]>();
+  const areNear = ({ metadata: one }: KubeObject, { metadata: other }: KubeObject): boolean =>
+    ignoresNamespaces || !one.namespace || !other.namespace || one.namespace === other.namespace;
+  return {
+    objects,
+    workloads: objects.filter(isWorkload),
+    areNear,
+    ofKind: (near, ...kinds) =>
+      kinds.flatMap((kind) => byKind.get(kind) ?? []).filter((one) => areNear(near, one)),
+    named: (near, kind, name) =>
+      typeof name === 'string'
+        ? (byName.get(`${kind}/${name}`) ?? []).filter((one) => areNear(near, one))
+        : [],
+    around(near) {
+      const { namespace } = near.metadata;
+      const found = byNamespace.get(namespace) ?? objects.filter((one) => areNear(near, one));
+      byNamespace.set(namespace, found);
+      return found;
+    },
+  };
+}
+
+export function isWorkload(object: KubeObject): boolean {
+  return podTemplatePath(object) !== null;
+}
+
+/** Whether its pods end. */
+export function isBatch({ kind, metadata }: KubeObject): boolean {
+  const isHook = 'helm.sh/hook' in asMap(metadata.annotations);
+  return kind === 'Job' || kind === 'CronJob' || (kind === 'Pod' && isHook);
+}
+
+export function podSpecOf(workload: KubeObject): JsonMap {
+  return asMap(valueAt(workload, [...(podTemplatePath(workload) ?? []), 'spec']));
+}
+
+export function podLabelsOf(workload: KubeObject): JsonMap {
+  return asMap(valueAt(workload, [...(podTemplatePath(workload) ?? []), 'metadata', 'labels']));
+}
+
+export function groupOf({ apiVersion }: KubeObject): string {
+  return /^(.*)\//.exec(apiVersion)?.[1] ?? '';
+}
+
+/** Every text within a value, however deep. */
+export function textsIn(value: unknown): string[] {
+  if (typeof value === 'string') return [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsIn) : [];
+}
+
+const workloadKind = /^(StatefulSet|Deployment|ReplicaSet|DaemonSet|Pod|Job|CronJob)$/;
+
+/** The recognition of servers takes these shapes for granted. */
+function isReadable(object: KubeObject): boolean {
+  const isList = (value: unknown): boolean => value == null || Array.isArray(value);
+  const isMaps = (value: unknown): boolean =>
+    value == null || (Array.isArray(value) && value.every(isMap));
+  if (object.kind === 'Service') return isMap(object.spec) && isMaps(object.spec.ports);
+  if (!isWorkload(object)) return !workloadKind.test(object.kind);
+  const { containers } = podSpecOf(object);
+  const hasUsualTemplate =
+    /^(Pod|CronJob)$/.test(object.kind) || isMap(asMap(object.spec).template);
+  return (
+    hasUsualTemplate &&
+    Array.isArray(containers) &&
+    containers.every(
+      (one) =>
+        isMap(one) && [one.command, one.args].every(isList) && [one.ports, one.env].every(isMaps),
+    )
+  );
+}
