@@ -203,7 +203,7 @@ function checkMetadata(object: KubeObject): void {
       `metadata.namespace must be text, got ${describeValue(namespace)}`,
     );
   }
-  if (object.kind === 'Kustomization' && object.apiVersion.startsWith('kustomize.')) {
+  if (object.kind === 'Kustomization' && object.apiVersion.startsWith('kustomize.config.k8s.io')) {
     throw objectError(
       object,
       ['kind'],

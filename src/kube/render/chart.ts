@@ -33,13 +33,15 @@ export interface Capabilities {
 }
 
 /** A user's Helm chart, from the plan or one of its steps. */
-interface Chart extends Omit<ChartSource, 'chart'>, ChartValues {
+export interface Chart extends Omit<ChartSource, 'chart'>, ChartValues {
   /** As in `--chart`. */
   readonly path: string;
   readonly namespace: string;
   /** By default the last part of `path`. */
   readonly releaseName?: string | undefined;
   readonly capabilities?: Capabilities | undefined;
+  /** The chart, if it was fetched already. */
+  readonly fetched?: FetchedChart | undefined;
   /** Only some of its objects will be used, and the caller checks those. */
   readonly onlyRedis?: boolean | undefined;
 }
@@ -53,6 +55,10 @@ export interface Release {
   readonly values: ChartValues;
   /** The passwords among the values. */
   readonly passwords: readonly string[];
+  /** The namespace that a GitOps release declares, if it was rendered for that one. */
+  readonly namespace?: string;
+  /** How a GitOps release was read, and what of it is not applied; one line each. */
+  readonly remarks?: readonly string[];
   /** Only when a part of its objects is used: the flags that tell Helm about the cluster. */
   readonly partial?: { readonly flags: readonly string[] };
 }
@@ -86,7 +92,7 @@ export async function renderChart(
   const { env = process.env, signal = new AbortController().signal } = search;
   const { path: given, repo, chartVersion, values: files, set, setString, setFile } = chart;
   const source = { chart: given, repo, chartVersion };
-  const values = { values: files, set, setString, setFile };
+  const values = { declared: chart.declared, values: files, set, setString, setFile };
   await isRemote(source); // a wrong path is reported before a missing helm
   await checkValues(values);
   const path = await findOnPath('helm', env);
@@ -107,7 +113,7 @@ export async function renderChart(
   let release: Release = {
     name,
     given,
-    chart: await fetchChart(helm, source),
+    chart: chart.fetched ?? (await fetchChart(helm, source)),
     values,
     passwords,
     ...(chart.onlyRedis && { partial: { flags: clusterFlags } }),
@@ -172,8 +178,12 @@ export function renderedChart(
     ...{ release, objects, laterHooks: sorted.laterHooks, isLive: installer !== undefined },
     ...{ definitions, crds: parseManifests(definitions, given, parsing) },
     remarks: installer
-      ? [`${which}, installed by Helm ${installer.version}`, ...tests.map(skippedHookRemark)]
-      : [which, ...sorted.remarks],
+      ? [
+          `${which}, installed by Helm ${installer.version}`,
+          ...tests.map(skippedHookRemark),
+          ...(release.remarks ?? []),
+        ]
+      : [which, ...sorted.remarks, ...(release.remarks ?? [])],
   };
 }
 
