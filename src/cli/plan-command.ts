@@ -1,18 +1,16 @@
-import { crlfWarnings } from '../kube/crlf-scripts.ts';
 import type { KubeObject } from '../model/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
 import { printable, printableJson } from '../model/printable.ts';
 import { formatPlan } from '../plan/format.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
+import { checkPlan } from '../run/check-plan.ts';
 import { hideChartSecrets } from '../run/evidence/chart-secrets.ts';
 import { redactor } from '../run/evidence/redact.ts';
 import { secretsOf } from '../run/evidence/secrets.ts';
 import { expectedServerLines } from '../run/find/found-text.ts';
 import { livePlan } from '../run/find/live-plan.ts';
-import { whereOf } from '../run/setup/open-provider.ts';
 import { planFrom } from '../run/setup/plan-from.ts';
-import { prepareSetup } from '../run/setup/prepare.ts';
-import { type PreparedStep, prepareSteps } from '../run/setup/steps/prepare-steps.ts';
+import type { PreparedStep } from '../run/setup/steps/prepare-steps.ts';
 
 export interface PlanInvocation {
   readonly planPath: string | null;
@@ -42,14 +40,11 @@ export async function planCommand(
   signal: AbortSignal,
 ): Promise<number> {
   const plan: Plan = await planFrom(invocation.planPath, invocation.flags, 'auto', signal);
-  const where = await whereOf(plan, 'r0', signal);
-  const before = plan.setup.steps ? await prepareSteps(plan, 'r0', where, { signal }) : null;
-  const setup = before?.setup ?? (await prepareSetup(plan, 'r0', where, { signal }));
+  const { setup, steps, warnings } = await checkPlan(plan, signal);
   const objects = setup.applied.map(nameOf);
-  const now = setup.existing === null || before ? [] : await livePlan(plan, setup, signal);
+  const now = setup.existing === null || steps ? [] : await livePlan(plan, setup, signal);
   const known = [...setup.objects, ...(setup.upgrade?.objects ?? [])];
   const shown = hideChartSecrets(plan, redactor(secretsOf(known, [])));
-  const warnings = crlfWarnings(setup.objects);
   if (invocation.json) {
     process.stdout.write(printableJson({ plan: shown, objects, now, warnings }));
     return 0;
@@ -58,7 +53,7 @@ export async function planCommand(
     ...(formatPlan(shown) === formatPlan(plan)
       ? []
       : ['# secret values are hidden: put them back before you run this plan']),
-    ...(before === null
+    ...(steps === null
       ? [
           '# would search for Redis servers (identified by their replies):',
           ...expectedServerLines(setup).map((line) => `#   ${line}`),
@@ -67,11 +62,13 @@ export async function planCommand(
           ...(now.length > 0 ? ['# current state:', ...now.map((line) => `#   ${line}`)] : []),
         ]
       : [
-          ...before.steps.flatMap(stepLines),
+          ...steps.flatMap(stepLines),
           '# would then find the resulting Redis pods, and apply its own app and observer',
         ]),
     ...(plan.load.clients
-      ? ['# would add a ConfigMap, a Service and a Deployment for each client, once Redis is whole']
+      ? [
+          '# would add a ConfigMap, a Service and a Deployment for each client, once Redis is healthy',
+        ]
       : []),
     ...(setup.upgrade?.changes ?? []).map((change) => `# upgrade: ${change}`),
     ...warnings.map((warning) => `# warning: ${warning}`),

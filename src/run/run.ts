@@ -1,5 +1,6 @@
 import { InterruptedError } from '../model/errors.ts';
 import { attemptScenario } from './attempt.ts';
+import { checkStart } from './check-plan.ts';
 import { conclude } from './conclude.ts';
 import { openRecords } from './evidence/records.ts';
 import { checkReportFolder } from './evidence/report-folder.ts';
@@ -13,12 +14,13 @@ import type { RunOptions, RunResult } from './run-options.ts';
 export async function runPlan(options: RunOptions): Promise<RunResult> {
   checkReportFolder(options.plan.reportDir);
   const prepared = await prepareRun(options);
+  const warnings = await checkStart(prepared.plan, prepared.setup, options.signal);
   const { clock, progress, baseline = null } = options;
   const records = openRecords({ ...prepared, clock, progress, baseline });
   // A full disk ends the run like an interruption: holds are released and everything that was
   // started is ended.
   const signal = AbortSignal.any([options.signal, records.disk]);
-  for (const text of [prepared.remark ?? [], prepared.leftOut].flat()) {
+  for (const text of [prepared.remark ?? [], prepared.leftOut, warnings].flat()) {
     records.recorder.record({ kind: 'note', text });
     records.progress.say(text);
   }

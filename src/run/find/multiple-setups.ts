@@ -19,7 +19,7 @@ const joinTimeoutMs = 15_000;
  * login, where the servers refuse ours
  */
 export async function refuseMultipleSetups(context: ObservedContext): Promise<void> {
-  if (separateSetups(context).length < 2) return;
+  if (runningSetups(context).length < 2) return;
   const { podMs } = startAllowance(workloadsOf(context.setup));
   const wait = {
     what: 'separate groups of servers to join',
@@ -30,7 +30,7 @@ export async function refuseMultipleSetups(context: ObservedContext): Promise<vo
   const throwRefused = watchRefusals(context);
   await waitExcludingStalls(context, wait, () => {
     throwRefused();
-    const { length } = separateSetups(context);
+    const { length } = runningSetups(context);
     return length < 2
       ? { done: true, value: undefined }
       : { done: false, seen: `${length} separate set-ups` };
@@ -44,7 +44,7 @@ export async function refuseMultipleSetups(context: ObservedContext): Promise<vo
 export function refuseUnjoinedSetups(
   context: Pick<RunContext, 'plan' | 'setup' | 'recorder'>,
 ): void {
-  const found = separateSetups(context);
+  const found = runningSetups(context);
   if (found.length < 2) return;
   throw new UsageError(
     `there are ${found.length} separate Redis set-ups, and a run tests one; name it by its selector:\n${multipleSetupsText(found, context.recorder.world)}`,
@@ -52,7 +52,7 @@ export function refuseUnjoinedSetups(
 }
 
 /** The separate set-ups that were found; empty when the plan names one. */
-function separateSetups({
+function runningSetups({
   plan,
   setup,
   recorder,
@@ -85,12 +85,27 @@ const commonAppLabels = [
 const transientLabels =
   /^(statefulset\.kubernetes\.io\/pod-name|apps\.kubernetes\.io\/pod-index|controller-revision-hash|pod-template-hash|redis-k8s-chaos\/.*)$/;
 
+type Labelled = Pick<PodState, 'labels'>;
+
 /** A `--selector KEY=VALUE` that matches all of these pods and none of the others. */
-export function selectorText(own: readonly PodState[], others: readonly PodState[]): string {
+export function selectorText(own: readonly Labelled[], others: readonly Labelled[]): string {
+  return selectorAdvice(selectorOf(own, others));
+}
+
+export function selectorAdvice(selector: string | null): string {
+  return selector === null
+    ? 'it has no label of its own, so give its pods one'
+    : `--selector ${selector}`;
+}
+
+/** The labels that all of these pods have and none of the others; null when there are none. */
+export function selectorOf(own: readonly Labelled[], others: readonly Labelled[]): string | null {
   const [first] = own;
   const common = Object.entries(first?.labels ?? {}).filter(
     ([key, value]) =>
-      !transientLabels.test(key) && own.every(({ labels }) => labels[key] === value),
+      !transientLabels.test(key) &&
+      !(key === 'app.kubernetes.io/managed-by' && value === 'redis-k8s-chaos') &&
+      own.every(({ labels }) => labels[key] === value),
   );
   const rank = (key: string) =>
     commonAppLabels.includes(key) ? commonAppLabels.indexOf(key) : commonAppLabels.length;
@@ -98,11 +113,9 @@ export function selectorText(own: readonly PodState[], others: readonly PodState
   const single = common
     .filter(([key, value]) => others.every(({ labels }) => labels[key] !== value))
     .toSorted(([a], [b]) => rank(a) - rank(b))[0];
-  if (single) return `--selector ${text(single)}`;
+  if (single) return text(single);
   const all = others.every(({ labels }) => common.some(([key, value]) => labels[key] !== value));
-  return common.length > 0 && all
-    ? `--selector ${common.map(text).join(',')}`
-    : 'it has no label of its own, so give its pods one';
+  return common.length > 0 && all ? common.map(text).join(',') : null;
 }
 
 function groupText(pods: ServerGroup, world: WorldState): string {

@@ -7,12 +7,11 @@ import { toolVersion } from '../../platform/tool-version.ts';
 import { buildSuite, type RowResult } from '../../report/suite/suite.ts';
 import { suiteMarkdown, suitePage } from '../../report/suite/suite-table.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
+import { checkPlan } from '../check-plan.ts';
 import { checkReportFolder, openReportFolder } from '../evidence/report-folder.ts';
 import { launch, newRunId } from '../launch.ts';
-import { chooseProvider, whereOf } from '../setup/open-provider.ts';
-import { prepareSetup } from '../setup/prepare.ts';
+import { chooseProvider } from '../setup/open-provider.ts';
 import { serversIn } from '../setup/servers/redis-service.ts';
-import { prepareSteps } from '../setup/steps/prepare-steps.ts';
 import { journalDir, openJournal } from '../undo/journal.ts';
 import type { Progress } from '../watch/progress.ts';
 import {
@@ -93,10 +92,7 @@ export async function runSuite(plan: Plan, options: SuiteOptions): Promise<Suite
 async function readFacts(base: Plan, id: string, signal: AbortSignal): Promise<SetupFacts> {
   // A delete without a hold suits every set-up and provider.
   const plan = planOf(base, { id, fault: defaultFault, hold: 'none' }, { failovers: 1 });
-  const where = await whereOf(plan, id, signal);
-  const setup = plan.setup.steps
-    ? (await prepareSteps(plan, id, where, { signal })).setup
-    : await prepareSetup(plan, id, where, { signal });
+  const { setup } = await checkPlan(plan, signal);
   const topology = setup.topology ?? (setup.sentinelPorts.size > 0 ? 'sentinel' : 'unknown');
   return {
     provider: await chooseProvider(plan, signal),

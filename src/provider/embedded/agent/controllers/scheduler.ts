@@ -4,15 +4,13 @@ import type { KubeNode } from '../store/objects.ts';
 import type { Pod } from '../store/pod-objects.ts';
 import type { ObjectStore } from '../store/store.ts';
 import {
-  inDomain,
-  isRepelled,
-  keepsAffinity,
-  nodePreference,
-  type Placed,
-  skewWith,
-  untolerated,
-  wantsNode,
-} from './scheduling-rules.ts';
+  counted,
+  nodeConflict,
+  podConflict,
+  spreadConflict,
+  unavailable,
+} from './scheduling-conflicts.ts';
+import { inDomain, nodePreference, openNodes, type Placed, skewsOf } from './scheduling-rules.ts';
 
 /** The node for a pod, or the reason why there is none yet, in the scheduler's words. */
 type Placement = { readonly node: string } | { readonly why: string };
@@ -60,58 +58,32 @@ function missingClaim(store: ObjectStore, pod: Pod): string | null {
   return null;
 }
 
-/** The texts are those of kube-scheduler's plug-ins. */
 function whyNot(
   store: ObjectStore,
   pod: Pod,
   node: KubeNode,
   nodes: readonly KubeNode[],
-  placed: Placed,
+  placed: Placed<Pod>,
 ): string | null {
-  const { name } = node.metadata;
-  if (node.spec.unschedulable) return 'node(s) were unschedulable';
-  const taint = untolerated(pod, node);
-  if (taint) return `node(s) had untolerated taint {${taint.key}: ${taint.value ?? ''}}`;
-  if (!wantsNode(pod, node)) return "node(s) didn't match Pod's node affinity/selector";
   const elsewhere = claimsOf(store, pod).some((claim) => {
     const home = claim.metadata.annotations[selectedNode];
-    return home !== undefined && home !== name;
+    return home !== undefined && home !== node.metadata.name;
   });
-  if (elsewhere) return 'node(s) had volume node affinity conflict';
-  const { podAntiAffinity } = pod.spec.affinity ?? {};
-  const far = podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
-  if (!keepsAffinity(pod, node, nodes, placed)) {
-    return "node(s) didn't match pod affinity rules";
-  }
-  if (far.some((term) => inDomain(term, node, nodes, placed) > 0)) {
-    return "node(s) didn't match pod anti-affinity rules";
-  }
-  if (isRepelled(pod, node, nodes, placed)) {
-    return "node(s) didn't satisfy existing pods anti-affinity rules";
-  }
-  const broken = skewsOf(pod, 'DoNotSchedule', node, nodes, placed).find(
-    ({ skew, maxSkew }) => skew > maxSkew,
+  return (
+    nodeConflict(pod, node) ??
+    (elsewhere ? 'node(s) had volume node affinity conflict' : null) ??
+    podConflict(pod, node, nodes, placed) ??
+    spreadConflict(pod, node, openNodes(pod, nodes), placed)
   );
-  if (broken === undefined) return null;
-  const missing = Number.isFinite(broken.skew) ? '' : ' (missing required label)';
-  return `node(s) didn't match pod topology spread constraints${missing}`;
-}
-
-function skewsOf(
-  pod: Pod,
-  when: 'DoNotSchedule' | 'ScheduleAnyway',
-  node: KubeNode,
-  nodes: readonly KubeNode[],
-  placed: Placed,
-) {
-  const open = nodes.filter((each) => wantsNode(pod, each) && !untolerated(pod, each));
-  return (pod.spec.topologySpreadConstraints ?? [])
-    .filter(({ whenUnsatisfiable = 'DoNotSchedule' }) => whenUnsatisfiable === when)
-    .map((one) => ({ maxSkew: one.maxSkew, skew: skewWith(pod, one, node, open, placed) }));
 }
 
 /** Compared from left to right; lower is better. */
-function costOf(pod: Pod, node: KubeNode, nodes: readonly KubeNode[], placed: Placed): number[] {
+function costOf(
+  pod: Pod,
+  node: KubeNode,
+  nodes: readonly KubeNode[],
+  placed: Placed<Pod>,
+): number[] {
   const podsOn = ({ metadata }: KubeNode) => placed.get(metadata.name) ?? [];
   const owner = pod.metadata.ownerReferences.find(({ controller }) => controller)?.uid;
   const siblingsOn = (some: readonly KubeNode[]) =>
@@ -128,7 +100,10 @@ function costOf(pod: Pod, node: KubeNode, nodes: readonly KubeNode[], placed: Pl
     );
   return [
     weightOf('podAntiAffinity') - weightOf('podAffinity') - nodePreference(pod, node),
-    skewsOf(pod, 'ScheduleAnyway', node, nodes, placed).reduce((sum, { skew }) => sum + skew, 0),
+    skewsOf(pod, 'ScheduleAnyway', node, openNodes(pod, nodes), placed).reduce(
+      (sum, { skew }) => sum + skew,
+      0,
+    ),
     siblingsOn([node]),
     siblingsOn(zoneNodes),
     podsOn(node).length,
@@ -140,7 +115,7 @@ function compare(a: readonly number[], b: readonly number[]): number {
   return place < 0 ? 0 : (a[place] ?? 0) - (b[place] ?? 0);
 }
 
-function placedPods(store: ObjectStore): Placed {
+function placedPods(store: ObjectStore): Placed<Pod> {
   const placed = new Map<string, Pod[]>();
   for (const pod of store.list('Pod')) {
     const { nodeName } = pod.spec;
@@ -160,14 +135,4 @@ function keepClaims(store: ObjectStore, pod: Pod, node: string): void {
     claim.metadata.annotations[selectedNode] = node;
     store.changed(claim);
   }
-}
-
-function counted(reasons: readonly string[]): string[] {
-  const counts = new Map<string, number>();
-  for (const reason of reasons) counts.set(reason, (counts.get(reason) ?? 0) + 1);
-  return [...counts].map(([reason, count]) => `${count} ${reason}`);
-}
-
-function unavailable(nodes: number, reasons: readonly string[]): string {
-  return `0/${nodes} nodes are available: ${reasons.join(', ')}.`;
 }

@@ -17,6 +17,10 @@ export interface NodeSelectorTerm {
 export interface PodAffinityTerm {
   topologyKey: string;
   labelSelector?: LabelSelector;
+  namespaces?: string[];
+  namespaceSelector?: LabelSelector;
+  matchLabelKeys?: string[];
+  mismatchLabelKeys?: string[];
 }
 
 interface PodAffinity {
@@ -42,6 +46,8 @@ export interface Affinity {
 export interface SpreadConstraint {
   maxSkew: number;
   minDomains?: number;
+  nodeAffinityPolicy?: 'Honor' | 'Ignore';
+  nodeTaintsPolicy?: 'Honor' | 'Ignore';
   matchLabelKeys?: string[];
   topologyKey: string;
   whenUnsatisfiable?: 'DoNotSchedule' | 'ScheduleAnyway';

@@ -1,5 +1,5 @@
 import type { KubeNode, Taint } from '../store/objects.ts';
-import type { Pod } from '../store/pod-objects.ts';
+import type { PodSpec } from '../store/pod-objects.ts';
 import { matchesSelector, satisfies } from '../store/selectors.ts';
 import type {
   NodeSelectorTerm,
@@ -8,8 +8,22 @@ import type {
   Toleration,
 } from './scheduling-objects.ts';
 
+/** As much of a pod as the rules read, so that they also apply to one that is only planned. */
+export interface SchedulablePod {
+  readonly metadata: { readonly labels: Readonly<Record<string, string>> };
+  readonly spec: Pick<
+    PodSpec,
+    'nodeSelector' | 'affinity' | 'tolerations' | 'topologySpreadConstraints'
+  >;
+}
+
+/** The same for a node. */
+export interface SchedulableNode extends Pick<KubeNode, 'spec'> {
+  readonly metadata: { readonly name: string; readonly labels: Readonly<Record<string, string>> };
+}
+
 /** The first taint that keeps a pod from being scheduled and that it does not tolerate. */
-export function untolerated(pod: Pod, node: KubeNode): Taint | undefined {
+export function untolerated(pod: SchedulablePod, node: SchedulableNode): Taint | undefined {
   const tolerations = pod.spec.tolerations ?? [];
   return (node.spec.taints ?? [])
     .filter(({ effect }) => effect !== 'PreferNoSchedule')
@@ -28,7 +42,7 @@ export function tolerates(toleration: Toleration, taint: Taint): boolean {
  * Checks `nodeSelector` and the required terms of `nodeAffinity`, one of which must hold
  * completely.
  */
-export function wantsNode(pod: Pod, node: KubeNode): boolean {
+export function wantsNode(pod: SchedulablePod, node: SchedulableNode): boolean {
   const { nodeSelector = {}, affinity } = pod.spec;
   const { labels } = node.metadata;
   const terms =
@@ -40,7 +54,7 @@ export function wantsNode(pod: Pod, node: KubeNode): boolean {
 }
 
 /** How well a node matches the preferred terms of `nodeAffinity`. */
-export function nodePreference(pod: Pod, node: KubeNode): number {
+export function nodePreference(pod: SchedulablePod, node: SchedulableNode): number {
   const preferred =
     pod.spec.affinity?.nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
   return preferred.reduce(
@@ -50,7 +64,7 @@ export function nodePreference(pod: Pod, node: KubeNode): number {
 }
 
 /** An empty term matches no node. */
-function matchesTerm(term: NodeSelectorTerm, node: KubeNode): boolean {
+function matchesTerm(term: NodeSelectorTerm, node: SchedulableNode): boolean {
   const { matchExpressions = [], matchFields = [] } = term;
   if (matchExpressions.length + matchFields.length === 0) return false;
   const { labels, name } = node.metadata;
@@ -61,13 +75,13 @@ function matchesTerm(term: NodeSelectorTerm, node: KubeNode): boolean {
 }
 
 /** The pods that already have a node, by its name. */
-export type Placed = ReadonlyMap<string, readonly Pod[]>;
+export type Placed<P = SchedulablePod> = ReadonlyMap<string, readonly P[]>;
 
 /** The pods that a term of pod (anti-)affinity matches in a node's topology domain. */
 export function inDomain(
   term: Pick<PodAffinityTerm, 'topologyKey' | 'labelSelector'>,
-  node: KubeNode,
-  nodes: readonly KubeNode[],
+  node: SchedulableNode,
+  nodes: readonly SchedulableNode[],
   placed: Placed,
 ): number {
   const { topologyKey, labelSelector } = term;
@@ -79,7 +93,10 @@ export function inDomain(
     .filter((pod) => labelSelector && matchesSelector(labelSelector, pod.metadata.labels)).length;
 }
 
-function selects({ labelSelector }: Pick<PodAffinityTerm, 'labelSelector'>, pod: Pod): boolean {
+export function selects(
+  { labelSelector }: Pick<PodAffinityTerm, 'labelSelector'>,
+  pod: SchedulablePod,
+): boolean {
   return labelSelector !== undefined && matchesSelector(labelSelector, pod.metadata.labels);
 }
 
@@ -88,9 +105,9 @@ function selects({ labelSelector }: Pick<PodAffinityTerm, 'labelSelector'>, pod:
  * no pod to join yet, so it may go to any node that has the topology keys.
  */
 export function keepsAffinity(
-  pod: Pod,
-  node: KubeNode,
-  nodes: readonly KubeNode[],
+  pod: SchedulablePod,
+  node: SchedulableNode,
+  nodes: readonly SchedulableNode[],
   placed: Placed,
 ): boolean {
   const terms =
@@ -106,9 +123,9 @@ export function keepsAffinity(
 
 /** Whether the required anti-affinity of a pod that already runs keeps this one from the node. */
 export function isRepelled(
-  pod: Pod,
-  node: KubeNode,
-  nodes: readonly KubeNode[],
+  pod: SchedulablePod,
+  node: SchedulableNode,
+  nodes: readonly SchedulableNode[],
   placed: Placed,
 ): boolean {
   const { labels } = node.metadata;
@@ -131,11 +148,11 @@ export function isRepelled(
  * How many more pods the node's domain would have than the emptiest one, with this pod in it.
  * Infinite for a node without the topology key.
  */
-export function skewWith(
-  pod: Pod,
+function skewWith(
+  pod: SchedulablePod,
   constraint: SpreadConstraint,
-  node: KubeNode,
-  nodes: readonly KubeNode[],
+  node: SchedulableNode,
+  nodes: readonly SchedulableNode[],
   placed: Placed,
 ): number {
   const { topologyKey, labelSelector, matchLabelKeys = [], minDomains = 1 } = constraint;
@@ -153,4 +170,25 @@ export function skewWith(
       ? 0
       : Math.min(...labelled.map((each) => inDomain(term, each, nodes, placed)));
   return inDomain(term, node, nodes, placed) + (selects(term, pod) ? 1 : 0) - fewest;
+}
+
+/** The nodes that a pod may use, whichever pods are on them. */
+export function openNodes(
+  pod: SchedulablePod,
+  nodes: readonly SchedulableNode[],
+): readonly SchedulableNode[] {
+  return nodes.filter((each) => wantsNode(pod, each) && !untolerated(pod, each));
+}
+
+/** The skew of each of a pod's constraints of one kind, over the domains of `nodes`. */
+export function skewsOf(
+  pod: SchedulablePod,
+  when: 'DoNotSchedule' | 'ScheduleAnyway',
+  node: SchedulableNode,
+  nodes: readonly SchedulableNode[],
+  placed: Placed,
+): readonly { readonly maxSkew: number; readonly skew: number }[] {
+  return (pod.spec.topologySpreadConstraints ?? [])
+    .filter(({ whenUnsatisfiable = 'DoNotSchedule' }) => whenUnsatisfiable === when)
+    .map((one) => ({ maxSkew: one.maxSkew, skew: skewWith(pod, one, node, nodes, placed) }));
 }
