@@ -38,8 +38,10 @@ export async function verifyPatch(
 ): Promise<Verification> {
   const paths = plan.setup.manifests ?? '';
   try {
-    const given = await manifestsOf(paths, { signal });
-    const patched = new Map([...texts].map(([file, text]) => [file, parseManifests(text, file)]));
+    const { onlyRedis = false } = plan.setup;
+    const parsing = onlyRedis ? 'lenient' : 'strict';
+    const given = await manifestsOf(paths, { signal }, onlyRedis);
+    const patched = new Map([...texts].map(([file, text]) => [file, parseManifests(text, file, parsing)]));
     const objects = given.objects.map(
       (object) =>
         patched

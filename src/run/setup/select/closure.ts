@@ -12,9 +12,9 @@ import {
   selectorOf,
   unattachedObjects,
 } from './attached-objects.ts';
-import { namedObjects, podReferences } from './named-objects.ts';
+import { namedObjects, needsDriver, podReferences } from './named-objects.ts';
 import { selectedExactlyBy } from './pod-selectors.ts';
-import { isBatch, isWorkload, type SourceIndex, textsIn } from './source-index.ts';
+import { isBatch, isEncrypted, isWorkload, type SourceIndex, textsIn } from './source-index.ts';
 import { type Core, isUnfilled, makersOf, supportingWorkloads } from './supporting-workloads.ts';
 
 export interface ClosureOptions {
@@ -24,7 +24,7 @@ export interface ClosureOptions {
   readonly keep?: readonly string[];
   /** Whether the run evicts pods, so that every pod which a budget counts matters. */
   readonly evicts?: boolean;
-  /** Whether a controller for this custom resource may run where the set-up is deployed. */
+  /** Whether a controller for this custom resource, class or volume may run where the set-up is deployed. */
   readonly isServed?: (resource: KubeObject) => boolean;
 }
 
@@ -110,11 +110,11 @@ export function closureOf(
     }
   };
   add(own);
-  add(called(keep));
+  add(called(keep).filter((one) => !isEncrypted(one)));
   for (const server of core.servers) add(unattachedObjects(index, server, core.ports));
   addApps(called(include));
   for (const object of queue) {
-    add(namedObjects(index, object).filter((one) => !('sops' in one)));
+    add(namedObjects(index, object).filter((one) => !needsDriver(index, one) || isServed(one)));
     if (isWorkload(object) || isCustomResource(object)) addSuppliers(object);
     if (isWorkload(object) || own.has(object)) addAround(object);
     if (object.kind === 'Service') {

@@ -193,3 +193,19 @@ function ofCustomResource(index: SourceIndex, resource: KubeObject): readonly Ku
       .filter(({ spec }) => asMap(spec).group === groupOf(resource)),
   ];
 }
+
+/** Whether it is a class or a volume that works only with storage outside the cluster's nodes. */
+export function needsDriver(index: SourceIndex, object: KubeObject): boolean {
+  const isOnNode = ({ spec }: KubeObject): boolean => 'hostPath' in asMap(spec) || 'local' in asMap(spec);
+  if (object.kind === 'PersistentVolume') {
+    // A claim that names its volume is bound to no other.
+    const isNamed = index
+      .ofKind(object, 'PersistentVolumeClaim')
+      .some(({ spec }) => asMap(spec).volumeName === object.metadata.name);
+    return !isOnNode(object) && !isNamed;
+  }
+  if (object.kind !== 'StorageClass') return false;
+  return !index
+    .ofKind(object, 'PersistentVolume')
+    .some((one) => isOnNode(one) && asMap(one.spec).storageClassName === object.metadata.name);
+}

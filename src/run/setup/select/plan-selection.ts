@@ -11,7 +11,7 @@ import { closestName } from '../../../model/suggestion.ts';
 import { isCalled } from './closure.ts';
 import { podReferences } from './named-objects.ts';
 import { type SelectOptions, selectRedis } from './select-redis.ts';
-import { groupOf, isWorkload } from './source-index.ts';
+import { groupOf, isWorkload, textsIn } from './source-index.ts';
 
 /** What exists before a set-up is applied. */
 export interface Surroundings {
@@ -102,6 +102,7 @@ function optionsOf(
   const served = ofSteps
     .filter(({ kind }) => kind === 'CustomResourceDefinition')
     .map(({ spec }) => asMap(spec).group);
+  const inSteps = (name: unknown): boolean => typeof name === 'string' && textsIn(ofSteps).some((text) => text.includes(name));
   return {
     selector: setup.selector,
     container: setup.container,
@@ -117,8 +118,8 @@ function optionsOf(
       // What runs already gets its new version, even if that no longer has to do with Redis.
       ...(previous?.objects ?? []).map(({ kind, metadata }) => `${kind}/${metadata.name}`),
     ],
-    evicts: JSON.stringify(faults).includes('"node-drain"'),
-    isServed: (resource) => provider.name === 'kubeconfig' || served.includes(groupOf(resource)),
+    evicts: textsIn(faults).includes('node-drain'),
+    isServed: (resource) => provider.name === 'kubeconfig' || served.includes(groupOf(resource)) || inSteps(resource.provisioner),
   };
 }
 

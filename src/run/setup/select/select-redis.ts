@@ -5,7 +5,7 @@ import { redisPort, sentinelPort } from '../servers/server-container.ts';
 import { serverWorkloads } from '../servers/workloads.ts';
 import { redisWord } from './attached-objects.ts';
 import { type ClosureOptions, closureOf } from './closure.ts';
-import { groupOf, indexSource, type SourceIndex } from './source-index.ts';
+import { groupOf, indexSource, isEncrypted, type SourceIndex } from './source-index.ts';
 import type { Core } from './supporting-workloads.ts';
 
 export interface SelectOptions extends ClosureOptions {
@@ -35,8 +35,9 @@ export function selectRedis(
   objects: readonly KubeObject[],
   options: SelectOptions = {},
 ): Selection {
-  const index = indexSource(objects, options.ignoresNamespaces);
-  const core = coreOf(index, objects, options);
+  const plain = objects.filter((object) => !isEncrypted(object));
+  const index = indexSource(plain, options.ignoresNamespaces);
+  const core = coreOf(index, plain, options);
   const { kept, remarks } = closureOf(index, objects, core, options);
   return {
     kept: objects.filter((object) => kept.has(object)),

@@ -48,6 +48,11 @@ export function isWorkload(object: KubeObject): boolean {
   return podTemplatePath(object) !== null;
 }
 
+/** SOPS encrypts values, so nothing can be read from such a ConfigMap or Secret. */
+export function isEncrypted({ kind, sops }: KubeObject): boolean {
+  return isMap(sops) && (kind === 'Secret' || kind === 'ConfigMap');
+}
+
 /** Whether its pods end. */
 export function isBatch({ kind, metadata }: KubeObject): boolean {
   const isHook = 'helm.sh/hook' in asMap(metadata.annotations);

@@ -8,6 +8,7 @@ import type { KubeObject } from '../../../model/kube-object.ts';
 import type { AwaitedObject, Plan, SetupStep } from '../../../model/plan.ts';
 import { usualCondition } from '../../../plan/codec/setup-steps.ts';
 import type { StepChart } from '../chart/release-steps.ts';
+import { selectForPlan } from '../select/plan-selection.ts';
 import type { Setup } from '../setup.ts';
 import { manifestsOf, type Where } from '../source.ts';
 
@@ -41,12 +42,12 @@ export async function prepareSteps(
   const own: SetupStep = { ...settings, ...(manifests && { manifests }), ...(chart && { chart }) };
   const loaded: (Omit<PreparedStep, 'namespace'> &
     Loaded & { readonly wanted?: string | undefined })[] = [];
+  let leftOut: readonly KubeObject[] | undefined;
   for (const [index, step] of [...given, own].entries()) {
     const wanted = step.namespace;
-    const { objects, ...rest } = await objectsOf(
-      step,
-      wanted ?? plan.provider.namespace ?? where.namespace,
-    );
+    const isPartial = step === own && plan.setup.onlyRedis === true;
+    const whole = await objectsOf(step, wanted ?? plan.provider.namespace ?? where.namespace, isPartial);
+    const { objects, ...rest } = isPartial ? selected(whole) : whole;
     const what = step.manifests?.replaceAll('\n', ', ') ?? step.chart ?? step.command;
     loaded.push({
       called: step === own ? 'the set-up' : `step ${index + 1} (${what})`,
@@ -80,11 +81,26 @@ export async function prepareSteps(
   const objects = steps.flatMap((step) => step.objects);
   const pending = pendingSetup(plan, { namespace: runNamespace, objects, remarks: [...remarks] });
   const releases = loaded.flatMap(({ rendered }) => rendered?.release ?? []);
-  return { steps, setup: { ...pending, releases } };
+  return { steps, setup: { ...pending, releases, ...(leftOut && { leftOut }) } };
 
-  async function objectsOf(step: SetupStep, inNamespace: string): Promise<Loaded> {
+  /** The steps are prerequisites, so only the set-up itself loses objects. */
+  function selected({ objects: all, remarks: said, rendered }: Loaded): Loaded {
+    const ofSteps = loaded.flatMap((step) => step.objects);
+    const files = all.filter((object) => !rendered?.objects.includes(object));
+    const selection = selectForPlan(plan, files, rendered ?? null, { ofSteps });
+    const { beside, chart: part } = selection;
+    leftOut = selection.leftOut;
+    const ofFiles = said.filter((remark) => !rendered?.remarks.includes(remark));
+    return {
+      objects: [...beside, ...(part?.objects ?? [])],
+      remarks: [...(part?.remarks ?? []), ...ofFiles, ...selection.remarks],
+      ...(part && { rendered: part }),
+    };
+  }
+
+  async function objectsOf(step: SetupStep, inNamespace: string, isPartial: boolean): Promise<Loaded> {
     const none = { objects: [], remarks: [] };
-    const files = step.manifests === undefined ? none : await manifestsOf(step.manifests, search);
+    const files = step.manifests === undefined ? none : await manifestsOf(step.manifests, search, isPartial);
     if (step.chart === undefined) return files;
     const known = where.capabilities ?? { kubeVersion: null };
     const defined = loaded.flatMap(({ objects }) => objects.flatMap(definedApis));
