@@ -33,7 +33,13 @@ export function checkedObjects(objects: readonly KubeObject[]): KubeObject[] {
 }
 
 export function validateObject(object: KubeObject): void {
-  if (isMap(object.sops)) throw objectError(object, ['sops'], 'is encrypted with SOPS, and nothing is decrypted here; with --only-redis a password gets a stand-in on kind and embedded, or else pass the decrypted manifests', 'key');
+  if (isMap(object.sops))
+    throw objectError(
+      object,
+      ['sops'],
+      'is encrypted with SOPS, and nothing is decrypted here; with --only-redis a password gets a stand-in on kind and embedded, or else pass the decrypted manifests',
+      'key',
+    );
   const type = typeOfKind(object.apiVersion, object.kind);
   if (type === null) {
     const proper = properApiVersion(object.apiVersion, object.kind);

@@ -13,6 +13,7 @@ import { hideChartSecrets } from '../run/evidence/chart-secrets.ts';
 import { redactor } from '../run/evidence/redact.ts';
 import { secretsOf } from '../run/evidence/secrets.ts';
 import { planFrom, readPlan } from '../run/setup/plan-from.ts';
+import { selectionRemarks } from '../run/setup/select/plan-selection.ts';
 import { serverWorkloads } from '../run/setup/servers/workloads.ts';
 import { objectsOf } from '../run/setup/source.ts';
 import { prepareSteps } from '../run/setup/steps/prepare-steps.ts';
@@ -33,7 +34,7 @@ export async function lint(
   const plan = await sourcePlan(planPath, flags, signal);
   const { setup } = plan;
   const where = { namespace: 'default', clusterScoped: 'allow' } as const;
-  const { objects } = setup.steps
+  const { objects, remarks } = setup.steps
     ? (await prepareSteps(plan, 'r0', where, { signal })).setup
     : await objectsOf(plan, where, { signal });
   const result = lintObjects(objects, {
@@ -52,6 +53,7 @@ export async function lint(
     );
   }
   const isNamed = !isShipped(setup) || planPath !== null || flags.values.topology !== undefined;
+  if (setup.onlyRedis) return { ...result, selection: selectionRemarks(remarks) };
   return isNamed ? result : { ...result, isDefaultSource: true };
 }
 
@@ -81,6 +83,7 @@ function runCommandOf(
   const words = sourceFieldIds.flatMap((id) => {
     if (values[id] === undefined) return [];
     const value = id === 'set' || id === 'setString' ? setup[id] : values[id];
+    if (typeof value === 'boolean') return value ? [`--${planField(id).flag}`] : [];
     const texts = id === 'manifests' ? String(value).split('\n') : [value].flat();
     return texts.flatMap((text) => [`--${planField(id).flag}`, String(text)]);
   });

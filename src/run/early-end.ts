@@ -3,8 +3,14 @@ import type { Violation } from '../model/violation.ts';
 import { NoCounterFound } from '../workload/driver.ts';
 import { InsufficientLoad, type RunContext, SetupBroken } from './context.ts';
 import { missingSecretError } from './setup/login/secret-references.ts';
+import { WorkloadBroken, withBlockingWorkload } from './setup/start/other-workloads.ts';
 import { withScriptCause } from './setup/start/script-cause.ts';
 import { withOperatorLog } from './setup/steps/operator-logs.ts';
+
+type EndContext = Pick<
+  RunContext,
+  'provider' | 'signal' | 'setup' | 'recorder' | 'plan' | 'redact'
+>;
 
 /** Whether the scenario ended early for a reason that is itself a result. */
 export function isRunOutcome(error: unknown): boolean {
@@ -16,10 +22,11 @@ export function isRunOutcome(error: unknown): boolean {
  * one and leaves the pod list stale, so a failed wait is a result only if the API server answers.
  * @returns the provider's error if it does not; else `error`
  */
-export async function rootCauseOfEnd(
-  error: unknown,
-  context: Pick<RunContext, 'provider' | 'signal' | 'setup' | 'recorder' | 'plan' | 'redact'>,
-): Promise<unknown> {
+export async function rootCauseOfEnd(error: unknown, context: EndContext): Promise<unknown> {
+  return withBlockingWorkload(await causeOf(error, context), context.plan, context.setup);
+}
+
+async function causeOf(error: unknown, context: EndContext): Promise<unknown> {
   const { provider, signal, setup, recorder } = context;
   if (!isRunOutcome(error)) return error;
   const pods = [...recorder.world.pods.values()].map(({ pod }) => pod);
@@ -58,6 +65,11 @@ export function recordEnd(
     return;
   }
   const message = describeError(error);
-  recorder.record({ kind: eventKindOf(error), message, ...violationsField(error) });
+  recorder.record({
+    kind: eventKindOf(error),
+    message,
+    ...violationsField(error),
+    ...(error instanceof WorkloadBroken && { workload: error.workload }),
+  });
   if (error instanceof SetupBroken) progress.say(`the set-up is broken: ${message}`);
 }

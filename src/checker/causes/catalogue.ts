@@ -45,7 +45,8 @@ export function withCause(finding: Finding, context: CauseContext): Finding {
   for (const { id, explanation, matches } of candidates) {
     const match = matches(finding.symptoms ?? [], context);
     if (match === false) continue;
-    const fix = fixOf(causeFixes[id], context);
+    const { blocking } = context;
+    const fix = { ...fixOf(causeFixes[id], context), ...(blocking && { place: blocking.place }) };
     const text = match === true ? explanation : `${explanation}. ${match}`;
     return { ...finding, cause: { id }, why: `${text}. ${fix.summary}`, explanation: text, fix };
   }

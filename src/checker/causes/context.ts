@@ -1,4 +1,5 @@
 import type { Span } from '../../model/duration.ts';
+import type { BlockingWorkload } from '../../model/event/lifecycle.ts';
 import { masteredShards } from '../../model/fault.ts';
 import type { Finding } from '../../model/finding.ts';
 import type { Violation } from '../../model/violation.ts';
@@ -65,6 +66,8 @@ export interface CauseContext extends FixContext {
   readonly unfenced: boolean;
   /** How the replicas that this fault promoted differed from their masters. */
   readonly promotedDifferences: readonly PromotedDifference[];
+  /** The workload without a server that ended the start; null for any other finding. */
+  readonly blocking: BlockingWorkload | null;
   /** The clients that a server should have rejected and did not. */
   readonly accepted: readonly ('no-password' | 'no-tls')[];
 }
@@ -127,6 +130,10 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     unfenced: snapshots.some(({ fencedAfterMs }) => fencedAfterMs === null),
     ...fixContext(run, fault),
     promotedDifferences: fault ? promotedDifferences(run, fault) : [],
+    blocking:
+      finding.id === 'topology-formed' && run.faults.length === 0
+        ? (ofKind(run.events, 'broken')[0]?.workload ?? null)
+        : null,
     accepted: ofKind(run.events, 'refusal')
       .filter(({ refused }) => !refused)
       .map(({ client }) => (client === 'plain' ? 'no-tls' : 'no-password')),

@@ -41,6 +41,13 @@ export const startCauses: readonly Cause[] = [
     },
   },
   {
+    id: 'other-workload-does-not-start',
+    checks,
+    evidence: 'The run ended on the pods of a workload that Redis does not need',
+    explanation: 'A workload beside Redis does not start, so no fault was injected',
+    matches: (_, { blocking }) => blocking?.isNeeded === false && `It is ${blocking.name}`,
+  },
+  {
     id: 'maxmemory-reached',
     checks,
     evidence: 'Writes fail with OOM before the fault',

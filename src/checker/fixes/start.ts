@@ -9,6 +9,13 @@ export const startFixes = {
     snippet: shell('dos2unix start.sh', "echo '*.sh text eol=lf' >> .gitattributes"),
     at: ['crlf-script'],
   },
+  'other-workload-does-not-start': {
+    summary:
+      'Leave it out with --only-redis (in a plan, setup.onlyRedis), or give it what it needs to start',
+    snippet: null,
+    // The event that ended the run has the workload's place.
+    at: [],
+  },
   'maxmemory-reached': {
     summary:
       'Raise maxmemory (replication buffers count too), or choose a maxmemory-policy that evicts',

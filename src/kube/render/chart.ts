@@ -74,6 +74,8 @@ export interface RenderedChart {
   readonly isLive: boolean;
   /** The hooks for an upgrade, a deletion or a test. */
   readonly laterHooks: readonly KubeObject[];
+  /** What it had before `--only-redis` chose among it. */
+  readonly whole?: Pick<RenderedChart, 'objects' | 'crds' | 'laterHooks'>;
   /** Which chart it is, and how the result differs from an installation; one line each. */
   readonly remarks: readonly string[];
 }

@@ -1,3 +1,4 @@
+import type { Place } from '../fix.ts';
 import type { TopologyName } from '../plan.ts';
 import type { Violation } from '../violation.ts';
 
@@ -80,6 +81,17 @@ interface BrokenEvent {
   readonly message: string;
   /** The last violations; left out when the run gave up for another reason, and by old versions. */
   readonly wrong?: readonly Violation[];
+  /** Left out when the servers or no single workload are to blame, and by old versions. */
+  readonly workload?: BlockingWorkload;
+}
+
+/** A workload without a server whose pods did not start. */
+export interface BlockingWorkload {
+  /** `Deployment shop` */
+  readonly name: string;
+  readonly place: Place;
+  /** False when `--only-redis` would leave it out. */
+  readonly isNeeded: boolean;
 }
 
 /** The cluster, an image, the disk or the tool itself ended the run, so the verdict is `error`. */

@@ -41,7 +41,9 @@ export async function verifyPatch(
     const { onlyRedis = false } = plan.setup;
     const parsing = onlyRedis ? 'lenient' : 'strict';
     const given = await manifestsOf(paths, { signal }, onlyRedis);
-    const patched = new Map([...texts].map(([file, text]) => [file, parseManifests(text, file, parsing)]));
+    const patched = new Map(
+      [...texts].map(([file, text]) => [file, parseManifests(text, file, parsing)]),
+    );
     const objects = given.objects.map(
       (object) =>
         patched

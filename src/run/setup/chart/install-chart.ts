@@ -58,8 +58,10 @@ export async function installChart(context: RunContext, where: Where): Promise<R
     setup.applied,
   );
   const target = { rendered: offline, namespace, finish };
-  const { installer, chart } = await renderForInstall(context, target, all, first);
-  if (chart !== offline) await prepare(chart);
+  const { installer, chart: live } = await renderForInstall(context, target, all, first);
+  if (live !== offline) await prepare(live);
+  // Helm renders the whole chart, and installs only what the set-up has kept of it.
+  const { chart = live } = setup;
   if (installer === null) {
     const hooks = await runPreInstallHooks(context, among(setup.applied, offline.objects));
     const created = new Set([...first, ...hooks].map(nameOf));
@@ -95,7 +97,9 @@ export async function installChart(context: RunContext, where: Where): Promise<R
       installation: {
         created: new Set([...first, ...objects].map(nameOf)),
         finished: () => run.wait(),
-        ...(typeof next === 'object' && { upgrade: (rolledOut) => upgrade(next, rolledOut) }),
+        ...(typeof next === 'object' && {
+          upgrade: (rolledOut) => upgrade(setup.upgrade?.chart ?? next, rolledOut),
+        }),
         [Symbol.asyncDispose]: () => run[Symbol.asyncDispose](),
       },
     };

@@ -1,7 +1,19 @@
 import { rememberChartOrigins } from '../../../kube/helm/chart-origin.ts';
-import { networkTrouble } from '../../../kube/helm/helm-program.ts';
-import { canInstall, helmFor, renderOnCluster, runRelease } from '../../../kube/helm/release.ts';
-import { chartError, type RenderedChart, renderedChart } from '../../../kube/render/chart.ts';
+import { type HelmResult, networkTrouble } from '../../../kube/helm/helm-program.ts';
+import {
+  type ClusterHelm,
+  canInstall,
+  helmFor,
+  renderOnCluster,
+  runRelease,
+} from '../../../kube/helm/release.ts';
+import {
+  chartError,
+  type Release,
+  type RenderedChart,
+  renderedChart,
+  runOnChart,
+} from '../../../kube/render/chart.ts';
 import { hookEvents } from '../../../kube/render/chart-hooks.ts';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
@@ -55,7 +67,7 @@ export async function openInstaller(
       if (command === 'install' && (await provider.list('Secret', records, signal)).length > 0) {
         return `namespace ${namespace} has a release of that name already`;
       }
-      const { stdout, error } = await renderOnCluster(helm, command, release);
+      const { stdout, error } = await renderLive(helm, command, release);
       if (error === null) {
         const rendered = renderedChart(release, `${stdout}\n---\n${definitions}`, helm);
         await rememberChartOrigins(helm, release, stdout, rendered.objects);
@@ -112,6 +124,28 @@ export async function openInstaller(
       };
     },
   };
+}
+
+/**
+ * Helm's dry run checks every object against the cluster, also those that `--only-redis` leaves out.
+ * If that fails, `helm template` renders with the cluster's answers to `lookup` and checks nothing.
+ * The objects that are kept are checked when Helm installs them.
+ */
+async function renderLive(
+  helm: ClusterHelm,
+  command: Command,
+  release: Release,
+): Promise<HelmResult> {
+  const result = await renderOnCluster(helm, command, release);
+  const isOfObjects =
+    /unable to build kubernetes objects|exists and cannot be imported|could not get information about the resource/;
+  if (!release.partial || !isOfObjects.test(result.error ?? '')) return result;
+  return runOnChart(helm, 'template', release, [
+    ...helm.flags,
+    ...release.partial.flags,
+    '--dry-run=server',
+    ...(command === 'upgrade' ? ['--is-upgrade'] : []),
+  ]);
 }
 
 /** RBAC's wording; a quota or an immutable field is "forbidden" too. */

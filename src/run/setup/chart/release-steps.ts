@@ -11,6 +11,8 @@ import { awaitDefinitions, type Installer, openInstaller, renderedInstead } from
 export interface StepChart {
   readonly rendered: RenderedChart;
   readonly namespace: string;
+  /** Only with `--only-redis`: what is kept of the chart when Helm has rendered it again. */
+  readonly select?: (live: RenderedChart) => RenderedChart;
   /** Gives objects the run's labels and images. */
   readonly finish: (objects: readonly KubeObject[]) => readonly KubeObject[];
 }
@@ -77,7 +79,7 @@ export async function applyFirst(
 /** The chart as Helm would install it now; without an installer, as it was rendered before. */
 export async function renderForInstall(
   context: ChartContext,
-  { rendered: offline, namespace, finish }: StepChart,
+  { rendered: offline, namespace, finish, select }: StepChart,
   all: readonly KubeObject[],
   applied: readonly KubeObject[],
 ): Promise<{ readonly installer: Installer | null; readonly chart: RenderedChart }> {
@@ -97,7 +99,9 @@ export async function renderForInstall(
   }
   await awaitDefinitions(context, applied);
   const chart = await installer.render('install', offline);
-  return typeof chart === 'string' ? instead(chart) : { installer, chart };
+  return typeof chart === 'string'
+    ? instead(chart)
+    : { installer, chart: select?.(chart) ?? chart };
 }
 
 /** What Helm gets of a chart: all but `crds/` and the hooks that no run triggers. */

@@ -58,8 +58,7 @@ export function closureOf(
   const addApps = (objects: readonly KubeObject[], why?: string): void => {
     for (const object of objects.filter((one) => !kept.has(one))) {
       apps.add(object);
-      if (why)
-        remarks.add(`${objectName(object)} is deployed in spite of --only-redis, because ${why}`);
+      if (why) remarks.add(`--only-redis keeps ${objectName(object)}, because ${why}`);
     }
     add(objects);
   };
@@ -104,7 +103,7 @@ export function closureOf(
       } else if (!isCustomResource(object) || isServed(object)) add([object]);
       else if (own.has(workload)) {
         remarks.add(
-          `${objectName(object)} may apply to Redis's pods, and is left out because nothing installs its controller; its effect is not tested`,
+          `--only-redis leaves out ${objectName(object)} because nothing installs its controller; it may apply to Redis's pods, and its effect is not tested`,
         );
       }
     }

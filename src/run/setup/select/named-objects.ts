@@ -196,7 +196,8 @@ function ofCustomResource(index: SourceIndex, resource: KubeObject): readonly Ku
 
 /** Whether it is a class or a volume that works only with storage outside the cluster's nodes. */
 export function needsDriver(index: SourceIndex, object: KubeObject): boolean {
-  const isOnNode = ({ spec }: KubeObject): boolean => 'hostPath' in asMap(spec) || 'local' in asMap(spec);
+  const isOnNode = ({ spec }: KubeObject): boolean =>
+    'hostPath' in asMap(spec) || 'local' in asMap(spec);
   if (object.kind === 'PersistentVolume') {
     // A claim that names its volume is bound to no other.
     const isNamed = index

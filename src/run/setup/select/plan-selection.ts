@@ -38,9 +38,10 @@ interface PlanSelection {
 export function selectForPlan(
   plan: Plan,
   manifests: readonly KubeObject[],
-  chart: RenderedChart | null,
+  rendered: RenderedChart | null,
   surroundings: Surroundings,
 ): PlanSelection {
+  const chart = rendered && { ...rendered, ...rendered.whole };
   const { previous, ofSteps = [] } = surroundings;
   const own = [...manifests, ...(chart?.objects ?? [])];
   const hooks = chart?.laterHooks ?? [];
@@ -56,13 +57,13 @@ export function selectForPlan(
   const inherited = inheritedObjects(own, selection.kept, previous?.leftOut ?? [], chart);
   const others = new Set(leftOut.map(objectName));
   const hookRemarks = hooks.filter((hook) => !isKept(hook)).map(skippedHookRemark);
-  const label =
-    previous === undefined ? '--only-redis' : 'in the set-up to upgrade to, --only-redis';
+  const label = previous === undefined ? '' : ', of the set-up to upgrade to,';
   const isSame = leftOutText(previous?.leftOut ?? []) === leftOutText(leftOut);
   return {
     beside: checkedObjects([...inherited, ...manifests.filter(isKept)]),
     chart: chart && {
       ...chart,
+      whole: { objects: chart.objects, crds: chart.crds, laterHooks: hooks },
       objects: checkedObjects(chart.objects.filter(isKept)),
       crds: chart.crds.filter((definition) => !others.has(objectName(definition))),
       laterHooks: hooks.filter(isKept),
@@ -70,7 +71,7 @@ export function selectForPlan(
     },
     leftOut,
     remarks: [
-      ...(isSame && previous ? [] : [`${label} leaves out ${leftOutText(leftOut)}`]),
+      ...(isSame && previous ? [] : [`--only-redis leaves out${label} ${leftOutText(leftOut)}`]),
       ...selection.remarks,
     ],
   };
@@ -85,6 +86,16 @@ export function keptBeside(
   const options = { ...optionsOf(plan, {}), ignoresNamespaces: true };
   const { kept } = selectRedis([...manifests, ...(chart?.objects ?? [])], options);
   return kept.filter((object) => manifests.includes(object));
+}
+
+/** What `--only-redis` would leave out of a plan that does not have it. */
+export function wouldLeaveOut(plan: Plan, objects: readonly KubeObject[]): readonly KubeObject[] {
+  return selectRedis(objects, optionsOf(plan, {})).leftOut;
+}
+
+/** Those of a set-up's remarks that say what was selected. */
+export function selectionRemarks(remarks: readonly string[]): readonly string[] {
+  return remarks.filter((remark) => /^--only-redis (leaves out|keeps)\b/.test(remark));
 }
 
 function namesNextSetup({ faults }: Plan): boolean {
@@ -102,7 +113,8 @@ function optionsOf(
   const served = ofSteps
     .filter(({ kind }) => kind === 'CustomResourceDefinition')
     .map(({ spec }) => asMap(spec).group);
-  const inSteps = (name: unknown): boolean => typeof name === 'string' && textsIn(ofSteps).some((text) => text.includes(name));
+  const inSteps = (name: unknown): boolean =>
+    typeof name === 'string' && textsIn(ofSteps).some((text) => text.includes(name));
   return {
     selector: setup.selector,
     container: setup.container,
@@ -119,7 +131,10 @@ function optionsOf(
       ...(previous?.objects ?? []).map(({ kind, metadata }) => `${kind}/${metadata.name}`),
     ],
     evicts: textsIn(faults).includes('node-drain'),
-    isServed: (resource) => provider.name === 'kubeconfig' || served.includes(groupOf(resource)) || inSteps(resource.provisioner),
+    isServed: (resource) =>
+      provider.name === 'kubeconfig' ||
+      served.includes(groupOf(resource)) ||
+      inSteps(resource.provisioner),
   };
 }
 

@@ -29,6 +29,7 @@ interface Loaded {
   readonly objects: readonly KubeObject[];
   readonly remarks: readonly string[];
   readonly rendered?: RenderedChart;
+  readonly select?: StepChart['select'];
 }
 
 /** Loads and renders the plan's steps, with the set-up itself as the last; touches nothing. */
@@ -46,7 +47,11 @@ export async function prepareSteps(
   for (const [index, step] of [...given, own].entries()) {
     const wanted = step.namespace;
     const isPartial = step === own && plan.setup.onlyRedis === true;
-    const whole = await objectsOf(step, wanted ?? plan.provider.namespace ?? where.namespace, isPartial);
+    const whole = await objectsOf(
+      step,
+      wanted ?? plan.provider.namespace ?? where.namespace,
+      isPartial,
+    );
     const { objects, ...rest } = isPartial ? selected(whole) : whole;
     const what = step.manifests?.replaceAll('\n', ', ') ?? step.chart ?? step.command;
     loaded.push({
@@ -68,16 +73,20 @@ export async function prepareSteps(
     where.namespace;
   const { clusterScoped } = where;
   const remarks = new Set(loaded.flatMap((step) => step.remarks));
-  const steps = loaded.map(({ remarks: _, rendered, wanted, ...step }, index): PreparedStep => {
-    const namespace = wanted ?? (index < given.length ? named[index] : null) ?? runNamespace;
-    const { objects, used } = mapImages(step.objects, images, { allowUnused: true });
-    for (const { image, to } of used) remarks.add(`image ${image} runs as ${to}`);
-    const labels = { runId, namespace, clusterScoped };
-    const finish = (live: readonly KubeObject[]) =>
-      addRunLabels(mapImages(live, images, { allowUnused: true }).objects, labels);
-    const chart = rendered && { chart: { rendered, namespace, finish } };
-    return { ...step, ...chart, namespace, objects: addRunLabels(objects, labels) };
-  });
+  const steps = loaded.map(
+    ({ remarks: _, rendered, select, wanted, ...step }, index): PreparedStep => {
+      const namespace = wanted ?? (index < given.length ? named[index] : null) ?? runNamespace;
+      const { objects, used } = mapImages(step.objects, images, { allowUnused: true });
+      for (const { image, to } of used) remarks.add(`image ${image} runs as ${to}`);
+      const labels = { runId, namespace, clusterScoped };
+      const finish = (live: readonly KubeObject[]) =>
+        addRunLabels(mapImages(live, images, { allowUnused: true }).objects, labels);
+      const chart = rendered && {
+        chart: { rendered, namespace, finish, ...(select && { select }) },
+      };
+      return { ...step, ...chart, namespace, objects: addRunLabels(objects, labels) };
+    },
+  );
   const objects = steps.flatMap((step) => step.objects);
   const pending = pendingSetup(plan, { namespace: runNamespace, objects, remarks: [...remarks] });
   const releases = loaded.flatMap(({ rendered }) => rendered?.release ?? []);
@@ -95,12 +104,18 @@ export async function prepareSteps(
       objects: [...beside, ...(part?.objects ?? [])],
       remarks: [...(part?.remarks ?? []), ...ofFiles, ...selection.remarks],
       ...(part && { rendered: part }),
+      select: (live) => selectForPlan(plan, files, live, { ofSteps }).chart ?? live,
     };
   }
 
-  async function objectsOf(step: SetupStep, inNamespace: string, isPartial: boolean): Promise<Loaded> {
+  async function objectsOf(
+    step: SetupStep,
+    inNamespace: string,
+    isPartial: boolean,
+  ): Promise<Loaded> {
     const none = { objects: [], remarks: [] };
-    const files = step.manifests === undefined ? none : await manifestsOf(step.manifests, search, isPartial);
+    const files =
+      step.manifests === undefined ? none : await manifestsOf(step.manifests, search, isPartial);
     if (step.chart === undefined) return files;
     const known = where.capabilities ?? { kubeVersion: null };
     const defined = loaded.flatMap(({ objects }) => objects.flatMap(definedApis));

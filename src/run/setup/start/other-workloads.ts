@@ -1,0 +1,82 @@
+/** Names the workload that held a run up, where that is none of Redis's servers. */
+import { objectName } from '../../../kube/manifest-source.ts';
+import { placeOf } from '../../../kube/place.ts';
+import { InfrastructureError } from '../../../model/errors.ts';
+import type { BlockingWorkload } from '../../../model/event/lifecycle.ts';
+import type { KubeObject } from '../../../model/kube-object.ts';
+import type { Plan } from '../../../model/plan.ts';
+import { SetupBroken } from '../../context.ts';
+import { wouldLeaveOut } from '../select/plan-selection.ts';
+import { isWorkload } from '../select/source-index.ts';
+import { markedPart } from '../servers/redis-service.ts';
+import type { Setup } from '../setup.ts';
+
+export class WorkloadBroken extends SetupBroken {
+  readonly workload: BlockingWorkload;
+
+  constructor(message: string, cause: SetupBroken, workload: BlockingWorkload) {
+    super(message, { cause: cause.cause, violations: cause.violations });
+    this.workload = workload;
+  }
+}
+
+/**
+ * Adds the workload to an error that is about the pods of the user's other workloads alone, and
+ * `--only-redis` if that would leave it out. Any other error stays as it is.
+ */
+export function withBlockingWorkload(
+  error: unknown,
+  plan: Plan,
+  setup: Pick<Setup, 'objects' | 'shipped' | 'existing'>,
+): unknown {
+  const isKnown = error instanceof SetupBroken || error instanceof InfrastructureError;
+  if (!isKnown || setup.shipped || setup.existing !== null) return error;
+  const named = workloadsNamed(error.message, setup.objects.filter(isWorkload));
+  const [first] = named;
+  if (first === undefined || named.some((one) => (markedPart(one) ?? 'other') !== 'other')) {
+    return error;
+  }
+  const users = setup.objects.filter((one) => !/^(app|observer)$/.test(markedPart(one) ?? ''));
+  const spare = plan.setup.onlyRedis || plan.setup.steps ? [] : wouldLeaveOut(plan, users);
+  const needed = named.find((one) => !spare.includes(one));
+  const names = named.map(objectName).join(', ');
+  const hint = needed
+    ? ''
+    : `; Redis does not need ${names}: --only-redis leaves ${named.length > 1 ? 'them' : 'it'} out`;
+  if (error instanceof InfrastructureError) {
+    return needed ? error : new InfrastructureError(error.message + hint, { cause: error });
+  }
+  const workload = needed ?? first;
+  return new WorkloadBroken(error.message + hint, error, {
+    name: objectName(workload),
+    place: placeOf(workload),
+    isNeeded: needed !== undefined,
+  });
+}
+
+/** How the messages about a start name a workload, a pod, or each of the pods that are not ready. */
+const subject =
+  /(?:^|hook |pods of )(\w+) ([a-z\d][a-z\d.-]*)(?=[: ])|; ([a-z\d][a-z\d.-]*) (?:Pending|Running|Failed|Succeeded|Unknown)\b/g;
+
+/** What Kubernetes adds to a workload's name for its pods. */
+const podSuffixes: Readonly<Record<string, RegExp>> = {
+  StatefulSet: /-\d+$/,
+  Deployment: /-[a-z\d]+-[a-z\d]{5}$/,
+  CronJob: /-\d+-[a-z\d]{5}$/,
+  Job: /(-\d+)?-[a-z\d]{5}$/,
+  Pod: /$/,
+};
+
+function workloadsNamed(message: string, workloads: readonly KubeObject[]): readonly KubeObject[] {
+  // What a pod has logged may name any other pod.
+  const [own = ''] = message.split(/; log(?: of \S+)?: /);
+  const found = [...own.matchAll(subject)].flatMap(([, kind = 'pod', name, listed]) => {
+    const pod = name ?? listed ?? '';
+    return workloads.filter((workload) =>
+      /^pod$/i.test(kind)
+        ? pod.replace(podSuffixes[workload.kind] ?? /-[a-z\d]{5}$/, '') === workload.metadata.name
+        : workload.kind === kind && workload.metadata.name === name,
+    );
+  });
+  return [...new Set(found)];
+}
