@@ -99,8 +99,7 @@ function pendingText(
 ): string {
   const names = [...new Set(pending.map(({ pod }) => objectName(pod.workload)))].join(', ');
   const count = pending.length === 1 ? '1 pod' : `${pending.length} pods`;
-  const why = pending[0]?.why.replace(/\.$/, '');
-  return `${count} of ${names} ${verb} stay Pending with ${flagsOf(cluster)} (${why}); ${remedy(pending, pods, cluster)}`;
+  return `${count} of ${names} ${verb} stay Pending with ${flagsOf(cluster)} (${pending[0]?.why}); ${remedy(pending, pods, cluster)}`;
 }
 
 function remedy(
