@@ -4,9 +4,11 @@ import type { Origin } from '../kube/server/pod.ts';
 import type { Place } from '../model/fix.ts';
 import type { KubeObject } from '../model/kube-object.ts';
 import { didYouMean } from '../model/suggestion.ts';
+import { declaredServer } from '../run/find/declared-servers.ts';
+import { serverWorkloads } from '../run/setup/servers/workloads.ts';
 import { lintRules } from './catalogue.ts';
 import type { LintFinding, LintResult } from './result.ts';
-import { subjectsOf } from './subject.ts';
+import { type Subject, subjectsOf } from './subject.ts';
 
 /** The annotation that lists the ids of rules to suppress. */
 export const ignoreAnnotation = 'redis-k8s-chaos/lint-ignore';
@@ -14,6 +16,8 @@ export const ignoreAnnotation = 'redis-k8s-chaos/lint-ignore';
 export interface LintContext {
   /** The command that runs these objects. */
   readonly runCommand?: string;
+  /** The labels of the servers' pods; only these servers and their Sentinels are linted. */
+  readonly selector?: string | null;
   /** The file for an object that is in none of the user's. */
   readonly locate?: (origin: Origin) => Pick<Place, 'file' | 'line'> | null;
 }
@@ -24,10 +28,10 @@ export interface LintContext {
  */
 export function lintObjects(
   objects: readonly KubeObject[],
-  { runCommand = 'redis-k8s-chaos run', locate }: LintContext = {},
+  { runCommand = 'redis-k8s-chaos run', selector = null, locate }: LintContext = {},
 ): LintResult {
   const ignored = new Map(objects.map((object) => [object, ignoredRules(object)]));
-  const subjects = subjectsOf(objects);
+  const subjects = selector === null ? subjectsOf(objects) : selectedSubjects(objects, selector);
   const findings: LintFinding[] = [];
   const suppressed: LintFinding[] = [];
   // Servers share pods and ConfigMaps, and one place needs one finding.
@@ -59,6 +63,21 @@ export function lintObjects(
     findings: findings.sort(byPlace),
     suppressed: suppressed.sort(byPlace),
   };
+}
+
+/** The servers that a run with this selector would test. */
+function selectedSubjects(objects: readonly KubeObject[], selector: string): readonly Subject[] {
+  const { redis, sentinels } = serverWorkloads(objects, selector);
+  const containers = new Map(
+    redis.flatMap((workload) => {
+      const server = declaredServer(objects, workload, true);
+      return server === null ? [] : [[workload, server.name] as const];
+    }),
+  );
+  if (redis.length === 0) return [];
+  return subjectsOf(objects, containers).filter(({ kind, workload }) =>
+    (kind === 'data' ? redis : sentinels).includes(workload),
+  );
 }
 
 const ruleIds = lintRules.map(({ id }) => id);

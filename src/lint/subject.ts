@@ -26,9 +26,15 @@ export interface Namespace {
   rolesOf(account: string): readonly KubeObject[] | null;
 }
 
-export function subjectsOf(objects: readonly KubeObject[]): readonly Subject[] {
+/** `selected` is as for `serversOf`. */
+export function subjectsOf(
+  objects: readonly KubeObject[],
+  selected?: ReadonlyMap<KubeObject, string>,
+): readonly Subject[] {
   const namespaceOf = namespacesIn(objects);
-  const servers = Map.groupBy(serversOf(objects), ({ workload }) => namespaceOf(workload));
+  const servers = Map.groupBy(serversOf(objects, selected), ({ workload }) =>
+    namespaceOf(workload),
+  );
   const members = Map.groupBy(objects, namespaceOf);
   const bindings = objects.filter(({ kind }) => kind === 'ClusterRoleBinding');
   const clusterWide = new Set(bindings.flatMap(accountsOf));

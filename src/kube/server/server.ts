@@ -2,7 +2,15 @@ import { posix } from 'node:path';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { type Container, containersIn, type Lookup } from './pod.ts';
+import { servicePortsIn } from './service-ports.ts';
 import { type Setting, type Settings, settingsOf } from './settings.ts';
+import {
+  hasSentinelPort,
+  listeningContainer,
+  listensAsServer,
+  namesSentinel,
+  namesServer,
+} from './signs.ts';
 import { type Step, serverProgram, type Trace, traceHandler, traceStart } from './trace.ts';
 
 /** A Redis server or a Sentinel, as far as the manifests describe it. */
@@ -29,7 +37,6 @@ export interface Server {
 
 /** Images whose entry point only starts the server, in /data. */
 const plainImage = /^(docker\.io\/)?(redis|valkey\/valkey)(:|@|$)|(^|\/)library\/redis(:|@|$)/;
-const serverImage = /(^|\/)(redis|valkey)(-cluster|-sentinel|-stack|-stack-server)?(:|@|$)/;
 const serverKinds = [
   'StatefulSet',
   'Deployment',
@@ -56,18 +63,45 @@ export function lookupIn(objects: readonly KubeObject[]): (workload: KubeObject)
   return (workload) => (kind, name) => byName.get(`${namespaceOf(workload)}/${kind}/${name}`);
 }
 
-/** The servers and Sentinels that the objects run. Pure, and linear in their size. */
-export function serversOf(objects: readonly KubeObject[]): Server[] {
+/**
+ * The servers and Sentinels that the objects run. Pure, and linear in their size. `selected` names
+ * the data server's container in workloads that the user says have one.
+ */
+export function serversOf(
+  objects: readonly KubeObject[],
+  selected: ReadonlyMap<KubeObject, string> = new Map(),
+): Server[] {
   const lookup = lookupIn(objects);
-  return objects
+  const servicePortsOf = servicePortsIn(objects);
+  const pods = objects
     .filter(({ kind }) => serverKinds.includes(kind))
-    .flatMap((workload) => serversIn(workload, containersIn(workload, lookup(workload))));
+    .map((workload) => {
+      const containers = containersIn(workload, lookup(workload));
+      const ports = servicePortsOf(workload);
+      return { workload, containers, ports, named: serversIn(workload, containers, ports) };
+    });
+  const hasData = ({ named }: (typeof pods)[number]) => named.some(({ kind }) => kind === 'data');
+  // Next to a named server, a pod that only has its port is a proxy.
+  const isAnyNamed = pods.some(hasData);
+  return pods.flatMap((pod) => {
+    const { workload, containers, ports, named } = pod;
+    const specs = containers
+      .filter((one) => !one.isInit && !named.some(({ container }) => container === one))
+      .map(({ spec }) => spec);
+    const name =
+      selected.get(workload) ?? (isAnyNamed ? undefined : listeningContainer(specs, ports)?.name);
+    if (name === undefined || hasData(pod)) return named;
+    const known = { name: String(name), kind: 'data', isVendors: true } as const;
+    return [...serversIn(workload, containers, ports, known), ...named];
+  });
 }
 
 /** A container that the caller has reason to take for a server. */
 interface Known {
   readonly name: string;
   readonly kind: Server['kind'];
+  /** Its image may start the server in any way. */
+  readonly isVendors?: true;
 }
 
 /** The server in a known container. Its image is assumed to start it as the official one does. */
@@ -76,18 +110,24 @@ export function serverIn(
   containers: readonly Container[],
   known: Known,
 ): Server | null {
-  return serversIn(workload, containers, known)[0] ?? null;
+  return serversIn(workload, containers, [], known)[0] ?? null;
 }
 
 function serversIn(
   workload: KubeObject,
   containers: readonly Container[],
+  servicePorts: readonly number[],
   known?: Known,
 ): Server[] {
   const starts = containers.map((container) => ({
     container,
-    trace: traceStart(container, entrypointOf(container, container.name === known?.name)),
+    trace: traceStart(
+      container,
+      entrypointOf(container, container.name === known?.name && !known.isVendors),
+    ),
   }));
+  // Only in a pod with one container is it sure where a Service leads.
+  const ports = containers.filter(({ isInit }) => !isInit).length === 1 ? servicePorts : [];
   const found = starts.flatMap(({ container, trace }) => {
     const launches = launchesIn(trace);
     if (known) {
@@ -96,7 +136,7 @@ function serversIn(
       const server = { kind: known.kind, container, trace, launches: isOwn ? launches : [] };
       return container.name === known.name ? server : [];
     }
-    const kind = container.isInit ? null : kindOf(container, trace, launches);
+    const kind = container.isInit ? null : kindOf(container, trace, launches, ports);
     return kind === null ? [] : { kind, container, trace, launches };
   });
   if (found.length === 0) return [];
@@ -175,14 +215,23 @@ function kindOf(
   { spec }: Container,
   trace: Trace,
   launches: readonly Step[],
+  servicePorts: readonly number[],
 ): Server['kind'] | null {
   const sentinels = launches.filter(startsSentinel);
   if (launches.length > 0 && sentinels.length === 0) return 'data';
   if (launches.length > 0 && sentinels.length === launches.length) return 'sentinel';
-  if (launches.length === 0 && (trace.isComplete || !serverImage.test(String(spec.image))))
-    return null;
-  const ports = asList(spec.ports).map((port) => asMap(port).containerPort);
-  return ports.includes(6379) ? 'data' : ports.includes(26_379) ? 'sentinel' : null;
+  if (launches.length > 0) {
+    const ports = asList(spec.ports).map((port) => asMap(port).containerPort);
+    return ports.includes(6379) ? 'data' : ports.includes(26_379) ? 'sentinel' : null;
+  }
+  // The image starts it, unless a command takes its place: that may be any script or client.
+  const isImagesOwn = !trace.isComplete && asList(spec.command).length === 0;
+  if (namesServer(spec)) {
+    return isImagesOwn || listensAsServer(spec, servicePorts) !== null ? 'data' : null;
+  }
+  return (isImagesOwn && namesSentinel(spec)) || hasSentinelPort(spec, servicePorts)
+    ? 'sentinel'
+    : null;
 }
 
 /** A setting's first word, or `fallback` where it has its default; null when that is not known. */

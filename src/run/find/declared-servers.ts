@@ -1,6 +1,7 @@
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { likelyNumber } from '../../kube/server/likely.ts';
 import { type Server, serverIn } from '../../kube/server/server.ts';
+import { servicePortsIn } from '../../kube/server/service-ports.ts';
 import { commandOf, containersOf, isScript, namedFiles } from '../../kube/server/texts.ts';
 import { asList, asMap, changeAt, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
@@ -87,6 +88,19 @@ export function scriptedClient(objects: readonly KubeObject[], workload: KubeObj
   );
 }
 
+/** The index is kept, because every workload of the same objects is asked about. */
+const servicePorts = new WeakMap<readonly KubeObject[], ReturnType<typeof servicePortsIn>>();
+
+/** The target ports of the Services that select a workload's pods. */
+export function servicePortsOf(
+  objects: readonly KubeObject[],
+  workload: KubeObject,
+): readonly number[] {
+  const portsOf = servicePorts.get(objects) ?? servicePortsIn(objects);
+  servicePorts.set(objects, portsOf);
+  return portsOf(workload);
+}
+
 /** The workload's pod with only those containers that `keep` accepts. */
 function podWith(workload: KubeObject, keep: (container: string) => boolean): KubeObject {
   const pod = valueAt(workload, podTemplatePath(workload) ?? []) as KubeObject;
@@ -107,7 +121,7 @@ export function declaredServer(
   const sentinels = scripted(objects, workload, 'sentinel');
   const pod = podWith(workload, (name) => !sentinels.has(name));
   const found =
-    redisContainer(pod, scriptedServers(objects, workload)) ??
+    redisContainer(pod, scriptedServers(objects, workload), servicePortsOf(objects, workload)) ??
     (selected ? selectedContainer(pod) : null);
   return found && withConfiguredPort(objects, workload, found, 'data');
 }
@@ -129,8 +143,10 @@ export function declaredSentinel(
 ): DeclaredServer | null {
   const [name] = scripted(objects, workload, 'sentinel');
   const found =
-    sentinelContainer(podWith(workload, () => true)) ??
-    (name === undefined ? null : { name, port: sentinelPort });
+    sentinelContainer(
+      podWith(workload, () => true),
+      servicePortsOf(objects, workload),
+    ) ?? (name === undefined ? null : { name, port: sentinelPort });
   return found && withConfiguredPort(objects, workload, found, 'sentinel');
 }
 

@@ -25,7 +25,7 @@ type LabelSelector = ReadonlyMap<string, string>;
 /**
  * How Redis pods are recognised. With labels: by the plan's selector. `named`: by image or command,
  * because at least one workload shows it there; a pod that only declares the Redis port is then a
- * proxy. Null: also by that port.
+ * proxy. Null: also by its ports, probes and Services.
  */
 export type ServerChoice = LabelSelector | 'named' | null;
 
@@ -34,8 +34,13 @@ const parts: readonly PodEvent['part'][] = ['app', 'observer', 'redis', 'sentine
 /**
  * The part that a pod belongs to: by our label, or else (when an operator created it) by the plan's
  * selector or its containers. A Job's pods are never servers, whatever their image.
+ * `servicePorts` are the target ports of the Services that select the pod.
  */
-export function partOf(pod: KubeObject, selector: ServerChoice): PodEvent['part'] {
+export function partOf(
+  pod: KubeObject,
+  selector: ServerChoice,
+  servicePorts: readonly number[] = [],
+): PodEvent['part'] {
   const labels = pod.metadata?.labels ?? {};
   const ours = labels[partLabel];
   const labelled = parts.find((part) => part === ours);
@@ -46,7 +51,7 @@ export function partOf(pod: KubeObject, selector: ServerChoice): PodEvent['part'
     selector === 'named'
       ? runsServer(pod)
       : selector === null
-        ? redisContainer(pod) !== null
+        ? redisContainer(pod, new Set(), servicePorts) !== null
         : [...selector].every(([key, value]) => labels[key] === value) && !sentinelAlone(pod);
   if (isRedis) return 'redis';
   return sentinelContainer(pod) === null ? 'other' : 'sentinel';

@@ -8,6 +8,7 @@ import {
   declaredServerIn,
   scriptedClient,
   scriptedServers,
+  servicePortsOf,
 } from '../../find/declared-servers.ts';
 import { servesNeighbours } from './neighbours.ts';
 import { parseSelector, partOf, type ServerChoice } from './part.ts';
@@ -109,7 +110,8 @@ function foundServer(
   const selected = selector !== null && selector !== 'named';
   if (!selected && scriptedClient(objects, object)) return null;
   const isRedis =
-    partOf(pod, selector) === 'redis' || (!selected && scriptedServers(objects, object).size > 0);
+    partOf(pod, selector, servicePortsOf(objects, object)) === 'redis' ||
+    (!selected && scriptedServers(objects, object).size > 0);
   if (!isRedis) return null;
   // A selector may match the Sentinels' pods too.
   const isDeclared = declaredServer(objects, object, false) !== null;
