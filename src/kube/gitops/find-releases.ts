@@ -1,0 +1,52 @@
+import { chartSources, isApplication, readApplication } from './argo-application.ts';
+import type { DeclaredRelease } from './declared-release.ts';
+import { isHelmRelease, readHelmRelease } from './flux/helm-release.ts';
+import { helmfileEntries, isHelmfile, needsProgram, readHelmfileRelease } from './helmfile.ts';
+import { Reading } from './reading.ts';
+import { Repository } from './repository.ts';
+
+/**
+ * The Helm releases that a repository declares for Flux, Argo CD and Helmfile. It runs and
+ * downloads nothing.
+ * @param files all its YAML files and templates, from `root`
+ */
+export function findReleases(root: string, files: readonly string[]): DeclaredRelease[] {
+  const repository = new Repository(root, files);
+  return files
+    .filter((file) => /\.(ya?ml|gotmpl)$/.test(file))
+    .flatMap((file) => releasesIn(repository, file));
+}
+
+/** @param unpackedChart the files of the chart, for a release that takes values from them */
+export function releasesIn(
+  repository: Repository,
+  file: string,
+  unpackedChart: Repository | null = null,
+): DeclaredRelease[] {
+  const text = repository.text(file) ?? '';
+  const reading = () => new Reading(repository, unpackedChart);
+  if (isHelmfile(file, text)) {
+    const needs = needsProgram(repository, file);
+    if (needs === null) {
+      const entries = helmfileEntries(repository.declarations(file), file);
+      return counted(entries.map((entry) => readHelmfileRelease(reading(), entry)));
+    }
+    const unread = reading();
+    const { position, why } = needs;
+    unread.problem(position, `only helmfile can read this Helmfile, because ${why}`);
+    const identity = { name: null, releaseName: null, namespace: null };
+    return [unread.finish({ kind: 'Helmfile', file, position, ...identity })];
+  }
+  if (!/helm\.toolkit\.fluxcd\.io|argoproj\.io/.test(text)) return [];
+  return counted(
+    repository.declarations(file).flatMap((one) => {
+      if (isHelmRelease(one)) return readHelmRelease(reading(), one);
+      if (!isApplication(one)) return [];
+      return chartSources(repository, one).map((source) => readApplication(reading(), one, source));
+    }),
+  );
+}
+
+function counted(releases: readonly DeclaredRelease[]): DeclaredRelease[] {
+  return releases.map((release) => ({ ...release, isOneOfSeveral: releases.length > 1 }));
+}

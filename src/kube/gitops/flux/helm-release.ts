@@ -1,0 +1,213 @@
+import { createHash } from 'node:crypto';
+import { posix } from 'node:path';
+import { asList, asMap, asText, fieldAt, type JsonMap } from '../../../model/json-value.ts';
+import type { DeclaredRelease } from '../declared-release.ts';
+import type { Reading } from '../reading.ts';
+import { type Declaration, isKind, nameOf } from '../repository.ts';
+import { withValue } from '../values.ts';
+import { readChart } from './chart.ts';
+import { Layout, namespaceOn, type Route } from './layout.ts';
+import { patched, patchesOf } from './patches.ts';
+import { findData, type Reference } from './references.ts';
+import { isSwitchedOff, Substitution } from './variables.ts';
+
+const group = 'helm.toolkit.fluxcd.io';
+const maxReleaseNameLength = 53;
+/** The parts of a HelmRelease that decide which objects it makes. */
+const rendering =
+  /^(\/spec)?$|^\/spec\/(chart|values|postRenderers|commonMetadata|releaseName|targetNamespace)/;
+
+export function isHelmRelease(declaration: Declaration): boolean {
+  return isKind(declaration, 'HelmRelease', group);
+}
+
+/** A HelmRelease that is an overlay's patch is read as the patched release of that overlay. */
+export function readHelmRelease(reading: Reading, given: Declaration): DeclaredRelease {
+  const { declaration, routes } = withPatches(reading, given);
+  const [route = { overlays: [], applier: null }] = routes;
+  for (const { overlays, applier } of routes) {
+    reading.reads(...[...overlays, applier ?? []].flat().map(({ file }) => file));
+  }
+  const substitution = new Substitution(reading, routes);
+  const object = substitution.object(declaration);
+  const spec = asMap(object.spec);
+  const own = namespaceOn(route, asMap(declaration.value.metadata).namespace);
+  const namespace = own && substitution.text(own, () => declaration.at(['metadata', 'namespace']));
+  const from = { namespace, file: given.file, routes };
+  readChart(reading, { ...declaration, value: object }, from);
+  readValues(reading, { ...declaration, value: object }, from);
+  for (const path of [
+    ['postRenderers'],
+    ['commonMetadata'],
+    ['install', 'disableHooks'],
+    ['upgrade', 'disableHooks'],
+    ['upgrade', 'preserveValues'],
+    ['upgrade', 'force'],
+  ]) {
+    const value = fieldAt(spec, path);
+    if (!value || (Array.isArray(value) && value.length === 0)) continue;
+    reading.notApplied(declaration.at(['spec', ...path]), path.join('.'));
+  }
+  const name = nameOf({ value: object });
+  const target = asText(spec.targetNamespace) || null;
+  return reading.finish({
+    kind: 'HelmRelease',
+    file: given.file,
+    position: given.at([]),
+    name: nameOf(given),
+    releaseName: shortened(asText(spec.releaseName) || (target ? `${target}-${name}` : name)),
+    namespace: target ?? namespace,
+  });
+}
+
+function shortened(name: string): string {
+  if (name.length <= maxReleaseNameLength || name.includes('rkcunknown')) return name;
+  return `${name.slice(0, 40)}-${createHash('sha256').update(name).digest('hex').slice(0, 12)}`;
+}
+
+function withPatches(
+  reading: Reading,
+  given: Declaration,
+): { readonly declaration: Declaration; readonly routes: readonly Route[] } {
+  const { repository } = reading;
+  const layout = Layout.of(repository);
+  const patchesOn = (route: Route, one: Declaration) =>
+    patchesOf(repository, route, one).filter(({ paths }) =>
+      paths.some((path) => rendering.test(path)),
+    );
+  const isPatch = layout.patchedWith(given.file).length > 0;
+  const releases = repository.byName('HelmRelease', group);
+  const candidates = isPatch ? (releases.get(nameOf(given)) ?? []) : [];
+  const [found] = candidates.flatMap((base) => {
+    const routes = layout
+      .routesOf(base.file)
+      .filter((route) =>
+        patchesOf(repository, route, base).some(({ file }) => file === given.file),
+      );
+    return routes.length > 0 ? { base, routes } : [];
+  });
+  const { base, routes } = found ?? { base: given, routes: layout.routesOf(given.file) };
+  let { value } = base;
+  const perRoute = routes.map((route) => patchesOn(route, base));
+  const isShared = (position: unknown) =>
+    perRoute.every((all) =>
+      all.some((one) => JSON.stringify(one.position) === JSON.stringify(position)),
+    );
+  for (const [index, patches] of perRoute.entries()) {
+    for (const { position, file, merge } of patches) {
+      if (file !== null) reading.reads(file);
+      if (merge !== null && isShared(position)) {
+        if (index === 0) value = patched(value, { spec: merge.spec ?? {} });
+        continue;
+      }
+      reading.notApplied(position, `this patch of HelmRelease ${nameOf(base)}`);
+      if (merge === null || file === null) continue;
+      reading.remark(
+        position,
+        `--chart ${repository.shown(file)} tests the release with that patch`,
+      );
+    }
+  }
+  for (const owner of routes.flatMap(({ overlays }) => overlays)) {
+    for (const field of ['replacements', 'transformers', 'namePrefix', 'nameSuffix']) {
+      if (owner.value[field]) reading.notApplied(owner.at([field]), `kustomize's ${field}`);
+    }
+  }
+  for (const { applier } of routes) {
+    for (const field of ['components', 'namePrefix', 'nameSuffix']) {
+      if (applier && asMap(applier.value.spec)[field]) {
+        reading.notApplied(applier.at(['spec', field]), `spec.${field} of the Flux Kustomization`);
+      }
+    }
+  }
+  reading.reads(base.file);
+  const at: Declaration['at'] = (path) =>
+    (fieldAt(given.value, path) === undefined ? base : given).at(path);
+  return { declaration: { file: base.file, value, at }, routes };
+}
+
+/** `valuesFrom` in its order, then `values`. An entry with a `targetPath` overrides `values` too. */
+function readValues(
+  reading: Reading,
+  { value, at }: Declaration,
+  from: Omit<Reference, 'kind' | 'name'>,
+): void {
+  const spec = asMap(value.spec);
+  const defaults = reading.values;
+  let inline = spec.values;
+  reading.values = {};
+  for (const [index, item] of asList(spec.valuesFrom).map(asMap).entries()) {
+    const position = at(['spec', 'valuesFrom', index]);
+    const entry = entryOf(
+      reading,
+      item,
+      { ...from, kind: String(item.kind), name: String(item.name) },
+      position,
+    );
+    const target = asText(item.targetPath);
+    const isSecret = item.kind === 'Secret';
+    if (entry === null) continue;
+    if (!target) {
+      if ('why' in entry) reading.problem(position, entry.why, 'values');
+      else reading.addValues(entry.text, entry.what, position, { file: entry.file, isSecret });
+      continue;
+    }
+    reading.addInlineValues(inline, 'values', at(['spec', 'values']));
+    const text = 'why' in entry ? reading.unknown(position, entry.why) : entry.text;
+    const isQuoted = /^(["']).*\1$/s.test(text);
+    const bare = isQuoted && !item.literal ? text.replace(/^["']+|["']+$/g, '') : text;
+    if (isSecret) reading.secret(target, bare);
+    const assigned = item.literal
+      ? reading.put(target, text, position)
+      : reading.assign(target, bare, !isQuoted, position);
+    for (const { path, value: one } of assigned) {
+      if (asMap(inline)[path[0] ?? ''] !== undefined) inline = withValue(asMap(inline), path, one);
+    }
+  }
+  reading.addInlineValues(inline, 'values', at(['spec', 'values']));
+  const own = reading.values;
+  reading.values = defaults;
+  reading.addInlineValues(own, 'values', at(['spec', 'values']));
+}
+
+/** Null for an optional entry that the repository does not have. */
+function entryOf(
+  reading: Reading,
+  item: JsonMap,
+  reference: Reference,
+  position: ReturnType<Declaration['at']>,
+): { text: string; what: string; file: string | undefined } | { why: string } | null {
+  const key = asText(item.valuesKey) || 'values.yaml';
+  const what = `${key} of ${reference.kind} ${reference.name}`;
+  const data = findData(reading, reference);
+  const entry = 'why' in data ? undefined : data.entries.get(key);
+  if ('why' in data || entry === undefined) {
+    const isAbsent = 'why' in data ? data.isAbsent : data.incomplete === null;
+    const why = 'why' in data ? data.why : (data.incomplete ?? `there is no key ${what}`);
+    if (!item.optional || !isAbsent) return { why };
+    reading.remark(position, `${why}; it is optional, and left out`);
+    return null;
+  }
+  const { text, hidden, file } = entry;
+  if (text === null) return { why: `${what} ${hidden}` };
+  const { declaration } = data;
+  // The text of a Secret is base64 when Flux substitutes, unless it is written as stringData.
+  const isPlain = reference.kind === 'ConfigMap' || key in asMap(declaration.value.stringData);
+  if (!isPlain || isSwitchedOff(declaration.value)) return { text, what, file };
+  const isOwn = reference.routes.some(({ overlays }) =>
+    overlays.some((one) => posix.dirname(one.file) === posix.dirname(declaration.file)),
+  );
+  const substitution = isOwn
+    ? new Substitution(reading, reference.routes)
+    : Substitution.of(reading, declaration);
+  const lines = text
+    .split('\n')
+    .map((line, index) =>
+      substitution.text(line, () =>
+        file === undefined
+          ? declaration.at([reference.kind === 'Secret' ? 'stringData' : 'data', key], index)
+          : { file, line: index + 1, column: 1 },
+      ),
+    );
+  return { text: lines.join('\n'), what, file };
+}
