@@ -3,12 +3,12 @@ import { podTemplatePath } from '../../kube/pod-template.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { likelyLines } from '../../kube/server/likely.ts';
 import { type Server, serversOf, settingValue } from '../../kube/server/server.ts';
-import { withoutComments } from '../../kube/server/texts.ts';
+import { mountedFiles, withoutComments } from '../../kube/server/texts.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
-import { maySelect, podOf, serversIn } from '../setup/servers/redis-service.ts';
+import { markedPart, maySelect, podOf, serversIn } from '../setup/servers/redis-service.ts';
 import { serverWorkloads } from '../setup/servers/workloads.ts';
 import type { Setup } from '../setup/setup.ts';
 import { dataServerOf } from './declared-servers.ts';
@@ -128,7 +128,7 @@ export function checkOneSetup(
     const what = `${servers} ${servers === 1 ? 'server' : 'servers'}${isCluster ? ' in cluster mode' : ''}`;
     return `${selectorAdvice(selector)}: ${what} (${workloads.map(objectName).join(', ')})`;
   });
-  if (stayApart(objects, found)) {
+  if (stayApart(withoutOurPods(objects), found)) {
     throw new UsageError(
       `there are ${found.length} separate Redis set-ups, and a run tests one; name it by its selector:\n  ${lines.join('\n  ')}`,
     );
@@ -136,6 +136,13 @@ export function checkOneSetup(
   return [
     `the manifests seem to hold ${found.length} separate Redis set-ups; unless their servers join, a run ends with exit code 64 and asks for one of: ${lines.join('; ')}`,
   ];
+}
+
+/** Our app and observer name the servers, and their code every command, but they join nothing. */
+function withoutOurPods(objects: readonly KubeObject[]): readonly KubeObject[] {
+  const ours = objects.filter((object) => ['app', 'observer'].includes(markedPart(object) ?? ''));
+  const code = ours.flatMap((one) => mountedFiles(objects, one)).map(({ origin }) => origin.object);
+  return objects.filter((object) => !ours.includes(object) && !code.includes(object));
 }
 
 /** Commands and settings by which one server comes to follow or to know another. */
