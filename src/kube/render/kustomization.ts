@@ -1,9 +1,11 @@
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
-import { runProcess } from '../../platform/process.ts';
+import { type ProcessResult, runProcess } from '../../platform/process.ts';
 import { parseManifests } from '../manifest-text.ts';
+import { guardedHelm } from './kustomize-helm.ts';
 import { findKustomize, type ProgramSearch } from './kustomize-program.ts';
+import { rendersCharts } from './kustomize-tree.ts';
 import { namedPosition, wordsOf } from './kustomize-words.ts';
 
 /** The time limit for a build, ms; it may have to fetch remote bases. */
@@ -15,6 +17,7 @@ const networkTrouble =
 
 /**
  * Builds a kustomization with the kustomize program. Charts in it are rendered if helm is on PATH.
+ * No plugin or function runs: kustomize refuses them without flags that we never give.
  * The positions of its objects refer to the built text, which the program shows.
  * @throws UsageError (exit 64) with the program's message and the file and line that it names;
  * InfrastructureError when there is no program, when it does not end, or when a remote base cannot
@@ -25,12 +28,10 @@ export async function buildKustomization(
   search: ProgramSearch,
 ): Promise<KubeObject[]> {
   const program = await findKustomize(search);
-  const helm = (await findOnPath('helm', search.env)) === null ? [] : ['--enable-helm'];
-  const { exitCode, stdout, stderr } = await runProcess(
-    program.path,
-    [...program.args, folder, ...helm],
-    { timeoutMs: buildTimeoutMs, signal: search.signal, env: search.env },
-  );
+  const build = () => runBuild(program.path, [...program.args, folder], search);
+  const { exitCode, stdout, stderr } = await ((await rendersCharts(folder))
+    ? inTurn(build)
+    : build());
   const shown = `${program.shown} ${folder}`;
   if (exitCode === 0) return parseManifests(stdout.toString('utf8'), shown);
   const words = wordsOf(stderr.toString('utf8'));
@@ -38,4 +39,27 @@ export async function buildKustomization(
   if (networkTrouble.test(words)) throw new InfrastructureError(message);
   const position = await namedPosition(words, folder);
   throw new UsageError(message, position ? { position } : {});
+}
+
+async function runBuild(
+  program: string,
+  args: readonly string[],
+  { env, signal, kubeVersion = null }: ProgramSearch,
+): Promise<ProcessResult> {
+  const path = await findOnPath('helm', env);
+  await using helm = path === null ? null : await guardedHelm(path, env, kubeVersion);
+  return await runProcess(program, [...args, ...(helm?.args ?? [])], {
+    timeoutMs: buildTimeoutMs,
+    signal,
+    env: helm?.env ?? env,
+  });
+}
+
+let lastBuild: Promise<unknown> = Promise.resolve();
+
+/** Overlays may share a base, and one build must not remove the chart that another is rendering. */
+function inTurn(build: () => Promise<ProcessResult>): Promise<ProcessResult> {
+  const result = lastBuild.then(build);
+  lastBuild = result.catch(() => {});
+  return result;
 }

@@ -16,6 +16,8 @@ export interface ProgramSearch {
   readonly env: NodeJS.ProcessEnv;
   readonly log: (line: string) => void;
   readonly signal: AbortSignal;
+  /** The Kubernetes version for the charts of a kustomization; by default helm's own. */
+  readonly kubeVersion?: string | null | undefined;
   /** Another place to download from, for tests. */
   readonly download?: Partial<KustomizeDownload>;
 }

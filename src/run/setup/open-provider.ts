@@ -1,6 +1,7 @@
 import { findFault } from '../../fault/catalogue.ts';
 import { isProgramPath } from '../../kube/image-name.ts';
 import { mappedOwnImage } from '../../kube/images.ts';
+import { rendersCharts } from '../../kube/render/kustomize-tree.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import { hasChart, type Plan, type ProviderName } from '../../model/plan.ts';
@@ -67,7 +68,9 @@ async function untestedImageChange(
  */
 export async function whereOf(plan: Plan, runId: string, signal: AbortSignal): Promise<Where> {
   const where = await placeOf(plan, runId, signal);
-  return hasChart(plan.setup) || plan.faults.toChart !== undefined
+  const manifests = [plan.setup, ...(plan.setup.steps ?? [])].map(({ manifests }) => manifests);
+  const paths = [...manifests, plan.faults.toManifests].filter(Boolean).join('\n');
+  return hasChart(plan.setup) || plan.faults.toChart !== undefined || (await rendersCharts(paths))
     ? { ...where, capabilities: await chartCapabilities(plan, signal) }
     : where;
 }

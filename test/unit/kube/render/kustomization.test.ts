@@ -223,7 +223,9 @@ describe('the program', () => {
     const [object] = await loadManifests(folder, { env });
     expect(object?.metadata).toMatchObject({
       name: 'two',
-      annotations: { a: `kustomize ${folder} --enable-helm` },
+      annotations: {
+        a: expect.stringContaining(`kustomize ${folder} --enable-helm --helm-command`),
+      },
     });
   });
 

@@ -1,0 +1,98 @@
+import { readdir, realpath } from 'node:fs/promises';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import { parse } from 'yaml';
+import { asList, asMap } from '../../model/json-value.ts';
+import { confinedPath } from '../../platform/confined-path.ts';
+import { listFolder, readTextOrNull } from '../../platform/files.ts';
+import { referencesOf } from './kustomize-tree.ts';
+import { kustomizationNames } from './kustomize-words.ts';
+
+/** Local sources, by their paths from the repository's root. */
+interface DiscoveredSource {
+  /** One path on each line. */
+  readonly manifests?: string | null | undefined;
+  readonly chart?: string | null | undefined;
+}
+
+/**
+ * Checks a source that was found in a repository, and not named by the user, before it is read.
+ * kustomize follows bases and charts out of the repository, and Helm links and dependencies.
+ * @returns a sentence about the first reference that leads outside; null when none does
+ */
+export async function outsideReference(
+  root: string,
+  { manifests, chart }: DiscoveredSource,
+): Promise<string | null> {
+  const real = await realpath(root);
+  const seen = new Set<string>();
+  const at = (path: string) => resolve(real, relative(root, resolve(root, path)));
+  const walks = [
+    ...(manifests?.split('\n') ?? []).map((path) => manifestReferences(at(path), seen)),
+    ...(chart ? [chartReferences({ path: at(chart) }, seen)] : []),
+  ];
+  for (const walk of walks) {
+    for await (const { file, path } of walk) {
+      if (confinedPath(real, path) !== null) continue;
+      const shown = relative(real, path);
+      return file === undefined || file === path
+        ? `${shown} leads outside the repository`
+        : `${relative(real, file)} refers to ${shown}, which leads outside the repository`;
+    }
+  }
+  return null;
+}
+
+/** The walks yield each path before they read it, so nothing outside is read. */
+interface Reference {
+  readonly path: string;
+  /** The file that names it; left out for a symbolic link and for the source itself. */
+  readonly file?: string;
+}
+
+async function* manifestReferences(path: string, seen: Set<string>): AsyncGenerator<Reference> {
+  yield { path };
+  const folder = kustomizationNames.includes(basename(path)) ? dirname(path) : path;
+  const names = await listFolder(folder).catch(() => []);
+  if (!names.some((name) => kustomizationNames.includes(name))) {
+    for (const name of names) if (/\.(ya?ml|json)$/.test(name)) yield { path: join(folder, name) };
+    return;
+  }
+  for await (const reference of referencesOf(folder)) {
+    if (reference.kind === 'chart') yield* chartReferences(reference, seen);
+    else yield reference;
+  }
+}
+
+/** Helm reads every file of a chart's folder, through links too, and templates can print them. */
+async function* chartReferences(chart: Reference, seen: Set<string>): AsyncGenerator<Reference> {
+  yield chart;
+  const folder = await realpath(chart.path).catch(() => null);
+  if (folder === null || seen.has(folder)) return;
+  seen.add(folder);
+  const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
+  for (const entry of entries) {
+    const path = join(folder, entry.name);
+    const isWalked = entry.isSymbolicLink() || (entry.isDirectory() && entry.name !== '.git');
+    if (isWalked) yield* chartReferences({ path }, seen);
+    if (!['Chart.yaml', 'requirements.yaml'].includes(entry.name)) continue;
+    for (const dependency of await localDependencies(path)) {
+      // A path through a link may climb from where the link is, or from where it leads.
+      for (const from of new Set([chart.path, folder]))
+        yield* chartReferences({ file: path, path: resolve(from, dependency) }, seen);
+    }
+  }
+}
+
+async function localDependencies(file: string): Promise<readonly string[]> {
+  try {
+    const text = (await readTextOrNull(file)) ?? '';
+    const { dependencies } = asMap(
+      parse(text, { logLevel: 'silent', uniqueKeys: false, merge: true }),
+    );
+    return asList(dependencies).flatMap(
+      (one) => /^file:\/\/(.*)/s.exec(String(asMap(one).repository))?.[1] ?? [],
+    );
+  } catch {
+    return []; // Helm reports it
+  }
+}
