@@ -16,6 +16,8 @@ export interface Rollout {
   readonly objects: readonly KubeObject[];
   /** The servers' and Sentinels' workloads among them whose pods are replaced. */
   readonly rolled: readonly KubeObject[];
+  /** The workloads without a server whose pods are replaced, such as a proxy or the app. */
+  readonly rolledOthers: readonly KubeObject[];
   readonly resize: Resize;
   /** Rolls out the objects; left out when they are simply applied. */
   readonly rollOut?: (objects: readonly KubeObject[]) => Promise<void>;

@@ -122,7 +122,8 @@ interface UpgradeSymptom {
     | 'change-refused'
     | 'upgrade-hook-failed'
     | 'new-password-rejected'
-    | 'service-broken';
+    | 'service-broken'
+    | 'rollout-stuck';
 }
 
 /**

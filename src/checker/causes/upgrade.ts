@@ -25,6 +25,15 @@ export const upgradeCauses: readonly Cause[] = [
     matches: anySymptom('new-password-rejected'),
   },
   {
+    id: 'workload-broken-by-upgrade',
+    checks: ['upgrade-accepted'],
+    evidence:
+      'A workload without a server was ready before the upgrade, and its new pods crashed or stayed unready while every server was ready',
+    explanation:
+      'A proxy or app does not start in the new set-up; its old pods may hide that until they are replaced',
+    matches: anySymptom('rollout-stuck'),
+  },
+  {
     id: 'service-broken-by-upgrade',
     checks: ['upgrade-accepted'],
     evidence:

@@ -193,6 +193,12 @@ export const startFixes = {
     snippet: shell('kubectl rollout restart statefulset redis'),
     at: [],
   },
+  'workload-broken-by-upgrade': {
+    summary:
+      "Correct what the new pod's log names, in that workload's new configuration or pod template; the report folder has the log",
+    snippet: null,
+    at: [],
+  },
   'service-broken-by-upgrade': {
     summary:
       "In the new set-up, make the Service's selector match the pods' labels, and its targetPort the number or name of the server's container port; if it leads to a proxy, check the proxy too",

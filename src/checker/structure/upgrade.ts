@@ -1,12 +1,13 @@
-import type { ServiceEvent, UpgradeEvent } from '../../model/event/fault.ts';
+import type { ServiceEvent, UpgradeEvent, WorkloadRolloutEvent } from '../../model/event/fault.ts';
 import type { Finding } from '../../model/finding.ts';
 import { shortened } from '../evidence.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+import { crashText, onlyStopped } from './pod-trouble.ts';
 
 /**
  * `upgrade-accepted`: the API server accepted the new set-up, and afterwards every server accepts
- * its password and every Service that reached Redis still does. Null for a fault that applied no new
- * set-up.
+ * its password, every other workload that it rolls is ready again, and every Service that reached
+ * Redis still does. Null for a fault that applied no new set-up.
  */
 export function upgradeFinding(
   { events }: Pick<RunIndex, 'events'>,
@@ -47,6 +48,14 @@ export function upgradeFinding(
     const rejected = result('fail', rejections[0], rejections);
     return { ...rejected, symptoms: [{ kind: 'new-password-rejected' }] };
   }
+  const workloads = judgeWorkloads(
+    ofKind(events, 'workload-rollout').filter(({ faultId }) => faultId === fault.id),
+  );
+  const rollsOut = 'every workload that was ready before the upgrade is ready in the new set-up';
+  if (workloads.broken[0] !== undefined) {
+    const stuck = result('fail', workloads.broken[0], workloads.broken);
+    return { ...stuck, expected: rollsOut, symptoms: [{ kind: 'rollout-stuck' }] };
+  }
   const services = judgeServices(
     ofKind(events, 'service').filter(({ faultId }) => faultId === fault.id),
   );
@@ -57,6 +66,10 @@ export function upgradeFinding(
   }
   if (services.undecided[0] !== undefined) {
     return { ...result('inconclusive', services.undecided[0], services.undecided), expected };
+  }
+  if (workloads.undecided[0] !== undefined) {
+    const undecided = result('inconclusive', workloads.undecided[0], workloads.undecided);
+    return { ...undecided, expected: rollsOut };
   }
   const unanswered = logins.find(({ accepted }) => accepted === null);
   if (unanswered) {
@@ -71,9 +84,9 @@ export function upgradeFinding(
   const passed = result(
     'pass',
     `${applied}${newPassword ? ', and every server accepts the new password' : ''}`,
-    services.working,
+    [...workloads.working, ...services.working],
   );
-  const notes = restartNotes(upgrade);
+  const notes = [...restartNotes(upgrade), ...workloads.untested];
   return notes.length === 0 ? passed : { ...passed, note: notes.join('; ') };
 }
 
@@ -83,7 +96,7 @@ function restartNotes({ changes, restarted, notRestarted = [] }: UpgradeEvent): 
     changes.length === 0
       ? `the two set-ups are identical, so the run only restarted ${restarted.join(', ')}`
       : `the run restarted ${restarted.join(', ')}, whose pod template did not change; in production the change takes effect only when the pods next restart`;
-  const ofOthers = `the run did not restart ${notRestarted.join(', ')}, so it does not show that the changed configuration works there; a checksum annotation on the pod template rolls it`;
+  const ofOthers = `the run did not restart ${notRestarted.join(', ')}, so it does not show that the changed configuration works there`;
   return [
     ...(restarted.length > 0 ? [ofRestart] : []),
     ...(notRestarted.length > 0 ? [ofOthers] : []),
@@ -91,6 +104,49 @@ function restartNotes({ changes, restarted, notRestarted = [] }: UpgradeEvent): 
 }
 
 type ServiceOutcome = 'working' | 'broken' | 'undecided';
+type WorkloadOutcome = ServiceOutcome | 'untested';
+
+/** One line for each workload without a server that the upgrade rolled. */
+function judgeWorkloads(
+  events: readonly WorkloadRolloutEvent[],
+): Readonly<Record<WorkloadOutcome, readonly string[]>> {
+  const lines: Record<WorkloadOutcome, string[]> = {
+    working: [],
+    broken: [],
+    undecided: [],
+    untested: [],
+  };
+  for (const before of events.filter(({ stage }) => stage === 'before')) {
+    const after = events.find(
+      ({ stage, workload }) => stage === 'after' && workload === before.workload,
+    );
+    const [outcome, text] = judgeWorkload(before, after);
+    lines[outcome].push(`${before.workload} ${text}`);
+  }
+  return lines;
+}
+
+function judgeWorkload(
+  before: WorkloadRolloutEvent,
+  after: WorkloadRolloutEvent | undefined,
+): readonly [WorkloadOutcome, string] {
+  if (!before.ready) return ['untested', 'was not ready before the upgrade, so it is not judged'];
+  if (after === undefined) return ['undecided', 'was not observed after the upgrade'];
+  if (after.ready) return ['working', 'rolled out'];
+  const { pods, serversUnready } = after;
+  if (serversUnready) return ['undecided', 'did not roll out, but not every server is ready'];
+  const crash = pods.map(crashText).find((text) => text !== null);
+  // A liveness probe also stops a container that a busy machine made slow.
+  if (crash) return [onlyStopped(pods) ? 'undecided' : 'broken', `did not roll out: ${crash}`];
+  const unready = pods.find(({ ready }) => !ready);
+  if (unready?.phase === 'Running') {
+    return ['broken', `did not roll out: ${unready.name} runs, but does not become ready`];
+  }
+  const why = unready
+    ? `${unready.name} is ${unready.phase}${unready.reason ? ` (${unready.reason})` : ''}`
+    : 'not all of its new pods were created';
+  return ['undecided', `did not roll out: ${why}`];
+}
 
 /** One line for each port that reached Redis before the upgrade, or may have. */
 function judgeServices(

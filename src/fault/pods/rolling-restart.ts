@@ -6,7 +6,7 @@ import { everyServer } from '../targets.ts';
  * An annotation on the pod template; a new value makes the controller roll, as `kubectl rollout
  * restart` does.
  */
-const annotation = 'redis-k8s-chaos/restarted';
+export const restartAnnotation = 'redis-k8s-chaos/restarted';
 /**
  * How long one pod may take to stop, start and become ready before the controller goes on to the
  * next, ms.
@@ -74,7 +74,7 @@ export function withRestartAnnotation(workload: KubeObject, value: string): Kube
   const { template, ...spec } = (workload.spec ?? {}) as StatefulSetSpec;
   const metadata = {
     ...template?.metadata,
-    annotations: { ...template?.metadata?.annotations, [annotation]: value },
+    annotations: { ...template?.metadata?.annotations, [restartAnnotation]: value },
   };
   return { ...workload, spec: { ...spec, template: { ...template, metadata } } };
 }

@@ -44,14 +44,14 @@ export const upgrade: Fault = {
  * must not roll keeps its pod template, which may have their restart annotation.
  */
 export function rolledOut(
-  { objects, rolled }: Rollout,
+  { objects, rolled, rolledOthers }: Rollout,
   running: readonly KubeObject[],
   faultId: string,
 ): readonly KubeObject[] {
   return objects.map((object) => {
     const isIt = ({ kind, metadata }: KubeObject) =>
       kind === object.kind && metadata.name === object.metadata.name;
-    if (rolled.some(isIt)) return withRestartAnnotation(object, faultId);
+    if (rolled.some(isIt) || rolledOthers.some(isIt)) return withRestartAnnotation(object, faultId);
     const template = asMap(running.find(isIt)?.spec).template;
     return template ? { ...object, spec: { ...asMap(object.spec), template } } : object;
   });

@@ -1,4 +1,5 @@
 import type { FaultName, FaultTarget, HoldMode, Prediction } from '../fault.ts';
+import type { PodState } from '../pod.ts';
 import type { Draw } from '../target.ts';
 import type { ConsumersEvent } from './consumers.ts';
 
@@ -7,6 +8,7 @@ export type AroundFaultEvent =
   | UpgradeEvent
   | LoginEvent
   | ServiceEvent
+  | WorkloadRolloutEvent
   | FaultEvent
   | ShortenedEvent
   | SnapshotEvent
@@ -70,7 +72,7 @@ export interface UpgradeEvent {
   readonly changes: readonly string[];
   /** The workloads that the run restarted although their pod template is the same. */
   readonly restarted: readonly string[];
-  /** The workloads without a server that kept their old configuration. Old versions left it out. */
+  /** The workloads that kept their old configuration, because they never roll by themselves. */
   readonly notRestarted?: readonly string[];
   readonly resize: Resize;
   /** The servers or the Sentinels get another password. */
@@ -106,6 +108,23 @@ export interface ServiceEvent {
   readonly role: 'server' | 'sentinel' | null;
   readonly answer: string;
   /** A server was not ready either, so the Service may not be to blame. */
+  readonly serversUnready?: true;
+}
+
+/**
+ * The pods of a workload without a server, such as a proxy, that an upgrade rolls: all of them before
+ * it, and the new ones after it. Old versions recorded none.
+ */
+export interface WorkloadRolloutEvent {
+  readonly kind: 'workload-rollout';
+  readonly faultId: string;
+  readonly stage: 'before' | 'after';
+  /** As `Deployment proxy`. */
+  readonly workload: string;
+  readonly pods: readonly PodState[];
+  /** Whether as many of them as it asks for were ready and stayed so. */
+  readonly ready: boolean;
+  /** A server was not ready either, so the workload may not be to blame. */
   readonly serversUnready?: true;
 }
 

@@ -2,6 +2,7 @@ import type { TopologyContext } from '../context.ts';
 import { probeUnauthenticated } from '../fault/auth-probe.ts';
 import { probeNewPasswords } from '../fault/upgrade.ts';
 import { dialServicesAfter, dialServicesBefore } from '../fault/upgrade-services.ts';
+import { awaitOtherWorkloads, recordOtherWorkloads } from '../fault/upgrade-workloads.ts';
 import { askExporters } from './exporters.ts';
 import { takeSnapshots } from './snapshot.ts';
 import { recordFailedHooks, recordStopHooks } from './stop-hooks.ts';
@@ -20,7 +21,17 @@ export async function recordServers(
     probeUnauthenticated(context, when, faultId),
     askExporters(context, when, faultId),
     when === 'after' ? probeNewPasswords(context, faultId) : null,
-    when === 'after' ? dialServicesAfter(context, faultId) : dialServicesBefore(context, faultId),
+    recordUpgraded(context, when, faultId),
     when === 'after' ? recordFailedHooks(context, faultId) : recordStopHooks(context),
   ]);
+}
+
+/** The workloads come first, because a Service may lead to a proxy that is still rolling. */
+async function recordUpgraded(
+  context: TopologyContext,
+  when: 'before' | 'after',
+  faultId: string,
+): Promise<void> {
+  await (when === 'before' ? recordOtherWorkloads : awaitOtherWorkloads)(context, faultId);
+  await (when === 'before' ? dialServicesBefore : dialServicesAfter)(context, faultId);
 }

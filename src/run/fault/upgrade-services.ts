@@ -156,7 +156,7 @@ async function dial(
 }
 
 /** Without ready servers, a Service that reaches none may be right all the same. */
-function areServersReady({ recorder: { world } }: TopologyContext): boolean {
+export function areServersReady({ recorder: { world } }: TopologyContext): boolean {
   const servers = [...world.pods.values()].filter(
     ({ part, pod }) => (part === 'redis' || part === 'sentinel') && !pod.terminating,
   );

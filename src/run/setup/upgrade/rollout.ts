@@ -17,7 +17,7 @@ export interface DescribedRollout extends Rollout {
   readonly changes: readonly string[];
   /** The workloads that are restarted although their pod template is the same. */
   readonly restarted: readonly string[];
-  /** The workloads without a server that go on running with their old configuration. */
+  /** The workloads that keep their old configuration, because they never roll by themselves. */
   readonly notRestarted?: readonly string[];
   /** The objects that Helm deletes, by `nameOf`. */
   readonly deleted?: readonly string[];
@@ -89,11 +89,15 @@ export function rolloutBetween(
       holdsData(workload) || workload.kind === 'StatefulSet' ? rolloutObstacle(workload) : null;
     if (why !== null) throw new UsageError(`fault upgrade ${why}`);
   }
-  const notRestarted = reconfigured
-    .filter(
-      (object) =>
-        !isServerWorkload(object) && /^(Deployment|StatefulSet|DaemonSet)$/.test(object.kind),
-    )
+  const others = objects.filter((object) => isOtherWorkload(object) && old.has(nameOf(object)));
+  const rolledOthers = others.filter(
+    (workload) =>
+      rollsByItself(workload) &&
+      (reconfigured.includes(workload) || differs(workload, ['spec', 'template'])),
+  );
+  const restartedOthers = rolledOthers.filter((workload) => reconfigured.includes(workload));
+  const notRestarted = others
+    .filter((workload) => reconfigured.includes(workload) && !rollsByItself(workload))
     .map(nameOf);
   const changes = [
     ...changed.map((object) => changeText(old.get(nameOf(object)), object)),
@@ -105,15 +109,16 @@ export function rolloutBetween(
       ),
     ...notRestarted.map(
       (name) =>
-        `${name} reads a changed ConfigMap or Secret but is not restarted, because it runs no server and its pod template is the same`,
+        `${name} reads a changed ConfigMap or Secret but is not restarted, because it is paused or its update strategy leaves that to you`,
     ),
   ];
   return {
     objects,
     rolled,
+    rolledOthers,
     resize,
     changes,
-    restarted: restarted.map(nameOf),
+    restarted: [...restarted, ...restartedOthers].map(nameOf),
     notRestarted,
     deleted,
   };
@@ -144,11 +149,22 @@ function isServerWorkload(object: KubeObject): boolean {
   return holdsData(object) || partOfWorkload(object) === 'sentinel';
 }
 
+function isOtherWorkload(object: KubeObject): boolean {
+  const hasPods =
+    /^(Deployment|StatefulSet|DaemonSet)$/.test(object.kind) && replicasOf(object) > 0;
+  return hasPods && !isServerWorkload(object) && !isHook(object);
+}
+
+function rollsByItself({ spec }: KubeObject): boolean {
+  const { type, rollingUpdate } = asMap(asMap(spec).updateStrategy);
+  return asMap(spec).paused !== true && type !== 'OnDelete' && !asMap(rollingUpdate).partition;
+}
+
 function isHook(object: KubeObject): boolean {
   return hookEvents(object).length > 0;
 }
 
-function replicasOf(workload: KubeObject): number {
+export function replicasOf(workload: KubeObject): number {
   return Number(asMap(workload.spec).replicas ?? 1);
 }
 

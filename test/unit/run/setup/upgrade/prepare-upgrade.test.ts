@@ -121,9 +121,19 @@ spec:
     spec: {containers: [{name: shop, image: 'shop:1', envFrom: [{configMapRef: {name: store}}]}]}
 `;
 
-test('a workload without a server is not restarted, and the changes say so', async () => {
+test('a workload without a server is restarted when its configuration changes', async () => {
   const next = standalone.replace('appendonly no', 'appendonly yes');
   const { upgrade } = await prepare(standalone + userApp, next + userApp);
+  expect(upgrade?.restarted).toEqual(['StatefulSet store', 'Deployment shop']);
+  expect(upgrade?.rolledOthers.map(({ metadata }) => metadata.name)).toEqual(['shop']);
+  const same = await prepare(standalone + userApp, standalone + userApp);
+  expect(same.upgrade?.rolledOthers).toEqual([]);
+});
+
+test('a paused workload is not restarted, and the changes say so', async () => {
+  const next = standalone.replace('appendonly no', 'appendonly yes');
+  const paused = userApp.replace('spec:\n  selector', 'spec:\n  paused: true\n  selector');
+  const { upgrade } = await prepare(standalone + paused, next + paused);
   expect(upgrade?.restarted).toEqual(['StatefulSet store']);
   expect(upgrade?.changes.at(-1)).toMatch(/^Deployment shop reads a changed .* is not restarted/);
   expect(upgrade?.notRestarted).toEqual(['Deployment shop']);
