@@ -173,6 +173,8 @@ export interface FaultTraits {
   readonly refusesWrites?: true;
   /** It fills the master's memory, so an eviction policy removes keys. */
   readonly fillsMemory?: true;
+  /** It evicts pods, which a disruption budget may refuse. */
+  readonly evictsPods?: true;
 }
 
 /** A fault type. Each has a file of its own and is registered in catalogue.ts. */

@@ -2,6 +2,7 @@ import { basename, dirname, join } from 'node:path';
 import { positionOf } from '../kube/manifest-source.ts';
 import { isFile } from '../kube/place.ts';
 import { kustomizationNames } from '../kube/render/kustomize-words.ts';
+import { refuseUnsupported, unsupportedRemarks, unsupportedServers } from '../kube/server/unsupported.ts';
 import { UsageError } from '../model/errors.ts';
 import type { KubeObject } from '../model/kube-object.ts';
 import { isShipped, type Plan } from '../model/plan.ts';
@@ -34,12 +35,13 @@ export async function lint(
   const plan = await sourcePlan(planPath, flags, signal);
   const { setup } = plan;
   const where = { namespace: 'default', clusterScoped: 'allow' } as const;
-  const { objects, remarks } = setup.steps
+  const { objects, remarks, leftOut = [] } = setup.steps
     ? (await prepareSteps(plan, 'r0', where, { signal })).setup
     : await objectsOf(plan, where, { signal });
   const result = lintObjects(objects, {
     runCommand: runCommandOf(plan, planPath, flags, objects),
     locate: locatorOf(plan),
+    selector: setup.selector,
   });
   // After a plan's steps an operator may create the servers.
   if (
@@ -47,14 +49,17 @@ export async function lint(
     !setup.steps &&
     serverWorkloads(objects, setup.selector).redis.length === 0
   ) {
+    if (setup.selector === null) refuseUnsupported([...objects, ...leftOut]);
+    const wanted = setup.selector === null ? '' : ` whose pods match ${setup.selector}`;
     const source = setup.manifests?.replaceAll('\n', ', ') ?? setup.chart;
     throw new UsageError(
-      `${source}: no workload runs a Redis server; lint cannot see the pods that an operator creates`,
+      `${source}: no workload${wanted} runs a Redis server; lint cannot see the pods that an operator creates`,
     );
   }
   const isNamed = !isShipped(setup) || planPath !== null || flags.values.topology !== undefined;
-  if (setup.onlyRedis) return { ...result, selection: selectionRemarks(remarks) };
-  return isNamed ? result : { ...result, isDefaultSource: true };
+  const unsupported = unsupportedServers(objects).length === 0 ? [] : unsupportedRemarks(objects, serverWorkloads(objects, setup.selector).redis);
+  const notes = [...selectionRemarks(remarks), ...unsupported];
+  return { ...result, ...(notes.length > 0 && { notes }), ...(!isNamed && { isDefaultSource: true }) };
 }
 
 /** The plan without its provider and faults, whose demands do not apply where nothing runs. */
@@ -67,7 +72,7 @@ async function sourcePlan(planPath: string | null, flags: PlanSource, signal: Ab
       'lint asks no cluster, so it cannot read an existing set-up; save it with kubectl get -o yaml, and pass that with --manifests',
     );
   }
-  const kept: readonly string[] = [...sourceFieldIds, 'setupSteps', 'selector'];
+  const kept: readonly string[] = [...sourceFieldIds, 'setupSteps'];
   const values = Object.fromEntries(Object.entries(given).filter(([id]) => kept.includes(id)));
   return planFrom(null, { values, origins: { ...file.origins, ...flags.origins } }, 'kind');
 }

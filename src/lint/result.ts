@@ -25,8 +25,8 @@ export interface LintResult {
   readonly findings: readonly LintFinding[];
   /** The findings that an annotation suppresses. */
   readonly suppressed: readonly LintFinding[];
-  /** What `--only-redis` left out, and why it kept other workloads; one line each. */
-  readonly selection?: readonly string[];
+  /** What `--only-redis` left out, and the servers that are not supported; one line each. */
+  readonly notes?: readonly string[];
   /** No source was named, so the default shipped manifests were read. */
   readonly isDefaultSource?: true;
 }

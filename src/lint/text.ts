@@ -12,10 +12,12 @@ export function totalLines({
   servers,
   findings,
   suppressed,
+  notes = [],
   isDefaultSource,
 }: LintResult): string[] {
   const ignored = suppressed.length > 0 ? `, ${suppressed.length} suppressed` : '';
   return [
+    ...notes.map((note) => `note: ${note}`),
     ...servers
       .filter(({ settingsHidden }) => settingsHidden)
       .map(

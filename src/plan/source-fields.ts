@@ -15,4 +15,5 @@ export const sourceFieldIds = [
   'onlyRedis',
   'include',
   'namespace',
+  'selector',
 ] as const satisfies readonly PlanFieldId[];

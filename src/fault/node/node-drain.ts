@@ -29,6 +29,7 @@ export const nodeDrain: Fault = {
   shownBy: 'uid-gone',
   needs: () => ['node-access'],
   takesNode: true,
+  evictsPods: true,
   choose: (choice) => onNodeOf(choice, aimedMaster(choice, 'node-drain'), 'node-drain'),
   async inject(injection) {
     const [first] = injection.targets;

@@ -11,9 +11,7 @@ import {
   targetsOf,
 } from './pod-selectors.ts';
 import { namesHost, podTexts } from './pod-texts.ts';
-import { isBatch, podSpecOf, type SourceIndex } from './source-index.ts';
-
-export const redisWord = /redis|valkey|sentinel/i;
+import { isBatch, ownNameOf, podSpecOf, redisWord, type SourceIndex } from './source-index.ts';
 
 /** The label selector by which an object applies to pods; null when it has none. */
 export function selectorOf(object: KubeObject): unknown {
@@ -118,7 +116,7 @@ export function unattachedObjects(
   const kinds = ['Service', 'NetworkPolicy', 'PodDisruptionBudget'];
   return index.ofKind(server, ...kinds).filter((object) => {
     if (selectedExactlyBy(index, object, selectorOf(object)).length > 0) return false;
-    if (redisWord.test(object.metadata.name)) return true;
+    if (redisWord.test(ownNameOf(object))) return true;
     if (object.kind !== 'Service') return isCustomResource(server);
     return targetsOf(object).some((target) => serverPorts.includes(Number(target)));
   });

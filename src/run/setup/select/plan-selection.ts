@@ -1,7 +1,10 @@
 /** `--only-redis` for a plan's source: what else the plan needs, and what to tell the user. */
-import { objectName } from '../../../kube/manifest-source.ts';
+import { findFault } from '../../../fault/catalogue.ts';
+import { stepsOf } from '../../../model/fault-step.ts';
+import { refuseUnsupported } from '../../../kube/server/unsupported.ts';
+import { objectName, withSourceOf } from '../../../kube/manifest-source.ts';
 import type { RenderedChart } from '../../../kube/render/chart.ts';
-import { skippedHookRemark } from '../../../kube/render/chart-hooks.ts';
+import { hookEvents, skippedHookRemark } from '../../../kube/render/chart-hooks.ts';
 import { checkedObjects } from '../../../kube/validate.ts';
 import { UsageError } from '../../../model/errors.ts';
 import { asMap } from '../../../model/json-value.ts';
@@ -50,17 +53,27 @@ export function selectForPlan(
     const before = [...ofSteps, ...(previous?.objects ?? []), ...(previous?.leftOut ?? [])];
     requireIncluded(plan.setup.include ?? [], [...own, ...hooks, ...before]);
   }
-  const selection = selectRedis([...ofSteps, ...own, ...hooks], optionsOf(plan, surroundings));
+  const mayRun = hooks.filter((hook) => hookEvents(hook).some((event) => !event.startsWith('test')));
+  const selection = selectRedis([...ofSteps, ...own, ...mayRun], optionsOf(plan, surroundings));
+  // Without steps the caller says that there is no server; after them it would wait for one.
+  if (plan.setup.steps && selection.kept.length === 0 && own.length > 0) {
+    refuseUnsupported(own);
+    throw new UsageError(
+      "only-redis: neither the steps nor the set-up have a Redis server or an operator's resource for one, so all would be left out; name the objects to deploy with --include KIND/NAME",
+    );
+  }
   const kept = new Set(selection.kept);
   const isKept = (object: KubeObject): boolean => kept.has(object);
-  const leftOut = own.filter((object) => !isKept(object));
+  const leftOut = [...own, ...mayRun].filter((object) => !isKept(object));
   const inherited = inheritedObjects(own, selection.kept, previous?.leftOut ?? [], chart);
-  const others = new Set(leftOut.map(objectName));
+  const others = new Set(own.filter((object) => !isKept(object)).map(objectName));
+  const beside = checkedObjects([...inherited, ...manifests.filter(isKept)]);
+  const needsNamespace = chart === null && plan.provider.namespace === null && !plan.setup.steps;
   const hookRemarks = hooks.filter((hook) => !isKept(hook)).map(skippedHookRemark);
   const label = previous === undefined ? '' : ', of the set-up to upgrade to,';
   const isSame = leftOutText(previous?.leftOut ?? []) === leftOutText(leftOut);
   return {
-    beside: checkedObjects([...inherited, ...manifests.filter(isKept)]),
+    beside: needsNamespace ? inAddressedNamespace(beside, leftOut) : beside,
     chart: chart && {
       ...chart,
       whole: { objects: chart.objects, crds: chart.crds, laterHooks: hooks },
@@ -130,12 +143,30 @@ function optionsOf(
       // What runs already gets its new version, even if that no longer has to do with Redis.
       ...(previous?.objects ?? []).map(({ kind, metadata }) => `${kind}/${metadata.name}`),
     ],
-    evicts: textsIn(faults).includes('node-drain'),
+    evicts: stepsOf(faults).some(({ fault }) => findFault(fault).evictsPods),
     isServed: (resource) =>
       provider.name === 'kubeconfig' ||
       served.includes(groupOf(resource)) ||
       inSteps(resource.provisioner),
   };
+}
+
+/**
+ * The manifests may name their namespace only in objects that were left out. Redis still has to run
+ * there if its host names contain it.
+ */
+function inAddressedNamespace(kept: readonly KubeObject[], leftOut: readonly KubeObject[]): readonly KubeObject[] {
+  if (kept.some(({ metadata }) => metadata.namespace !== undefined)) return kept;
+  const text = textsIn(kept).join('\n');
+  const named = new Set(leftOut.flatMap(({ metadata }) => metadata.namespace ?? []));
+  const services = kept.filter(({ kind }) => kind === 'Service');
+  const [namespace, ...more] = [...named].filter((one) =>
+    services.some(({ metadata }) => text.includes(`${metadata.name}.${one}`)),
+  );
+  if (namespace === undefined || more.length > 0) return kept;
+  return kept.map((object) =>
+    isWorkload(object) ? withSourceOf({ ...object, metadata: { ...object.metadata, namespace } }, object) : object,
+  );
 }
 
 /** New manifests may use a ConfigMap or a Secret of the old ones, which the old Redis did not need. */

@@ -3,9 +3,8 @@ import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { redisPort, sentinelPort } from '../servers/server-container.ts';
 import { serverWorkloads } from '../servers/workloads.ts';
-import { redisWord } from './attached-objects.ts';
 import { type ClosureOptions, closureOf } from './closure.ts';
-import { groupOf, indexSource, isEncrypted, type SourceIndex } from './source-index.ts';
+import { groupOf, indexSource, isEncrypted, ownNameOf, redisWord, type SourceIndex } from './source-index.ts';
 import type { Core } from './supporting-workloads.ts';
 
 export interface SelectOptions extends ClosureOptions {
@@ -36,8 +35,13 @@ export function selectRedis(
   options: SelectOptions = {},
 ): Selection {
   const plain = objects.filter((object) => !isEncrypted(object));
-  const index = indexSource(plain, options.ignoresNamespaces);
-  const core = coreOf(index, plain, options);
+  const given = ({ metadata }: KubeObject): string | null => options.ignoresNamespaces ? null : metadata.namespace || null;
+  const core = coreOf(indexSource(plain, given), plain, options);
+  // An object without a namespace goes where the run works.
+  const named = (some: readonly KubeObject[]): string[] => [...new Set(some.flatMap((one) => given(one) ?? []))];
+  const [only = '', ...more] = named(plain);
+  const home = named(core.servers)[0] ?? options.namespace ?? (more.length === 0 ? only : '');
+  const index = indexSource(plain, (object) => options.ignoresNamespaces ? null : (given(object) ?? home));
   const { kept, remarks } = closureOf(index, objects, core, options);
   return {
     kept: objects.filter((object) => kept.has(object)),
@@ -87,7 +91,7 @@ function coreOf(index: SourceIndex, all: readonly KubeObject[], options: SelectO
       !readable.has(object) &&
       object.kind !== 'Service' &&
       (data.length === 0 || data.some((near) => index.areNear(object, near))) &&
-      (redisWord.test(object.metadata.name) ||
+      (redisWord.test(ownNameOf(object)) ||
         /"image":"([^"]*\/)?(redis|valkey)[\w-]*[:@"]/.test(JSON.stringify(object))),
   );
   const servers = [...new Set([...data, ...sentinels, ...broken])];

@@ -1,4 +1,5 @@
 import { podTemplatePath } from '../../../kube/pod-template.ts';
+import { isClusterScoped } from '../../../kube/scope.ts';
 import { asMap, isMap, type JsonMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 
@@ -14,17 +15,26 @@ export interface SourceIndex {
   named(near: KubeObject, kind: string, name: unknown): readonly KubeObject[];
   /** The readable objects that are visible from the namespace of `near`. */
   around(near: KubeObject): readonly KubeObject[];
-  /** An object without a namespace goes wherever the run works, so it is near to all. */
+  /** Whether they may be in one namespace. */
   areNear(one: KubeObject, other: KubeObject): boolean;
 }
 
-export function indexSource(all: readonly KubeObject[], ignoresNamespaces = false): SourceIndex {
+/**
+ * @param namespaceOf null for an object that may be in any namespace
+ */
+export function indexSource(
+  all: readonly KubeObject[],
+  namespaceOf: (object: KubeObject) => string | null,
+): SourceIndex {
   const objects = all.filter(isReadable);
   const byKind = Map.groupBy(all, ({ kind }) => kind);
   const byName = Map.groupBy(all, ({ kind, metadata }) => `${kind}/${metadata.name}`);
-  const byNamespace = new Map<string | undefined, readonly KubeObject[]>();
-  const areNear = ({ metadata: one }: KubeObject, { metadata: other }: KubeObject): boolean =>
-    ignoresNamespaces || !one.namespace || !other.namespace || one.namespace === other.namespace;
+  const byNamespace = new Map<string | null, readonly KubeObject[]>();
+  const scopeOf = (object: KubeObject): string | null => isClusterScoped(object.kind) ? null : namespaceOf(object);
+  const areNear = (one: KubeObject, other: KubeObject): boolean => {
+    const [own, others] = [scopeOf(one), scopeOf(other)];
+    return own === null || others === null || own === others;
+  };
   return {
     objects,
     workloads: objects.filter(isWorkload),
@@ -36,7 +46,7 @@ export function indexSource(all: readonly KubeObject[], ignoresNamespaces = fals
         ? (byName.get(`${kind}/${name}`) ?? []).filter((one) => areNear(near, one))
         : [],
     around(near) {
-      const { namespace } = near.metadata;
+      const namespace = scopeOf(near);
       const found = byNamespace.get(namespace) ?? objects.filter((one) => areNear(near, one));
       byNamespace.set(namespace, found);
       return found;
@@ -65,6 +75,17 @@ export function podSpecOf(workload: KubeObject): JsonMap {
 
 export function podLabelsOf(workload: KubeObject): JsonMap {
   return asMap(valueAt(workload, [...(podTemplatePath(workload) ?? []), 'metadata', 'labels']));
+}
+
+export const redisWord = /redis|valkey|sentinel/i;
+
+/** The name without that of its Helm release, which all objects of an application may share. */
+export function ownNameOf({ metadata }: KubeObject): string {
+  const labels = asMap(metadata.labels);
+  const release = labels['app.kubernetes.io/instance'] ?? labels.release;
+  const chart = labels['helm.sh/chart'] ?? labels.chart;
+  const isOfOtherChart = typeof chart === 'string' && !redisWord.test(chart);
+  return isOfOtherChart ? metadata.name.replace(`${release}-`, '') : metadata.name;
 }
 
 export function groupOf({ apiVersion }: KubeObject): string {

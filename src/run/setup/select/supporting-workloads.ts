@@ -4,11 +4,11 @@ import { isCustomResource } from '../../../kube/scope.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { mayWrite, rulesOf } from './accounts.ts';
-import { backendsOf, redisWord } from './attached-objects.ts';
+import { backendsOf } from './attached-objects.ts';
 import { podReferences, type Reference } from './named-objects.ts';
 import { selectedBy, selectedExactlyBy, serviceSelector, targetsOf } from './pod-selectors.ts';
 import { contentOf, hasWord, podTexts } from './pod-texts.ts';
-import { groupOf, isBatch, podSpecOf, type SourceIndex, textsIn } from './source-index.ts';
+import { groupOf, isBatch, ownNameOf, podSpecOf, redisWord, type SourceIndex, textsIn } from './source-index.ts';
 
 /** The servers under test, or the resources from which an operator makes them. */
 export interface Core {
@@ -25,10 +25,12 @@ const otherServerImage = /dragonfly|keydb|kvrocks|garnet/;
 const client = /\b(redis|valkey)-(cli|trib)\b/;
 /** The commands that change who serves what, or how. */
 const administration =
-  /--cluster[\s"',]+(create|add-node|del-node|fix|reshard|rebalance|call)\b|\bredis-trib|\bcluster[\s"',]+(meet|addslots|replicate|failover|forget|reset|setslot)|\b(replicaof|slaveof)\b|\bsentinel[\s"',]+(monitor|set|reset|remove|failover)\b|\bacl[\s"',]+(setuser|load)\b|\bconfig[\s"',]+set\b/i;
+  /--cluster[\s"',]+(create|add-node|del-node|fix|reshard|rebalance|call)\b|\bredis-trib|\bcluster[\s"',]+(meet|addslots|replicate|failover|forget|reset|setslot)|\b(replicaof|slaveof)\b|\bsentinel[\s"',]+(monitor|set|reset|remove|failover)\b|\bacl[\s"',]+(setuser|load)\b/i;
+/** An app may do this for its own sake whenever it starts, but a Job does it for the set-up. */
+const reconfiguration = /\bconfig[\s"',]+set\b/i;
 const kubectlChange =
   /\bkubectl\b.*\b(apply|create|delete|exec|label|annotate|patch|replace|scale|rollout restart)\b/;
-const formingWord = /init|creat|bootstrap|setup|form|join|config|heal|repair/i;
+const formingWord = /(^|-)(init|creat|bootstrap|set-?up|form|join|config|heal(?!th)|repair)/;
 
 /** Proxies, role labellers, operators, and whatever forms or repairs the set-up. */
 export function supportingWorkloads(index: SourceIndex, core: Core): readonly KubeObject[] {
@@ -49,10 +51,11 @@ export function supportingWorkloads(index: SourceIndex, core: Core): readonly Ku
     const { script, configuration } = podTexts(index, workload);
     const namesOurs = hosts.some((host) => hasWord(configuration, host));
     if (!namesOurs && otherHosts.some((host) => hasWord(configuration, host))) return false;
-    if (administration.test(script) && (client.test(script) || namesOurs)) return true;
-    if (kubectlChange.test(script) && changesServers(script, core)) return true;
+    const administers = administration.test(script) || (isBatch(workload) && reconfiguration.test(script));
+    if (administers && (client.test(script) || namesOurs)) return true;
+    if (kubectlChange.test(script) && (client.test(script) || changesServers(script, core))) return true;
     const images = imagesOf(workload);
-    const isNamed = redisWord.test([workload.metadata.name, ...images].join(' '));
+    const isNamed = redisWord.test([ownNameOf(workload), ...images].join(' '));
     if (isBatch(workload)) return mayForm(index, workload, core, isNamed);
     if (images.some((image) => otherServerImage.test(image))) return false;
     if (behindPort.has(workload) || (namesOurs && runsOnlyProxy(workload))) return true;
@@ -123,13 +126,10 @@ function mayForm(
   // A script may wait with redis-cli, and then start one that is in the image.
   const isVisible = client.test(script) || /\b(nc|kubectl|nslookup)\b/.test(script);
   if (isVisible && !/\.(sh|py|rb)\b/.test(withoutMountedNames(index, job, script))) return false;
-  const { name } = job.metadata;
+  const name = ownNameOf(job);
   const namesPods = servers.some(({ metadata }) => configuration.includes(`${metadata.name}-1.`));
-  return (
-    (namesPods || isNamed || /cluster/.test(name)) &&
-    formingWord.test(name) &&
-    (isNamed || namesPods || redisWord.test(configuration))
-  );
+  const isForRedis = namesPods || isNamed || (/cluster/.test(name) && redisWord.test(configuration));
+  return isForRedis && formingWord.test(name);
 }
 
 function withoutMountedNames(index: SourceIndex, job: KubeObject, script: string): string {
@@ -181,9 +181,8 @@ export function makersOf(
     }
     const inRole = rulesOf(index, workload).flatMap(({ resourceNames }) => textsIn(resourceNames));
     const isReader = podReferences(workload).some((one) => one.kind === kind && one.name === name);
-    const isCalledSo =
-      redisWord.test(workload.metadata.name) &&
-      /secret|password|auth|cert|tls/.test(workload.metadata.name);
+    const own = ownNameOf(workload);
+    const isCalledSo = redisWord.test(own) && /secret|password|auth|cert|tls/.test(own);
     return !isReader && (hasWord(configuration, name) || inRole.includes(name) || isCalledSo);
   });
 }

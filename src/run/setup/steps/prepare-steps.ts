@@ -2,6 +2,7 @@ import { mapImages } from '../../../kube/images.ts';
 import { addRunLabels, namespaceOf } from '../../../kube/labels.ts';
 import { type RenderedChart, renderChart } from '../../../kube/render/chart.ts';
 import type { ProgramSearch } from '../../../kube/render/kustomize-program.ts';
+import { refuseOnlyDragonfly } from '../../../kube/server/unsupported.ts';
 import { observerManifests } from '../../../kube/shipped.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
@@ -62,6 +63,7 @@ export async function prepareSteps(
     });
   }
   const all = loaded.flatMap(({ objects }) => objects);
+  if (plan.setup.selector === null) refuseOnlyDragonfly(all);
   // An image may be in any step, or be that of our own pods or of a client.
   const hasNamedClient = plan.load.clients?.some(({ informational }) => !informational) ?? false;
   mapImages([...all, ...(await observerManifests())], images, { allowUnused: hasNamedClient });
