@@ -2,7 +2,11 @@ import { basename, dirname, join } from 'node:path';
 import { positionOf } from '../kube/manifest-source.ts';
 import { isFile } from '../kube/place.ts';
 import { kustomizationNames } from '../kube/render/kustomize-words.ts';
-import { refuseUnsupported, unsupportedRemarks, unsupportedServers } from '../kube/server/unsupported.ts';
+import {
+  refuseUnsupported,
+  unsupportedRemarks,
+  unsupportedServers,
+} from '../kube/server/unsupported.ts';
 import { UsageError } from '../model/errors.ts';
 import type { KubeObject } from '../model/kube-object.ts';
 import { isShipped, type Plan } from '../model/plan.ts';
@@ -16,7 +20,7 @@ import { secretsOf } from '../run/evidence/secrets.ts';
 import { planFrom, readPlan } from '../run/setup/plan-from.ts';
 import { selectionRemarks } from '../run/setup/select/plan-selection.ts';
 import { serverWorkloads } from '../run/setup/servers/workloads.ts';
-import { objectsOf } from '../run/setup/source.ts';
+import { objectsOf, type Source } from '../run/setup/source.ts';
 import { prepareSteps } from '../run/setup/steps/prepare-steps.ts';
 import { type LintContext, lintObjects } from './findings.ts';
 import type { LintResult } from './result.ts';
@@ -35,7 +39,11 @@ export async function lint(
   const plan = await sourcePlan(planPath, flags, signal);
   const { setup } = plan;
   const where = { namespace: 'default', clusterScoped: 'allow' } as const;
-  const { objects, remarks, leftOut = [] } = setup.steps
+  const {
+    objects,
+    remarks,
+    leftOut = [],
+  }: Source = setup.steps
     ? (await prepareSteps(plan, 'r0', where, { signal })).setup
     : await objectsOf(plan, where, { signal });
   const result = lintObjects(objects, {
@@ -57,9 +65,16 @@ export async function lint(
     );
   }
   const isNamed = !isShipped(setup) || planPath !== null || flags.values.topology !== undefined;
-  const unsupported = unsupportedServers(objects).length === 0 ? [] : unsupportedRemarks(objects, serverWorkloads(objects, setup.selector).redis);
+  const unsupported =
+    unsupportedServers(objects).length === 0
+      ? []
+      : unsupportedRemarks(objects, serverWorkloads(objects, setup.selector).redis);
   const notes = [...selectionRemarks(remarks), ...unsupported];
-  return { ...result, ...(notes.length > 0 && { notes }), ...(!isNamed && { isDefaultSource: true }) };
+  return {
+    ...result,
+    ...(notes.length > 0 && { notes }),
+    ...(!isNamed && { isDefaultSource: true }),
+  };
 }
 
 /** The plan without its provider and faults, whose demands do not apply where nothing runs. */

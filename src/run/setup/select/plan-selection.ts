@@ -1,12 +1,12 @@
 /** `--only-redis` for a plan's source: what else the plan needs, and what to tell the user. */
 import { findFault } from '../../../fault/catalogue.ts';
-import { stepsOf } from '../../../model/fault-step.ts';
-import { refuseUnsupported } from '../../../kube/server/unsupported.ts';
 import { objectName, withSourceOf } from '../../../kube/manifest-source.ts';
 import type { RenderedChart } from '../../../kube/render/chart.ts';
 import { hookEvents, skippedHookRemark } from '../../../kube/render/chart-hooks.ts';
+import { refuseUnsupported } from '../../../kube/server/unsupported.ts';
 import { checkedObjects } from '../../../kube/validate.ts';
 import { UsageError } from '../../../model/errors.ts';
+import { stepsOf } from '../../../model/fault-step.ts';
 import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
@@ -53,7 +53,9 @@ export function selectForPlan(
     const before = [...ofSteps, ...(previous?.objects ?? []), ...(previous?.leftOut ?? [])];
     requireIncluded(plan.setup.include ?? [], [...own, ...hooks, ...before]);
   }
-  const mayRun = hooks.filter((hook) => hookEvents(hook).some((event) => !event.startsWith('test')));
+  const mayRun = hooks.filter((hook) =>
+    hookEvents(hook).some((event) => !event.startsWith('test')),
+  );
   const selection = selectRedis([...ofSteps, ...own, ...mayRun], optionsOf(plan, surroundings));
   // Without steps the caller says that there is no server; after them it would wait for one.
   if (plan.setup.steps && selection.kept.length === 0 && own.length > 0) {
@@ -155,7 +157,10 @@ function optionsOf(
  * The manifests may name their namespace only in objects that were left out. Redis still has to run
  * there if its host names contain it.
  */
-function inAddressedNamespace(kept: readonly KubeObject[], leftOut: readonly KubeObject[]): readonly KubeObject[] {
+function inAddressedNamespace(
+  kept: readonly KubeObject[],
+  leftOut: readonly KubeObject[],
+): readonly KubeObject[] {
   if (kept.some(({ metadata }) => metadata.namespace !== undefined)) return kept;
   const text = textsIn(kept).join('\n');
   const named = new Set(leftOut.flatMap(({ metadata }) => metadata.namespace ?? []));
@@ -165,7 +170,9 @@ function inAddressedNamespace(kept: readonly KubeObject[], leftOut: readonly Kub
   );
   if (namespace === undefined || more.length > 0) return kept;
   return kept.map((object) =>
-    isWorkload(object) ? withSourceOf({ ...object, metadata: { ...object.metadata, namespace } }, object) : object,
+    isWorkload(object)
+      ? withSourceOf({ ...object, metadata: { ...object.metadata, namespace } }, object)
+      : object,
   );
 }
 

@@ -4,7 +4,14 @@ import type { KubeObject } from '../../../model/kube-object.ts';
 import { redisPort, sentinelPort } from '../servers/server-container.ts';
 import { serverWorkloads } from '../servers/workloads.ts';
 import { type ClosureOptions, closureOf } from './closure.ts';
-import { groupOf, indexSource, isEncrypted, ownNameOf, redisWord, type SourceIndex } from './source-index.ts';
+import {
+  groupOf,
+  indexSource,
+  isEncrypted,
+  ownNameOf,
+  redisWord,
+  type SourceIndex,
+} from './source-index.ts';
 import type { Core } from './supporting-workloads.ts';
 
 export interface SelectOptions extends ClosureOptions {
@@ -35,13 +42,18 @@ export function selectRedis(
   options: SelectOptions = {},
 ): Selection {
   const plain = objects.filter((object) => !isEncrypted(object));
-  const given = ({ metadata }: KubeObject): string | null => options.ignoresNamespaces ? null : metadata.namespace || null;
+  const given = ({ metadata }: KubeObject): string | null =>
+    options.ignoresNamespaces ? null : metadata.namespace || null;
   const core = coreOf(indexSource(plain, given), plain, options);
   // An object without a namespace goes where the run works.
-  const named = (some: readonly KubeObject[]): string[] => [...new Set(some.flatMap((one) => given(one) ?? []))];
+  const named = (some: readonly KubeObject[]): string[] => [
+    ...new Set(some.flatMap((one) => given(one) ?? [])),
+  ];
   const [only = '', ...more] = named(plain);
   const home = named(core.servers)[0] ?? options.namespace ?? (more.length === 0 ? only : '');
-  const index = indexSource(plain, (object) => options.ignoresNamespaces ? null : (given(object) ?? home));
+  const index = indexSource(plain, (object) =>
+    options.ignoresNamespaces ? null : (given(object) ?? home),
+  );
   const { kept, remarks } = closureOf(index, objects, core, options);
   return {
     kept: objects.filter((object) => kept.has(object)),

@@ -30,7 +30,8 @@ export function indexSource(
   const byKind = Map.groupBy(all, ({ kind }) => kind);
   const byName = Map.groupBy(all, ({ kind, metadata }) => `${kind}/${metadata.name}`);
   const byNamespace = new Map<string | null, readonly KubeObject[]>();
-  const scopeOf = (object: KubeObject): string | null => isClusterScoped(object.kind) ? null : namespaceOf(object);
+  const scopeOf = (object: KubeObject): string | null =>
+    isClusterScoped(object.kind) ? null : namespaceOf(object);
   const areNear = (one: KubeObject, other: KubeObject): boolean => {
     const [own, others] = [scopeOf(one), scopeOf(other)];
     return own === null || others === null || own === others;

@@ -8,7 +8,15 @@ import { backendsOf } from './attached-objects.ts';
 import { podReferences, type Reference } from './named-objects.ts';
 import { selectedBy, selectedExactlyBy, serviceSelector, targetsOf } from './pod-selectors.ts';
 import { contentOf, hasWord, podTexts } from './pod-texts.ts';
-import { groupOf, isBatch, ownNameOf, podSpecOf, redisWord, type SourceIndex, textsIn } from './source-index.ts';
+import {
+  groupOf,
+  isBatch,
+  ownNameOf,
+  podSpecOf,
+  redisWord,
+  type SourceIndex,
+  textsIn,
+} from './source-index.ts';
 
 /** The servers under test, or the resources from which an operator makes them. */
 export interface Core {
@@ -51,9 +59,11 @@ export function supportingWorkloads(index: SourceIndex, core: Core): readonly Ku
     const { script, configuration } = podTexts(index, workload);
     const namesOurs = hosts.some((host) => hasWord(configuration, host));
     if (!namesOurs && otherHosts.some((host) => hasWord(configuration, host))) return false;
-    const administers = administration.test(script) || (isBatch(workload) && reconfiguration.test(script));
+    const administers =
+      administration.test(script) || (isBatch(workload) && reconfiguration.test(script));
     if (administers && (client.test(script) || namesOurs)) return true;
-    if (kubectlChange.test(script) && (client.test(script) || changesServers(script, core))) return true;
+    if (kubectlChange.test(script) && (client.test(script) || changesServers(script, core)))
+      return true;
     const images = imagesOf(workload);
     const isNamed = redisWord.test([ownNameOf(workload), ...images].join(' '));
     if (isBatch(workload)) return mayForm(index, workload, core, isNamed);
@@ -128,7 +138,8 @@ function mayForm(
   if (isVisible && !/\.(sh|py|rb)\b/.test(withoutMountedNames(index, job, script))) return false;
   const name = ownNameOf(job);
   const namesPods = servers.some(({ metadata }) => configuration.includes(`${metadata.name}-1.`));
-  const isForRedis = namesPods || isNamed || (/cluster/.test(name) && redisWord.test(configuration));
+  const isForRedis =
+    namesPods || isNamed || (/cluster/.test(name) && redisWord.test(configuration));
   return isForRedis && formingWord.test(name);
 }
 
