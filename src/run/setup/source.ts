@@ -76,7 +76,12 @@ async function usersObjects(
   const files =
     paths === null
       ? { objects: [], remarks: [] }
-      : (where.read?.get(paths) ?? (await manifestsOf(paths, search, onlyRedis)));
+      : (where.read?.get(paths) ??
+        (await manifestsOf(
+          paths,
+          { ...search, kubeVersion: capabilities?.kubeVersion },
+          onlyRedis,
+        )));
   const render = async (namespace: string): Promise<RenderedChart | null> =>
     path === null ? null : renderChart({ ...setup, path, namespace, capabilities }, search);
   const chartNamespace = async (): Promise<string> => {

@@ -7,6 +7,7 @@ import {
   declaredPorts,
   selectedBy,
   selectedExactlyBy,
+  selectsPodsOf,
   serviceSelector,
   targetsOf,
 } from './pod-selectors.ts';
@@ -115,6 +116,8 @@ export function unattachedObjects(
 ): readonly KubeObject[] {
   const kinds = ['Service', 'NetworkPolicy', 'PodDisruptionBudget'];
   return index.ofKind(server, ...kinds).filter((object) => {
+    if (isCustomResource(object)) return false;
+    if (isCustomResource(server) && selectsPodsOf(server, selectorOf(object))) return true;
     if (selectedExactlyBy(index, object, selectorOf(object)).length > 0) return false;
     if (redisWord.test(ownNameOf(object))) return true;
     if (object.kind !== 'Service') return isCustomResource(server);

@@ -60,6 +60,16 @@ export function selectedExactlyBy(
   );
 }
 
+/** Whether a selector selects an operator's pods, as far as they inherit their resource's labels. */
+export function selectsPodsOf(resource: KubeObject, selector: unknown): boolean {
+  const { podLabels, labels } = asMap(resource.spec);
+  const inherited = { ...asMap(resource.metadata.labels), ...asMap(labels), ...asMap(podLabels) };
+  const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: '', labels: inherited } };
+  return (
+    selector !== null && requirementsOf(selector).every((one) => isMet(one, pod as KubeObject))
+  );
+}
+
 /** The numbers and names of the ports that a Service sends traffic to. */
 export function targetsOf(service: KubeObject): readonly unknown[] {
   return asList(asMap(service.spec).ports)

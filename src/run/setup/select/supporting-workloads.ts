@@ -49,7 +49,9 @@ export function supportingWorkloads(index: SourceIndex, core: Core): readonly Ku
   const behindPort = new Set(
     services
       .filter((service) => usesPort(service, core.ports))
-      .flatMap((service) => backendsOf(index, service)),
+      .map((service) => backendsOf(index, service))
+      .filter((backends) => !backends.some((one) => core.servers.includes(one)))
+      .flat(),
   );
   const needsLabeller = services.some((service) => followsRole(index, service, core));
   return index.workloads.filter((workload) => {

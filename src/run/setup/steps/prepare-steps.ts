@@ -117,7 +117,13 @@ export async function prepareSteps(
   ): Promise<Loaded> {
     const none = { objects: [], remarks: [] };
     const files =
-      step.manifests === undefined ? none : await manifestsOf(step.manifests, search, isPartial);
+      step.manifests === undefined
+        ? none
+        : await manifestsOf(
+            step.manifests,
+            { ...search, kubeVersion: where.capabilities?.kubeVersion },
+            isPartial,
+          );
     if (step.chart === undefined) return files;
     const known = where.capabilities ?? { kubeVersion: null };
     const defined = loaded.flatMap(({ objects }) => objects.flatMap(definedApis));

@@ -57,7 +57,7 @@ test('the app that the load goes to is kept, and so is the Secret that the plan 
   const { leftOut } = await sourceOf(
     all,
     { auth: 'secret:login/password' },
-    { load: { service: 'shop' } },
+    { workload: { service: 'shop' } },
   );
   expect(leftOut).toEqual([]);
 });
