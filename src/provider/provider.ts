@@ -224,6 +224,15 @@ export interface Provider {
     options: { readonly healAfterMs: number },
     signal: AbortSignal,
   ): Promise<void>;
+  /**
+   * Adds labels to a node, which the next run on this cluster does not find. Left out where the
+   * nodes are not ours.
+   */
+  labelNode?(
+    node: string,
+    labels: Readonly<Record<string, string>>,
+    signal: AbortSignal,
+  ): Promise<void>;
   /** The latest lines of the kubelet's own log on a node; left out without access to nodes. */
   kubeletLog?(node: string, signal: AbortSignal): Promise<string>;
   /** Brings the node back. Idempotent. */

@@ -8,14 +8,20 @@ export interface NoteSection {
   readonly lines: readonly string[];
 }
 
-/** What lies beyond the run: the projection, and what its provider could not show. */
+/** What lies beyond the run: the projection, what its provider could not show, and what it made up. */
 export function beyondTheRun({
   projection,
   untested = [],
-}: Pick<Report, 'projection' | 'untested'>): readonly NoteSection[] {
+  environment,
+}: Pick<Report, 'projection' | 'untested'> &
+  Partial<Pick<Report, 'environment'>>): readonly NoteSection[] {
   return [
     ...(projection ? [projectionSection(projection)] : []),
     { title: 'Not tested on the embedded provider', lines: untested },
+    {
+      title: 'Stand-ins for what production supplies',
+      lines: environment?.standIns?.map(({ text }) => text) ?? [],
+    },
   ].filter(({ lines }) => lines.length > 0);
 }
 

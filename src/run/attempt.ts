@@ -16,6 +16,7 @@ import { helmObjects } from './setup/chart/release-steps.ts';
 import { generatorJob } from './setup/harness/generator-job.ts';
 import { partOfPod } from './setup/servers/part.ts';
 import type { Setup } from './setup/setup.ts';
+import { supplyStandIns } from './setup/stand-ins/supply.ts';
 import { afterSteps } from './setup/steps/after-steps.ts';
 import { unwatchedPods } from './setup/steps/operator-logs.ts';
 import { type Journal, openJournal } from './undo/journal.ts';
@@ -88,7 +89,7 @@ export async function attemptScenario(
         context = { ...first, unwatchedPods: (until) => unwatchedPods(first, until) };
         context = await phase(context, 'steps', () => afterSteps(context, steps, where, search));
         onSetupChange(context);
-      }
+      } else await supplyStandIns(context);
       if (needsInstallation(context)) {
         context = await phase(context, 'steps', () => installChart(context, where));
       }

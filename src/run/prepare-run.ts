@@ -6,11 +6,12 @@ import {
 } from './clients/prepare-clients.ts';
 import { withoutUnsupportedHolds } from './fault/fault-needs.ts';
 import type { RunOptions } from './run-options.ts';
-import { requireSecrets } from './setup/login/secret-references.ts';
+import { requireReferences } from './setup/login/secret-references.ts';
 import { chooseProvider } from './setup/open-provider.ts';
 import { prepareSetup } from './setup/prepare.ts';
 import { serversIn } from './setup/servers/redis-service.ts';
 import type { Setup } from './setup/setup.ts';
+import { withStepStandIns } from './setup/stand-ins/steps.ts';
 import { type PreparedStep, prepareSteps } from './setup/steps/prepare-steps.ts';
 
 /** What a run is about, read from its manifests; nothing has been touched yet. */
@@ -27,9 +28,9 @@ export interface PreparedRun extends PreparedClients {
 export async function prepareRun(options: RunOptions): Promise<PreparedRun> {
   const { plan, runId, where, signal } = options;
   const { steps, setup } = plan.setup.steps
-    ? await prepareSteps(plan, runId, where, { signal })
+    ? withStepStandIns(plan, runId, await prepareSteps(plan, runId, where, { signal }))
     : { steps: null, setup: await prepareSetup(plan, runId, where, { signal }) };
-  if (steps !== null) requireSecrets(plan, setup.objects, { namespace: setup.namespace, where });
+  if (steps !== null) requireReferences(plan, setup.objects, { namespace: setup.namespace, where });
   const adjusted = withoutUnsupportedHolds(plan, serversIn(setup.objects));
   const { name } = plan.provider;
   const isKnown = name !== 'auto' || !packingNeedsProvider(plan);

@@ -106,6 +106,16 @@ const environment = object('What it ran on', {
     ),
   ),
   fidelity: list(text('One line'), 'Fields without effect, mapped images, missing fidelity'),
+  standIns: optional(
+    list(
+      object('One stand-in', {
+        kind: closedSet(['secret', 'storage-class', 'node-label'], 'What it stands in for'),
+        name: text('The name of the Secret or the StorageClass, or the label as KEY=VALUE'),
+        text: text('One line, without secret values'),
+      }),
+      'What --only-redis made up in place of what production supplies',
+    ),
+  ),
   host: object('The machine of the harness', {
     platform: text('Platform'),
     cpus: count('CPUs, number'),

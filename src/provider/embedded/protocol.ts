@@ -57,6 +57,7 @@ export interface AgentCalls {
   disturbanceProof: { request: { name: string }; reply: DisturbanceProof };
   healDisturbance: { request: { name: string }; reply: boolean };
   breakNode: { request: { node: string; how: 'stop' | 'cut' }; reply: null };
+  labelNode: { request: { node: string; labels: Readonly<Record<string, string>> }; reply: null };
   healNode: { request: { node: string }; reply: null };
   /** The message carries a listening server as its handle. */
   serve: { request: { service: string; portName: string }; reply: null };

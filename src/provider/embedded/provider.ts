@@ -99,6 +99,9 @@ export async function openEmbedded(options: EmbeddedOptions): Promise<Provider> 
     breakNode: async (node, how, _options, abort) => {
       await agent.call('breakNode', { node, how }, abort);
     },
+    labelNode: async (node, labels, abort) => {
+      await agent.call('labelNode', { node, labels }, abort);
+    },
     healNode: async (node, abort) => {
       await agent.call('healNode', { node }, abort);
     },

@@ -2,6 +2,7 @@ import { fieldManager } from '../../kube/client/apply.ts';
 import type { KubeConnection } from '../../kube/client/connection.ts';
 import { deleteObject } from '../../kube/client/delete.ts';
 import { isNotFound } from '../../kube/client/errors.ts';
+import { applyNodeLabels } from '../../kube/client/node-labels.ts';
 import { knownResource, listObjects, listResource } from '../../kube/client/read.ts';
 import { type Resource, resourcePath } from '../../kube/client/resource.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
@@ -34,7 +35,7 @@ export async function takeInventory(
 
 /**
  * Deletes what the namespace and the cluster have gained since the inventory, of whatever kind, and
- * waits until it is gone. Only for a cluster that is ours as a whole. The namespace itself stays,
+ * waits until it is gone; the nodes lose our labels. Only for a cluster that is ours as a whole. The namespace itself stays,
  * because `default` cannot be deleted and manifests name it.
  * @param nextNamespace is given after `deleteNewNamespaces`, when the next run has its own. Other
  * namespaces then need only have lost their pods, because Kubernetes takes ten seconds more. That run
@@ -53,6 +54,7 @@ export async function emptyCluster(
     deletionTimestamp !== undefined &&
     name !== (nextNamespace ?? name) &&
     (await listObjects(connection, name, 'Pod', null, signal)).length === 0;
+  await removeNodeLabels(connection, signal);
   const what = 'the previous deployment to be gone';
   await waitFor({ what, timeoutMs: emptyTimeoutMs, everyMs: 500, signal }, async () => {
     const left: Found[] = [];
@@ -77,6 +79,14 @@ export async function emptyCluster(
     const names = left.map(({ object }) => `${object.kind} ${object.metadata.name}`);
     return { done: false, seen: names.slice(0, 5).join(', ') };
   });
+}
+
+/** A run's labels would let the next one schedule pods that a new cluster has no node for. */
+async function removeNodeLabels(connection: KubeConnection, signal: AbortSignal): Promise<void> {
+  const nodes = await listObjects(connection, '', 'Node', null, signal);
+  for (const { metadata } of nodes.filter(wasApplied)) {
+    await applyNodeLabels(connection, metadata.name, {}, signal);
+  }
 }
 
 /**

@@ -6,6 +6,7 @@ import { evictPod } from '../../kube/client/evict.ts';
 import { execInPod } from '../../kube/client/exec.ts';
 import { type Forward, forwardPort } from '../../kube/client/forward.ts';
 import { podLogs } from '../../kube/client/logs.ts';
+import { applyNodeLabels } from '../../kube/client/node-labels.ts';
 import { knownResource, listObjects } from '../../kube/client/read.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
@@ -146,6 +147,9 @@ export function createApiProvider(options: ApiProviderOptions): ApiProvider {
       fidelity: [...environment.fidelity, ...leftOut],
     }),
     ...(environment.provider === 'kind' && ({ inNamespace } satisfies Partial<ClusterProvider>)),
+    ...(environment.provider === 'kind' && {
+      labelNode: (node, labels, signal) => applyNodeLabels(connection, node, labels, signal),
+    }),
     async apply(objects, signal) {
       for (const { kind, metadata } of objects) {
         if (metadata.namespace === undefined || metadata.namespace === namespace) continue;

@@ -152,6 +152,7 @@ function environmentOf(input: PublishInput, { faults }: Evaluation): Environment
       ...tooFewFaultsRemarks(topology, plan.faults.failovers),
       ...(environment?.fidelity ?? []),
     ],
+    ...(setup.standIns?.length && { standIns: setup.standIns }),
     host: {
       platform: process.platform,
       cpus: cpus().length,

@@ -1,6 +1,7 @@
 import { mapImages } from '../../kube/images.ts';
 import { addRunLabels, namespaceOf } from '../../kube/labels.ts';
 import type { ProgramSearch } from '../../kube/render/kustomize-program.ts';
+import { refuseUnsupported, unsupportedRemarks } from '../../kube/server/unsupported.ts';
 import { withServerProgram } from '../../kube/server-program.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { PodEvent } from '../../model/event/kube.ts';
@@ -30,13 +31,14 @@ import {
 import { harnessObjects } from './harness/objects.ts';
 import { connectionSettings, ownAppObjects } from './harness/own-app.ts';
 import { openQuestions, upgradedCredentials } from './login/pending-login.ts';
-import { requireSecrets } from './login/secret-references.ts';
+import { requireReferences } from './login/secret-references.ts';
 import { withMountedCa } from './servers/mounted-tls.ts';
 import { marked } from './servers/part.ts';
 import { requireAccess } from './servers/server-access.ts';
 import { serverWorkloads } from './servers/workloads.ts';
 import type { Setup } from './setup.ts';
-import { objectsOf, type Where } from './source.ts';
+import { objectsOf, type Source, type Where } from './source.ts';
+import { type Completed, standInFields, withStandIns } from './stand-ins/stand-ins.ts';
 import { changesByToImages, serverImages } from './upgrade/image-changes.ts';
 import {
   hasUpgrade,
@@ -57,29 +59,38 @@ export async function prepareSetup(
   where: Where,
   search: Partial<ProgramSearch> = {},
 ): Promise<Setup> {
-  const first = await prepareOne(plan, runId, where, search, 'first');
+  const first = await prepareOne(plan, runId, where, search, null);
   if (!hasUpgrade(plan)) {
-    return withLogin(first.setup, first, async (found) => (await first.assemble(found)).setup);
+    const setup = { ...first.setup, ...standInFields(plan, [first.completed]) };
+    return withLogin(setup, first, async (found) => (await first.assemble(found)).setup);
   }
   const nextPlan = upgradedPlan(plan, first.setup.namespace);
-  const nextWhere = { ...where, chart: where.nextChart };
-  const next = await prepareOne(nextPlan, runId, nextWhere, search, 'next').catch(
+  const nextWhere = { ...where, chart: where.nextChart, previous: first.source };
+  const next = await prepareOne(nextPlan, runId, nextWhere, search, first).catch(
     (error: unknown) => {
       if (!(error instanceof UsageError)) throw error;
       error.message += ' (in the set-up to upgrade to)';
       throw error;
     },
   );
-  return withLogin(withUpgrade(plan, runId, first, next), first, async (found) => {
-    const after = upgradedCredentials(plan, found, first.setup.objects, next.setup.objects);
-    const [from, to] = [await first.assemble(found), await next.assemble(after.credentials)];
-    return withUpgrade(after.plan, runId, from, to);
-  });
+  const standIns = standInFields(plan, [first.completed, next.completed]);
+  return withLogin(
+    { ...withUpgrade(plan, runId, first, next), ...standIns },
+    first,
+    async (found) => {
+      const after = upgradedCredentials(plan, found, first.setup.objects, next.setup.objects);
+      const [from, to] = [await first.assemble(found), await next.assemble(after.credentials)];
+      return withUpgrade(after.plan, runId, from, to);
+    },
+  );
 }
 
 /** A set-up with the credentials that the flags give. */
 interface Provisional extends PreparedSetup {
   readonly open: OpenQuestions | null;
+  readonly source: Source;
+  /** Null without stand-ins. */
+  readonly completed: Completed | null;
   assemble(credentials: Credentials): Promise<PreparedSetup>;
 }
 
@@ -91,20 +102,24 @@ function withLogin(
   return open === null ? setup : { ...setup, login: { open, complete } };
 }
 
+/** @param first the set-up from which this one is an upgrade */
 async function prepareOne(
   plan: Plan,
   runId: string,
   where: Where,
   search: Partial<ProgramSearch>,
-  which: 'first' | 'next',
+  first: Provisional | null,
 ): Promise<Provisional> {
   const { setup } = plan;
   const shipped = isShipped(setup);
   const existing = where.existing !== undefined;
   const source = await objectsOf(plan, where, search);
+  const completed = existing
+    ? null
+    : withStandIns(plan, runId, source, { first: first?.completed ?? null });
   const { objects: userObjects, remarks } = shipped
     ? shippedExposure(source.objects, plan.provider)
-    : source;
+    : { ...source, objects: completed?.objects ?? source.objects };
   const namespace = plan.provider.namespace ?? namespaceOf(userObjects) ?? where.namespace;
   const app = appUnderLoad(plan, userObjects);
   const operators = [
@@ -113,10 +128,13 @@ async function prepareOne(
   ];
   const servers = serverWorkloads(userObjects, setup.selector, operators, setup);
   const { redis, sentinels, partIn } = servers;
-  if (redis.length === 0) throw noServersError(setup, existing ? namespace : null);
+  if (redis.length === 0) {
+    refuseUnsupported([...userObjects, ...(source.leftOut ?? [])]);
+    throw noServersError(setup, existing ? namespace : null);
+  }
   withoutUnsupportedHolds(plan, redis); // rejects an impossible plan before anything is created
-  // An upgrade may rely on a Secret of the first set-up.
-  if (!existing && which === 'first') requireSecrets(plan, userObjects, { namespace, where });
+  // An upgrade may rely on an object of the first set-up.
+  if (!existing && first === null) requireReferences(plan, userObjects, { namespace, where });
   const open = openQuestions(setup, userObjects, [...redis, ...sentinels]);
   if (!shipped) requireAccess(userObjects, redis, setup, open);
   const given = await credentialsOf(withMountedCa(setup, userObjects, redis), userObjects);
@@ -149,7 +167,7 @@ async function prepareOne(
           ...loadPolicies(userObjects, app.admitted),
           ...ownPodsPolicies(userObjects),
         ];
-  return { ...(await assemble(given)), open, assemble };
+  return { ...(await assemble(given)), open, source, completed, assemble };
 
   async function assemble(credentials: Credentials): Promise<PreparedSetup> {
     const harness = withLoadBalancerSettings(
@@ -167,17 +185,18 @@ async function prepareOne(
     const { clients = [] } = plan.load;
     const hasNamedClient = clients.some(({ informational }) => !informational);
     // An existing set-up stays as it is, and its objects may have the same names as ours.
-    const { objects, used } = mapImages(
-      existing
-        ? [...renamedForExisting(harness, app.entry[0] ?? null, runId), ...policies]
-        : [...labelled.map(admittingOurPods), ...harness, ...policies],
-      setup.images,
-      // An image may be in only one of the two set-ups, or be a client's or a step's.
-      { allowUnused: hasUpgrade(plan) || hasNamedClient || setup.steps !== undefined },
-    );
+    const unmapped = existing
+      ? [...renamedForExisting(harness, app.entry[0] ?? null, runId), ...policies]
+      : [...labelled.map(admittingOurPods), ...harness, ...policies];
+    // An image may be in only one of the two set-ups, or be a client's or a step's.
+    const allowUnused = hasUpgrade(plan) || hasNamedClient || setup.steps !== undefined;
+    const { objects, used } = mapImages(unmapped, setup.images, { allowUnused: true });
+    const matched = mapImages([...unmapped, ...(source.leftOut ?? [])], setup.images, {
+      allowUnused,
+    }).used.map(({ from }) => from);
     const unusedImages = hasUpgrade(plan)
       ? []
-      : setup.images.filter(({ from }) => !used.some((use) => use.from === from));
+      : setup.images.filter(({ from }) => !matched.includes(from));
     refuseUnsuitableFault(plan, asMapped(redis, objects), operators);
     const applied = addRunLabels(shipped ? objects.map(withServerProgram) : objects, {
       runId,
@@ -198,6 +217,7 @@ async function prepareOne(
         own: app.own,
       },
       ...(source.chart && { chart: source.chart }),
+      ...(source.leftOut && { leftOut: source.leftOut }),
       ...(imageChanges.length > 0 && { imageChanges }),
       token: access.token,
       observerService: runName(observerService),
@@ -221,6 +241,7 @@ async function prepareOne(
         ...remarks,
         ...used.map(({ image, to }) => `image ${image} runs as ${to}`),
         ...app.remarks,
+        ...unsupportedRemarks(userObjects, redis),
         ...cronJobRemarks(userObjects),
       ],
     };
@@ -230,7 +251,7 @@ async function prepareOne(
       harness: [...harness, ...policies],
       admitted: app.admitted,
       serverImages: images,
-      mappedImages: used.map(({ from }) => from),
+      mappedImages: matched,
     };
   }
 }
@@ -256,7 +277,7 @@ function noServersError(setup: Plan['setup'], namespace: string | null): UsageEr
       ? '; if an operator creates the pods, a plan file can install it first (setup.steps)'
       : '';
   return new UsageError(
-    `${where}: no workload${wanted} runs a Redis server (a container with port 6379, an image named redis or valkey, or a command or script that starts one)${hint}`,
+    `${where}: no workload${wanted} runs a Redis server (port 6379 in a container, its probe or its Service, an image named redis or valkey, or a command or script that starts one)${hint}`,
   );
 }
 

@@ -2,6 +2,7 @@ import type { Release } from '../../kube/render/chart.ts';
 import type { PodEvent } from '../../model/event/kube.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import type { SetupPlan, TopologyName } from '../../model/plan.ts';
+import type { StandIn } from '../../model/report.ts';
 import type { Access } from './harness/access.ts';
 import type { Credentials, OpenQuestions } from './harness/credentials.ts';
 import type { ServerChoice } from './servers/part.ts';
@@ -90,6 +91,12 @@ export interface Setup {
     /** The plan's image mappings that match nothing else. */
     readonly unusedImages: SetupPlan['images'];
   };
+  /** What `--only-redis` dropped; left out without it. */
+  readonly leftOut?: readonly KubeObject[];
+  /** What is made up in place of what production supplies; the Secrets are among the objects. */
+  readonly standIns?: readonly StandIn[];
+  /** The labels that each worker gets besides its own; left out when there are none. */
+  readonly nodeLabels?: readonly Readonly<Record<string, string>>[];
   /** Remarks of one line each: replaced images, ignored fields. */
   readonly remarks: readonly string[];
 }

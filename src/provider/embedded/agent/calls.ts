@@ -14,6 +14,7 @@ import type { Kubelet } from './kubelet/kubelet.ts';
 import type { NodeContext } from './kubelet/node-context.ts';
 import { listSince, removeMatching } from './listing.ts';
 import { serveLoadBalancer, servePod } from './network/load-balancer.ts';
+import { labelNode } from './nodes.ts';
 import { deleteClaimsOf, deletePodByUid, findPod, releaseHold } from './pod-deletion.ts';
 import type { PodSpec } from './store/pod-objects.ts';
 import type { ObjectStore } from './store/store.ts';
@@ -130,6 +131,10 @@ export function callHandlers(
     healDisturbance: ({ name }) => disturbances.heal(name),
     breakNode: async ({ node: name, how }) => {
       await kubelet.breakNode(lostNode(store, name), how);
+      return null;
+    },
+    labelNode: async ({ node: name, labels }) => {
+      labelNode(store, name, labels);
       return null;
     },
     healNode: async ({ node: name }) => {

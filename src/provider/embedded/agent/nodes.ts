@@ -1,9 +1,13 @@
+import { InfrastructureError } from '../../../model/errors.ts';
 import { zoneLabels } from '../../../model/placement.ts';
 import { nodeIp } from './network/addresses.ts';
 import type { KubeNode, Taint } from './store/objects.ts';
 import type { ObjectStore } from './store/store.ts';
 
 const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
+
+/** This machine's, as Go and the kubelet call it. */
+export const nodeArchitecture: string = process.arch === 'x64' ? 'amd64' : process.arch;
 
 /**
  * Node names as in kind. The first of several is the control plane, which takes only pods that
@@ -17,29 +21,60 @@ function nodeNames(count: number): readonly string[] {
   return ['embedded-control-plane', ...workers];
 }
 
-export function createNodes(store: ObjectStore, count: number, zones?: number): void {
-  for (const [index, name] of nodeNames(count).entries()) {
+export interface PlannedNode {
+  readonly metadata: { readonly name: string; readonly labels: Record<string, string> };
+  readonly spec: { readonly taints: Taint[] };
+}
+
+/**
+ * The nodes as a scheduler sees them.
+ * @param extraLabels for each worker
+ */
+export function plannedNodes(
+  count: number,
+  zones?: number,
+  extraLabels: readonly Readonly<Record<string, string>>[] = [],
+): readonly PlannedNode[] {
+  return nodeNames(count).map((name, index) => {
     const controlPlane = index === 0;
+    const labels = {
+      'kubernetes.io/hostname': name,
+      'kubernetes.io/os': 'linux',
+      'kubernetes.io/arch': nodeArchitecture,
+      'beta.kubernetes.io/os': 'linux',
+      'beta.kubernetes.io/arch': nodeArchitecture,
+      ...(controlPlane ? { [controlPlaneLabel]: '' } : zoneLabels(index - 1, zones)),
+      ...extraLabels[count > 1 ? index - 1 : 0],
+    };
+    const taints: Taint[] =
+      controlPlane && count > 1 ? [{ key: controlPlaneLabel, effect: 'NoSchedule' }] : [];
+    return { metadata: { name, labels }, spec: { taints } };
+  });
+}
+
+export function createNodes(store: ObjectStore, count: number, zones?: number): void {
+  for (const node of plannedNodes(count, zones)) {
     store.create({
       apiVersion: 'v1',
       kind: 'Node',
-      metadata: {
-        name,
-        labels: {
-          'kubernetes.io/hostname': name,
-          'kubernetes.io/os': 'linux',
-          ...(controlPlane ? { [controlPlaneLabel]: '' } : zoneLabels(index - 1, zones)),
-        },
-      },
-      spec: {
-        taints: controlPlane && count > 1 ? [{ key: controlPlaneLabel, effect: 'NoSchedule' }] : [],
-      },
+      ...node,
       status: {
         addresses: [{ type: 'InternalIP', address: nodeIp }],
         conditions: [readyCondition('True', store.now())],
       },
     });
   }
+}
+
+export function labelNode(
+  store: ObjectStore,
+  name: string,
+  labels: Readonly<Record<string, string>>,
+): void {
+  const node = store.get('Node', name);
+  if (node === undefined) throw new InfrastructureError(`there is no node ${name} to label`);
+  Object.assign(node.metadata.labels, labels);
+  store.changed(node);
 }
 
 export function readyCondition(status: 'True' | 'Unknown', now: string) {

@@ -18,13 +18,26 @@ export interface SecretReference {
   readonly optional: boolean;
 }
 
+/** The fields that name an object of each kind: in `env`, in `envFrom` and in a volume. */
+const fieldsOf = {
+  Secret: { variable: 'secretKeyRef', variables: 'secretRef', volume: 'secret' },
+  ConfigMap: { variable: 'configMapKeyRef', variables: 'configMapRef', volume: 'configMap' },
+} as const;
+
+type ReferredKind = keyof typeof fieldsOf;
+
 export function secretReferences(workload: KubeObject): readonly SecretReference[] {
+  return referencesTo('Secret', workload);
+}
+
+function referencesTo(kind: ReferredKind, workload: KubeObject): readonly SecretReference[] {
+  const fields = fieldsOf[kind];
   const path = podTemplatePath(workload);
   if (path === null) return [];
   const containers = containersIn(workload).map(({ spec }) => spec);
   const variables = containers.flatMap(({ env, envFrom }) => [
-    ...asList(env).map((entry) => asMap(asMap(entry).valueFrom).secretKeyRef),
-    ...asList(envFrom).map((entry) => asMap(entry).secretRef),
+    ...asList(env).map((entry) => asMap(asMap(entry).valueFrom)[fields.variable]),
+    ...asList(envFrom).map((entry) => asMap(entry)[fields.variables]),
   ]);
   const mounted = containers.flatMap(({ volumeMounts }) =>
     asList(volumeMounts).map((mount) => asMap(mount).name),
@@ -32,10 +45,8 @@ export function secretReferences(workload: KubeObject): readonly SecretReference
   const files = asList(valueAt(workload, [...path, 'spec', 'volumes']))
     .map(asMap)
     .filter(({ name }) => mounted.includes(name))
-    .flatMap(({ secret, projected }) => [
-      secret,
-      ...asList(asMap(projected).sources).map((source) => asMap(source).secret),
-    ]);
+    .flatMap((volume) => [volume, ...asList(asMap(volume.projected).sources)])
+    .map((source) => asMap(source)[fields.volume]);
   return [...variables, ...files].map(asMap).flatMap(referenceOf);
 }
 
@@ -49,39 +60,109 @@ function referenceOf({ name, secretName = name, key, items, optional }: JsonMap)
   };
 }
 
-/** The required Secrets of a workload or pod that are not among the objects. */
-function missingSecrets(workload: KubeObject, objects: readonly KubeObject[]): readonly string[] {
-  return secretReferences(workload)
+/** The names that a workload or pod requires and that are not among the objects. */
+function missingOf(
+  kind: ReferredKind,
+  workload: KubeObject,
+  objects: readonly KubeObject[],
+): readonly string[] {
+  return referencesTo(kind, workload)
     .filter(({ optional }) => !optional)
     .map(({ name }) => name)
-    .filter((name) => !objects.some((one) => one.kind === 'Secret' && one.metadata.name === name));
+    .filter((name) => !objects.some((one) => one.kind === kind && one.metadata.name === name));
+}
+
+/** What may supply an object that the manifests lack. */
+interface Supply {
+  readonly steps: Plan['setup']['steps'];
+  /** Whether the namespace is the user's, and may have the object already. */
+  readonly mayExist: boolean;
+}
+
+interface Placed {
+  readonly namespace: string;
+  readonly where: Where;
+}
+
+function supplyOf(
+  { provider, setup }: Pick<Plan, 'provider' | 'setup'>,
+  { namespace, where }: Placed,
+): Supply {
+  const mayExist = provider.name === 'kubeconfig' && namespace !== where.namespace;
+  return { steps: setup.steps, mayExist };
 }
 
 /**
- * Refuses a set-up whose pods could never start, because they need a Secret that nothing creates.
- * @throws UsageError naming the workload and the Secret
+ * Refuses a set-up whose pods could never start, because they need a Secret or a ConfigMap that
+ * nothing creates.
+ * @throws UsageError naming the workload and the object
  */
-export function requireSecrets(
-  { provider, setup }: Pick<Plan, 'provider' | 'setup'>,
+export function requireReferences(
+  plan: Pick<Plan, 'provider' | 'setup'>,
   objects: readonly KubeObject[],
-  { namespace, where }: { readonly namespace: string; readonly where: Where },
+  placed: Placed,
 ): void {
-  const mayExist = provider.name === 'kubeconfig' && namespace !== where.namespace;
-  const hasCommand = setup.steps?.some(({ command }) => command !== undefined) ?? false;
-  if (mayExist || hasCommand || objects.some(mayCreateSecrets)) return;
-  for (const workload of objects.filter(startsPods)) {
-    // OpenShift and some controllers create the Secret that an annotation names.
-    const name = missingSecrets(workload, objects).find(
-      (one) =>
-        !objects.some(({ metadata }) => Object.values(metadata.annotations ?? {}).includes(one)),
-    );
-    if (name === undefined) continue;
-    throw objectError(
-      workload,
-      [],
-      `needs Secret ${name}, which the manifests do not create: ${secretsText(objects)}; add it with --manifests, or in a step of a plan file (setup.steps)`,
-    );
-  }
+  requireSecrets(plan, objects, placed);
+  requireConfigMaps(objects, supplyOf(plan, placed));
+}
+
+export function requireSecrets(
+  plan: Pick<Plan, 'provider' | 'setup'>,
+  objects: readonly KubeObject[],
+  placed: Placed,
+): void {
+  const [missing] = neverCreated('Secret', objects, supplyOf(plan, placed));
+  if (missing === undefined) return;
+  const hasStandIns = plan.provider.name !== 'kubeconfig' && !plan.setup.onlyRedis;
+  const standIn = hasStandIns ? '; with --only-redis a password gets a stand-in' : '';
+  throw objectError(
+    missing.workload,
+    [],
+    `needs Secret ${missing.name}, which the manifests do not create: ${secretsText(objects)}; ${howToAdd}${standIn}`,
+  );
+}
+
+/** The run adds the first, with its own program; a cluster puts the others into every namespace. */
+const suppliedConfigMaps = [
+  'hit-counter-app',
+  'kube-root-ca.crt',
+  'openshift-service-ca.crt',
+  'istio-ca-root-cert',
+];
+
+export function requireConfigMaps(objects: readonly KubeObject[], supply: Supply): void {
+  const missing = neverCreated('ConfigMap', objects, supply).find(
+    ({ name }) => !suppliedConfigMaps.includes(name),
+  );
+  if (missing === undefined) return;
+  const names = objects.flatMap(({ kind, metadata }) =>
+    kind === 'ConfigMap' ? metadata.name : [],
+  );
+  const present = names.length === 0 ? 'no ConfigMap at all' : names.join(', ');
+  throw objectError(
+    missing.workload,
+    [],
+    `needs ConfigMap ${missing.name}, which the manifests do not create: they have ${present}; ${howToAdd}`,
+  );
+}
+
+const howToAdd = 'add it with --manifests, or in a step of a plan file (setup.steps)';
+
+function neverCreated(
+  kind: ReferredKind,
+  objects: readonly KubeObject[],
+  { steps, mayExist }: Supply,
+): readonly { readonly workload: KubeObject; readonly name: string }[] {
+  const hasCommand = steps?.some(({ command }) => command !== undefined) ?? false;
+  if (mayExist || hasCommand || objects.some((object) => mayCreate(kind, object))) return [];
+  // OpenShift and some controllers create the object that an annotation names.
+  const isAnnotated = (name: string): boolean =>
+    objects.some(({ metadata }) => Object.values(metadata.annotations ?? {}).includes(name));
+  return objects.filter(startsPods).flatMap((workload) =>
+    missingOf(kind, workload, objects)
+      .filter((name) => !isAnnotated(name))
+      .map((name) => ({ workload, name })),
+  );
 }
 
 function startsPods({ kind, spec }: KubeObject): boolean {
@@ -91,8 +172,11 @@ function startsPods({ kind, spec }: KubeObject): boolean {
 }
 
 /** A custom resource, such as an ExternalSecret or a Certificate, or a role that allows it. */
-function mayCreateSecrets({ apiVersion, kind, rules, roleRef }: KubeObject): boolean {
-  // Charts often add resources for the Prometheus operator, which creates no Secret of theirs.
+function mayCreate(
+  wanted: ReferredKind,
+  { apiVersion, kind, rules, roleRef }: KubeObject,
+): boolean {
+  // Charts often add resources for the Prometheus operator, which creates nothing of theirs.
   if (isCustomResource({ apiVersion })) return !apiVersion.startsWith('monitoring.coreos.com/');
   if (kind.endsWith('RoleBinding')) {
     return ['edit', 'admin', 'cluster-admin'].includes(String(asMap(roleRef).name));
@@ -101,7 +185,10 @@ function mayCreateSecrets({ apiVersion, kind, rules, roleRef }: KubeObject): boo
     [...words, '*'].some((word) => asList(list).includes(word));
   return asList(rules)
     .map(asMap)
-    .some(({ verbs, resources }) => hasAny(verbs, 'create') && hasAny(resources, 'secrets'));
+    .some(
+      ({ verbs, resources }) =>
+        hasAny(verbs, 'create') && hasAny(resources, `${wanted.toLowerCase()}s`),
+    );
 }
 
 /**
@@ -122,7 +209,7 @@ export async function missingSecretError(
   if (waiting.length === 0) return null;
   const secrets = await provider.list('Secret', null, signal).catch(() => null);
   for (const pod of waiting) {
-    const [name] = secrets === null ? [] : missingSecrets(pod, secrets);
+    const [name] = secrets === null ? [] : missingOf('Secret', pod, secrets);
     if (name === undefined) continue;
     return new InfrastructureError(
       `${objectName(pod)} needs Secret ${name}, which has not been created; install what creates it, or add it with --manifests (${cause.message})`,

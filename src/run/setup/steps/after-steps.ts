@@ -3,7 +3,9 @@ import type { RunContext } from '../../context.ts';
 import { withoutUnsupportedHolds } from '../../fault/fault-needs.ts';
 import { prepareSetup } from '../prepare.ts';
 import { serversIn } from '../servers/redis-service.ts';
+import type { Setup } from '../setup.ts';
 import type { Where } from '../source.ts';
+import { supplyStandIns } from '../stand-ins/supply.ts';
 import { operatorsElsewhere } from './operator-logs.ts';
 import { awaitOperatorPods } from './operator-pods.ts';
 import type { PreparedStep } from './prepare-steps.ts';
@@ -22,9 +24,15 @@ export async function afterSteps(
   search: Partial<ProgramSearch>,
 ): Promise<RunContext> {
   const { runId, recorder, progress } = context;
-  const made = await runSteps(context, steps, (setup) =>
-    context.onSetupChange?.({ plan: context.plan, setup }),
-  );
+  const onChange = (setup: Setup): void => context.onSetupChange?.({ plan: context.plan, setup });
+  const prepared = await runSteps(context, steps.slice(0, -1), onChange);
+  const supplied = await supplyStandIns({ ...context, setup: prepared });
+  onChange(supplied);
+  const own = steps.slice(-1).map((step) => ({
+    ...step,
+    objects: step.objects.filter((object) => supplied.applied.includes(object)),
+  }));
+  const made = await runSteps({ ...context, setup: supplied }, own, onChange);
   const existing = await awaitOperatorPods(context);
   const operators = await operatorsElsewhere(context);
   const setup = await prepareSetup(context.plan, runId, { ...where, existing, operators }, search);
@@ -35,5 +43,10 @@ export async function afterSteps(
   }
   const remarks = [...made.remarks, ...setup.remarks];
   const ofSteps = { operators, before: made.applied, releases: made.releases ?? [] };
-  return { ...context, plan, setup: { ...setup, remarks, ...ofSteps } };
+  const { standIns } = made;
+  return {
+    ...context,
+    plan,
+    setup: { ...setup, remarks, ...ofSteps, ...(standIns && { standIns }) },
+  };
 }
