@@ -75,7 +75,9 @@ function linkedGroups(objects: readonly KubeObject[], redis: Group): readonly Gr
   const { sentinels } = serverWorkloads(objects, null);
   const links: Group[] = [
     ...redis.map((one) => [one, ...namedBy(one)]),
-    ...[...sentinels, ...objects.filter(({ kind }) => kind === 'Job')].map(namedBy),
+    // A Sentinel that names no server computes their hosts, and may watch all of them.
+    ...sentinels.map((one) => (redis.includes(one) || namedBy(one).length > 0 ? namedBy(one) : redis)),
+    ...objects.filter(({ kind }) => kind === 'Job').map(namedBy),
     ...objects.map((service) => redis.filter((one) => maySelect(objects, service, one))),
   ];
   let groups: readonly Group[] = redis.map((one) => [one]);
