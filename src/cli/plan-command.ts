@@ -10,6 +10,7 @@ import { secretsOf } from '../run/evidence/secrets.ts';
 import { expectedServerLines } from '../run/find/found-text.ts';
 import { livePlan } from '../run/find/live-plan.ts';
 import { planFrom } from '../run/setup/plan-from.ts';
+import { selectionRemarks } from '../run/setup/select/plan-selection.ts';
 import type { PreparedStep } from '../run/setup/steps/prepare-steps.ts';
 
 export interface PlanInvocation {
@@ -45,8 +46,10 @@ export async function planCommand(
   const now = setup.existing === null || steps ? [] : await livePlan(plan, setup, signal);
   const known = [...setup.objects, ...(setup.upgrade?.objects ?? [])];
   const shown = hideChartSecrets(plan, redactor(secretsOf(known, [])));
+  const { standIns = [] } = setup;
   if (invocation.json) {
-    process.stdout.write(printableJson({ plan: shown, objects, now, warnings }));
+    const leftOut = (setup.leftOut ?? []).map(nameOf);
+    process.stdout.write(printableJson({ plan: shown, objects, now, warnings, leftOut, standIns }));
     return 0;
   }
   const comments = [
@@ -65,6 +68,8 @@ export async function planCommand(
           ...steps.flatMap(stepLines),
           '# would then find the resulting Redis pods, and apply its own app and observer',
         ]),
+    ...selectionRemarks(setup.remarks).map((line) => `# ${line}`),
+    ...standIns.map(({ text }) => `# stand-in: ${text}`),
     ...(plan.load.clients
       ? [
           '# would add a ConfigMap, a Service and a Deployment for each client, once Redis is healthy',

@@ -1,10 +1,12 @@
 import { crlfWarnings } from '../kube/crlf-scripts.ts';
 import type { Plan } from '../model/plan.ts';
 import { checkOneSetup } from './find/declared-setups.ts';
+import { requireReferences } from './setup/login/secret-references.ts';
 import { whereOf } from './setup/open-provider.ts';
 import { prepareSetup } from './setup/prepare.ts';
 import { checkScheduling } from './setup/scheduling/unschedulable.ts';
 import type { Setup } from './setup/setup.ts';
+import { withStepStandIns } from './setup/stand-ins/steps.ts';
 import { type PreparedStep, prepareSteps } from './setup/steps/prepare-steps.ts';
 
 export interface CheckedPlan {
@@ -23,8 +25,9 @@ export interface CheckedPlan {
 export async function checkPlan(plan: Plan, signal: AbortSignal): Promise<CheckedPlan> {
   const where = await whereOf(plan, 'r0', signal);
   const { setup, steps } = plan.setup.steps
-    ? await prepareSteps(plan, 'r0', where, { signal })
+    ? withStepStandIns(plan, 'r0', await prepareSteps(plan, 'r0', where, { signal }))
     : { steps: null, setup: await prepareSetup(plan, 'r0', where, { signal }) };
+  if (steps !== null) requireReferences(plan, setup.objects, { namespace: setup.namespace, where });
   const warnings = [...crlfWarnings(setup.objects), ...(await checkStart(plan, setup, signal))];
   return { setup, steps, warnings };
 }

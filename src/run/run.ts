@@ -6,6 +6,7 @@ import { openRecords } from './evidence/records.ts';
 import { checkReportFolder } from './evidence/report-folder.ts';
 import { prepareRun } from './prepare-run.ts';
 import type { RunOptions, RunResult } from './run-options.ts';
+import { selectionRemarks } from './setup/select/plan-selection.ts';
 
 /**
  * Runs a plan and writes its report. Usage errors are thrown before anything is touched. Whatever
@@ -20,7 +21,12 @@ export async function runPlan(options: RunOptions): Promise<RunResult> {
   // A full disk ends the run like an interruption: holds are released and everything that was
   // started is ended.
   const signal = AbortSignal.any([options.signal, records.disk]);
-  for (const text of [prepared.remark ?? [], prepared.leftOut, warnings].flat()) {
+  for (const text of [
+    selectionRemarks(prepared.setup.remarks),
+    prepared.remark ?? [],
+    prepared.leftOut,
+    warnings,
+  ].flat()) {
     records.recorder.record({ kind: 'note', text });
     records.progress.say(text);
   }

@@ -188,6 +188,13 @@ test.concurrent('two set-ups of which none is named are listed with the selector
   using workspace = openWorkspace();
   const folder = join(import.meta.dirname, '..', 'fixtures', 'field', 'two-caches');
   const args = ['--provider', 'embedded', '--manifests', folder, '--image', 'redis:8.0=redis:7.0'];
+  // With a controller's rights in them, the manifests alone do not decide.
+  const rights = join(workspace.dir, 'rights.yaml');
+  writeFileSync(
+    rights,
+    'apiVersion: rbac.authorization.k8s.io/v1\nkind: RoleBinding\nmetadata: {name: roles}\nroleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: roles}\n',
+  );
+  args.push('--manifests', rights);
   const { exitCode, stderr } = await runTool(workspace, ['run', ...args, '--hold', 'none']);
   // each was seen, on the port that only its redis.conf names
   expect(stderr).toContain('--selector app=cache: 1 server, 1 of them master (cache-0)');

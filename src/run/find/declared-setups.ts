@@ -76,7 +76,9 @@ function linkedGroups(objects: readonly KubeObject[], redis: Group): readonly Gr
   const links: Group[] = [
     ...redis.map((one) => [one, ...namedBy(one)]),
     // A Sentinel that names no server computes their hosts, and may watch all of them.
-    ...sentinels.map((one) => (redis.includes(one) || namedBy(one).length > 0 ? namedBy(one) : redis)),
+    ...sentinels.map((one) =>
+      redis.includes(one) || namedBy(one).length > 0 ? namedBy(one) : redis,
+    ),
     ...objects.filter(({ kind }) => kind === 'Job').map(namedBy),
     ...objects.map((service) => redis.filter((one) => maySelect(objects, service, one))),
   ];

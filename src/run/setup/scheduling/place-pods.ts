@@ -14,7 +14,8 @@ import {
   untolerated,
   wantsNode,
 } from '../../../provider/embedded/agent/controllers/scheduling-rules.ts';
-import { type PlannedCluster, plannedNodes } from './planned-nodes.ts';
+import { plannedNodes } from '../../../provider/embedded/agent/nodes.ts';
+import type { PlannedCluster } from './planned-cluster.ts';
 import {
   nodeRulesOf,
   type PlannedPod,
@@ -33,7 +34,8 @@ export interface PendingPod {
 export function pendingPods(pods: readonly PlannedPod[], cluster: PlannedCluster): PendingPod[] {
   // The embedded scheduler applies no rule to a single node.
   if (cluster.provider === 'embedded' && cluster.nodes === 1) return [];
-  const nodes = plannedNodes(cluster);
+  // kind's nodes have the same labels and taints.
+  const nodes = plannedNodes(cluster.nodes, cluster.zones, cluster.labels);
   const placed = new Map(nodes.map(({ metadata }): [string, PlannedPod[]] => [metadata.name, []]));
   const podsOn = ({ metadata }: SchedulableNode) => placed.get(metadata.name) ?? [];
   // A pod may wait for one that comes later, so the pending ones are tried until none is placed.
@@ -136,9 +138,11 @@ export function surelyPendingPods(
   });
 }
 
-/** The container runtime may be on another architecture, and kubeadm's own labels vary by version. */
+/** The container runtime may be on another architecture, and kind's names and labels differ a little. */
 function hasKnownNodeLabels(pod: PlannedPod): boolean {
-  return !/kubernetes\.io\/(arch|exclude-from)/.test(JSON.stringify(nodeRulesOf(pod)));
+  return !/kubernetes\.io\/(arch|exclude-from)|"(embedded|rkc-)/.test(
+    JSON.stringify(nodeRulesOf(pod)),
+  );
 }
 
 function withSureRules(pod: PlannedPod, isSkewCertain: boolean): PlannedPod {

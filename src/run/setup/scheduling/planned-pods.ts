@@ -87,12 +87,6 @@ export function nodeRulesOf({ spec }: SchedulablePod): readonly unknown[] {
   return [...Object.entries(spec.nodeSelector ?? {}), ...(required?.nodeSelectorTerms ?? [])];
 }
 
-/** The same pod without those requirements. */
-export function onAnyNode(pod: PlannedPod): PlannedPod {
-  const { nodeAffinity: _, ...affinity } = pod.spec.affinity ?? {};
-  return { ...pod, spec: { ...pod.spec, nodeSelector: {}, affinity } };
-}
-
 export function requiredTerms(
   { spec }: SchedulablePod,
   kind: 'podAffinity' | 'podAntiAffinity',

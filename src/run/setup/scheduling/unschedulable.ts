@@ -7,16 +7,10 @@ import type { Plan } from '../../../model/plan.ts';
 import { chooseProvider } from '../open-provider.ts';
 import { markedPart } from '../servers/redis-service.ts';
 import type { Setup } from '../setup.ts';
+import { withLabelAliases } from '../stand-ins/node-labels.ts';
 import { type PendingPod, pendingPods, surelyPendingPods } from './place-pods.ts';
-import type { NodeCount, PlannedCluster } from './planned-nodes.ts';
-import {
-  nodeRulesOf,
-  onAnyNode,
-  type PlannedPod,
-  plannedPods,
-  podsOf,
-  termsOf,
-} from './planned-pods.ts';
+import { labelledFor, type NodeCount, type PlannedCluster } from './planned-cluster.ts';
+import { nodeRulesOf, plannedPods, podsOf, termsOf } from './planned-pods.ts';
 
 /** The largest value of `--nodes`. */
 const maxNodes = 50;
@@ -27,13 +21,21 @@ const maxNodes = 50;
  * `--only-redis` supplies them.
  */
 export function nodesNeeded(objects: readonly KubeObject[]): NodeCount | null {
-  return smallestFit(plannedPods(objects).map(onAnyNode), { provider: 'kind', nodes: 1 });
+  return smallestFit(objects.map(withLabelAliases), { provider: 'kind', nodes: 1 }, true);
 }
 
 /** The smallest cluster that takes the pods, and is no smaller than `least`. */
-function smallestFit(pods: readonly PlannedPod[], least: PlannedCluster): NodeCount | null {
-  const fits = (nodes: number, zones: number | undefined) =>
-    pendingPods(pods, { ...least, nodes, zones }).length === 0;
+function smallestFit(
+  objects: readonly KubeObject[],
+  least: PlannedCluster,
+  hasStandIns: boolean,
+): NodeCount | null {
+  const pods = plannedPods(objects);
+  const fits = (nodes: number, zones: number | undefined): boolean => {
+    const plain = { provider: least.provider, nodes, zones };
+    const cluster = hasStandIns ? labelledFor(objects, plain) : plain;
+    return cluster !== null && pendingPods(pods, cluster).length === 0;
+  };
   if (fits(least.nodes, least.zones)) return { nodes: least.nodes, zones: least.zones };
   const usesZones = pods.some((pod) =>
     JSON.stringify([termsOf(pod), nodeRulesOf(pod)]).includes(zoneLabel),
@@ -61,22 +63,29 @@ function range(first: number, last: number): number[] {
  */
 export async function checkScheduling(
   plan: Plan,
-  setup: Pick<Setup, 'objects' | 'imageChanges'>,
+  setup: Pick<Setup, 'objects' | 'imageChanges' | 'nodeLabels'>,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const { name, nodes, zones, reuseCluster } = plan.provider;
   if (name === 'kubeconfig') return [];
   const pods = plannedPods(setup.objects);
-  const on = (provider: PlannedCluster['provider']): PlannedCluster => ({ provider, nodes, zones });
+  const on = (provider: PlannedCluster['provider']): PlannedCluster => ({
+    provider,
+    nodes,
+    zones,
+    labels: setup.nodeLabels,
+  });
   const [onKind, onEmbedded] = [pendingPods(pods, on('kind')), pendingPods(pods, on('embedded'))];
   if (onKind.length + onEmbedded.length === 0) return [];
+  const describe = (some: readonly PendingPod[], where: PlannedCluster, verb: 'may' | 'will') =>
+    `${pendingText(some, where, verb)}; ${remedy(setup.objects, where, plan.setup.onlyRedis === true)}`;
   const chosen = name === 'auto' ? await chooseProvider(plan, signal, setup.imageChanges) : name;
   const cluster = on(chosen === 'kind' ? 'kind' : 'embedded');
   const pending = chosen === 'kind' ? onKind : onEmbedded;
   if (pending.length === 0) {
     return name === 'auto' && onKind.length > 0
       ? [
-          `this machine uses embedded, but where the provider is kind, ${pendingText(onKind, pods, on('kind'), 'may')}`,
+          `this machine uses embedded, but where the provider is kind, ${describe(onKind, on('kind'), 'may')}`,
         ]
       : [];
   }
@@ -86,34 +95,38 @@ export async function checkScheduling(
     ({ pod }) => !plan.faults.assertOnly || markedPart(pod.workload) === 'redis',
   );
   const workload = sure[0]?.pod.workload;
-  if (!areNodesKnown || workload === undefined) return [pendingText(pending, pods, cluster, 'may')];
+  if (!areNodesKnown || workload === undefined) return [describe(pending, cluster, 'may')];
   const position = positionOf(workload, [...(podTemplatePath(workload) ?? []), 'spec']);
-  throw new UsageError(pendingText(sure, pods, cluster, 'will'), position ? { position } : {});
+  throw new UsageError(describe(sure, cluster, 'will'), position ? { position } : {});
 }
 
 function pendingText(
   pending: readonly PendingPod[],
-  pods: readonly PlannedPod[],
   cluster: PlannedCluster,
   verb: 'may' | 'will',
 ): string {
   const names = [...new Set(pending.map(({ pod }) => objectName(pod.workload)))].join(', ');
   const count = pending.length === 1 ? '1 pod' : `${pending.length} pods`;
-  return `${count} of ${names} ${verb} stay Pending with ${flagsOf(cluster)} (${pending[0]?.why}); ${remedy(pending, pods, cluster)}`;
+  return `${count} of ${names} ${verb} stay Pending with ${flagsOf(cluster)} (${pending[0]?.why})`;
 }
 
 function remedy(
-  pending: readonly PendingPod[],
-  pods: readonly PlannedPod[],
+  objects: readonly KubeObject[],
   cluster: PlannedCluster,
+  onlyRedis: boolean,
 ): string {
   // What suits kind is named first, because the same plan usually runs there in CI.
-  const fit = smallestFit(pods, { ...cluster, provider: 'kind' }) ?? smallestFit(pods, cluster);
+  const fitOf = (all: readonly KubeObject[], hasStandIns: boolean): NodeCount | null =>
+    smallestFit(all, { ...cluster, provider: 'kind' }, hasStandIns) ??
+    smallestFit(all, cluster, hasStandIns);
+  const fit = fitOf(objects, onlyRedis);
   if (fit !== null) return `use ${flagsOf(fit)}`;
-  const other = pending.some(({ pod }) => nodeRulesOf(pod).length > 0)
-    ? '--only-redis puts the required labels on the nodes, or use'
-    : 'change the rule, or use';
-  return `no --nodes or --zones would do: ${other} your own cluster (--provider kubeconfig)`;
+  const labelled = onlyRedis ? null : fitOf(objects.map(withLabelAliases), true);
+  if (labelled !== null) {
+    return `use ${flagsOf(labelled)} and --only-redis, which puts the required labels on the nodes`;
+  }
+  const include = onlyRedis ? 'bring back a pod that it needs (--include KIND/NAME), ' : '';
+  return `no --nodes or --zones would do: ${include}change the rule, or use your own cluster (--provider kubeconfig)`;
 }
 
 function flagsOf({ nodes, zones }: NodeCount): string {
