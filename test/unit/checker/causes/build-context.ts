@@ -37,6 +37,7 @@ export function explained(finding: Finding, change: Partial<CauseContext> = {}):
     places: [],
     victimWorkloads: [],
     promotedDifferences: [],
+    blocking: null,
     accepted: [],
     ...change,
   });
