@@ -1,28 +1,34 @@
-# Copy to .github/workflows/. A pull request that touches the Redis manifests has to survive the loss
-# of a master. Replace org/redis-k8s-chaos and its SHA by those of the release you use.
+# Copy to .github/workflows/, and require the check redis-chaos. A pull request that changes Redis is
+# linted, and has to survive the loss of a master and the upgrade from the base branch; any other
+# passes without a run. Replace org/redis-k8s-chaos and its SHA by those of the release you use.
 name: redis-chaos
+# No path filter: a required check whose workflow is skipped stays pending.
 on:
   pull_request:
-    paths:
-      - deploy/redis/**
-      - .github/workflows/redis-chaos.yml
+  merge_group:
 permissions:
   contents: read
 concurrency:
   group: redis-chaos-${{ github.ref }}
   cancel-in-progress: true
 jobs:
-  chaos:
+  redis-chaos:
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 40
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
+          persist-credentials: false
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          ref: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_ref }}
+          path: .redis-chaos-base
           persist-credentials: false
       - id: chaos
         uses: org/redis-k8s-chaos@0123456789abcdef0123456789abcdef01234567 # v1
         with:
           manifests: deploy/redis
+          base: .redis-chaos-base
       - if: always()
         uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
