@@ -26,22 +26,32 @@ export async function chooseProvider(
   if (name === 'kind' || name === 'kubeconfig') return name;
   const { probeEmbedded } = await import('../../provider/embedded/probe.ts');
   const probe = await probeEmbedded(signal);
-  if (probe.ok) {
-    const untested = await untestedImageChange(imageChanges);
-    if (untested === null) return 'embedded';
-    const { why, mapping } = untested;
-    const targets = [...plan.setup.images, ...(plan.faults.toImages ?? [])].map(({ to }) => to);
-    // kind cannot run a local program in place of an image.
-    if (name === 'auto' && !targets.some(isProgramPath)) {
-      say(`${why}: using kind; to do without it, ${mapping}`);
-      return 'kind';
-    }
-    throw new InfrastructureError(`${why}; use --provider kind, or ${mapping}`);
-  }
+  if (probe.ok) return providerForImageChanges(plan, imageChanges, say);
   if (name === 'auto' && plan.setup.images.length === 0) return 'kind';
   throw new InfrastructureError(
     `the embedded provider cannot run here: ${probe.reason}; ${probe.remedy}; or use --provider kind`,
   );
+}
+
+/**
+ * The choice on a machine that can run the embedded provider.
+ * @throws InfrastructureError when that would not test an image change, and kind is no way out
+ */
+export async function providerForImageChanges(
+  plan: Plan,
+  imageChanges: readonly ImageChange[],
+  say: (line: string) => void,
+): Promise<ProviderName> {
+  const untested = await untestedImageChange(imageChanges);
+  if (untested === null) return 'embedded';
+  const { why, mapping } = untested;
+  const targets = [...plan.setup.images, ...(plan.faults.toImages ?? [])].map(({ to }) => to);
+  // kind cannot run a local program in place of an image.
+  if (plan.provider.name === 'auto' && !targets.some(isProgramPath)) {
+    say(`${why}: using kind; to do without it, ${mapping}`);
+    return 'kind';
+  }
+  throw new InfrastructureError(`${why}; use --provider kind, or ${mapping}`);
 }
 
 /** The first change for whose two images the embedded provider has one program; null without one. */

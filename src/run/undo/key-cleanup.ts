@@ -5,7 +5,11 @@ import type { KeyCleanup, KeyRemoval } from '../context.ts';
 import { executeUndo } from './undo.ts';
 
 /** Follows a run's keys from before the first write to the end of the run. */
-export function openKeyCleanup(journal: UndoLog, runId: string): KeyCleanup {
+export function openKeyCleanup(
+  journal: UndoLog,
+  runId: string,
+  execute: typeof executeUndo = executeUndo,
+): KeyCleanup {
   let pending: { readonly id: string; readonly undo: Undo } | null = null;
   /** Null until the run has tried to delete them, which an interrupted run does not. */
   let removal: KeyRemoval | null = null;
@@ -27,7 +31,7 @@ export function openKeyCleanup(journal: UndoLog, runId: string): KeyCleanup {
       try {
         if (!isDone) {
           say("deleting the run's keys from your Redis");
-          await executeUndo(pending.undo, new AbortController().signal, say);
+          await execute(pending.undo, new AbortController().signal, say);
         }
         return null;
       } catch (error) {

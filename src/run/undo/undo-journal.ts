@@ -25,6 +25,7 @@ export async function undoJournal(
   journal: FoundJournal,
   signal: AbortSignal,
   shouldKeep: (undo: Undo) => boolean = () => false,
+  execute: typeof executeUndo = executeUndo,
 ): Promise<UndoOutcome> {
   const settled = new Set<string>();
   const undone: Undo[] = [];
@@ -46,7 +47,7 @@ export async function undoJournal(
         continue;
       }
       try {
-        await executeUndo(undo, signal, (line) => notes.push(line));
+        await execute(undo, signal, (line) => notes.push(line));
         undone.push(undo);
         settled.add(id);
       } catch (error) {

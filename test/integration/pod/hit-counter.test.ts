@@ -33,10 +33,13 @@ const stopApp = async () => {
   app = null;
 };
 
-async function hit(path = '/', headers: Record<string, string> = {}): Promise<Hit> {
-  const response = await fetch(`http://127.0.0.1:${app?.port}${path}`, {
+const request = (path = '/', headers: Record<string, string> = {}) =>
+  fetch(`http://127.0.0.1:${app?.port}${path}`, {
     headers: { ...tokenHeader(run.RKC_TOKEN), ...headers },
   });
+
+async function hit(path = '/', headers: Record<string, string> = {}): Promise<Hit> {
+  const response = await request(path, headers);
   const body = await response.text();
   const value = /^I have been hit (\d+) times since deployment\.\n$/.exec(body)?.[1];
   return {
@@ -335,10 +338,10 @@ describe('on a single master (REDIS_MODE single)', () => {
     await startApp(env());
     await hit();
     server.signal('SIGSTOP');
-    const inFlight = Array.from({ length: 20 }, () => fetch(`http://127.0.0.1:${app?.port}/`));
+    const inFlight = Array.from({ length: 20 }, () => request());
     await expect.poll(() => received(server), { timeout: 60_000 }).toBeGreaterThan(1000);
     const stopped = app?.stop(3000, 20_000);
-    const late = fetch(`http://127.0.0.1:${app?.port}/`); // the Service has not noticed yet
+    const late = request(); // the Service has not noticed yet
     server.signal('SIGCONT');
     const answers = await Promise.all([...inFlight, late]);
     const values = await Promise.all(
@@ -372,7 +375,7 @@ describe('on a single master (REDIS_MODE single)', () => {
   it('waits for replicas where asked to, and acknowledges nothing that too few have', async () => {
     server = await RedisProcess.start();
     await startApp({ ...env(), WAIT_REPLICAS: '1', WAIT_TIMEOUT_MS: '50' });
-    const response = await fetch(`http://127.0.0.1:${app?.port}/`);
+    const response = await request();
     expect([response.status, response.headers.get('x-wait')]).toEqual([504, '0']);
     expect(await response.text()).toMatch(/^indeterminate: not-copied/);
   });

@@ -5,12 +5,10 @@ import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { KeyRemoval } from '../../../../src/run/context.ts';
 import { findJournals, openJournal, readJournal } from '../../../../src/run/undo/journal.ts';
 import { openKeyCleanup } from '../../../../src/run/undo/key-cleanup.ts';
-import { executeUndo } from '../../../../src/run/undo/undo.ts';
 import { FinalUndoError } from '../../../../src/run/undo/undo-errors.ts';
 import { undoJournal } from '../../../../src/run/undo/undo-journal.ts';
 
-vi.mock('../../../../src/run/undo/undo.ts');
-const execute = vi.mocked(executeUndo);
+const execute = vi.fn();
 beforeEach(() => void execute.mockReset());
 
 function newJournal() {
@@ -25,7 +23,7 @@ describe('at the end of a run', () => {
 
   async function end(removal: KeyRemoval | null, { existing = true, kept = false } = {}) {
     const { journal } = newJournal();
-    const cleanup = openKeyCleanup(journal, 'r1');
+    const cleanup = openKeyCleanup(journal, 'r1', execute);
     if (existing) await cleanup.arm({ kind: 'redis-keys' });
     if (removal) cleanup.report(removal);
     const left = await cleanup.finish({ kept, say() {} });
@@ -69,6 +67,8 @@ describe('in the journal of a killed run', () => {
     const { undone, failed } = await undoJournal(
       readJournal(journal.path),
       new AbortController().signal,
+      () => false,
+      execute,
     );
     return {
       undone: undone.map(({ kind }) => kind),

@@ -3,18 +3,15 @@ import { delimiter, join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { InfrastructureError } from '../../../../../src/model/errors.ts';
 import type { Plan } from '../../../../../src/model/plan.ts';
-import { chooseProvider } from '../../../../../src/run/setup/open-provider.ts';
+import { providerForImageChanges } from '../../../../../src/run/setup/open-provider.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
 import { plan } from '../../../checker/script-plan.ts';
 import { folderOf } from '../../../kube/manifest-files.ts';
 
 /**
  * Goal: no image change passes on the embedded provider with one program on both sides. Method:
- * empty files in place of the servers, on a machine that is said to support that provider.
+ * empty files in place of the servers.
  */
-vi.mock('../../../../../src/provider/embedded/probe.ts', () => ({
-  probeEmbedded: async () => ({ ok: true }),
-}));
 
 const manifests = readFileSync(
   join(import.meta.dirname, '../../../../fixtures/upgrade/standalone.yaml'),
@@ -50,7 +47,7 @@ async function providerFor(name: Plan['provider']['name'], { image, toImage, map
       : { ...plan.faults, name: 'upgrade', toManifests: join(dir, 'new.yaml') },
   };
   const setup = await prepareSetup(given, 'r1', { namespace: 'default', clusterScoped: 'allow' });
-  return chooseProvider(given, new AbortController().signal, setup.imageChanges);
+  return providerForImageChanges(given, setup.imageChanges, () => {});
 }
 
 test.each<[Change, string]>([
