@@ -2,8 +2,9 @@ import type { EventBody } from '../../model/event.ts';
 import type { Violation } from '../../model/violation.ts';
 import type { Progress } from '../watch/progress.ts';
 import { encodingsOf } from './secret-encodings.ts';
-import { redactByPattern, redactionMark } from './secret-patterns.ts';
+import { escaped, redactByPattern, redactionMark } from './secret-patterns.ts';
 import type { Secrets } from './secrets.ts';
+import { redactWeak } from './weak-passwords.ts';
 
 export type Redact = (text: string) => string;
 
@@ -11,7 +12,7 @@ export type Redact = (text: string) => string;
  * Redacts secrets in human-readable text, by pattern and by value in each encoding. Never use it on
  * what is judged (ids, addresses, roles, keys, op ids): a verdict must not depend on a password.
  */
-export function redactor({ anywhere, asWords }: Secrets): Redact {
+export function redactor({ anywhere, asWords, weak = [] }: Secrets): Redact {
   const pattern = alternatives([
     ...anywhere.flatMap((value) => encodingsOf(value).map(escaped)),
     ...asWords.flatMap((value) => [
@@ -20,8 +21,14 @@ export function redactor({ anywhere, asWords }: Secrets): Redact {
       ...encodingsOf(value).flatMap((form) => (form === value ? [] : escaped(form))),
     ]),
   ]);
+  // A pattern would end these at the punctuation, and leave a rest that is no known value.
+  const punctuated = alternatives(
+    anywhere.filter((value) => /[\s"',;)}\]]/.test(value)).map(escaped),
+  );
+  const hideWeak = redactWeak(weak);
   return (text) => {
-    const byPattern = redactByPattern(text);
+    const whole = punctuated === null ? text : text.replace(punctuated, redactionMark);
+    const byPattern = hideWeak(redactByPattern(whole));
     return pattern === null ? byPattern : byPattern.replace(pattern, redactionMark);
   };
 }
@@ -108,8 +115,4 @@ export function redactError(error: unknown, redact: Redact): void {
 function alternatives(patterns: readonly string[]): RegExp | null {
   const ordered = [...new Set(patterns)].toSorted((a, b) => b.length - a.length);
   return ordered.length === 0 ? null : new RegExp(ordered.join('|'), 'gu');
-}
-
-function escaped(text: string): string {
-  return text.replaceAll(/[.*+?^${}()|[\]\\/]/g, '\\$&');
 }

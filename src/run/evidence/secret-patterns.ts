@@ -76,3 +76,8 @@ function quoted(found: string): string {
 function unquoted(found: string): string {
   return /^(["']).*\1$/s.test(found) ? found.slice(1, -1) : found;
 }
+
+/** A pattern that matches this text alone. */
+export function escaped(text: string): string {
+  return text.replaceAll(/[.*+?^${}()|[\]\\/]/g, '\\$&');
+}

@@ -1,6 +1,8 @@
+import { spelledPasswords } from '../../kube/server/passwords.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { valuesByPattern } from './secret-patterns.ts';
+import type { WeakPassword } from './weak-passwords.ts';
 
 /** The values that a run must not reveal. */
 export interface Secrets {
@@ -8,9 +10,11 @@ export interface Secrets {
   readonly anywhere: readonly string[];
   /**
    * Values that are too short for that, or part of a word that the report needs (`sent` of
-   * `sentinel`); they are hidden only as separate words.
+   * `sentinel`) or of a name (`shop` of `shop-redis`); they are hidden only as separate words.
    */
   readonly asWords: readonly string[];
+  /** Passwords that are ordinary words or names; they are hidden only by their place. */
+  readonly weak?: readonly WeakPassword[];
 }
 
 const minAnywhereLength = 4;
@@ -29,23 +33,35 @@ export function secretsOf(
   passwords: readonly (string | null)[],
 ): Secrets {
   const names = new Set(objects.flatMap(namesIn));
+  const isDistinct = (value: string) =>
+    value.length >= minWordLength && !names.has(value) && !isCommonWord(value);
+  const spelled = spelledPasswords(objects);
+  const known = [...spelled.map(({ value }) => value), ...passwords.filter((one) => one !== null)];
+  const weak = [...new Set(known)]
+    .filter((value) => value.trim() !== '' && !isDistinct(value))
+    .map((value) => ({
+      value,
+      after: [...new Set(spelled.filter((one) => one.value === value).map(({ after }) => after))],
+    }));
   const values = [
     ...objects.flatMap((object) =>
       object.kind === 'Secret' ? secretValues(object) : inlinePasswords(object),
     ),
-    ...passwords.filter((password) => password !== null),
+    ...known,
   ]
     .flatMap((value) => [value, ...valuesByPattern(value), ...longLines(value)])
     .map((value) => value.trim())
-    .filter((value) => value.length >= minWordLength && !names.has(value) && !isCommonWord(value));
+    .filter(isDistinct);
   const unique = [...new Set(values)];
   const isWord = (value: string) =>
     value.length < minAnywhereLength ||
     isNumber(value) ||
+    [...names].some((name) => `-${name}-`.includes(`-${value}-`)) ||
     [...commonWords].some((word) => word.includes(value.toLowerCase()));
   return {
     anywhere: unique.filter((value) => !isWord(value)),
     asWords: unique.filter(isWord),
+    ...(weak.length > 0 && { weak }),
   };
 }
 

@@ -1,3 +1,4 @@
+import { spelledPasswords } from '../../../kube/server/passwords.ts';
 import { containersIn } from '../../../kube/server/pod.ts';
 import { commandOf, mountedFiles, withoutComments } from '../../../kube/server/texts.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
@@ -15,9 +16,16 @@ export interface SecretText {
   readonly value: string;
 }
 
+/** A value that may be a password, from a Secret or spelled out. */
+export interface PasswordCandidate {
+  readonly value: string;
+  /** For a message: `Secret redis, key password`. */
+  readonly place: string;
+}
+
 /** What the servers' pods are given. Only the servers can tell which of it is their login. */
 export interface Candidates {
-  readonly passwords: readonly SecretText[];
+  readonly passwords: readonly PasswordCandidate[];
   /** Possible ACL users, without `default`. */
   readonly users: readonly string[];
 }
@@ -49,7 +57,10 @@ export function candidatesOf(
   const given = references.flatMap(({ name, keys }) =>
     all.filter((text) => text.name === name && (keys?.includes(text.key) ?? true)),
   );
-  const passwords = given
+  const passwords = [
+    ...given.map((text) => ({ ...text, place: `Secret ${text.name}, key ${text.key}` })),
+    ...spelledPasswords(objects, workloads),
+  ]
     .filter(({ value }) => /^[^\n]{1,512}\n?$/.test(value))
     .filter(({ value }, at, list) => list.findIndex((one) => one.value === value) === at);
   const variables = workloads

@@ -160,10 +160,8 @@ async function findPasswords(
 }
 
 function remarksOn(known: Credentials, found: Credentials, { passwords }: Candidates): string[] {
-  const from = (password: string | null) => {
-    const place = passwords.find(({ value }) => value === password);
-    return `Secret ${place?.name}, key ${place?.key}`;
-  };
+  const from = (password: string | null) =>
+    passwords.find(({ value }) => value === password)?.place;
   const isNew = (field: keyof Credentials) => found[field] !== known[field];
   return [
     isNew('password') ? `the servers accept the password from ${from(found.password)}` : [],

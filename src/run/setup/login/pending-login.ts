@@ -1,7 +1,9 @@
+import { type SpelledPassword, spelledPasswords } from '../../../kube/server/passwords.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { isShipped, type Plan, type SetupPlan } from '../../../model/plan.ts';
 import type { Credentials, OpenQuestions } from '../harness/credentials.ts';
 import { mountedCa } from '../servers/mounted-tls.ts';
+import { markedPart } from '../servers/redis-service.ts';
 import { aclUsers, candidatesOf, secretTexts } from './candidates.ts';
 import { secretReferences } from './secret-references.ts';
 
@@ -44,10 +46,11 @@ export function upgradedCredentials(
   next: readonly KubeObject[],
 ): { readonly plan: Plan; readonly credentials: Credentials } {
   const placeOf = (value: string | null) => secretTexts(first).find((one) => one.value === value);
-  const follow = (value: string | null) => {
+  const follow = (value: string | null, part: Part = 'redis') => {
     const place = placeOf(value);
+    if (place === undefined) return followSpelled(value, part, first, next);
     const found = secretTexts(next).find(
-      ({ name, key, index }) => name === place?.name && key === place.key && index === place.index,
+      ({ name, key, index }) => name === place.name && key === place.key && index === place.index,
     );
     return found?.value ?? value;
   };
@@ -62,8 +65,41 @@ export function upgradedCredentials(
     credentials: {
       user,
       password: follow(password),
-      sentinelPassword: follow(sentinelPassword),
+      sentinelPassword: follow(sentinelPassword, 'sentinel'),
       tls: tls && { ...tls, ca: follow(tls.ca) ?? tls.ca },
     },
   };
+}
+
+type Part = 'redis' | 'sentinel';
+
+/**
+ * What the new manifests spell out in the place of a password. A client's copy of it, such as
+ * `masterauth`, may lag behind, so `requirepass` goes first.
+ */
+function followSpelled(
+  value: string | null,
+  part: Part,
+  first: readonly KubeObject[],
+  next: readonly KubeObject[],
+): string | null {
+  const spelledIn = (objects: readonly KubeObject[]) => {
+    const own = objects.filter((object) => markedPart(object) === part);
+    const workloads = own.length > 0 ? own : objects.filter((one) => markedPart(one) === 'redis');
+    return { workloads, passwords: spelledPasswords(objects, workloads) };
+  };
+  const [before, after] = [spelledIn(first), spelledIn(next)];
+  const places = before.passwords.filter((one) => one.value === value);
+  const old = places.find(({ isRequired }) => isRequired) ?? places[0];
+  if (old === undefined) return value;
+  const isThere = (one: SpelledPassword) =>
+    one.place === old.place && one.after === old.after && one.isRequired === old.isRequired;
+  const same = after.passwords.filter(isThere)[before.passwords.filter(isThere).indexOf(old)];
+  if (same !== undefined) return same.value;
+  // The password has moved, maybe into a Secret; only a single new value is sure to be it.
+  const valuesOf = (objects: readonly KubeObject[], workloads: readonly KubeObject[]) =>
+    candidatesOf(objects, workloads).passwords.map((one) => one.value);
+  const [known, offered] = [valuesOf(first, before.workloads), valuesOf(next, after.workloads)];
+  const [only, ...more] = offered.filter((one) => !known.includes(one));
+  return offered.includes(old.value) || more.length > 0 ? value : (only ?? value);
 }

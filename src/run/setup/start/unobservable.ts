@@ -79,7 +79,11 @@ function flagText({ objects, liveSecrets }: RunContext['setup'], flags: string):
   if (server === undefined) return `pass it with ${flags}`;
   if (liveSecrets === undefined) return `pass it with ${authFlag(server)}`;
   const names = [...new Set(secretReferences(server).map(({ name }) => name))].join(', ');
-  return `they accept no value that could be read from the Secrets of their pods (${names}); pass it with ${flags}, and an ACL user with --auth-user NAME`;
+  const tried =
+    names === ''
+      ? 'that the manifests of their pods spell out'
+      : `that could be read from the Secrets of their pods (${names})`;
+  return `they accept no value ${tried}; pass it with ${flags}, and an ACL user with --auth-user NAME`;
 }
 
 /**
