@@ -9,6 +9,7 @@ import { redactor } from '../run/evidence/redact.ts';
 import { secretsOf } from '../run/evidence/secrets.ts';
 import { expectedServerLines } from '../run/find/found-text.ts';
 import { livePlan } from '../run/find/live-plan.ts';
+import { releaseRemarks } from '../run/setup/chart/render-plan-chart.ts';
 import { planFrom } from '../run/setup/plan-from.ts';
 import { selectionRemarks } from '../run/setup/select/plan-selection.ts';
 import type { PreparedStep } from '../run/setup/steps/prepare-steps.ts';
@@ -68,6 +69,7 @@ export async function planCommand(
           ...steps.flatMap(stepLines),
           '# would then find the resulting Redis pods, and apply its own app and observer',
         ]),
+    ...releaseRemarks(setup).map((line) => `# ${line}`),
     ...selectionRemarks(setup.remarks).map((line) => `# ${line}`),
     ...standIns.map(({ text }) => `# stand-in: ${text}`),
     ...(plan.load.clients

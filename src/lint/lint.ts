@@ -1,4 +1,5 @@
 import { basename, dirname, join } from 'node:path';
+import { releaseHint } from '../kube/gitops/as-manifests.ts';
 import { positionOf } from '../kube/manifest-source.ts';
 import { isFile } from '../kube/place.ts';
 import { kustomizationNames } from '../kube/render/kustomize-words.ts';
@@ -17,6 +18,7 @@ import { shellWord } from '../report/replay.ts';
 import { hideChartSecrets } from '../run/evidence/chart-secrets.ts';
 import { redactor } from '../run/evidence/redact.ts';
 import { secretsOf } from '../run/evidence/secrets.ts';
+import { releaseRemarks } from '../run/setup/chart/render-plan-chart.ts';
 import { planFrom, readPlan } from '../run/setup/plan-from.ts';
 import { selectionRemarks } from '../run/setup/select/plan-selection.ts';
 import { serverWorkloads } from '../run/setup/servers/workloads.ts';
@@ -39,13 +41,10 @@ export async function lint(
   const plan = await sourcePlan(planPath, flags, signal);
   const { setup } = plan;
   const where = { namespace: 'default', clusterScoped: 'allow' } as const;
-  const {
-    objects,
-    remarks,
-    leftOut = [],
-  }: Source = setup.steps
+  const read: Source = setup.steps
     ? (await prepareSteps(plan, 'r0', where, { signal })).setup
     : await objectsOf(plan, where, { signal });
+  const { objects, remarks, leftOut = [] } = read;
   const result = lintObjects(objects, {
     runCommand: runCommandOf(plan, planPath, flags, objects),
     locate: locatorOf(plan),
@@ -60,16 +59,16 @@ export async function lint(
     if (setup.selector === null) refuseUnsupported([...objects, ...leftOut]);
     const wanted = setup.selector === null ? '' : ` whose pods match ${setup.selector}`;
     const source = setup.manifests?.replaceAll('\n', ', ') ?? setup.chart;
-    throw new UsageError(
-      `${source}: no workload${wanted} runs a Redis server; lint cannot see the pods that an operator creates`,
-    );
+    const hint =
+      releaseHint(setup.manifests) ?? 'lint cannot see the pods that an operator creates';
+    throw new UsageError(`${source}: no workload${wanted} runs a Redis server; ${hint}`);
   }
   const isNamed = !isShipped(setup) || planPath !== null || flags.values.topology !== undefined;
   const unsupported =
     unsupportedServers(objects).length === 0
       ? []
       : unsupportedRemarks(objects, serverWorkloads(objects, setup.selector).redis);
-  const notes = [...selectionRemarks(remarks), ...unsupported];
+  const notes = [...releaseRemarks(read), ...selectionRemarks(remarks), ...unsupported];
   return {
     ...result,
     ...(notes.length > 0 && { notes }),

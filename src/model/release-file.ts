@@ -1,4 +1,13 @@
+import type { Plan } from './plan.ts';
+
 /** Whether `--chart` names a file that declares a release (Flux, Argo CD, Helmfile), not a chart. */
-export function isReleaseFile(chart: string | null | undefined): chart is string {
+export function isReleaseFile(chart: string | null | undefined): boolean {
   return /\.(ya?ml|json|gotmpl)$/.test(chart ?? '') && !chart?.includes('://');
+}
+
+/** A run executes what the repository describes anyway, so it may start `helmfile`. */
+export function allowingHelmfile(plan: Plan): Plan {
+  const { setup, faults } = plan;
+  const charts = [setup.chart, faults.toChart, ...(setup.steps ?? []).map(({ chart }) => chart)];
+  return charts.some(isReleaseFile) ? { ...plan, setup: { ...setup, runHelmfile: true } } : plan;
 }

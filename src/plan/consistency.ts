@@ -1,3 +1,4 @@
+import { isReleaseFile } from '../model/release-file.ts';
 import { hasJobs } from '../model/schema/workloads.ts';
 import { itemError, type Origin, originError } from './plan-source.ts';
 import type { PlanFieldId, PlanValues } from './plan-values.ts';
@@ -27,7 +28,14 @@ export function checkConsistency(values: PlanValues, origins: Origins): void {
     if (values[id] === undefined || values.chart !== undefined) continue;
     refuse(id, 'it says which chart to fetch, and no chart is given');
   }
-  if (values.repo !== undefined && values.chart?.includes('/')) {
+  if (origins.runHelmfile?.kind === 'file') {
+    refuse('runHelmfile', 'a file of the repository cannot allow that; give --run-helmfile');
+  }
+  const isPlainChart = !isReleaseFile(values.chart);
+  if (isPlainChart && values.repo?.startsWith('oci:')) {
+    refuse('repo', 'a chart in a registry is named whole: --chart oci://HOST/PATH/NAME');
+  }
+  if (isPlainChart && values.repo !== undefined && values.chart?.includes('/')) {
     refuse('repo', "with a repository, give only the chart's name, such as redis");
   }
   if (values.releaseName !== undefined && values.chart === undefined) {

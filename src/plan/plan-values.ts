@@ -49,6 +49,7 @@ export interface PlanValues {
   readonly setString?: readonly string[];
   readonly setFile?: readonly string[];
   readonly releaseName?: string;
+  readonly runHelmfile?: boolean;
   readonly onlyRedis?: boolean;
   readonly include?: readonly string[];
   readonly images?: readonly ImagePair[];

@@ -79,6 +79,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       ...(values.setString && { setString: values.setString }),
       ...(values.setFile && { setFile: values.setFile }),
       ...(values.releaseName && { releaseName: values.releaseName }),
+      ...(values.runHelmfile && { runHelmfile: true }),
       ...(values.onlyRedis && { onlyRedis: true }),
       ...(values.include && { include: values.include }),
       images: values.images ?? [],

@@ -3,12 +3,12 @@ import { choice, duration, flag, integer, listOf, paths, text } from './codec/co
 import {
   authSource,
   chartReference,
+  chartRepository,
   chartValues,
   chartVersion,
   dnsLabel,
   imagePair,
   isDnsLabel,
-  repositoryUrl,
 } from './codec/setup.ts';
 import { setupSteps } from './codec/setup-steps.ts';
 import { certificateSource, keyPairSource } from './codec/tls.ts';
@@ -42,14 +42,14 @@ export const setupFields = {
     codec: chartReference,
     defaultText: null,
     description:
-      'a Helm chart: a folder, an archive, oci://…, REPO/NAME, or a name in --repo (needs helm on PATH)',
+      'a Helm chart: a folder, an archive, oci://…, REPO/NAME, a name in --repo, or the file of a Flux, Argo CD or Helmfile release (needs helm on PATH)',
     of: (plan) => plan.setup.chart,
   },
   repo: {
     path: 'setup.repo',
     flag: 'repo',
     placeholder: 'URL',
-    codec: repositoryUrl,
+    codec: chartRepository,
     defaultText: null,
     description: 'the repository that has the chart',
     of: (plan) => plan.setup.repo ?? null,
@@ -107,8 +107,18 @@ export const setupFields = {
     placeholder: 'NAME',
     codec: dnsLabel,
     defaultText: 'the last part of --chart',
-    description: "name of the chart's release",
+    description: "name of the chart's release; chooses among the releases of a file",
     of: (plan) => plan.setup.releaseName ?? null,
+  },
+  runHelmfile: {
+    path: 'setup.runHelmfile',
+    flag: 'run-helmfile',
+    placeholder: null,
+    codec: flag(),
+    defaultText: 'false; true for run and suite',
+    description:
+      "start helmfile for a templated Helmfile, which can run the repository's commands (not in a plan file)",
+    of: () => null,
   },
   onlyRedis: {
     path: 'setup.onlyRedis',

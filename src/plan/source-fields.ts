@@ -12,6 +12,7 @@ export const sourceFieldIds = [
   'setString',
   'setFile',
   'releaseName',
+  'runHelmfile',
   'onlyRedis',
   'include',
   'namespace',

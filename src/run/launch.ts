@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 import type { Plan } from '../model/plan.ts';
+import { allowingHelmfile } from '../model/release-file.ts';
 import { systemClock } from '../platform/clock.ts';
 import { keepYoungGenerationSmall } from '../platform/memory.ts';
 import { withStandInNotices } from '../provider/embedded/stand-in-notices.ts';
@@ -55,7 +56,7 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<RunRes
   if (!options.keepsV8Flags) keepYoungGenerationSmall();
   progress.say(`run ${runId}, seed ${plan.seed}`);
   const result = await runPlan({
-    plan,
+    plan: allowingHelmfile(plan),
     runId,
     journalDir: journalDir(stateDir),
     clock: systemClock,

@@ -6,6 +6,7 @@ import { openRecords } from './evidence/records.ts';
 import { checkReportFolder } from './evidence/report-folder.ts';
 import { prepareRun } from './prepare-run.ts';
 import type { RunOptions, RunResult } from './run-options.ts';
+import { releaseRemarks } from './setup/chart/render-plan-chart.ts';
 import { selectionRemarks } from './setup/select/plan-selection.ts';
 
 /**
@@ -22,6 +23,7 @@ export async function runPlan(options: RunOptions): Promise<RunResult> {
   // started is ended.
   const signal = AbortSignal.any([options.signal, records.disk]);
   for (const text of [
+    releaseRemarks(prepared.setup),
     selectionRemarks(prepared.setup.remarks),
     prepared.remark ?? [],
     prepared.leftOut,

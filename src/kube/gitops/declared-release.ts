@@ -22,6 +22,7 @@ export interface DeclaredRelease {
   readonly chartFolder: string | null;
   /** Null when a problem says why. A chart of this repository is a folder from its root. */
   readonly chart: ChartSource | null;
+  readonly isChartLocal: boolean;
   /** Merged. Where a text is not known, it has the marker of one of `unknowns`. */
   readonly values: JsonMap;
   /** The whole numbers that are set as with `--set`, by key: in a values file they become floats. */
@@ -51,6 +52,8 @@ export interface Unknown {
   readonly position: Position;
   /** Why it is not known, as a clause. */
   readonly why: string;
+  /** Its name, if it is a variable of Flux. */
+  readonly variable?: string | undefined;
 }
 
 /** A word that stays one text through YAML, `--set` and a change of case. */

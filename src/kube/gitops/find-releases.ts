@@ -37,7 +37,7 @@ export function releasesIn(
     const identity = { name: null, releaseName: null, namespace: null };
     return [unread.finish({ kind: 'Helmfile', file, position, ...identity })];
   }
-  if (!/helm\.toolkit\.fluxcd\.io|argoproj\.io/.test(text)) return [];
+  if (!mayDeclareRelease(text)) return [];
   return counted(
     repository.declarations(file).flatMap((one) => {
       if (isHelmRelease(one)) return readHelmRelease(reading(), one);
@@ -45,6 +45,18 @@ export function releasesIn(
       return chartSources(repository, one).map((source) => readApplication(reading(), one, source));
     }),
   );
+}
+
+/** Spares the parsing of Flux's and Argo CD's own manifests, which are large and only define the kinds. */
+function mayDeclareRelease(text: string): boolean {
+  if (!/helm\.toolkit\.fluxcd\.io|argoproj\.io/.test(text)) return false;
+  return text
+    .split(/^---/m)
+    .some(
+      (document) =>
+        /\bkind["']?: *["']?(HelmRelease|Application)\b/.test(document) &&
+        !/^kind: *["']?CustomResourceDefinition/m.test(document),
+    );
 }
 
 function counted(releases: readonly DeclaredRelease[]): DeclaredRelease[] {

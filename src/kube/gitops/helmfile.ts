@@ -103,6 +103,9 @@ export function readHelmfileRelease(reading: Reading, entry: HelmfileEntry): Dec
           field,
           position,
         );
+      } else if (item.endsWith('.gotmpl')) {
+        const message = `${item} is not rendered, because the release's values files refer to a secret store or lead outside the repository`;
+        reading.problem(position, message, 'values');
       } else if (/:\/\/|::/.test(item)) {
         reading.problem(position, 'a remote values file is not fetched', 'values');
       } else {

@@ -67,8 +67,8 @@ export class Reading {
   }
 
   /** @returns the marker that stands for the text */
-  unknown(position: Position, why: string): string {
-    return markerOf(this.#unknowns.push({ position, why }) - 1);
+  unknown(position: Position, why: string, variable?: string): string {
+    return markerOf(this.#unknowns.push({ position, why, variable }) - 1);
   }
 
   secret(key: string, value: unknown): void {
@@ -262,6 +262,7 @@ export class Reading {
       chartVersion,
       chartFolder: this.chartFolder,
       chart: this.localChart === null ? remote : { chart: this.localChart },
+      isChartLocal: this.localChart !== null,
       values: this.values,
       integers: this.#integers,
       unknowns: this.#unknowns,

@@ -146,6 +146,7 @@ export const plan = object('The plan as carried out', {
       'Values of the chart; a list, except in reports of the first release',
     ),
     ...chartOptions,
+    runHelmfile: optional(flag('Whether helmfile was allowed to evaluate a templated Helmfile')),
     onlyRedis: optional(flag('Whether only Redis and what it depends on was deployed')),
     include: optional(list(text('KIND/NAME'), 'Objects that were deployed with it on request')),
     images: list(image, 'Replaced images'),

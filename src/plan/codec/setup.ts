@@ -76,6 +76,8 @@ function withoutLogin(expected: string, pattern: RegExp): Codec<string> {
 }
 
 export const chartReference = withoutLogin('a path, a name or a URL', /./);
+/** For a GitOps release it may be a registry too. */
+export const chartRepository = withoutLogin('the URL of a chart repository', /^\w+:\/\/\S+$/);
 export const repositoryUrl = withoutLogin('the URL of a chart repository', /^(?!oci:)\w+:\/\/\S+$/);
 
 export const chartVersion = text({ expected: 'a version as text, e.g. 1.2.3 or "1.2"' });

@@ -1,3 +1,4 @@
+import { releaseHint } from '../../kube/gitops/as-manifests.ts';
 import { mapImages } from '../../kube/images.ts';
 import { addRunLabels, namespaceOf } from '../../kube/labels.ts';
 import type { ProgramSearch } from '../../kube/render/kustomize-program.ts';
@@ -64,7 +65,7 @@ export async function prepareSetup(
     const setup = { ...first.setup, ...standInFields(plan, [first.completed]) };
     return withLogin(setup, first, async (found) => (await first.assemble(found)).setup);
   }
-  const nextPlan = upgradedPlan(plan, first.setup.namespace);
+  const nextPlan = upgradedPlan(plan, first.setup.namespace, first.source.chart?.release.name);
   const nextWhere = { ...where, chart: where.nextChart, previous: first.source };
   const next = await prepareOne(nextPlan, runId, nextWhere, search, first).catch(
     (error: unknown) => {
@@ -120,7 +121,11 @@ async function prepareOne(
   const { objects: userObjects, remarks } = shipped
     ? shippedExposure(source.objects, plan.provider)
     : { ...source, objects: completed?.objects ?? source.objects };
-  const namespace = plan.provider.namespace ?? namespaceOf(userObjects) ?? where.namespace;
+  const namespace =
+    plan.provider.namespace ??
+    namespaceOf(userObjects) ??
+    source.chart?.release.namespace ??
+    where.namespace;
   const app = appUnderLoad(plan, userObjects);
   const operators = [
     ...operatorsIn(userObjects, plan.faults.operator ?? null),
@@ -274,7 +279,7 @@ function noServersError(setup: Plan['setup'], namespace: string | null): UsageEr
   const wanted = setup.selector === null ? '' : ` whose pods match ${setup.selector}`;
   const hint =
     namespace === null
-      ? '; if an operator creates the pods, a plan file can install it first (setup.steps)'
+      ? `; ${releaseHint(setup.manifests) ?? 'if an operator creates the pods, a plan file can install it first (setup.steps)'}`
       : '';
   return new UsageError(
     `${where}: no workload${wanted} runs a Redis server (port 6379 in a container, its probe or its Service, an image named redis or valkey, or a command or script that starts one)${hint}`,

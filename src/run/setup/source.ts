@@ -2,12 +2,13 @@ import { crlfWarnings } from '../../kube/crlf-scripts.ts';
 import { namespaceOf } from '../../kube/labels.ts';
 import { eachOnce } from '../../kube/manifest-text.ts';
 import { loadManifests, readManifests } from '../../kube/manifests.ts';
-import { type Capabilities, type RenderedChart, renderChart } from '../../kube/render/chart.ts';
+import type { Capabilities, RenderedChart } from '../../kube/render/chart.ts';
 import { isLaterHook, skippedHookRemark } from '../../kube/render/chart-hooks.ts';
 import type { ProgramSearch } from '../../kube/render/kustomize-program.ts';
 import { shippedManifests, shippedNodeTimeoutMs } from '../../kube/shipped.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
+import { renderPlanChart } from './chart/render-plan-chart.ts';
 import { passwordOf } from './harness/password.ts';
 import { keptBeside, type Surroundings, selectForPlan } from './select/plan-selection.ts';
 
@@ -82,8 +83,11 @@ async function usersObjects(
           { ...search, kubeVersion: capabilities?.kubeVersion },
           onlyRedis,
         )));
+  const context = { beside: files.objects, isNext: where.previous !== undefined };
   const render = async (namespace: string): Promise<RenderedChart | null> =>
-    path === null ? null : renderChart({ ...setup, path, namespace, capabilities }, search);
+    path === null
+      ? null
+      : renderPlanChart(plan, { ...setup, path, namespace, capabilities }, context, search);
   const chartNamespace = async (): Promise<string> => {
     const named = new Set(files.objects.flatMap(({ metadata }) => metadata.namespace ?? []));
     // Only the manifests that are kept have a say, and that takes a first rendering to find out.

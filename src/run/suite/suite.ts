@@ -1,6 +1,7 @@
 import { describeError, InterruptedError, UsageError } from '../../model/errors.ts';
 import { defaultFault } from '../../model/fault.ts';
 import type { Plan } from '../../model/plan.ts';
+import { allowingHelmfile } from '../../model/release-file.ts';
 import type { SuiteReport, SuiteSelection } from '../../model/suite.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { toolVersion } from '../../platform/tool-version.ts';
@@ -92,7 +93,7 @@ export async function runSuite(plan: Plan, options: SuiteOptions): Promise<Suite
 async function readFacts(base: Plan, id: string, signal: AbortSignal): Promise<SetupFacts> {
   // A delete without a hold suits every set-up and provider.
   const plan = planOf(base, { id, fault: defaultFault, hold: 'none' }, { failovers: 1 });
-  const { setup } = await checkPlan(plan, signal);
+  const { setup } = await checkPlan(allowingHelmfile(plan), signal);
   const topology = setup.topology ?? (setup.sentinelPorts.size > 0 ? 'sentinel' : 'unknown');
   return {
     provider: await chooseProvider(plan, signal),

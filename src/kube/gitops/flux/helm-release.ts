@@ -16,6 +16,15 @@ const maxReleaseNameLength = 53;
 /** The parts of a HelmRelease that decide which objects it makes. */
 const rendering =
   /^(\/spec)?$|^\/spec\/(chart|values|postRenderers|commonMetadata|releaseName|targetNamespace)/;
+/** Its settings that change what Helm deploys, and that we do not pass on. */
+const unappliedFields = [
+  'postRenderers',
+  'commonMetadata',
+  'install.disableHooks',
+  'upgrade.disableHooks',
+  'upgrade.preserveValues',
+  'upgrade.force',
+];
 
 export function isHelmRelease(declaration: Declaration): boolean {
   return isKind(declaration, 'HelmRelease', group);
@@ -36,17 +45,11 @@ export function readHelmRelease(reading: Reading, given: Declaration): DeclaredR
   const from = { namespace, file: given.file, routes };
   readChart(reading, { ...declaration, value: object }, from);
   readValues(reading, { ...declaration, value: object }, from);
-  for (const path of [
-    ['postRenderers'],
-    ['commonMetadata'],
-    ['install', 'disableHooks'],
-    ['upgrade', 'disableHooks'],
-    ['upgrade', 'preserveValues'],
-    ['upgrade', 'force'],
-  ]) {
+  for (const field of unappliedFields) {
+    const path = field.split('.');
     const value = fieldAt(spec, path);
     if (!value || (Array.isArray(value) && value.length === 0)) continue;
-    reading.notApplied(declaration.at(['spec', ...path]), path.join('.'));
+    reading.notApplied(declaration.at(['spec', ...path]), field);
   }
   const name = nameOf({ value: object });
   const target = asText(spec.targetNamespace) || null;
@@ -157,9 +160,11 @@ function readValues(
     const isQuoted = /^(["']).*\1$/s.test(text);
     const bare = isQuoted && !item.literal ? text.replace(/^["']+|["']+$/g, '') : text;
     if (isSecret) reading.secret(target, bare);
+    // A number would go into Helm's argument list.
+    const isTyped = !isQuoted && !(isSecret && /^\d{6,}$/.test(bare));
     const assigned = item.literal
       ? reading.put(target, text, position)
-      : reading.assign(target, bare, !isQuoted, position);
+      : reading.assign(target, bare, isTyped, position);
     for (const { path, value: one } of assigned) {
       if (asMap(inline)[path[0] ?? ''] !== undefined) inline = withValue(asMap(inline), path, one);
     }

@@ -54,9 +54,16 @@ export class Layout {
       }
     }
     const appliers = repository.byName('Kustomization', fluxKustomizationGroup);
-    for (const applier of [...appliers.values()].flat()) {
-      const path = asText(asMap(applier.value.spec).path) ?? '.';
-      add(this.#applying, repository.fromRoot(path, applier.file), applier);
+    const all = [...appliers.values()].flat().map((applier) => {
+      const { path, sourceRef } = asMap(applier.value.spec);
+      const folder = repository.fromRoot(asText(path) ?? '.', applier.file);
+      return { applier, folder, source: asMap(sourceRef).name };
+    });
+    // Every repository has a root, so there only the source tells whether it is this one.
+    const ours = all.filter(({ folder }) => folder && folder !== '.' && repository.has(folder));
+    const sources = new Set<unknown>(['flux-system', ...ours.map(({ source }) => source)]);
+    for (const { applier, folder, source } of all) {
+      if (folder !== '.' || sources.has(source)) add(this.#applying, folder, applier);
     }
   }
 

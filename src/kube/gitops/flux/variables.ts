@@ -87,14 +87,14 @@ export class Substitution {
       const places = all.flatMap(({ applier }) => (applier ? fileAndLine(applier.at([])) : []));
       return reading.unknown(at, `${shown} differs between ${places.join(' and ')}`);
     }
-    if (found && 'hidden' in found) return reading.unknown(at, `${shown} ${found.hidden}`);
+    if (found && 'hidden' in found) return reading.unknown(at, `${shown} ${found.hidden}`, name);
     if (found) {
       if (found.isSecret) reading.secret(name, found.text);
       return found.text;
     }
     const incomplete = all.find((one) => one.incomplete !== null)?.incomplete;
     if (incomplete && !hasDefault)
-      return reading.unknown(at, `${shown} is not set, and ${incomplete}`);
+      return reading.unknown(at, `${shown} is not set, and ${incomplete}`, name);
     if (incomplete) reading.remark(at, `${shown} has its default, because ${incomplete}`);
     else if (!hasDefault)
       reading.remark(at, `${shown} is not set, so it is empty, as Flux makes it`);

@@ -1,6 +1,6 @@
 import { mapImages } from '../../../kube/images.ts';
 import { addRunLabels, namespaceOf } from '../../../kube/labels.ts';
-import { type RenderedChart, renderChart } from '../../../kube/render/chart.ts';
+import type { RenderedChart } from '../../../kube/render/chart.ts';
 import type { ProgramSearch } from '../../../kube/render/kustomize-program.ts';
 import { refuseOnlyDragonfly } from '../../../kube/server/unsupported.ts';
 import { observerManifests } from '../../../kube/shipped.ts';
@@ -9,6 +9,7 @@ import type { KubeObject } from '../../../model/kube-object.ts';
 import type { AwaitedObject, Plan, SetupStep } from '../../../model/plan.ts';
 import { usualCondition } from '../../../plan/codec/setup-steps.ts';
 import type { StepChart } from '../chart/release-steps.ts';
+import { renderPlanChart } from '../chart/render-plan-chart.ts';
 import { selectForPlan } from '../select/plan-selection.ts';
 import type { Setup } from '../setup.ts';
 import { manifestsOf, type Where } from '../source.ts';
@@ -129,7 +130,7 @@ export async function prepareSteps(
     const defined = loaded.flatMap(({ objects }) => objects.flatMap(definedApis));
     const capabilities = { ...known, apiVersions: [...(known.apiVersions ?? []), ...defined] };
     const chart = { ...step, path: step.chart, namespace: inNamespace, capabilities };
-    const rendered = await renderChart(chart, search);
+    const rendered = await renderPlanChart(plan, chart, { beside: null, isNext: false }, search);
     const remarks = [...rendered.remarks, ...files.remarks];
     return { objects: [...files.objects, ...rendered.objects], remarks, rendered };
   }

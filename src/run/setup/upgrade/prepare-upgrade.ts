@@ -5,6 +5,7 @@ import { releaseName } from '../../../kube/render/chart.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
+import { isReleaseFile } from '../../../model/release-file.ts';
 import type { Credentials } from '../harness/credentials.ts';
 import { loadPolicies, ownPodsPolicies } from '../harness/network-policies.ts';
 import { withNextPassword } from '../harness/password.ts';
@@ -31,8 +32,11 @@ export function hasUpgrade({ faults }: Plan): boolean {
   return (toManifests ?? toChart ?? toChartVersion ?? toValues ?? toSet) !== undefined;
 }
 
-/** The plan that would install the new set-up, in the same namespace and as the same release. */
-export function upgradedPlan(plan: Plan, namespace: string): Plan {
+/**
+ * The plan that would install the new set-up, in the same namespace and as the same release.
+ * @param installed the name of the first release, which a GitOps file may have declared
+ */
+export function upgradedPlan(plan: Plan, namespace: string, installed?: string): Plan {
   const { setup, faults } = plan;
   const { repo, chartVersion, setString = [], setFile = [], ...rest } = setup;
   const { toSet = [] } = faults;
@@ -41,8 +45,11 @@ export function upgradedPlan(plan: Plan, namespace: string): Plan {
   const chart =
     hasBoth || faults.toManifests === undefined ? (faults.toChart ?? setup.chart) : null;
   const version = faults.toChartVersion ?? (chart === setup.chart ? chartVersion : undefined);
-  const isInRepo = repo !== undefined && /^\w[\w.-]*(?<!\.tgz)$/.test(chart ?? '');
-  const release = setup.releaseName ?? (setup.chart === null ? null : releaseName(setup.chart));
+  const isInRepo =
+    repo !== undefined &&
+    (isReleaseFile(chart) ? isReleaseFile(setup.chart) : /^\w[\w.-]*(?<!\.tgz)$/.test(chart ?? ''));
+  const release =
+    installed ?? setup.releaseName ?? (setup.chart === null ? null : releaseName(setup.chart));
   return {
     ...plan,
     provider: { ...plan.provider, namespace },
