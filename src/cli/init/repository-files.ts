@@ -34,7 +34,7 @@ export async function repositoryFiles(root: string, signal: AbortSignal): Promis
     .map((file) => `${posix.dirname(file)}/`);
   const files: string[] = [];
   for (const file of new Set(all)) {
-    if (!/\.(ya?ml|json|tpl)$|(^|\/)Kustomization$/.test(file)) continue;
+    if (!/\.(ya?ml|json|tpl|gotmpl)$|(^|\/)Kustomization$/.test(file)) continue;
     if (file.split('/').some((part) => skippedFolders.includes(part))) continue;
     if (reports.some((folder) => file.startsWith(folder))) continue;
     const found = await lstat(join(root, file)).catch(() => null); // git lists deleted files too
@@ -46,7 +46,18 @@ export async function repositoryFiles(root: string, signal: AbortSignal): Promis
 async function gitFiles(root: string, signal: AbortSignal): Promise<string[] | null> {
   const git = existsSync(join(root, '.git')) ? await findOnPath('git', process.env) : null;
   if (git === null) return null;
-  const args = ['-C', root, 'ls-files', '-z', '--cached', '--others', '--exclude-standard'];
+  // A checkout's own configuration may name a program that watches its files.
+  const args = [
+    '-C',
+    root,
+    '-c',
+    'core.fsmonitor=',
+    'ls-files',
+    '-z',
+    '--cached',
+    '--others',
+    '--exclude-standard',
+  ];
   const { exitCode, stdout } = await runProcess(git, args, { timeoutMs: 60_000, signal });
   return exitCode === 0 ? stdout.toString('utf8').split('\0') : null;
 }
