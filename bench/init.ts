@@ -1,0 +1,51 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpus, tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { repositoryFiles } from '../src/cli/init/repository-files.ts';
+import { findCandidates } from '../src/cli/init/search/candidates.ts';
+
+const redis = readFileSync(join(import.meta.dirname, '../manifests/standalone.yaml'), 'utf8');
+
+/** One Redis, and `count` services with a chart and a kustomization each. */
+function writeRepository(root: string, count: number): void {
+  const write = (file: string, text: string) => {
+    mkdirSync(dirname(join(root, file)), { recursive: true });
+    writeFileSync(join(root, file), text);
+  };
+  write('redis/redis.yaml', redis);
+  for (let index = 0; index < count; index++) {
+    const name = `service${index}`;
+    write(`${name}/chart/Chart.yaml`, `apiVersion: v2\nname: ${name}\nversion: 1.0.0\n`);
+    write(`${name}/chart/values.yaml`, 'cacheUrl: redis://redis:6379\n');
+    for (const template of ['a', 'b', 'c']) {
+      write(`${name}/chart/templates/${template}.yaml`, 'kind: {{ .Values.kind }}\n');
+    }
+    write(`${name}/k8s/kustomization.yaml`, 'resources: [config.yaml]\n');
+    write(`${name}/k8s/config.yaml`, 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: config}\n');
+  }
+}
+
+async function measure(count: number) {
+  const root = mkdtempSync(join(tmpdir(), 'rkc-bench-init-'));
+  try {
+    writeRepository(root, count);
+    const { signal } = new AbortController();
+    const start = process.cpuUsage();
+    const files = await repositoryFiles(root, signal);
+    const { candidates } = await findCandidates(root, files, signal);
+    const { user, system } = process.cpuUsage(start);
+    if (candidates.length !== 1) throw new Error(`expected 1 candidate, got ${candidates.length}`);
+    return { charts: count, files: files.length, 'CPU ms': Math.round((user + system) / 1000) };
+  } finally {
+    rmSync(root, { recursive: true });
+  }
+}
+
+// `npm run bench:init`: the CPU time of init's search, relative to a tenth of the input.
+await measure(200); // the compiler's warm-up belongs to neither size
+const [small, large] = [await measure(200), await measure(2000)];
+console.log(`Node ${process.version}, ${cpus().length} CPUs`);
+console.table([small, large]);
+const growth = large['CPU ms'] / small['CPU ms'];
+console.log(`ten times the input takes ${growth.toFixed(1)} times as long`);
+if (growth > 12) process.exitCode = 1;

@@ -1,0 +1,66 @@
+import { posix } from 'node:path';
+import type { Repository } from './repository.ts';
+import { wordsIn } from './signs.ts';
+
+/** What a path says about its use, in the order of the list. */
+export const stages = [
+  'production',
+  'unmarked',
+  'staging',
+  'development',
+  'example',
+  'archive',
+  'test-data',
+] as const;
+export type Stage = (typeof stages)[number];
+
+const testFolder =
+  /^[_.]*(test[-_]?data|(test[-_]?)?fixtures?|golden|snapshots|tests?|testing|e2e|(unit|integration|e2e)[-_]?tests?)_*$/i;
+/** A folder of this name may also be an environment. */
+const testEnvironment = /^(test|testing|e2e)$/i;
+const environmentsFolder = /^(overlays?|envs?|environments?|clusters?|stages?)$/i;
+const environments = ['prod', 'production', 'staging', 'stage', 'dev', 'development'];
+/** The first that matches decides, so an example of production is an example. */
+const stageWords: readonly (readonly [Stage, RegExp])[] = [
+  ['archive', /^(archived?|archives|attic|deprecated|disabled|legacy|old|obsolete|unused)$/],
+  ['example', /^(examples?|samples?|demos?|tutorials?|docs?|contrib|vendor)$/],
+  [
+    'development',
+    /^(dev|devel|development|local|minikube|kind|tilt|sandbox|hack|ci|test|testing)$/,
+  ],
+  ['staging', /^(staging|stage|stg|qa|uat|preprod|nonprod|preview)$/],
+  ['production', /^(prod|production|prd)$/],
+];
+
+export function stageOf(repository: Repository, path: string): Stage {
+  const parts = path.split('/');
+  const isTestData = parts.some((name, index) => {
+    if (!testFolder.test(name)) return false;
+    const parent = parts.slice(0, index).join('/') || '.';
+    const isAmongEnvironments =
+      environmentsFolder.test(posix.basename(parent)) ||
+      environments.some((one) => repository.filesBelow(posix.join(parent, one)).length > 0);
+    return !(testEnvironment.test(name) && isAmongEnvironments);
+  });
+  return isTestData ? 'test-data' : stageOfName(path);
+}
+
+export function stageOfName(name: string): Stage {
+  const words = wordsIn(
+    name.replaceAll(/(pre|non)[-_]prod(uction)?|e2e/gi, (word) =>
+      /^e/i.test(word) ? 'test' : 'staging',
+    ),
+  );
+  return (
+    stageWords.find(([, pattern]) => words.some((word) => pattern.test(word)))?.[0] ?? 'unmarked'
+  );
+}
+
+export function stageRank(stage: Stage): number {
+  return stages.indexOf(stage);
+}
+
+/** Whether something of one stage counts for another: an example of a base does not replace it. */
+export function countsFor(stage: Stage, other: Stage): boolean {
+  return stageRank(stage) <= Math.max(stageRank('development'), stageRank(other));
+}
