@@ -47,7 +47,7 @@ async function providerFor(name: Plan['provider']['name'], { image, toImage, map
       : { ...plan.faults, name: 'upgrade', toManifests: join(dir, 'new.yaml') },
   };
   const setup = await prepareSetup(given, 'r1', { namespace: 'default', clusterScoped: 'allow' });
-  return providerForImageChanges(given, setup.imageChanges, () => {});
+  return providerForImageChanges(given, setup.imageChanges ?? [], () => {});
 }
 
 test.each<[Change, string]>([
