@@ -77,16 +77,27 @@ const secretAssignment = /(token|secret|_key)["']?\s*[=:][ \t]*["']?[^\s"'${[]/i
 
 function linesOf(text: string, sign: Line['sign'], redact: Redact): Line[] {
   const ranges = rootsOf(text).flatMap(secretNodes).map(rangeOf);
+  const lines = text.split(/(?<=\n)/);
   let end = 0;
-  return text.split(/(?<=\n)/).map((line) => {
+  return lines.map((line, index) => {
     const start = end;
     end += line.length;
     const isInSecret = ranges.some(([from, to]) => from < end && to > start);
     const isAssigned = secretAssignment.test(line) && !/: (true|false)\s*$/.test(line);
     // The redaction leaves out passwords that are common words, so their place counts too.
-    const isSecret = isInSecret || isAssigned || redact(line) !== line;
+    const isSecret = isInSecret || isAssigned || isRedacted(lines, index, redact);
     return { sign, text: line, isSecret };
   });
+}
+
+/** The name that shows a value to be a password may stand on the line before or after it. */
+function isRedacted(lines: readonly string[], index: number, redact: Redact): boolean {
+  const [before = '', line = '', after = ''] = [-1, 0, 1].map((offset) => lines[index + offset]);
+  return (
+    redact(line) !== line ||
+    !redact(before + line).endsWith(line) ||
+    !redact(line + after).startsWith(line)
+  );
 }
 
 /** Secrets and private keys as a whole, and the values of keys, variables and options with a telling name. */

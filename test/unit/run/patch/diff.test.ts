@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { redactor } from '../../../../src/run/evidence/redact.ts';
+import { unifiedDiff } from '../../../../src/run/patch/diff.ts';
+
+const weak = [{ value: 'redis', after: ['WORD'] }];
+const redact = redactor({ anywhere: [], asWords: [], weak });
+
+function diffAfter(entry: string): string | null {
+  const text = (replicas: number) => `env:\n${entry}\nimage: redis\nreplicas: ${replicas}\n`;
+  return unifiedDiff('kv.yaml', [text(1), text(3)], redact);
+}
+
+test.each([
+  '  - name: WORD\n    value: redis',
+  '  - value: redis\n    name: WORD',
+])('the context leaves out a weak password that is named on another line: %j', (entry) => {
+  expect(diffAfter(entry)).toContain(' image: redis\n-replicas: 1\n+replicas: 3\n');
+  expect(diffAfter(entry)).not.toContain('value: redis');
+});
+
+test('the context keeps the same word in another variable', () => {
+  expect(diffAfter('  - name: HOST\n    value: redis')).toContain('value: redis');
+});
