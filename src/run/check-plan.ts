@@ -1,10 +1,12 @@
 import { crlfWarnings } from '../kube/crlf-scripts.ts';
+import { unsupportedRemarks } from '../kube/server/unsupported.ts';
 import type { Plan } from '../model/plan.ts';
 import { checkOneSetup } from './find/declared-setups.ts';
 import { requireReferences } from './setup/login/secret-references.ts';
 import { whereOf } from './setup/open-provider.ts';
 import { prepareSetup } from './setup/prepare.ts';
 import { checkScheduling } from './setup/scheduling/unschedulable.ts';
+import { serversIn } from './setup/servers/redis-service.ts';
 import type { Setup } from './setup/setup.ts';
 import { withStepStandIns } from './setup/stand-ins/steps.ts';
 import { type PreparedStep, prepareSteps } from './setup/steps/prepare-steps.ts';
@@ -42,5 +44,9 @@ export async function checkStart(
   setup: Setup,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  return [...checkOneSetup(plan, setup), ...(await checkScheduling(plan, setup, signal))];
+  return [
+    ...unsupportedRemarks(setup.objects, serversIn(setup.objects)),
+    ...checkOneSetup(plan, setup),
+    ...(await checkScheduling(plan, setup, signal)),
+  ];
 }

@@ -1,0 +1,47 @@
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { checkPlan } from '../../../src/run/check-plan.ts';
+import { planFrom } from '../../../src/run/setup/plan-from.ts';
+import { folderOf } from '../kube/manifest-files.ts';
+
+const server = (name: string, container: string) => `
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: ${name}}
+spec:
+  selector: {matchLabels: {app: ${name}}}
+  template:
+    metadata: {labels: {app: ${name}}}
+    spec: {containers: [{name: main, ${container}}]}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: ${name}}
+spec: {selector: {app: ${name}}, ports: [{port: 6379}]}
+`;
+const dragonfly = server('fly', 'image: "ghcr.io/dragonflydb/dragonfly:v1"');
+
+async function warningsOf(...texts: readonly string[]): Promise<readonly string[]> {
+  const manifests = join(await folderOf({ 'all.yaml': texts.join('---') }), 'all.yaml');
+  const plan = await planFrom(null, { values: { manifests }, origins: {} }, 'kind');
+  return (await checkPlan(plan, new AbortController().signal)).warnings;
+}
+
+test('a plan for KeyDB warns that it is not supported', async () => {
+  expect(await warningsOf(server('kv', 'image: "eqalpha/keydb:6"'))).toEqual([
+    'Deployment kv runs KeyDB, which is not supported; it is judged as if it were Redis',
+  ]);
+});
+
+test('a plan for Dragonfly alone is refused, and beside Redis it warns', async () => {
+  await expect(warningsOf(dragonfly)).rejects.toThrow('Dragonfly is not supported');
+  expect(await warningsOf(dragonfly, server('kv', 'image: "redis:8"'))).toEqual([
+    'Deployment fly runs Dragonfly, which is not supported; it is not checked',
+  ]);
+});
+
+test('a password needs --auth only when the manifests do not spell it out', async () => {
+  const asking = (word: string) => server('kv', `image: "redis:8", args: [--requirepass, ${word}]`);
+  expect(await warningsOf(asking('open-41'))).toEqual([]);
+  await expect(warningsOf(asking('$(WORD)'))).rejects.toThrow('--auth');
+});
