@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';
 import { dirname, join, posix, resolve } from 'node:path';
 import { UsageError } from '../../model/errors.ts';
+import { confinedPath } from '../../platform/confined-path.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { runProcess } from '../../platform/process.ts';
 
@@ -32,11 +33,18 @@ export async function repositoryFiles(root: string, signal: AbortSignal): Promis
   const reports = all
     .filter((file) => posix.basename(file) === reportMarker)
     .map((file) => `${posix.dirname(file)}/`);
+  const wanted = [...new Set(all)].filter(
+    (file) =>
+      /\.(ya?ml|json|tpl|gotmpl)$|(^|\/)Kustomization$/.test(file) &&
+      !file.split('/').some((part) => skippedFolders.includes(part)) &&
+      !reports.some((folder) => file.startsWith(folder)),
+  );
+  // Git lists what its index says, also below a folder that has become a link.
+  const inside = [...Map.groupBy(wanted, (file) => posix.dirname(file))].flatMap(([folder, own]) =>
+    confinedPath(root, folder) === null ? [] : own,
+  );
   const files: string[] = [];
-  for (const file of new Set(all)) {
-    if (!/\.(ya?ml|json|tpl|gotmpl)$|(^|\/)Kustomization$/.test(file)) continue;
-    if (file.split('/').some((part) => skippedFolders.includes(part))) continue;
-    if (reports.some((folder) => file.startsWith(folder))) continue;
+  for (const file of inside) {
     const found = await lstat(join(root, file)).catch(() => null); // git lists deleted files too
     if (found?.isFile() && found.size <= maxFileBytes) files.push(file);
   }
@@ -46,19 +54,12 @@ export async function repositoryFiles(root: string, signal: AbortSignal): Promis
 async function gitFiles(root: string, signal: AbortSignal): Promise<string[] | null> {
   const git = existsSync(join(root, '.git')) ? await findOnPath('git', process.env) : null;
   if (git === null) return null;
-  // A checkout's own configuration may name a program that watches its files.
-  const args = [
-    '-C',
-    root,
-    '-c',
-    'core.fsmonitor=',
-    'ls-files',
-    '-z',
-    '--cached',
-    '--others',
-    '--exclude-standard',
-  ];
-  const { exitCode, stdout } = await runProcess(git, args, { timeoutMs: 60_000, signal });
+  // A checkout's own configuration may name programs: one that watches its files, and one that
+  // fetches what a partial clone lacks, such as a .gitignore.
+  const command = ['-C', root, '-c', 'core.fsmonitor=', 'ls-files'];
+  const env = { ...process.env, GIT_ALLOW_PROTOCOL: 'none', GIT_NO_LAZY_FETCH: '1' };
+  const args = [...command, '-z', '--cached', '--others', '--exclude-standard'];
+  const { exitCode, stdout } = await runProcess(git, args, { timeoutMs: 60_000, signal, env });
   return exitCode === 0 ? stdout.toString('utf8').split('\0') : null;
 }
 
