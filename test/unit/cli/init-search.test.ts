@@ -158,6 +158,7 @@ describe('kustomizations', () => {
     ['a remote component', 'components: [https://git.invalid/a]'],
     ['a remote patch', 'patches: [{path: "https://git.invalid/a"}]'],
     ['a remote patch under another spelling', 'patches: [{Path: "https://git.invalid/a"}]'],
+    ['a remote patch behind a merge key', 'patches: [{<<: {path: "https://git.invalid/a"}}]'],
     ['a plugin', 'generators: [plugin.yaml]'],
     ['a chart', 'helmCharts: [{name: web, repo: "https://charts.invalid"}]'],
   ])('builds no overlay with %s', async (_, more) => {

@@ -62,7 +62,7 @@ export class Repository {
   /** Empty after a syntax error, which Helm and kustomize report themselves. */
   map(file: string): JsonMap {
     try {
-      return asMap(parse(this.text(file), { logLevel: 'error', uniqueKeys: false }));
+      return asMap(parse(this.text(file), { logLevel: 'error', uniqueKeys: false, merge: true }));
     } catch {
       return {};
     }
