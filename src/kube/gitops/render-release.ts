@@ -1,18 +1,13 @@
 import { randomBytes } from 'node:crypto';
-import { join } from 'node:path';
 import { UsageError } from '../../model/errors.ts';
 import { asMap, fieldAt, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
-import { runProcess } from '../../platform/process.ts';
-import { type ChartSource, type FetchedChart, fetchChart } from '../helm/chart-source.ts';
 import { checkValues, isPasswordKey } from '../helm/chart-values.ts';
-import { privateFolder } from '../helm/helm-program.ts';
 import { type Chart, type RenderedChart, renderChart } from '../render/chart.ts';
 import type { ProgramSearch } from '../render/kustomize-program.ts';
-import { outsideReference } from '../render/outside-references.ts';
-import { type ChosenRelease, chooseRelease } from './choose-release.ts';
+import { chooseRelease } from './choose-release.ts';
 import {
   type DeclaredRelease,
   fileAndLine,
@@ -20,8 +15,7 @@ import {
   type Problem,
   unknownsIn,
 } from './declared-release.ts';
-import { releasesIn } from './find-releases.ts';
-import { Repository } from './repository.ts';
+import { fetchChartOf, sourceOf, withChartFiles } from './release-chart.ts';
 import { filled, type Gap, gapsIn, overridesOf, tryGaps } from './unknown-values.ts';
 import { keyOfPath, mapTexts, pathOfKey } from './values.ts';
 
@@ -36,8 +30,6 @@ export interface ReleaseOptions {
   /** Whether a password that only production has may be made up. */
   readonly mayMakePassword?: boolean;
 }
-
-type Search = Pick<ProgramSearch, 'env' | 'signal'>;
 
 /** One for all renderings, because both sides of an upgrade must agree. */
 const standInPassword = randomBytes(16).toString('hex');
@@ -62,8 +54,9 @@ export async function renderRelease(
   refuseProblems(chosen.release, chart, options);
   const source = await sourceOf(chosen, chart);
   const helm = await findOnPath('helm', search.env);
-  const fetched = helm === null ? undefined : await fetchChart({ ...search, path: helm }, source);
-  const release = fetched ? await withChartFiles(chosen, fetched, search) : chosen.release;
+  const fetched =
+    helm === null ? undefined : await fetchChartOf(chosen, source, { ...search, path: helm });
+  const release = fetched ? await withChartFiles(chosen, fetched, search.signal) : chosen.release;
   refuseProblems(release, chart, options);
   const isOverridden = await overridesOf(chart);
   const namespace = options.isNamespaceFree ? release.namespace : null;
@@ -104,6 +97,13 @@ export async function renderRelease(
     ...(release.releaseName === null || name === release.releaseName
       ? []
       : [`${place}: release ${release.releaseName} is tested under the name ${name}`]),
+    ...(release.chartVersion !== null &&
+    chart.chartVersion &&
+    chart.chartVersion !== release.chartVersion
+      ? [
+          `${place}: version ${chart.chartVersion} of the chart is tested, not its ${release.chartVersion}`,
+        ]
+      : []),
     ...(release.kind === 'Application'
       ? [
           `${place}: Argo CD only renders a chart, so lookup finds nothing there; here it finds objects where Helm installs the release`,
@@ -172,52 +172,6 @@ function refuse(all: readonly Pick<Problem, 'position' | 'message'>[], end = '')
   throw new UsageError(`${first.message}${lines.join('')}${more}${end}`, {
     position: first.position,
   });
-}
-
-async function sourceOf(
-  { repository, release }: ChosenRelease,
-  chart: Chart,
-): Promise<ChartSource> {
-  const chartVersion = chart.chartVersion ?? release.chartVersion ?? undefined;
-  const { repo } = chart;
-  const name = release.chartName ?? '';
-  const position = { file: repository.shown(release.file), line: release.line, column: 1 };
-  const local = async (root: string, folder: string): Promise<ChartSource> => {
-    const outside = await outsideReference(root, { chart: folder });
-    if (outside !== null) throw new UsageError(`its chart is not read: ${outside}`, { position });
-    return { chart: join(root, folder), chartVersion: chart.chartVersion };
-  };
-  if (repo?.startsWith('file://')) {
-    return local(repo.slice('file://'.length), release.chartFolder?.replace(/^\/+/, '') ?? name);
-  }
-  if (repo?.startsWith('oci://'))
-    return { chart: `${repo.replace(/\/+$/, '')}/${name}`, chartVersion };
-  if (repo !== undefined) return { chart: name, repo, chartVersion };
-  if (release.chart === null) throw new UsageError('it names no chart', { position });
-  if (release.isChartLocal) return local(repository.root, release.chart.chart);
-  return { ...release.chart, chartVersion };
-}
-
-/** Reads the release again, now with the values files that come with its chart. */
-async function withChartFiles(
-  { repository, release }: ChosenRelease,
-  { content }: FetchedChart,
-  { signal }: Search,
-): Promise<DeclaredRelease> {
-  if (!release.needsChartFiles) return release;
-  await using folder = await privateFolder();
-  if (typeof content !== 'string') {
-    const args = ['-xzf', '-', '--strip-components=1', '--no-same-owner', '-C', folder.path];
-    const { exitCode } = await runProcess('tar', args, {
-      timeoutMs: 60_000,
-      signal,
-      stdin: content,
-    });
-    if (exitCode !== 0) throw new UsageError(`chart ${release.chartName}: tar cannot unpack it`);
-  }
-  const files = new Repository(typeof content === 'string' ? content : folder.path);
-  const again = releasesIn(repository, release.file, files);
-  return again.find(({ line, name }) => line === release.line && name === release.name) ?? release;
 }
 
 /** The assignments that keep whole numbers from becoming floats, which print as `1e+06`. */
