@@ -47,7 +47,8 @@ async function main(argv: readonly string[]): Promise<number> {
       return planCommand(invocation, abort.signal);
     }
     case 'init': {
-      const { init, initText } = await import('./cli/init/init.ts');
+      const { init } = await import('./cli/init/init.ts');
+      const { initText } = await import('./cli/init/init-text.ts');
       const result = await init('.', invocation, abort.signal);
       process.stdout.write(invocation.json ? printableJson(result) : printable(initText(result)));
       return 0;

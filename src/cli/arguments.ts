@@ -68,6 +68,7 @@ type Invocation =
       readonly command: 'init';
       readonly flags: PlanSource;
       readonly action: string | null;
+      readonly all: boolean;
     } & Output)
   | { readonly command: 'completion'; readonly shell: Shell }
   | { readonly command: 'help'; readonly about: CommandName | null; readonly all?: boolean }
@@ -260,7 +261,8 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
       return { command, of: first as 'plan' | 'report' };
     case 'init': {
       const action = flags.has('action') ? onceOf(flags, 'action', '') : null;
-      return { command, flags: planSource(command, flags), action, ...output };
+      const all = switchOf(flags, 'all');
+      return { command, flags: planSource(command, flags), action, all, ...output };
     }
     case 'completion':
       return { command, shell: first as Shell };

@@ -125,8 +125,18 @@ const action: FlagSpec = {
   defaultText: "this release's tag",
 };
 /** `--set` is left out, because its value may be a password, and the plan is committed. */
+const initSourceNames = [
+  'manifests',
+  'chart',
+  'repo',
+  'chart-version',
+  'values',
+  'release-name',
+  'run-helmfile',
+  'selector',
+];
 const initSources = planFlags
-  .filter(({ name }) => ['manifests', 'chart', 'repo', 'chart-version', 'values'].includes(name))
+  .filter(({ name }) => initSourceNames.includes(name))
   .map((flag) =>
     flag.plan === 'manifests'
       ? {
@@ -226,7 +236,12 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
   init: {
     summary: "find this repository's Redis, and write a plan and a pull-request workflow for it",
     operands: [],
-    flags: [...initSources, action, json],
+    flags: [
+      ...initSources,
+      own('all', 'write a plan for each set-up that it finds, and one workflow for all of them'),
+      action,
+      json,
+    ],
   },
   clean: {
     summary: 'heal and remove what an interrupted run left behind',

@@ -109,7 +109,7 @@ test('its program writes a workflow from the packed example', () => {
   cpSync(join(root, 'manifests', 'cluster.yaml'), join(dir, 'elsewhere', 'k8s', 'redis.yaml'));
   expect(cli('init')).toMatchObject({ status: 0, stderr: '' });
   const workflow = join(dir, 'elsewhere', '.github', 'workflows', 'redis-chaos.yml');
-  expect(readFileSync(workflow, 'utf8')).toContain('k8s/**');
+  expect(readFileSync(workflow, 'utf8')).toContain('plan: .github/redis-chaos.yaml');
 });
 
 test('a TypeScript project installs the package, type-checks against its API and runs it', () => {

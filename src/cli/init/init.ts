@@ -1,36 +1,56 @@
-import { existsSync, lstatSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
-import { UsageError, WriteError } from '../../model/errors.ts';
+import { UsageError } from '../../model/errors.ts';
 import { checkConsistency } from '../../plan/consistency.ts';
 import type { PlanSource } from '../../plan/plan-source.ts';
-import type { PlanValues } from '../../plan/plan-values.ts';
 import { toolVersion } from '../../platform/tool-version.ts';
-import { shellWord } from '../../report/replay.ts';
-import { type Candidate, findCandidates, isBelow } from './candidates.ts';
+import { type Choice, choicesOf, listLines, obstacleOf, splitChoice } from './choice.ts';
+import { withCheckedPaths } from './given-paths.ts';
+import { skippedLines } from './init-text.ts';
+import { requireAbsent, writeNew } from './new-files.ts';
+import { type CompletedPlan, completePlan } from './plan/complete-plan.ts';
+import { namedPlanPath, planPath, planText } from './plan/plan-file.ts';
 import { repositoryFiles, requireRepositoryRoot } from './repository-files.ts';
-import { planPath, planText, workflowPath, workflowText } from './starter-files.ts';
+import { findCandidates, isBelow } from './search/candidates.ts';
+import { requiredCheck, workflowPath, workflowText } from './workflow-file.ts';
 
 export interface InitOptions {
   /** The source as the flags name it; without one, the repository is searched. */
   readonly flags: PlanSource;
   /** What the workflow `uses`; null for this release. */
   readonly action: string | null;
+  /** Whether several set-ups get a plan each, instead of being listed. */
+  readonly all?: boolean;
+}
+
+export interface WrittenPlan extends Pick<CompletedPlan, 'status' | 'problem' | 'notes'> {
+  readonly name: string;
+  readonly path: string;
+  /** The set-up in words. */
+  readonly found: string;
 }
 
 export interface InitResult {
-  /** The set-up in words. */
+  /** The set-ups in words. */
   readonly found: string;
+  readonly plans: readonly WrittenPlan[];
   /** Why files that may belong to a Redis set-up could not be parsed: `FILE:LINE:COLUMN: …`. */
   readonly invalid: readonly string[];
+  /** The set-ups that can have no plan, each with the reason. */
+  readonly skipped: readonly string[];
   readonly written: readonly string[];
   readonly next: readonly string[];
+}
+
+interface Planned {
+  readonly choice: Choice;
+  readonly plan: CompletedPlan;
 }
 
 const actionReference = /^(\.\/[\w./-]*|[\w.-]+\/[\w./-]+@[\w./-]+)$/;
 
 /**
- * Writes a plan and a pull-request workflow for the Redis in the repository at `root`.
- * @throws UsageError, with nothing written, when either file exists or the set-up is not clear
+ * Writes a checked plan and a pull-request workflow for the Redis in the repository at `root`. A
+ * plan that needs something from the user is written too, and the result says what.
+ * @throws UsageError, with nothing written, when one of the files exists or the set-up is not clear
  */
 export async function init(
   root: string,
@@ -45,176 +65,110 @@ export async function init(
   }
   requireRepositoryRoot(root);
   for (const path of [planPath, workflowPath]) requireAbsent(root, path);
-  const { candidates, invalid } = findCandidates(root, await repositoryFiles(root, signal));
-  const { manifests, chart } = options.flags.values;
-  const isSearched = (manifests ?? chart) === undefined;
-  const messages = invalid.map(({ message }) => message);
-  const source = isSearched ? sourceOf(onlyOne(candidates, messages)) : {};
-  const { values, paths } = withCheckedPaths(root, { ...options.flags.values, ...source });
-  checkConsistency(values, options.flags.origins);
-  const chosen = candidates.filter((one) => one.paths.some((path) => paths.includes(path)));
-  const set = values.chart === undefined ? [] : chosen.flatMap((one) => one.set ?? []);
-  const plan = planText({ ...values, ...(set.length > 0 && { set }) });
-  const watched = [...paths, ...chosen.flatMap(({ inputs }) => inputs)]
-    .filter((path) => isInside(path) && existsSync(join(root, path)))
-    .map((path) => ({ path, isFolder: statSync(join(root, path)).isDirectory() }));
-  signal.throwIfAborted();
-  writeNew(root, { [planPath]: plan, [workflowPath]: workflowText(action, watched) });
-  const named = values.chart ?? values.manifests?.replaceAll('\n', ', ');
-  return {
-    found: chosen.map(describe).join('; ') || `${named}, as given; not checked for Redis`,
-    invalid: invalid
-      .filter(
-        ({ file }) => isSearched || paths.some((path) => file === path || isBelow(file, path)),
-      )
-      .map(({ message }) => message),
-    written: [planPath, workflowPath],
-    next: [
-      ...chosen.flatMap(({ advice }) => advice ?? []),
-      `Find known mistakes: redis-k8s-chaos lint ${planPath}`,
-      `Try it: redis-k8s-chaos run ${planPath}`,
-      ...(options.action === null
-        ? [`In the workflow, replace ${action} by the repository and commit that you trust.`]
-        : []),
-      'Commit both files and open a pull request.',
-    ],
-  };
-}
-
-export function initText({ found, invalid, written, next }: InitResult): string {
-  const steps = next.map((step, index) => `  ${index + 1}. ${step}`);
-  const lines = [
-    `Found ${found}`,
-    ...invalidLines(invalid),
-    ...written.map((path) => `Wrote ${path}`),
-    '',
-    'Next:',
-    ...steps,
-  ];
-  return `${lines.join('\n')}\n`;
-}
-
-function invalidLines(messages: readonly string[]): string[] {
-  if (messages.length === 0) return [];
-  return [
-    'These files may belong to a Redis set-up, but cannot be parsed, so the search left them out:',
-    ...messages.map((message) => `  ${message}`),
-  ];
-}
-
-function describe({ kind, paths, description }: Candidate): string {
-  return `${kind} ${paths.join(', ')} (${description})`;
-}
-
-function onlyOne(candidates: readonly Candidate[], invalid: readonly string[]): Candidate {
-  const refusal = (...lines: string[]) =>
-    new UsageError([...lines, ...invalidLines(invalid)].join('\n'));
-  const whole = candidates.filter(({ isPart }) => !isPart);
-  const [first] = whole;
-  if (first === undefined) {
-    throw refusal(
-      'init: found no manifests, kustomization or chart with Redis here; name yours with --manifests PATH or --chart CHART',
-    );
-  }
-  if (whole.length === 1) return first;
-  const lines = whole.map(({ kind, paths, description }) => {
-    const flag = kind === 'chart' ? '--chart' : '--manifests';
-    const flags = paths.map((path) => `${flag} ${shellWord(asArgument(path))}`);
-    return `  ${flags.join(' ')}  # ${description.replaceAll('\n', ' ')}`;
+  const { planned, invalid, skipped } = await planRepository(root, options, signal);
+  const names = uniqueNames(planned.map(({ choice }) => choice.name));
+  const files = planned.map((one, index) => {
+    const name = names[index] ?? one.choice.name;
+    const path = planned.length === 1 ? planPath : namedPlanPath(name);
+    return { ...one, name, path };
   });
-  throw refusal(`init: found ${whole.length} Redis set-ups; choose one with its flag:`, ...lines);
-}
-
-function sourceOf({ kind, paths }: Candidate): PlanValues {
-  const unusable = paths.find((path) => path.includes('\n') || path !== path.trim());
-  if (unusable !== undefined) {
-    throw new UsageError(
-      `init: a plan cannot name ${JSON.stringify(unusable)}, which has a line break, or a space at one end; rename it`,
-    );
-  }
-  const text = paths.join('\n');
-  return kind === 'chart' ? { chart: text } : { manifests: text };
-}
-
-/** The settings with paths as a checkout has them, and the files and folders among them. */
-function withCheckedPaths(root: string, given: PlanValues) {
-  const paths: string[] = [];
-  const local = (flag: string, path: string, existing = path) => {
-    const fromRoot = (one: string) => relative(root, resolve(root, one)) || '.';
-    if (!isInside(fromRoot(path))) {
-      throw new UsageError(`${flag} ${path}: outside the repository, so no workflow can read it`);
-    }
-    if (!existsSync(resolve(root, existing))) {
-      throw new UsageError(`${flag} ${path}: there is no such file or folder`);
-    }
-    paths.push(fromRoot(existing));
-    return asArgument(fromRoot(path));
+  const texts = {
+    ...Object.fromEntries(
+      files.map(({ path, plan }) => [path, planText(path, plan.values, plan.comments)]),
+    ),
+    [workflowPath]: workflowText(action, files),
   };
-  const exists = (path: string) => existsSync(resolve(root, path));
-  const beforeGlob = (path: string) => (exists(path) ? path : path.replace(/[^/]*[*?[{].*/, ''));
-  const { manifests, chart, repo, values: files } = given;
-  const isRemote =
-    chart !== undefined &&
-    (repo !== undefined || (!exists(chart) && /^[a-z+]+:\/\/|^\w[\w.-]*\/\w[\w.-]*$/.test(chart)));
-  if (isRemote && repo === undefined && !chart.includes('://')) {
-    throw new UsageError(
-      `--chart ${chart}: there is no such folder, and a workflow knows no Helm repository by name; give --chart NAME --repo URL`,
-    );
-  }
-  const values: PlanValues = {
-    ...given,
-    ...(manifests !== undefined && {
-      manifests: manifests
-        .split('\n')
-        .map((path) => local('--manifests', path, beforeGlob(path)))
-        .join('\n'),
-    }),
-    ...(chart !== undefined && !isRemote && { chart: local('--chart', chart) }),
-    ...(files !== undefined && { values: files.map((path) => local('--values', path)) }),
+  signal.throwIfAborted();
+  writeNew(root, texts);
+  const plans = files.map(({ name, path, choice, plan: { status, problem, notes } }) => ({
+    name,
+    path,
+    found: choice.found,
+    status,
+    problem,
+    notes,
+  }));
+  const advice = planned.flatMap(({ choice }) => choice.advice);
+  return {
+    found: plans.map(({ found }) => found).join('; '),
+    plans,
+    invalid,
+    skipped,
+    written: Object.keys(texts),
+    next: [...new Set(advice), ...nextSteps(plans, options.action === null ? action : null)],
   };
-  return { values, paths };
 }
 
-function isInside(path: string): boolean {
-  return !isAbsolute(path) && path.split('/')[0] !== '..';
-}
-
-function asArgument(path: string): string {
-  return path.startsWith('-') ? `./${path}` : path;
-}
-
-function requireAbsent(root: string, path: string): void {
-  for (let part = path; part !== '.'; part = dirname(part)) {
-    const found = lstatOrNull(join(root, part));
-    if (found === null || (part !== path && found.isDirectory())) continue;
-    throw new UsageError(
-      part === path
-        ? `init: ${path} exists and is never overwritten; edit it, or move it away and run init again`
-        : `init: ${part} is not a folder, so ${path} cannot be written`,
-    );
-  }
-}
-
-function lstatOrNull(path: string) {
-  try {
-    return lstatSync(path);
-  } catch {
-    return null;
-  }
-}
-
-/** Writes all of the files or none. */
-function writeNew(root: string, files: Readonly<Record<string, string>>): void {
-  const written: string[] = [];
-  for (const [name, text] of Object.entries(files)) {
-    const path = join(root, name);
-    try {
-      mkdirSync(dirname(path), { recursive: true });
-      writeFileSync(path, text, { flag: 'wx' });
-      written.push(path);
-    } catch (error) {
-      for (const one of written) rmSync(one);
-      throw new WriteError(name, error);
+/** @throws UsageError without a set-up, and with the list where the user has to choose */
+async function planRepository(
+  root: string,
+  { flags, all = false }: InitOptions,
+  signal: AbortSignal,
+): Promise<Pick<InitResult, 'invalid' | 'skipped'> & { readonly planned: readonly Planned[] }> {
+  const search = await findCandidates(root, await repositoryFiles(root, signal), signal);
+  const isSearched = (flags.values.manifests ?? flags.values.chart) === undefined;
+  const named = isSearched ? ['.'] : withCheckedPaths(root, flags.values).paths;
+  const isNamed = ({ file }: { readonly file: string }) =>
+    named.some((path) => file === path || isBelow(file, path));
+  const invalid = search.invalid.filter(isNamed).map(({ message }) => message);
+  const skipped = search.unsupported
+    .filter(isNamed)
+    .map(({ file, description }) => `${file}: ${description}`);
+  const refusal = (lines: readonly string[]) =>
+    new UsageError([...lines, ...skippedLines({ invalid, skipped })].join('\n'));
+  const planned: Planned[] = [];
+  const planEach = async (choices: readonly Choice[]): Promise<void> => {
+    if (choices.length > 1 && !all) throw refusal(listLines(choices));
+    for (const choice of choices) {
+      const obstacle = isSearched ? await obstacleOf(root, choice) : null;
+      if (obstacle !== null) {
+        skipped.push(obstacle);
+        continue;
+      }
+      const { values } = withCheckedPaths(root, choice.source);
+      checkConsistency({ ...values, onlyRedis: true }, flags.origins);
+      const plan = await completePlan(root, values, signal);
+      const parts = splitChoice(choice, plan.setups ?? []);
+      if (parts === null) planned.push({ choice, plan });
+      else await planEach(parts);
     }
+  };
+  await planEach(choicesOf(root, flags.values, search));
+  if (planned.length > 0) return { planned, invalid, skipped };
+  throw refusal([
+    skipped.length > 0
+      ? 'init: found no Redis or Valkey server that can be tested; if there is one, name it with --manifests PATH or --chart CHART'
+      : 'init: found no manifests, kustomization, chart or release with Redis here; name yours with --manifests PATH or --chart CHART',
+  ]);
+}
+
+function uniqueNames(names: readonly string[]): string[] {
+  const taken = new Set<string>();
+  for (const name of names) {
+    let unique = name;
+    for (let count = 2; taken.has(unique); count++) unique = `${name}-${count}`;
+    taken.add(unique);
   }
+  return [...taken];
+}
+
+/** @param defaultAction the reference in the workflow, unless the user gave it */
+function nextSteps(plans: readonly WrittenPlan[], defaultAction: string | null): string[] {
+  const example = (plans.find(({ status }) => status === 'accepted') ?? plans[0])?.path;
+  const open = plans.flatMap(({ status, path }) => {
+    if (status === 'accepted') return [];
+    const first =
+      status === 'refused' ? 'Supply what is named above, then' : 'Where it can be rendered,';
+    return `${first} check the plan: redis-k8s-chaos plan ${path}`;
+  });
+  return [
+    ...open,
+    `Find known mistakes: redis-k8s-chaos lint ${example}`,
+    `Try it: redis-k8s-chaos run ${example}`,
+    ...(defaultAction === null
+      ? []
+      : [`In the workflow, replace ${defaultAction} by the repository and commit that you trust.`]),
+    `Commit ${plans.length === 1 ? 'both' : 'these'} files and open a pull request.`,
+    `To block pull requests that fail, require the check ${requiredCheck} in the branch's rules.`,
+  ];
 }

@@ -1,24 +1,12 @@
 import { execFileSync } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { createLinter } from 'actionlint';
-import { expect, onTestFinished, test } from 'vitest';
+import { existsSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { parseArguments } from '../../../src/cli/arguments.ts';
-import { init, initText } from '../../../src/cli/init/init.ts';
-import { planPath, workflowPath } from '../../../src/cli/init/starter-files.ts';
-import { UsageError } from '../../../src/model/errors.ts';
-import { emptySource } from '../../../src/plan/plan-source.ts';
-import { planFrom } from '../../../src/run/setup/plan-from.ts';
+import { planPath } from '../../../src/cli/init/plan/plan-file.ts';
+import { requiredCheck, workflowPath } from '../../../src/cli/init/workflow-file.ts';
+import { chart, repository } from './init-repository.ts';
+import { service } from './searched-repository.ts';
 
 const workload = (name: string, image: string) =>
   `apiVersion: apps/v1
@@ -26,53 +14,21 @@ kind: StatefulSet
 metadata: {name: ${name}}
 spec:
   template:
+    metadata: {labels: {app: ${name}}}
     spec:
       containers: [{name: main, image: '${image}'}]
+  selector: {matchLabels: {app: ${name}}}
 `;
-const redis = workload('store', 'redis:8.0');
+const redis = workload('store', 'redis:8.0') + service('store');
 const app = `${workload('web', 'shop/web:1')}# connects to redis\n`;
-const chart = (name: string, more = '') => `apiVersion: v2\nname: ${name}\nversion: 1.0.0\n${more}`;
-
-function repository(files: Readonly<Record<string, string | Buffer>>) {
-  const root = mkdtempSync(join(tmpdir(), 'rkc-init-'));
-  onTestFinished(() => rmSync(root, { recursive: true }));
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(root, name)), { recursive: true });
-    writeFileSync(join(root, name), text);
-  }
-  const read = (path: string) => readFileSync(join(root, path), 'utf8');
-  const run = (args: readonly string[] = [], folder = '.') => {
-    const invocation = parseArguments(['init', ...args]);
-    if (invocation.command !== 'init') throw new Error('not init');
-    return init(join(root, folder), invocation, new AbortController().signal);
-  };
-  /** What it wrote, once `run` has accepted the plan and actionlint the workflow. */
-  const written = async (...args: string[]) => {
-    const result = await run(args);
-    await planFrom(join(root, planPath), emptySource, 'kind');
-    const workflow = read(workflowPath);
-    expect((await createLinter())(workflow, workflowPath)).toEqual([]);
-    const { on, jobs } = parse(workflow);
-    expect(on.pull_request.paths.slice(-2)).toEqual([planPath, workflowPath]);
-    const filters: string[] = on.pull_request.paths.slice(0, -2);
-    return { ...result, setup: parse(read(planPath)).setup, filters, steps: jobs.chaos.steps };
-  };
-  const refusal = async (...args: string[]) => {
-    const error = await run(args).catch((thrown: unknown) => thrown);
-    expect(error).toBeInstanceOf(UsageError);
-    expect(existsSync(join(root, '.github'))).toBe(false);
-    return String(error);
-  };
-  return { root, read, run, written, refusal };
-}
 
 test('writes a plan and a workflow for the one folder with Redis', async () => {
   const { written } = repository({ 'k8s/redis/redis.yaml': redis, 'k8s/web/web.yaml': app });
-  const { found, setup, filters, steps, next } = await written();
+  const { found, setup, status, jobs, next } = await written();
   expect(found).toBe('manifests k8s/redis (StatefulSet store)');
-  expect(setup).toEqual({ manifests: ['k8s/redis'] });
-  expect(filters).toEqual(['k8s/redis/**']);
-  expect(steps[1]).toEqual({
+  expect(setup).toEqual({ manifests: ['k8s/redis'], onlyRedis: true });
+  expect(status).toBe('accepted');
+  expect(jobs[requiredCheck].steps[2]).toMatchObject({
     id: 'chaos',
     uses: expect.stringMatching(/^org\/redis-k8s-chaos@v\d/),
     with: { plan: planPath },
@@ -100,22 +56,18 @@ test('names an invalid manifest that it leaves out, but no template and no other
     'old/redis.yaml': misindented(redis),
   });
   const result = await written();
-  expect(result.setup).toEqual({ manifests: ['k8s/redis.yaml'] });
-  expect(initText(result).match(/\S+\.yaml:\d+/g)).toEqual([
-    'k8s/beside.yaml:5',
-    'old/redis.yaml:5',
-  ]);
+  expect(result.setup).toEqual({ manifests: ['k8s/redis.yaml'], onlyRedis: true });
+  expect(result.output.match(/\S+\.yaml:\d+/g)).toEqual(['k8s/beside.yaml:5', 'old/redis.yaml:5']);
 });
 
 test('names the manifests one by one where their folder has other YAML', async () => {
   const files = { 'ops/redis.yaml': redis, 'ops/compose.yml': 'services: {}', 'ops/x.yml': ': [' };
   expect(await repository(files).written()).toMatchObject({
     setup: { manifests: ['ops/redis.yaml'] },
-    filters: ['ops/redis.yaml'],
   });
 });
 
-test('takes the overlay and not its base, and watches both', async () => {
+test('takes the overlay and not its base', async () => {
   const { written } = repository({
     'base/kustomization.yaml': 'resources: [objects/redis.yaml]',
     'base/objects/redis.yaml': redis,
@@ -126,7 +78,6 @@ test('takes the overlay and not its base, and watches both', async () => {
   });
   expect(await written()).toMatchObject({
     setup: { manifests: ['prod'] },
-    filters: ['prod/**', 'base/**'],
   });
 });
 
@@ -138,7 +89,7 @@ test('finds a chart by its templates, and not one that only connects to Redis', 
     'charts/web/values.yaml': 'url: redis://store:6379\n# image: redis:8\n',
     'charts/redis-exporter/Chart.yaml': chart('redis-exporter'),
   });
-  expect((await written()).setup).toEqual({ chart: 'charts/cache' });
+  expect((await written()).setup).toEqual({ chart: 'charts/cache', onlyRedis: true });
 });
 
 test('finds Redis as a dependency, and switches it on', async () => {
@@ -148,16 +99,16 @@ test('finds Redis as a dependency, and switches it on', async () => {
     'shop/charts/redis/Chart.yaml': chart('redis'),
   });
   expect(await written()).toMatchObject({
-    found: 'chart shop (depends on the chart redis)',
+    output: expect.stringContaining('Redis is off by default, so the plan sets cache.enabled=true'),
     setup: { chart: 'shop', set: ['cache.enabled=true'] },
-    filters: ['shop/**'],
   });
 });
 
 test("says that an operator's resource needs its operator", async () => {
   const resource = 'apiVersion: example.org/v1\nkind: RedisFailover\nmetadata: {name: store}\n';
-  const { next } = await repository({ 'k8s/store.yaml': resource }).written();
-  expect(next[0]).toContain('setup.steps');
+  const { status, problem } = await repository({ 'k8s/store.yaml': resource }).written();
+  expect(status).toBe('refused');
+  expect(problem).toMatch(/RedisFailover store .* until its operator runs.*setup\.steps/);
 });
 
 test('lists several set-ups with their flags, and takes the one that is named', async () => {
@@ -173,18 +124,16 @@ test('lists several set-ups with their flags, and takes the one that is named', 
   expect(message).toContain('--chart chart');
   expect(await written('--chart', './chart/', '-f', 'prod.yaml', '--action', './')).toMatchObject({
     setup: { chart: 'chart', values: ['prod.yaml'] },
-    filters: ['chart/**', 'prod.yaml'],
-    steps: [{}, { uses: './' }, {}],
+    jobs: { [requiredCheck]: { steps: [{}, {}, { uses: './' }, {}] } },
   });
 });
 
 test('takes a remote chart and a glob as they are given', async () => {
   const remote = await repository({}).written('--chart=redis', '--repo=https://charts.invalid');
-  expect(remote.setup).toEqual({ chart: 'redis', repo: 'https://charts.invalid' });
+  expect(remote.setup).toEqual({ chart: 'redis', repo: 'https://charts.invalid', onlyRedis: true });
   expect(await repository({ 'k8s/a.yaml': redis }).written('--manifests=k8s/*.yaml')).toMatchObject(
     {
       setup: { manifests: ['k8s/*.yaml'] },
-      filters: ['k8s/**'],
     },
   );
 });
@@ -211,7 +160,7 @@ test('leaves out ignored files, packages and report folders, and needs the root'
   });
   execFileSync('git', ['init', '--quiet'], { cwd: root });
   await expect(run([], '.k8s')).rejects.toThrow('run it in the root');
-  expect((await written()).setup).toEqual({ manifests: ['.k8s'] });
+  expect((await written()).setup).toEqual({ manifests: ['.k8s'], onlyRedis: true });
 });
 
 test.each([planPath, workflowPath])('overwrites nothing when %s exists', async (path) => {
@@ -229,24 +178,69 @@ test('does not write through a link', async () => {
 
 test.each([
   // biome-ignore lint/suspicious/noTemplateCurlyInString: a workflow expression
-  ['${{ github.sha }}', '*github.sha*/**'],
-  ["!a [b] $(c) 'd': #e", '*a*b*c*d*e/**'],
-  ['true', 'true/**'],
-])('a folder named %s stays text', async (name, filter) => {
-  const { setup, filters, steps } = await repository({ [`${name}/redis.yaml`]: redis }).written();
-  expect(setup).toEqual({ manifests: [name] });
-  expect(filters).toEqual([filter]);
-  expect(steps[1].with).toEqual({ plan: planPath });
+  '${{ github.sha }}',
+  "!a [b] $(c) 'd': #e",
+  'true',
+])('a folder named %s stays text', async (name) => {
+  const { setup, status, jobs } = await repository({ [`${name}/redis.yaml`]: redis }).written();
+  expect(setup).toEqual({ manifests: [name], onlyRedis: true });
+  expect(status).toBe('accepted');
+  expect(jobs[requiredCheck].steps[2].with.plan).toBe(planPath);
 });
 
 test('a name is never read as a flag or as two paths', async () => {
   const { setup } = await repository({ '-/redis.yaml': redis }).written();
-  expect(setup).toEqual({ manifests: ['./-'] });
+  expect(setup).toEqual({ manifests: ['./-'], onlyRedis: true });
   expect(await repository({ 'a\nb/redis.yaml': redis }).refusal()).toContain('line break');
 });
 
 test('manifests in UTF-16, as PowerShell saves them, are found', async () => {
   const saved = Buffer.from(`\ufeff${redis.replaceAll('\n', '\r\n')}`, 'utf16le');
-  const { found } = await repository({ 'k8s/redis.yaml': saved }).written();
+  const { root, written } = repository({ 'k8s/redis.yaml': '' });
+  writeFileSync(join(root, 'k8s/redis.yaml'), saved);
+  const { found } = await written();
   expect(found).toBe('manifests k8s (StatefulSet store)');
+});
+
+const stages = {
+  'dev/redis.yaml': workload('store', 'redis:7.4') + service('store'),
+  'prod/redis.yaml': redis,
+};
+
+test('lists production first', async () => {
+  expect(await repository(stages).refusal()).toMatch(
+    /--all.*\n {2}--manifests prod .*\n {2}--manifests dev /,
+  );
+});
+
+test('--all writes a plan for each set-up, and one workflow that runs them', async () => {
+  const { written, read, root } = repository(stages);
+  const { plans, jobs } = await written('--all');
+  expect(plans.map(({ path }) => parse(read(path)).setup.manifests)).toEqual([['prod'], ['dev']]);
+  expect(jobs.plan.strategy.matrix.include).toEqual(
+    plans.map(({ name, path }) => ({ name, plan: path })),
+  );
+  expect(existsSync(join(root, planPath))).toBe(false);
+});
+
+test('--all writes nothing when one of its plans exists', async () => {
+  const { plans } = await repository(stages).written('--all');
+  const [first = '', second = ''] = plans.map(({ path }) => path);
+  const { root, run, read } = repository({ ...stages, [second]: 'mine' });
+  await expect(run(['--all'])).rejects.toThrow(`${second} exists`);
+  expect(read(second)).toBe('mine');
+  expect([first, workflowPath].filter((one) => existsSync(join(root, one)))).toEqual([]);
+});
+
+test('set-ups in one file are listed with selectors, and a selector chooses one', async () => {
+  const { refusal, written } = repository({
+    'k8s/all.yaml': `${redis}---\n${workload('queue', 'redis:7.4')}${service('queue')}`,
+  });
+  expect((await refusal()).match(/--selector \S+/g)?.sort()).toEqual([
+    '--selector app=queue',
+    '--selector app=store',
+  ]);
+  const { setup, status, output } = await written('--selector', 'app=queue');
+  expect([setup.selector, status]).toEqual(['app=queue', 'accepted']);
+  expect(output).toContain('leaves out StatefulSet store');
 });

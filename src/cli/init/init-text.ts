@@ -1,0 +1,39 @@
+import type { InitResult, WrittenPlan } from './init.ts';
+
+export function initText(result: InitResult): string {
+  const lines = [
+    ...result.plans.flatMap(planLines),
+    ...skippedLines(result),
+    ...result.written.map((path) => `Wrote ${path}`),
+    '',
+    'Next:',
+    ...result.next.map((step, index) => `  ${index + 1}. ${step}`),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+function planLines({ found, path, notes, status, problem }: WrittenPlan): string[] {
+  const outcome = {
+    accepted: `Checked: plan accepts ${path}.`,
+    refused: `Incomplete: plan refuses ${path} until you supply this:`,
+    unchecked: `Not checked: ${path} may lack required values, nodes, a selector or loss: any, because its set-up could not be rendered:`,
+  }[status];
+  const details = problem?.split('\n').map((line) => `  ${line}`) ?? [];
+  return [`Found ${found}`, ...[...notes, outcome, ...details].map((line) => `  ${line}`)];
+}
+
+/** What the search saw and gave no plan. */
+export function skippedLines({
+  invalid,
+  skipped,
+}: Pick<InitResult, 'invalid' | 'skipped'>): string[] {
+  const section = (title: string, lines: readonly string[]) =>
+    lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
+  return [
+    ...section('These cannot be tested:', skipped),
+    ...section(
+      'These files may belong to a Redis set-up, but cannot be parsed, so the search left them out:',
+      invalid,
+    ),
+  ];
+}
