@@ -1,4 +1,4 @@
-import { existsSync, symlinkSync } from 'node:fs';
+import { existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { folderWith, object, search, searchIn, workload } from './searched-repository.ts';
@@ -98,6 +98,19 @@ describe('images in a chart', () => {
     const client = workload('store', 'image: redis:8\ncommand: [redis-cli, monitor]');
     expect((await search(files, helm(client))).sources).toEqual([]);
     expect((await search(files, helm(redis))).sources).toEqual(expected([]));
+  });
+
+  test('gives Helm a values file with a comma in its path as one path', async () => {
+    const root = folderWith({
+      'a,b/Chart.yaml': chart(),
+      'a,b/values-prod.yaml': '',
+      'a,b/templates/a.yaml': redis,
+    });
+    const programs = folderWith({ helm: `#!/bin/sh\nprintf '%s\\n' "$@" > "\${0%/*}/args"` });
+    await searchIn(root, programs);
+    expect(readFileSync(join(programs, 'args'), 'utf8').split('\n')).toContain(
+      `--values="${root}/a,b/values-prod.yaml"`,
+    );
   });
 
   test('does not render a chart with a link out of the repository', async () => {

@@ -40,7 +40,7 @@ export class Renderer {
     // Helm would fetch what a schema refers to.
     return this.#render('helm', [
       ...['template', 'redis', path, '--skip-tests', '--skip-schema-validation'],
-      ...(settings?.values ?? []).map((file) => `--values=${resolve(this.#root, file)}`),
+      ...(settings?.values ?? []).map((file) => `--values=${csvField(resolve(this.#root, file))}`),
       ...(settings?.set ?? []).map((value) => `--set=${value}`),
     ]);
   }
@@ -60,4 +60,9 @@ export class Renderer {
       throw error;
     }
   }
+}
+
+/** Helm reads `--values` as CSV, where a comma in a folder's name would start another path. */
+function csvField(text: string): string {
+  return `"${text.replaceAll('"', '""')}"`;
 }
