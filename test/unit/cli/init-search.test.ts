@@ -167,6 +167,20 @@ describe('kustomizations', () => {
     expect(existsSync(join(programs, 'ran'))).toBe(false);
   });
 
+  test.each([
+    ['builtin', 'LabelTransformer', true],
+    ['builtin', 'PatchTransformer', false],
+    ['plugins.invalid/v1', 'LabelTransformer', false],
+  ])('builds an overlay with the transformer %s %s: %s', async (group, kind, isBuilt) => {
+    const programs = kustomize(redis);
+    const files = {
+      ...overlay('transformers: [t.yaml]'),
+      'prod/t.yaml': object(kind, 't', '', group),
+    };
+    expect(await pathsOf(files, programs)).toEqual([['prod']]);
+    expect(existsSync(join(programs, 'ran'))).toBe(isBuilt);
+  });
+
   test('names one that leads outside the repository, and does not offer it', async () => {
     const folder = folderWith({
       'repository/k8s/kustomization.yaml': 'resources: [a.yaml, ../../outside]',

@@ -28,6 +28,9 @@ const plainFields = new Set([
   images replicas patches patchesStrategicMerge patchesJson6902 configMapGenerator secretGenerator
   generatorOptions replacements vars configurations crds sortOptions buildMetadata`.split(/\s+/),
 ]);
+/** Those of kustomize's own transformers whose settings name no file. */
+const plainTransformer =
+  /^(Label|Annotations|Namespace|Prefix|Suffix|PrefixSuffix|ImageTag|ReplicaCount)Transformer$/;
 const remote = /:\/\/|^[\w.-]+@|^github\.com[/:]|^git::/i;
 
 /** The kustomizations of a repository. */
@@ -45,7 +48,7 @@ export class Kustomizations {
     for (const file of repository.files) {
       if (!kustomizationNames.includes(posix.basename(file))) continue;
       const folder = posix.dirname(file);
-      const kustomization = kustomizationOf(folder, repository.map(file));
+      const kustomization = kustomizationOf(repository, folder, repository.map(file));
       this.#byFolder.set(folder, kustomization);
       for (const part of kustomization.parts) addTo(this.#users, part, folder);
       for (const other of kustomization.otherFiles) this.#otherFiles.add(other);
@@ -190,7 +193,7 @@ function namesIn(content: JsonMap, fields: readonly string[], key?: string): str
     .filter((name) => typeof name === 'string');
 }
 
-function kustomizationOf(folder: string, content: JsonMap): Kustomization {
+function kustomizationOf(repository: Repository, folder: string, content: JsonMap): Kustomization {
   const generators = ['configMapGenerator', 'secretGenerator'];
   const parts = namesIn(content, partFields);
   const others = [
@@ -210,13 +213,20 @@ function kustomizationOf(folder: string, content: JsonMap): Kustomization {
     Object.keys(asMap(entry)).some(
       (key) => /^(path|files|envs?)$/iu.test(key) && /[^a-z]/.test(key),
     );
+  const isPlainTransformer = (name: unknown) => {
+    const { apiVersion, kind } = repository.map(local(String(name)) ?? '');
+    return apiVersion === 'builtin' && plainTransformer.test(String(kind));
+  };
+  const isPlain = (field: string) =>
+    plainFields.has(field) ||
+    (field === 'transformers' && asList(content[field]).every(isPlainTransformer));
   return {
     content,
     parts: parts.flatMap((name) => local(name) ?? []),
     otherFiles: others.flatMap((name) => local(name) ?? []),
     isSelfContained:
       Object.keys(content).length > 0 &&
-      Object.keys(content).every((field) => plainFields.has(field)) &&
+      Object.keys(content).every(isPlain) &&
       !Object.values(content).flatMap(asList).some(isOddlySpelt) &&
       [...parts, ...others].every((name) => local(name) !== null),
   };
