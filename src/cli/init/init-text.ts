@@ -1,4 +1,24 @@
-import type { InitResult, WrittenPlan } from './init.ts';
+/** What `init` did, and its text. */
+import type { CompletedPlan } from './plan/complete-plan.ts';
+
+export interface WrittenPlan extends Pick<CompletedPlan, 'status' | 'problem' | 'notes'> {
+  readonly name: string;
+  readonly path: string;
+  /** The set-up in words. */
+  readonly found: string;
+}
+
+export interface InitResult {
+  /** The set-ups in words. */
+  readonly found: string;
+  readonly plans: readonly WrittenPlan[];
+  /** Why files that may belong to a Redis set-up could not be parsed: `FILE:LINE:COLUMN: …`. */
+  readonly invalid: readonly string[];
+  /** The set-ups that can have no plan, each with the reason. */
+  readonly skipped: readonly string[];
+  readonly written: readonly string[];
+  readonly next: readonly string[];
+}
 
 export function initText(result: InitResult): string {
   const lines = [

@@ -4,7 +4,7 @@ import type { PlanSource } from '../../plan/plan-source.ts';
 import { toolVersion } from '../../platform/tool-version.ts';
 import { type Choice, choicesOf, listLines, obstacleOf, splitChoice } from './choice.ts';
 import { withCheckedPaths } from './given-paths.ts';
-import { skippedLines } from './init-text.ts';
+import { type InitResult, skippedLines, type WrittenPlan } from './init-text.ts';
 import { requireAbsent, writeNew } from './new-files.ts';
 import { type CompletedPlan, completePlan } from './plan/complete-plan.ts';
 import { namedPlanPath, planPath, planText } from './plan/plan-file.ts';
@@ -19,25 +19,6 @@ export interface InitOptions {
   readonly action: string | null;
   /** Whether several set-ups get a plan each, instead of being listed. */
   readonly all?: boolean;
-}
-
-export interface WrittenPlan extends Pick<CompletedPlan, 'status' | 'problem' | 'notes'> {
-  readonly name: string;
-  readonly path: string;
-  /** The set-up in words. */
-  readonly found: string;
-}
-
-export interface InitResult {
-  /** The set-ups in words. */
-  readonly found: string;
-  readonly plans: readonly WrittenPlan[];
-  /** Why files that may belong to a Redis set-up could not be parsed: `FILE:LINE:COLUMN: …`. */
-  readonly invalid: readonly string[];
-  /** The set-ups that can have no plan, each with the reason. */
-  readonly skipped: readonly string[];
-  readonly written: readonly string[];
-  readonly next: readonly string[];
 }
 
 interface Planned {
