@@ -60,8 +60,13 @@ async function runTarget(run: ClientRun) {
     const startUs = nowUs();
     target.hit('hits', id, (answer) => {
       const operation: Operation = {
-        ...{ id, key: 'hits', worker: number, intendedUs: startUs, startUs },
-        ...{ endUs: nowUs(), ...answer },
+        id,
+        key: 'hits',
+        worker: number,
+        intendedUs: startUs,
+        startUs,
+        endUs: nowUs(),
+        ...answer,
       };
       if (answer.outcome !== 'ok') failed++;
       inMemory.push(operation);

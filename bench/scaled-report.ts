@@ -55,8 +55,13 @@ export function writeScaledReport(
   }
   closeSync(file);
   const environment = {
-    ...{ topology: 'cluster', provider: 'embedded', kubernetes: 'scripted', redis: 'scripted' },
-    ...{ fidelity: [], host: { platform: 'linux', cpus: 2, node: 'v24.0.0' }, clockErrorMs: 0 },
+    topology: 'cluster',
+    provider: 'embedded',
+    kubernetes: 'scripted',
+    redis: 'scripted',
+    fidelity: [],
+    host: { platform: 'linux', cpus: 2, node: 'v24.0.0' },
+    clockErrorMs: 0,
   };
   const report = {
     schemaVersion: 1,

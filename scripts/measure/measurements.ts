@@ -122,7 +122,10 @@ const table: Readonly<Record<string, Measurement>> = {
   'defaults-kind': { runs: 20, trial: () => ({ flags: kind, run: passesWithFigures }) },
   starved: { runs: 80, jobs: 6, busyLoops: 8, trial: (index) => starvedTrial(index, embedded) },
   'starved-kind': {
-    ...{ runs: 20, jobs: 2, busyLoops: 8, sharedCluster: true },
+    runs: 20,
+    jobs: 2,
+    busyLoops: 8,
+    sharedCluster: true,
     trial: (index) => starvedTrial(index, []),
   },
   failovers: { runs: 1, trial: () => failoversTrial('cluster', '50') },

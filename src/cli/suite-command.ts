@@ -22,7 +22,12 @@ export async function suiteCommand(
   const elapsedMs = () => (systemClock.nowUs() - startUs) / 1000;
   const progress = openProgress({ stream: process.stderr, quiet, elapsedMs });
   const { report } = await runSuite(plan, {
-    ...{ suiteId: newRunId(), stateDir: stateDir(), only, budgetMs, progress, signal },
+    suiteId: newRunId(),
+    stateDir: stateDir(),
+    only,
+    budgetMs,
+    progress,
+    signal,
   });
   const [{ mark, tone, rest }, ...lines] = suiteLines(report, plan.reportDir);
   const text = paint(process.stdout, tone, mark) + printable(`${[rest, ...lines].join('\n')}\n`);

@@ -54,7 +54,10 @@ export function subjectsOf(
             ? { state: 'hidden', origin: null }
             : server.setting(name),
         isCluster: settingValue(server, 'cluster-enabled', 'no') === 'yes',
-        ...{ sentinels: [], watched: [], selectedBy: [], namespace },
+        sentinels: [],
+        watched: [],
+        selectedBy: [],
+        namespace,
       }),
     );
     linkSentinels(subjects);

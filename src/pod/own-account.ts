@@ -51,7 +51,11 @@ function send(
   return new Promise((resolve, reject) => {
     const sent = request(
       {
-        ...{ ...where, ca, method, path, timeout: timeoutMs },
+        ...where,
+        ca,
+        method,
+        path,
+        timeout: timeoutMs,
         headers: {
           authorization: `Bearer ${token}`,
           ...(data === ''

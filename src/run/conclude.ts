@@ -49,8 +49,16 @@ export async function conclude(
   const patch = isPatchable ? patchOrNone({ plan, setup }, final.findings, records) : null;
   const input = {
     plan: hideChartSecrets(plan, records.redact),
-    ...{ runId: options.runId, setup, folder, recorder, eventsFile, earlier },
-    ...{ environment, chosen, startedAt, wallMs },
+    runId: options.runId,
+    setup,
+    folder,
+    recorder,
+    eventsFile,
+    earlier,
+    environment,
+    chosen,
+    startedAt,
+    wallMs,
     judgement,
     redact: records.redact,
     ...(patch && { patch }),

@@ -33,7 +33,9 @@ export function disturbanceContract(bench: Workbench): void {
     return done;
   };
   const cutFrom = (victim: KubeObject, peer: KubeObject): Disturbance => ({
-    ...{ how: 'cut', from: [ipOf(peer)], ports: null },
+    how: 'cut',
+    from: [ipOf(peer)],
+    ports: null,
     witness: { pod: refOf(peer), ip: ipOf(victim), port },
   });
   const startedAgain = (pod: string) =>

@@ -18,7 +18,9 @@ export function indexedJobContract(bench: Workbench): void {
   test('each pod of an indexed Job knows its index and is reached alone; a failed or deleted one is not replaced', async () => {
     const labels = bench.owns('indexed');
     const container = {
-      ...{ name: 'main', image: 'node:24', command: ['node', '-e', server] },
+      name: 'main',
+      image: 'node:24',
+      command: ['node', '-e', server],
       readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 1 },
     };
     await bench.apply({
@@ -26,7 +28,10 @@ export function indexedJobContract(bench: Workbench): void {
       kind: 'Job',
       metadata: { name: 'indexed', labels },
       spec: {
-        ...{ completionMode: 'Indexed', completions: 3, parallelism: 3, backoffLimitPerIndex: 0 },
+        completionMode: 'Indexed',
+        completions: 3,
+        parallelism: 3,
+        backoffLimitPerIndex: 0,
         template: {
           metadata: { labels },
           spec: { restartPolicy: 'Never', containers: [container] },

@@ -7,7 +7,12 @@ import { statefulSet, untilPods } from './objects.ts';
 const [kubeconfig = '', context = '', namespace = '', runId = ''] = process.argv.slice(2);
 const signal = AbortSignal.timeout(200_000);
 const provider = await openKubeconfig({
-  ...{ kubeconfig, context, allowContext: context, namespace, runId, signal },
+  kubeconfig,
+  context,
+  allowContext: context,
+  namespace,
+  runId,
+  signal,
   undo: memoryJournal(),
   log: () => {},
 });

@@ -86,7 +86,10 @@ describe.skipIf(lab.missing !== null)('kind provider', () => {
     const peer = { name: witness.metadata.name, uid: witness.metadata.uid ?? '' };
     const cut = { how: 'cut', from: null, witness: { pod: peer, ip, port: 5000 } } as const;
     const deeds: Deeds = {
-      ...{ controlPlane, pod, witness, healAfterMs: 15_000 },
+      controlPlane,
+      pod,
+      witness,
+      healAfterMs: 15_000,
       disturbances: [
         { ...cut, ports: [53] },
         { ...cut, ports: [5001], answer: 'reset' },
@@ -586,9 +589,20 @@ function reusable(name: string) {
   });
   return async (runId: string, over: { nodes?: number } = {}) => {
     const provider = await openReusedCluster(name, {
-      ...{ runId, namespace: `rkc-${runId}`, nodes: 1, nodeImage: lab.nodeImage, stateDir, signal },
-      ...{ kindVersion: null, loadImages: [], undo: memoryJournal(), runsCommands: false },
-      ...{ access: 'mapped', log: () => {}, say: () => {}, ...over },
+      runId,
+      namespace: `rkc-${runId}`,
+      nodes: 1,
+      nodeImage: lab.nodeImage,
+      stateDir,
+      signal,
+      kindVersion: null,
+      loadImages: [],
+      undo: memoryJournal(),
+      runsCommands: false,
+      access: 'mapped',
+      log: () => {},
+      say: () => {},
+      ...over,
     });
     opened.push(provider);
     return provider;
@@ -600,7 +614,9 @@ const widgetDefinition = {
   kind: 'CustomResourceDefinition',
   metadata: { name: 'widgets.example.test' },
   spec: {
-    ...{ group: 'example.test', scope: 'Namespaced', names: { kind: 'Widget', plural: 'widgets' } },
+    group: 'example.test',
+    scope: 'Namespaced',
+    names: { kind: 'Widget', plural: 'widgets' },
     versions: [
       { name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } },
     ],

@@ -211,7 +211,9 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     const role = parse(/^apiVersion:.*\n(?:.+\n)+/m.exec(refused.stderr)?.[0] ?? '') as KubeObject;
     expect(role.rules).toContainEqual(expect.objectContaining({ resources: ['jobs'] }));
     const binding = {
-      ...{ apiVersion: role.apiVersion, kind: 'RoleBinding', metadata: { name } },
+      apiVersion: role.apiVersion,
+      kind: 'RoleBinding',
+      metadata: { name },
       roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: role.metadata.name },
       subjects: [{ kind: 'ServiceAccount', name, namespace }],
     };

@@ -105,7 +105,13 @@ export function judgeClient(reference: Reference, evidence: ClientEvidence): Jud
     ? { fix: null, advice: redisLostThem }
     : adviceFor(run, evidence.client, symptoms);
   const result: ClientResult = {
-    ...{ id, name, version, preset, options, informational, verdict },
+    id,
+    name,
+    version,
+    preset,
+    options,
+    informational,
+    verdict,
     reason: unjudged ?? (verdict === 'pass' ? passed : (deciding[0]?.observed ?? '')),
     ...overall(faults),
     ...countsOf(writes, () => true),

@@ -34,9 +34,15 @@ export function project(run: ProjectedRun): Projection | null {
       ? `The largest shard held ${formatBytes(largest.memory.dataBytes)}, and a rate needs ${formatBytes(minDataBytes)}. Run with --data ${32 * shards}Mi or more`
       : 'The run read the size of no master';
     return {
-      ...{ ...sizes, shardBytes: Math.round(targetBytes / shards) },
-      ...{ save: null, load: null, syncLoad: null, fullSync: null },
-      ...{ residentBytes: null, copyOnWriteBytes: null, replicationBytesPerSecond: null },
+      ...sizes,
+      shardBytes: Math.round(targetBytes / shards),
+      save: null,
+      load: null,
+      syncLoad: null,
+      fullSync: null,
+      residentBytes: null,
+      copyOnWriteBytes: null,
+      replicationBytesPerSecond: null,
       unmeasured: [why],
     };
   }

@@ -26,7 +26,8 @@ export function differences(
   replica: ServerProfileEvent,
 ): readonly Difference[] {
   const lacks = (about: Difference['about'], noun: string) => (name: string) => ({
-    ...{ about, name },
+    about,
+    name,
     text: `${replica.pod} lacks the ${noun} ${name}, which ${master.pod} has`,
   });
   const userNames = ({ users }: ServerProfileEvent) => users?.map(({ name }) => name) ?? null;

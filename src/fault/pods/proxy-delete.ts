@@ -36,8 +36,13 @@ function aimedProxy({ world, proxy, random, recordDraw: tell }: Choice): FaultTa
     .filter(({ pod }) => !pod.terminating && pod.ips.some((ip) => addresses.includes(ip)))
     .map(
       ({ pod: { name, uid, ips } }): FaultTarget => ({
-        ...{ pod: name, uid, ip: ips[0] ?? '', role: 'proxy', shard: null },
-        ...{ nodeId: null, slots: null },
+        pod: name,
+        uid,
+        ip: ips[0] ?? '',
+        role: 'proxy',
+        shard: null,
+        nodeId: null,
+        slots: null,
       }),
     )
     .sort((a, b) => (a.pod < b.pod ? -1 : 1));

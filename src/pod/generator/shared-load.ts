@@ -47,7 +47,9 @@ export function startSharedLoad(start: GeneratorStart, nowUs: () => number): Sha
     keys: start.keys,
     ratePerSecond: start.ratePerSecond,
     share: {
-      ...{ index, count, startUs },
+      index,
+      count,
+      startUs,
       isPastEnd: (slot) => orders.endSlot !== null && slot >= orders.endSlot,
       isHeld: (slot) => slot >= orders.leaseSlot || buffered.length >= maxBuffered,
     },

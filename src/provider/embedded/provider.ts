@@ -30,8 +30,12 @@ export async function openEmbedded(options: EmbeddedOptions): Promise<Provider> 
     evictAfterMs: options.nodeLoss?.evictAfterMs ?? realNodeLoss.evictAfterMs,
   };
   const agent = await NodeProcess.start({
-    ...{ namespace, nodes, zones, nodeLoss },
-    ...{ log, signal },
+    namespace,
+    nodes,
+    zones,
+    nodeLoss,
+    log,
+    signal,
   });
   const undoId = await undo.record({ kind: 'embedded-node', ...agent.identity });
   let fidelity: readonly string[] = [];

@@ -38,7 +38,9 @@ export function podOnNode(pod: KubeObject): PodOnNode {
   const { spec, status } = pod as RunningPod;
   if (!spec?.nodeName) throw new InfrastructureError(`pod ${name} is on no node`);
   return {
-    ...{ name, uid, node: spec.nodeName },
+    name,
+    uid,
+    node: spec.nodeName,
     containerId: (container) => {
       const found = status?.containerStatuses?.find((one) => one.name === container);
       const id = hexId.exec(found?.containerID ?? '')?.[1];

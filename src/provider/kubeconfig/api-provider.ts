@@ -82,7 +82,9 @@ export function createApiProvider(options: ApiProviderOptions): ApiProvider {
   });
   const scaling = createScaling(connection, {
     provider: environment.provider,
-    ...{ namespace, target, undo },
+    namespace,
+    target,
+    undo,
   });
   const leftOut: string[] = [];
   const others = new Map<string, ApiProvider>();

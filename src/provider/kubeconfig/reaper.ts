@@ -114,8 +114,10 @@ function allowance({ name, runId, held }: Named & { held: readonly HoldRef[] }):
           ? [{ apiGroups: [''], resources: ['pods'], resourceNames: pods, verbs: ['get', 'patch'] }]
           : []),
         {
-          ...{ apiGroups: ['coordination.k8s.io'], resources: ['leases'] },
-          ...{ resourceNames: [name], verbs: ['get'] },
+          apiGroups: ['coordination.k8s.io'],
+          resources: ['leases'],
+          resourceNames: [name],
+          verbs: ['get'],
         },
       ],
     },
@@ -148,7 +150,9 @@ function reaperObjects({
         enableServiceLinks: false,
         terminationGracePeriodSeconds: 2,
         securityContext: {
-          ...{ runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000 },
+          runAsNonRoot: true,
+          runAsUser: 1000,
+          runAsGroup: 1000,
           seccompProfile: { type: 'RuntimeDefault' },
         },
         containers: [
@@ -165,7 +169,8 @@ function reaperObjects({
               { name: 'SILENCE_MS', value: String(silenceMs) },
             ],
             securityContext: {
-              ...{ allowPrivilegeEscalation: false, readOnlyRootFilesystem: true },
+              allowPrivilegeEscalation: false,
+              readOnlyRootFilesystem: true,
               capabilities: { drop: ['ALL'] },
             },
             resources: { requests: { cpu: '10m', memory: '48Mi' } },

@@ -236,7 +236,11 @@ export function trendRunOfMerged(run: TypeOf<typeof mergedRuns>['runs'][number])
   const sample = (figure: TrendFigureId, value: number | null, atLeast = false) =>
     value === null ? [] : [{ id: figure, kind: '', value, atLeast }];
   return {
-    ...{ id, seed, startedAt, verdict, reason },
+    id,
+    seed,
+    startedAt,
+    verdict,
+    reason,
     warnings: [],
     claimed: true,
     decides: true,

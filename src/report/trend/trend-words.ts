@@ -94,7 +94,10 @@ export function findingsOf({ series }: Trend): { shown: readonly Finding[]; olde
   const all = series.flatMap((one) =>
     one.nights.flatMap((night): Finding[] => {
       const finding = (tone: Finding['tone'], text: string, changes: readonly Change[]) => ({
-        ...{ tone, text, night: night.name, series: one },
+        tone,
+        text,
+        night: night.name,
+        series: one,
         changed:
           changes.length > 0
             ? `Changed with it: ${changesText(changes)}`

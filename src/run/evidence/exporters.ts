@@ -39,7 +39,13 @@ export async function askExporters(
       const agrees = metrics.up === true && (metrics.role === null || metrics.role === role);
       if (agrees || metrics.error === 'no redis_up' || clock.nowUs() >= untilUs) {
         recorder.record({
-          ...{ kind: 'metrics', pod, uid, container, faultId, stage: when, asked },
+          kind: 'metrics',
+          pod,
+          uid,
+          container,
+          faultId,
+          stage: when,
+          asked,
           ...metrics,
         });
         return;

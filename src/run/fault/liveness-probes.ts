@@ -39,7 +39,9 @@ export async function awaitLivenessProbes(
   }
   if (tooLate.length === 0) return;
   const probes = tooLate.map(({ pod, container, state, untilMs }) => ({
-    ...{ pod, container, state },
+    pod,
+    container,
+    state,
     inMs: untilMs - clock.wallMs(),
   }));
   recorder.record({ kind: 'unprobed', faultId, probes });

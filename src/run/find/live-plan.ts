@@ -130,7 +130,11 @@ function firstFaultText(
   const { fault, target } = step;
   try {
     const victims = findFault(fault).choose({
-      ...{ topology, world, target, number: 1, turn: 1 },
+      topology,
+      world,
+      target,
+      number: 1,
+      turn: 1,
       key: load.key ?? 'hits',
       proxy: proxyOf(objects)?.name ?? null,
       random: randomOfFault(seed, 1),

@@ -48,7 +48,12 @@ export async function recordProfiles(
     const answer = answers[index];
     if (!answer) continue;
     recorder.record({
-      ...{ kind: 'server-profile', stage, faultId, shard, pod: server.pod, master },
+      kind: 'server-profile',
+      stage,
+      faultId,
+      shard,
+      pod: server.pod,
+      master,
       ...answer,
       users: answer.users?.map((user) => ({ ...user, name: redact(user.name) })) ?? null,
       rejectedUsers: answer.rejectedUsers.map(redact).filter((name) => knownUsers.has(name)),

@@ -97,7 +97,10 @@ async function placeOf(plan: Plan, runId: string, signal: AbortSignal): Promise<
   const { readExisting } = await import('../../provider/kubeconfig/existing.ts');
   const found = await readExisting(
     {
-      ...{ kubeconfig, context, allowContext, namespace },
+      kubeconfig,
+      context,
+      allowContext,
+      namespace,
       secrets: sources.flatMap((source) => (source.kind === 'secret' ? [source.name] : [])),
       breaks: !plan.faults.assertOnly,
       generators: plan.load.generators !== undefined,

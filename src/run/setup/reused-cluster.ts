@@ -25,7 +25,10 @@ export async function openReusedCluster(
   }
   try {
     return await openReusedKind({
-      ...{ ...options, clusterName, clusterJournal, stateDir: stateDir() },
+      ...options,
+      clusterName,
+      clusterJournal,
+      stateDir: stateDir(),
       settleDeadRuns: () => settleDeadRuns(options.stateDir, clusterName, options.signal),
     });
   } catch (error) {

@@ -40,8 +40,13 @@ if (dir !== undefined) {
   const verdictRssMb = maxRssMb();
   const { environment, plan, run } = stored;
   const report = buildReport({
-    ...{ toolVersion: stored.tool.version, run, environment, plan, evaluation },
-    ...{ events: evidence.events, evidence: [] },
+    toolVersion: stored.tool.version,
+    run,
+    environment,
+    plan,
+    evaluation,
+    events: evidence.events,
+    evidence: [],
   });
   const page = await reportPage({ report, evidence: joined, lastTime: null }, dir);
   const builtMs = cpuMs();

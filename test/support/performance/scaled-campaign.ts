@@ -49,7 +49,8 @@ export function writeScaledCampaign(dir: string, cycles: number, copies: number)
         }
         const { intendedUs, startUs, endUs } = operation;
         const times = {
-          ...{ intendedUs: intendedUs + later, startUs: startUs + later },
+          intendedUs: intendedUs + later,
+          startUs: startUs + later,
           endUs: endUs + later,
         };
         return `${JSON.stringify({ ...operation, ...times, id })}\n`;

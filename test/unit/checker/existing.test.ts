@@ -131,7 +131,10 @@ test.each<readonly [string, Look, readonly string[]]>([
               ready: false,
               containers: pod.containers.map((one) => ({
                 ...one,
-                ...{ state: 'waiting', reason: 'CrashLoopBackOff', ready: false, restarts: 7 },
+                state: 'waiting',
+                reason: 'CrashLoopBackOff',
+                ready: false,
+                restarts: 7,
               })),
             }
           : pod,

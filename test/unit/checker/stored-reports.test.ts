@@ -39,7 +39,9 @@ const causeIds: readonly (readonly [explanation: string, id: string])[] = [
 ];
 const said = ({ checks }: Report) =>
   checks.map(({ id, verdict, why = '', cause, faultId = null }) => ({
-    ...{ id, verdict, faultId },
+    id,
+    verdict,
+    faultId,
     cause: cause?.id ?? causeIds.find(([explanation]) => why.startsWith(explanation))?.[1] ?? why,
   }));
 

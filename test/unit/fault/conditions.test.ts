@@ -8,7 +8,12 @@ import type { EvictionAnswer } from '../../../src/provider/provider.ts';
 
 /** Goal: what is done around servers that stay where they are, or leave as their budget lets them. */
 const target = (pod: string): FaultTarget => ({
-  ...{ pod, uid: `uid-${pod}`, nodeId: 'n', ip: '10.0.0.1', role: 'master', slots: ['0-5460'] },
+  pod,
+  uid: `uid-${pod}`,
+  nodeId: 'n',
+  ip: '10.0.0.1',
+  role: 'master',
+  slots: ['0-5460'],
 });
 const signal = AbortSignal.timeout(10_000);
 
@@ -28,7 +33,9 @@ async function strike(name: FaultName, provider: object) {
     targets: [target('a'), target('b')],
     workloads: [
       {
-        ...{ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'redis' } },
+        apiVersion: 'apps/v1',
+        kind: 'StatefulSet',
+        metadata: { name: 'redis' },
         spec: { replicas: 6, selector: { matchLabels: { app: 'redis', tier: 'x' } } },
       },
     ],

@@ -210,7 +210,9 @@ test('a target is written as it is read', () => {
 describe('proxy-delete', () => {
   const proxies = ['a', 'b'].map((name, index) => ({
     ...podOf(index),
-    ...{ name: `proxy-${name}`, uid: `proxy-${name}`, ips: [`10.9.0.${index}`] },
+    name: `proxy-${name}`,
+    uid: `proxy-${name}`,
+    ips: [`10.9.0.${index}`],
   }));
   const pods = new Map(
     [...proxies, podOf(0)].map((pod) => [pod.uid, { pod, part: 'other' as const }]),

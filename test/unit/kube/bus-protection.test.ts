@@ -43,8 +43,11 @@ describe.each(['cluster', 'cluster-auth', 'cluster-dns'])('the start script of %
     chmodSync(server, 0o755);
     const script = startScriptOf((await readShipped(name)) ?? '').replaceAll('/run/redis', folder);
     const env = {
-      ...{ PATH: process.env.PATH, POD_IP: '10.0.0.7', NODES_CONF: join(folder, 'nodes.conf') },
-      ...{ REDIS_USER: 'default', REDISCLI_AUTH: 'word' },
+      PATH: process.env.PATH,
+      POD_IP: '10.0.0.7',
+      NODES_CONF: join(folder, 'nodes.conf'),
+      REDIS_USER: 'default',
+      REDISCLI_AUTH: 'word',
     };
     const options = { env, encoding: 'utf8', timeout: 60_000 } as const;
     expect(spawnSync('sh', ['-c', script, 'start', server, 'redis.conf'], options)).toMatchObject({

@@ -74,13 +74,28 @@ it.each([
 describe('a failed start', () => {
   const error = new SetupBroken('pod redis-0: redis crashed: Error, exit code 127, 2 restarts');
   const pod = (owner: string, ready: boolean): PodState => ({
-    ...{ name: `${owner}-0`, uid: 'u', labels: {}, owner: { kind: 'StatefulSet', name: owner } },
-    ...{ nodeName: 'n', phase: 'Running', ips: [], ready, terminating: false },
-    ...{ finalizers: [], reason: null },
+    name: `${owner}-0`,
+    uid: 'u',
+    labels: {},
+    owner: { kind: 'StatefulSet', name: owner },
+    nodeName: 'n',
+    phase: 'Running',
+    ips: [],
+    ready,
+    terminating: false,
+    finalizers: [],
+    reason: null,
     containers: [
       {
-        ...{ name: 'redis', image: 'redis', state: 'running', reason: null, message: null },
-        ...{ exitCode: null, restarts: 0, ready, lastExit: null },
+        name: 'redis',
+        image: 'redis',
+        state: 'running',
+        reason: null,
+        message: null,
+        exitCode: null,
+        restarts: 0,
+        ready,
+        lastExit: null,
       },
     ],
   });

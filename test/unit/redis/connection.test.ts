@@ -55,8 +55,12 @@ test.each([
   try {
     const [port] = await once(child.stdout, 'data');
     const opening = openConnection({
-      ...{ address: { host: '127.0.0.1', port: Number(port) }, username: 'app', password: 'x' },
-      ...{ borrowed, connectTimeoutMs: 5000, commandTimeoutMs: 5000 },
+      address: { host: '127.0.0.1', port: Number(port) },
+      username: 'app',
+      password: 'x',
+      borrowed,
+      connectTimeoutMs: 5000,
+      commandTimeoutMs: 5000,
     });
     if (borrowed && open) (await opening).close();
     else {
@@ -79,8 +83,10 @@ test('why a server hangs up is known, although nothing had been asked', async ()
   try {
     const [port] = await once(child.stdout, 'data');
     const connection = await openConnection({
-      ...{ address: { host: '127.0.0.1', port: Number(port) }, password: null },
-      ...{ connectTimeoutMs: 5000, commandTimeoutMs: 5000 },
+      address: { host: '127.0.0.1', port: Number(port) },
+      password: null,
+      connectTimeoutMs: 5000,
+      commandTimeoutMs: 5000,
     });
     const closed = await new Promise((resolve) => connection.onClose(resolve));
     expect(serversWord(closed)?.message).toBe('DENIED protected mode');

@@ -93,7 +93,11 @@ const rules: Readonly<
   },
   testsuite: {
     must: {
-      ...{ name: /./, tests: count, failures: count, errors: count, skipped: count },
+      name: /./,
+      tests: count,
+      failures: count,
+      errors: count,
+      skipped: count,
       timestamp: /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d/,
     },
     children: ['testcase'],
@@ -162,8 +166,13 @@ function reportOf(options: ScriptOptions = {}): Report {
     toolVersion: '0.1.0',
     run: { id: 'r1', seed: 1, startedAt: '2026-01-01T00:00:00.000Z', wallMs: 101_000 },
     environment: {
-      ...{ provider: 'embedded', kubernetes: 'embedded', redis: '7.0.15', topology: 'cluster' },
-      ...{ fidelity: [], host: { platform: 'linux', cpus: 2, node: 'v24.0.0' }, clockErrorMs: 0.3 },
+      provider: 'embedded',
+      kubernetes: 'embedded',
+      redis: '7.0.15',
+      topology: 'cluster',
+      fidelity: [],
+      host: { platform: 'linux', cpus: 2, node: 'v24.0.0' },
+      clockErrorMs: 0.3,
     },
     plan: evidence.plan,
     events: evidence.events,

@@ -49,7 +49,8 @@ const suiteOf = (results: readonly RowResult[], errors: readonly string[] = []) 
   buildSuite({
     tool: { version: '0.0.0' },
     suite: { id: 'r1', seed: 7, startedAt: '', wallMs: 1000, budgetMs: null, interrupted: false },
-    ...{ results, errors },
+    results,
+    errors,
   });
 
 describe('the figures of a row', () => {

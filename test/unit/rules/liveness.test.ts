@@ -20,8 +20,13 @@ function pod(livenessProbe: object | undefined, metadata: object = {}): KubeObje
   };
 }
 const event = (reason: string, message: string, seconds: number, uid = 'a'): KubeObject => ({
-  ...{ apiVersion: 'v1', kind: 'Event', metadata: { name: 'e' } },
-  ...{ reason, message, involvedObject: { uid }, lastTimestamp: at(seconds) },
+  apiVersion: 'v1',
+  kind: 'Event',
+  metadata: { name: 'e' },
+  reason,
+  message,
+  involvedObject: { uid },
+  lastTimestamp: at(seconds),
 });
 const pending = (seconds: number, one: KubeObject, events: readonly KubeObject[] = []) =>
   pendingLiveness([one], events, startMs + seconds * 1000).map(

@@ -112,7 +112,9 @@ test('how busy a machine was, from two looks at what the kernel counts', () => {
 
 test('where the time went: how many of each kind, when, and how many at a time', () => {
   const turn = (company: Company, fromS: number, toS: number) => ({
-    ...{ company, fromMs: fromS * 1000, toMs: toS * 1000 },
+    company,
+    fromMs: fromS * 1000,
+    toMs: toS * 1000,
   });
   const turns = [turn('many', 0, 60), turn('many', 0, 120), turn('none', 130, 190)];
   expect(tellTurns(turns)).toBe(

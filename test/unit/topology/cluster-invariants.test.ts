@@ -289,11 +289,14 @@ describe('announced host names', () => {
 describe('node ids', () => {
   test('are violated when missing or duplicated', () => {
     expect(wrong(changed(5, () => ({ myId: null })))).toContainEqual({
-      ...{ kind: 'no-node-id', pod: 'redis-5' },
+      kind: 'no-node-id',
+      pod: 'redis-5',
     });
     const twice = wrong(changed(5, () => ({ myId: idOf(4) })));
     expect(twice).toContainEqual({
-      ...{ kind: 'node-twice', pods: ['redis-5', 'redis-4'], id: idOf(4) },
+      kind: 'node-twice',
+      pods: ['redis-5', 'redis-4'],
+      id: idOf(4),
     });
     const nameless = [4, 5].reduce(
       (world, index) => changed(index, () => ({ myId: null }), world),
@@ -304,7 +307,10 @@ describe('node ids', () => {
   test('are counted', () => {
     const forgetful = changed(5, ({ nodes }) => ({ nodes: nodes.slice(1) }));
     expect(wrong(forgetful)).toContainEqual({
-      ...{ kind: 'node-count', pod: 'redis-5', knows: 5, expected: 6 },
+      kind: 'node-count',
+      pod: 'redis-5',
+      knows: 5,
+      expected: 6,
     });
   });
 });
@@ -356,8 +362,11 @@ describe('agreement between pods', () => {
     }));
     expect(wrong(astray)).toEqual([
       {
-        ...{ kind: 'clients-astray', pod: 'redis-5', address: '10.9.9.9:6379' },
-        ...{ node: { id: idOf(1), pod: 'redis-1' }, right: [`${ipOf(1)}:6379`] },
+        kind: 'clients-astray',
+        pod: 'redis-5',
+        address: '10.9.9.9:6379',
+        node: { id: idOf(1), pod: 'redis-1' },
+        right: [`${ipOf(1)}:6379`],
       },
     ]);
   });

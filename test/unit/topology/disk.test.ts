@@ -119,7 +119,11 @@ const named = (index: number, world = well) =>
 const looked = (after = well, id = 'f1') =>
   ({ id, after, expectation: expected }) as FaultObservation;
 const finding: Finding = {
-  ...{ id: 'ip-rewrite', verdict: 'pass', expected: '', observed: 'fine', evidence: ['a'] },
+  id: 'ip-rewrite',
+  verdict: 'pass',
+  expected: '',
+  observed: 'fine',
+  evidence: ['a'],
 };
 const read = (index: number, change: Partial<SnapshotEvent> = {}): SnapshotEvent => ({
   ...{
@@ -129,7 +133,11 @@ const read = (index: number, change: Partial<SnapshotEvent> = {}): SnapshotEvent
     pod: `redis-${index}`,
     uid: `uid-${index}`,
   },
-  ...{ diskMyselfIp: ipOf(index), diskNodes: [], announceIp: '', nodeTimeoutMs: null, error: null },
+  diskMyselfIp: ipOf(index),
+  diskNodes: [],
+  announceIp: '',
+  nodeTimeoutMs: null,
+  error: null,
   ...change,
 });
 

@@ -6,7 +6,10 @@ import { type FormOptions, formCluster } from '../../../src/topology/cluster/for
 /** Goal: what `redis-cli --cluster create` is asked, and what its end means. Method: an exec that only answers. */
 const formed = async (pods: number, end: Provider['exec'], replicas?: number) => {
   const members = Array.from({ length: pods }, (_, index) => ({
-    ...{ pod: `p${index}`, container: 'redis', ip: `10.0.0.${index + 1}`, port: 6379 },
+    pod: `p${index}`,
+    container: 'redis',
+    ip: `10.0.0.${index + 1}`,
+    port: 6379,
   }));
   const given = { members, replicas, password: null, user: null, tls: [], timeoutMs: 9000 };
   const provider = { exec: end } as unknown as FormOptions['provider'];
@@ -49,7 +52,8 @@ describe('a cluster is formed', () => {
   test('of three pods at least', async () => {
     const result = await formed(2, () => expect.fail('nobody is asked'));
     expect(result).toEqual({
-      ...{ ok: false, detail: '2 Redis pods: a cluster needs at least 3 masters' },
+      ok: false,
+      detail: '2 Redis pods: a cluster needs at least 3 masters',
     });
   });
 });
@@ -58,16 +62,19 @@ describe('the command', () => {
   test('succeeds with exit code 0', async () => {
     const output = 'a\n\n [OK] All 16384 slots covered.\n';
     expect(await formed(3, ending(0, output))).toEqual({
-      ...{ ok: true, detail: '[OK] All 16384 slots covered.' },
+      ok: true,
+      detail: '[OK] All 16384 slots covered.',
     });
     expect(await formed(3, ending(1, '1\n2\n3\n4\n5'))).toEqual({
-      ...{ ok: false, detail: '--cluster create exited 1: 2 | 3 | 4 | 5' },
+      ok: false,
+      detail: '--cluster create exited 1: 2 | 3 | 4 | 5',
     });
   });
   test('reports a timeout as a result and throws any other error', async () => {
     const late = () => Promise.reject(new DeadlineError('it', 9000, 'a\nb\nWaiting......'));
     expect(await formed(3, late)).toEqual({
-      ...{ ok: false, detail: '--cluster create did not end within 9.0s: b | Waiting…' },
+      ok: false,
+      detail: '--cluster create did not end within 9.0s: b | Waiting…',
     });
     const gone = new Error('the pod is gone');
     await expect(formed(3, () => Promise.reject(gone))).rejects.toBe(gone);

@@ -36,16 +36,20 @@ describe('a Sentinel that is gone with its pod', () => {
   };
   test('is reported by name', () => {
     expect(wrongIn(without(1))).toContainEqual({
-      ...{ kind: 'sentinel-unseen', sentinel: 'redis-1/sentinel' },
-      ...{ there: 2, before: 3 },
+      kind: 'sentinel-unseen',
+      sentinel: 'redis-1/sentinel',
+      there: 2,
+      before: 3,
     });
   });
   test('differs from an unresponsive one', () => {
     const silent = unreachable(sentinelView(2, 0));
     expect(kindsIn(worldOf(0, { sentinels: [silent] }))).toEqual(['unreachable']);
     expect(wrongIn(without(1, [silent]))).toContainEqual({
-      ...{ kind: 'sentinel-unseen', sentinel: 'redis-1/sentinel' },
-      ...{ there: 2, before: 3 },
+      kind: 'sentinel-unseen',
+      sentinel: 'redis-1/sentinel',
+      there: 2,
+      before: 3,
     });
   });
 });
@@ -56,7 +60,9 @@ describe('a second master', () => {
     const follows = (master: number) =>
       worldOf(0, { views: [second, serverView(2, master)], sentinels: [sentinelView(2, 1)] });
     expect(wrongIn(follows(1))).toContainEqual({
-      ...{ kind: 'follows-unnamed', pod: 'redis-2', master: 'redis-1' },
+      kind: 'follows-unnamed',
+      pod: 'redis-2',
+      master: 'redis-1',
     });
     expect(kindsIn(follows(0))).not.toContain('follows-unnamed');
   });
@@ -72,7 +78,9 @@ test('distinguishes no master from too few masters', () => {
   if (!shard) throw new Error('there is a shard');
   const two = { ...expected, shards: [shard, { ...shard, name: 'other' }] };
   expect(wrongIn(worldOf(), two)).toContainEqual({
-    ...{ kind: 'too-few-masters', pods: ['redis-0'], wanted: 2 },
+    kind: 'too-few-masters',
+    pods: ['redis-0'],
+    wanted: 2,
   });
   expect(wrongIn(worldOf(), two)).toContainEqual({ kind: 'no-sentinel-knows', name: 'other' });
 });
@@ -127,8 +135,11 @@ describe('a replica whose master address matches no pod', () => {
   test('is reported as such when its link is down', () => {
     const lost = replicating(serverView(2, 0), { ...astray, masterLink: 'down' });
     expect(wrongIn(worldOf(0, { views: [lost] }))).toContainEqual({
-      ...{ kind: 'link-down', pod: 'redis-2', link: 'down' },
-      ...{ master: '10.9.9.9:6379', astray: true },
+      kind: 'link-down',
+      pod: 'redis-2',
+      link: 'down',
+      master: '10.9.9.9:6379',
+      astray: true,
     });
     const via = (masterHost: string) =>
       wrongIn(
@@ -310,8 +321,12 @@ test('reports a Sentinel that lists too few replicas, with both counts', () => {
   const world = worldOf(0, { sentinels: [sentinelView(1, 0, { replicas: first ? [first] : [] })] });
   expect(wrongIn(world)).toEqual([
     {
-      ...{ kind: 'replica-count', sentinel: 'redis-1/sentinel', name: 'mymaster' },
-      ...{ knows: 1, there: 2, astray: [] },
+      kind: 'replica-count',
+      sentinel: 'redis-1/sentinel',
+      name: 'mymaster',
+      knows: 1,
+      there: 2,
+      astray: [],
     },
   ]);
 });

@@ -139,8 +139,12 @@ test('does not count an unpolled Sentinel as stale', () => {
 const replicasAnd = (...more: readonly string[]) => [
   ...(sentinelView(1, 0).sentinel?.masters[0]?.replicas ?? []),
   ...more.map((ip) => ({
-    ...{ ip, port: 6379, flags: ['slave'] },
-    ...{ masterHost: null, masterPort: null, masterLinkStatus: null },
+    ip,
+    port: 6379,
+    flags: ['slave'],
+    masterHost: null,
+    masterPort: null,
+    masterLinkStatus: null,
   })),
 ];
 
@@ -369,8 +373,12 @@ describe('two masters under one set of Sentinels', () => {
   });
   test('a returning master belongs to the shard that lists it as a replica', () => {
     const replica = {
-      ...{ ip: hostOf(1), port: 6379, flags: ['slave'] },
-      ...{ masterHost: null, masterPort: null, masterLinkStatus: null },
+      ip: hostOf(1),
+      port: 6379,
+      flags: ['slave'],
+      masterHost: null,
+      masterPort: null,
+      masterLinkStatus: null,
     };
     const listed = { ...cache, replicas: [replica] };
     const back = worldOf(0, {
@@ -528,7 +536,9 @@ describe('a Sentinel’s view', () => {
   });
   test('keeps its earlier settings when SENTINEL MONITOR resets them', () => {
     const said = (atUs: number, downAfterMs: number): RunEvent => ({
-      ...{ atUs, kind: 'view', view: sentinelView(1, 0, { downAfterMs }) },
+      atUs,
+      kind: 'view',
+      view: sentinelView(1, 0, { downAfterMs }),
     });
     const fault = { atUs: 3, kind: 'fault' } as RunEvent;
     const told = (...events: readonly RunEvent[]) =>

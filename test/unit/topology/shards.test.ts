@@ -121,7 +121,9 @@ describe('the baseline before a fault', () => {
   });
   test('uses Sentinel’s defaults until one reports its settings', () => {
     expect(sentinel.defaults).toEqual({
-      ...{ silenceMs: 30_000, failoverTimeoutMs: 180_000, known: false },
+      silenceMs: 30_000,
+      failoverTimeoutMs: 180_000,
+      known: false,
     });
     expect(standalone.defaults).toEqual({ silenceMs: 5000, known: true });
   });

@@ -12,7 +12,10 @@ import { podOf, serverView, unreachable } from './replication-world.ts';
 describe('a Service', () => {
   const seen = (byRole?: true) =>
     advance(emptyWorld, {
-      ...{ atUs: 1, kind: 'endpoint', service: 'db', addresses: ['10.0.0.1'] },
+      atUs: 1,
+      kind: 'endpoint',
+      service: 'db',
+      addresses: ['10.0.0.1'],
       ...(byRole ? { byRole } : {}),
     });
   test('is one by role when it selects by a role', () => {
@@ -26,7 +29,10 @@ test('records the master of an app’s key only when it was looked up', () => {
   const page = { port: 80, path: '/', pattern: '', key: 'visits' };
   const told = (master?: string) =>
     advance(emptyWorld, {
-      ...{ atUs: 1, kind: 'app', own: false, service: 'web' },
+      atUs: 1,
+      kind: 'app',
+      own: false,
+      service: 'web',
       page: { ...page, ...(master === undefined ? {} : { master }) },
     });
   expect(told('cache').homes?.get('visits')).toBe('cache');
@@ -48,7 +54,8 @@ test('a StatefulSet’s pod replaces the one of its name, also with the disk of 
   ]);
   const swapped = ({ name }: { readonly name: string }) => (name === 'redis-0' ? 'b' : 'a');
   expect(Object.fromEntries(predecessors([podOf(0), podOf(1)], swapped, { ids }))).toEqual({
-    ...{ 'redis-0': 'redis-0', 'redis-1': 'redis-1' },
+    'redis-0': 'redis-0',
+    'redis-1': 'redis-1',
   });
 });
 

@@ -6,7 +6,12 @@ import { ipOf, podOf, serverView } from './replication-world.ts';
 
 /** Goal: the pod that stands for a target is found by its name, by its identity, or by who made it. */
 const target: FaultTarget = {
-  ...{ pod: 'redis-6d4-aaaaa', uid: 'old', nodeId: null, ip: ipOf(0), role: 'master', slots: null },
+  pod: 'redis-6d4-aaaaa',
+  uid: 'old',
+  nodeId: null,
+  ip: ipOf(0),
+  role: 'master',
+  slots: null,
 };
 const owner = { kind: 'ReplicaSet', name: 'redis-6d4' };
 const before = {

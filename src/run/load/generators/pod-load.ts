@@ -73,7 +73,11 @@ export async function startPodLoad(options: PodLoadOptions): Promise<Load> {
     return { leaseSlot: endSlot, endSlot, stop: streams.every((one) => one.hasReached(endSlot)) };
   };
   const context: StreamContext = {
-    ...{ ...options, schedule, startUs, silenceMs, orders },
+    ...options,
+    schedule,
+    startUs,
+    silenceMs,
+    orders,
     onOperation(operation) {
       const { key, outcome } = operation;
       if (outcome === 'ok') acknowledged.set(key, (acknowledged.get(key) ?? 0) + 1);

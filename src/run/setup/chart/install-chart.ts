@@ -48,7 +48,9 @@ export async function installChart(context: RunContext, where: Where): Promise<R
   };
   const finish = (objects: readonly KubeObject[]) =>
     addRunLabels(mapImages(objects, plan.setup.images, { allowUnused: true }).objects, {
-      ...{ runId, namespace, clusterScoped: where.clusterScoped },
+      runId,
+      namespace,
+      clusterScoped: where.clusterScoped,
     });
   const all = [offline, nextOffline ?? []].flat().flatMap(helmObjects);
   const first = await applyFirst(

@@ -80,7 +80,13 @@ export async function logIn(given: ObservedContext): Promise<ObservedContext> {
   const { password, user, sentinelPassword, tls, clientAccess } = completed;
   const { login: _, ...before } = context.setup;
   const setup: Setup = {
-    ...{ ...before, objects: all, applied, password, user, sentinelPassword, tls },
+    ...before,
+    objects: all,
+    applied,
+    password,
+    user,
+    sentinelPassword,
+    tls,
     ...(upgrade && { upgrade }),
     ...(clientAccess && { clientAccess }),
     remarks: [...before.remarks, ...remarks],

@@ -58,7 +58,10 @@ export async function prepareSteps(
     const what = step.manifests?.replaceAll('\n', ', ') ?? step.chart ?? step.command;
     loaded.push({
       called: step === own ? 'the set-up' : `step ${index + 1} (${what})`,
-      ...{ objects, ...rest, wanted, command: step.command ?? null },
+      objects,
+      ...rest,
+      wanted,
+      command: step.command ?? null,
       // The set-up itself needs no wait here, because its servers are awaited later.
       waitFor: step === own ? [] : [...objects.flatMap(readinessWaits), ...(step.waitFor ?? [])],
     });
@@ -159,11 +162,23 @@ function pendingSetup(
   { namespace, objects, remarks }: Pick<Setup, 'namespace' | 'objects' | 'remarks'>,
 ): Setup {
   return {
-    ...{ topology: setup.topology, shipped: false, namespace, objects, applied: objects, remarks },
+    topology: setup.topology,
+    shipped: false,
+    namespace,
+    objects,
+    applied: objects,
+    remarks,
     existing: null,
     token: '',
     app: { service: load.service ?? '', own: load.service === null },
-    ...{ observerService: '', observerPod: null, redisPorts: new Map(), sentinelPorts: new Map() },
-    ...{ selector: null, password: null, user: null, tls: false, sentinelPassword: null },
+    observerService: '',
+    observerPod: null,
+    redisPorts: new Map(),
+    sentinelPorts: new Map(),
+    selector: null,
+    password: null,
+    user: null,
+    tls: false,
+    sentinelPassword: null,
   };
 }

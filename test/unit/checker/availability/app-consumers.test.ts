@@ -14,9 +14,15 @@ function polled(before: Poll, after: Poll | null, options: ScriptOptions = {}) {
     count: number,
     poll: Poll,
   ): RunEvent => ({
-    ...{ kind: 'app-consumers', faultId: 'f1', stage, atUs: (fromS + count) * 1e6 },
+    kind: 'app-consumers',
+    faultId: 'f1',
+    stage,
+    atUs: (fromS + count) * 1e6,
     samples: Array.from({ length: count }, (_, at) => ({
-      ...{ atUs: (fromS + at) * 1e6, groups: [], subscriptions: [], allListed: true },
+      atUs: (fromS + at) * 1e6,
+      groups: [],
+      subscriptions: [],
+      allListed: true,
       ...poll(fromS + at),
     })),
     ...(stage === 'after' && { timeoutMs: 25_000 }),

@@ -88,8 +88,12 @@ describe('outage-within-budget', () => {
       );
       const turned = Array.from({ length: 28 }, (_, index) =>
         request({
-          ...{ id: `t${index}`, startUs: (12 + index) * 1e6, endUs: (12 + index) * 1e6 },
-          ...{ outcome: 'rejected', value: null, error: error(index) },
+          id: `t${index}`,
+          startUs: (12 + index) * 1e6,
+          endUs: (12 + index) * 1e6,
+          outcome: 'rejected',
+          value: null,
+          error: error(index),
         }),
       );
       return judged(runIndexOf(load([]).events, [...served, ...turned]))?.verdict;

@@ -13,18 +13,33 @@ import { idOf, ipOf } from '../script-plan.ts';
  * replica redis-4 of another shard is deleted too, and it is back at 33 s.
  */
 const step: FaultStep = {
-  ...{ fault: 'master-delete', target: null, hold: 'auto', awayMs: 400, graceSeconds: null },
-  ...{ pauseMs: 0, mustFail: [] },
+  fault: 'master-delete',
+  target: null,
+  hold: 'auto',
+  awayMs: 400,
+  graceSeconds: null,
+  pauseMs: 0,
+  mustFail: [],
 };
 const replica: FaultTarget = {
-  ...{ pod: 'redis-4', uid: 'uid-4', nodeId: idOf(4), ip: ipOf(4), slots: null },
+  pod: 'redis-4',
+  uid: 'uid-4',
+  nodeId: idOf(4),
+  ip: ipOf(4),
+  slots: null,
   role: 'slave',
 };
 const at = (ms: number, body: EventBody): RunEvent => ({ atUs: ms * 1000, ...body });
 const told = (ms: number, stage: 'inject' | 'injected' | 'landed' | 'release' | 'released') =>
   at(ms, {
-    ...{ kind: 'fault', faultId: 'f2', name: 'replica-delete', hold: 'auto', stage },
-    ...{ targets: [replica], predicted: null, detail: `redis-4: ${stage}` },
+    kind: 'fault',
+    faultId: 'f2',
+    name: 'replica-delete',
+    hold: 'auto',
+    stage,
+    targets: [replica],
+    predicted: null,
+    detail: `redis-4: ${stage}`,
   });
 const pod = (ms: number, change: object) =>
   at(ms, { kind: 'pod', part: 'redis', pod: { ...podState(4, ''), ...change } });

@@ -29,11 +29,18 @@ const peer = (pod: string, index: number, address: string): Violation => ({
 const astray = (address: string): Violation =>
   ({ ...peer('redis-1', 0, address), kind: 'clients-astray' }) as Violation;
 const known = (knows: number, ...astray: readonly string[]): Violation => ({
-  ...{ kind: 'sentinel-count', sentinel: 's', name: 'm', there: 2 },
-  ...{ knows, astray },
+  kind: 'sentinel-count',
+  sentinel: 's',
+  name: 'm',
+  there: 2,
+  knows,
+  astray,
 });
 const twice: Violation = {
-  ...{ kind: 'listed-twice', sentinel: 's', name: 'm', pod: 'r-0' },
+  kind: 'listed-twice',
+  sentinel: 's',
+  name: 'm',
+  pod: 'r-0',
   addresses: ['x:1', 'y:1'],
 };
 const claimedTwice: Violation = { kind: 'slots-claimed-twice', pods: ['a', 'b'], slots: '1' };
@@ -116,8 +123,10 @@ describe('the evidence decides the cause', () => {
     [
       'Sentinels that are kept apart',
       failed('topology-formed', {
-        ...{ kind: 'below-quorum', sentinel: 's' },
-        ...{ reaches: 0, quorum: 2 },
+        kind: 'below-quorum',
+        sentinel: 's',
+        reaches: 0,
+        quorum: 2,
       }),
       {},
       'sentinels-below-quorum',
@@ -186,7 +195,8 @@ describe('the evidence decides the cause', () => {
       'empty, because the kubelet had ended the replicas too',
       failed('data-kept'),
       {
-        ...{ wiped: true, promoted: true },
+        wiped: true,
+        promoted: true,
         findings: [
           { ...failed('topology-converged', { kind: 'others-killed' }), verdict: 'inconclusive' },
         ],
@@ -249,7 +259,9 @@ describe('the evidence decides the cause', () => {
     [
       'a server in protected mode',
       failed('topology-formed', {
-        ...{ kind: 'no-answer', server: 'redis-0', status: 'refused' },
+        kind: 'no-answer',
+        server: 'redis-0',
+        status: 'refused',
         error: 'DENIED Redis is running in protected mode',
       }),
       {},

@@ -19,7 +19,10 @@ const after = (change: Partial<SentinelMaster>, name: FaultName = 'master-delete
 };
 const others = (count: number) =>
   Array.from({ length: count }, (_, index) => ({
-    ...{ ip: `10.0.1.${index}`, port: 26379, runId: `s${index}`, flags: ['sentinel'] },
+    ip: `10.0.1.${index}`,
+    port: 26379,
+    runId: `s${index}`,
+    flags: ['sentinel'],
   }));
 
 test('two of three Sentinels can elect', () => {

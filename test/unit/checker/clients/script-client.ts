@@ -44,7 +44,11 @@ export function scriptClient(script: ClientScript = {}) {
       entries.push(...Array.from({ length: applied?.(key, ms) ?? (failed ? 0 : 1) }, () => id));
       const startUs = Math.round((ms + (lane * everyMs) / keys.length) * 1000);
       operations.push({
-        ...{ id, key, worker: lane, intendedUs: startUs, startUs },
+        id,
+        key,
+        worker: lane,
+        intendedUs: startUs,
+        startUs,
         endUs: startUs + (failed ? timeoutMs : 4) * 1000,
         outcome: failed ? 'indeterminate' : 'ok',
         value: failed ? null : value,
@@ -60,8 +64,13 @@ export function scriptClient(script: ClientScript = {}) {
     );
   }
   const client: ClientLibraryEvent = {
-    ...{ kind: 'client-library', id: 'ioredis', name: 'ioredis', version: '6.2.0' },
-    ...{ preset: 'defaults', options: {}, informational: false },
+    kind: 'client-library',
+    id: 'ioredis',
+    name: 'ioredis',
+    version: '6.2.0',
+    preset: 'defaults',
+    options: {},
+    informational: false,
     rate: (1000 * keys.length) / everyMs,
     ...script.client,
   };

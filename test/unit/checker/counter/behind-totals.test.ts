@@ -6,10 +6,18 @@ import { at, request, runIndexOf } from '../small-index.ts';
 import { pageIndex } from './page/page-index.ts';
 
 const passing: Finding = {
-  ...{ id: 'counter-continuity', verdict: 'pass', expected: '', observed: 'all', evidence: [] },
+  id: 'counter-continuity',
+  verdict: 'pass',
+  expected: '',
+  observed: 'all',
+  evidence: [],
 };
 const gone: Finding = {
-  ...{ id: 'data-kept', verdict: 'fail', expected: '', observed: '', evidence: [] },
+  id: 'data-kept',
+  verdict: 'fail',
+  expected: '',
+  observed: '',
+  evidence: [],
   symptoms: [{ kind: 'key-missing', owner: null }],
 };
 /** The verdict on a page of the user's with one request that has an answer, and one that has none. */

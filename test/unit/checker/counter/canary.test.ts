@@ -146,12 +146,22 @@ describe('one-owner', () => {
     };
     const counted = (owner: string, change = {}) =>
       ({
-        ...{ kind: 'counter-read', key: 'hits', stage: 'after', value: 7, owner, error: null },
+        kind: 'counter-read',
+        key: 'hits',
+        stage: 'after',
+        value: 7,
+        owner,
+        error: null,
         ...change,
       }) as EventBody;
     const ledger = (owner: string, change = {}) =>
       ({
-        ...{ kind: 'ledger', key: 'hits', owner, offset: 0, entries: [], last: true },
+        kind: 'ledger',
+        key: 'hits',
+        owner,
+        offset: 0,
+        entries: [],
+        last: true,
         ...change,
       }) as EventBody;
     const reads = both(counter);

@@ -200,7 +200,7 @@ describe('external increments', () => {
     expect(judged(3, [1, 3, 3], noExternalTraffic).linearizable.verdict).toBe('fail'); // one after the other
     const lost = judged(3, [3, 0, 3], noExternalTraffic, (operation, index) => ({
       ...operation,
-      ...{ endUs: 4e6 },
+      endUs: 4e6,
       ...(index === 1 ? { outcome: 'indeterminate', value: null } : {}),
     }));
     expect(lost.linearizable.verdict).toBe('pass'); // one got no answer, and was counted

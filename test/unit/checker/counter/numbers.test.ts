@@ -172,7 +172,10 @@ describe('with a ledger', () => {
   });
   test('a write is missing since its own master was replaced, and no other', () => {
     const takeover = (node: string, toS: number) => ({
-      ...{ pod: node, node, fromUs: 0, toUs: toS * 1e6 },
+      pod: node,
+      node,
+      fromUs: 0,
+      toUs: toS * 1e6,
       text: `${node} was replaced by ${toS} s`,
     });
     const run = {

@@ -113,8 +113,13 @@ describe('a generator that stalls', () => {
 
   test('stalls for the whole second of its own sample, whenever the others take theirs', () => {
     const sample = (atUs: number, generator: number, maxLagUs: number): RunEvent => ({
-      ...{ atUs, kind: 'generator', generator, maxLagUs },
-      ...{ scheduled: 0, started: 0, inFlight: 0 },
+      atUs,
+      kind: 'generator',
+      generator,
+      maxLagUs,
+      scheduled: 0,
+      started: 0,
+      inFlight: 0,
     });
     const events = [sample(1e6, 0, 0), sample(1.99e6, 1, 0), sample(2e6, 0, 900_000)];
     const run = indexEvidence({ ...generatedRun({ count: 2 }), events });
@@ -206,7 +211,9 @@ describe('a lost generator', () => {
     });
     const operations = evidence.operations.map(
       (one): Operation => ({
-        ...{ ...one, generator: one.worker, clockErrorUs: 100 },
+        ...one,
+        generator: one.worker,
+        clockErrorUs: 100,
         ...(isUnsent(one.key, one.startUs / 1000) && {
           outcome: 'indeterminate',
           error: notReported,

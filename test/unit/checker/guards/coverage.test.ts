@@ -140,20 +140,26 @@ describe('the observer', () => {
 test('nobody has to look while every pod is on its way out and no new one was seen', () => {
   const observer = (...events: RunEvent[]) => ms(coverageOf(events, 9_000_000)?.observer);
   const leaving = at(2500, {
-    ...{ kind: 'pod', part: 'redis', turn: 2 },
+    kind: 'pod',
+    part: 'redis',
+    turn: 2,
     pod: { ...podState(1, ''), uid: 'uid-1', terminating: true },
   } as const);
   const next = { kind: 'looks', looks: [{ uid: 'uid-2', turn: 1, agoUs: 0 }] } as const;
   const gone = at(2500, { kind: 'pod-gone', name: 'redis-1', uid: 'uid-1', turn: 2 });
   const starting = at(2700, {
-    ...{ kind: 'pod', part: 'redis', turn: 1 },
+    kind: 'pod',
+    part: 'redis',
+    turn: 1,
     pod: { ...podState(1, ''), uid: 'uid-2', ready: false },
   } as const);
   const note = at(6900, { kind: 'note', text: 'hm' });
   // what it still says, and pods beside the servers, bring nobody back
   const last = view(2600, 1);
   const app = at(2650, {
-    ...{ kind: 'pod', part: 'app', turn: 1 },
+    kind: 'pod',
+    part: 'app',
+    turn: 1,
     pod: { ...podState(2, ''), uid: 'uid-9' },
   } as const);
   const seen = [pod(0, 1), view(1000, 1), looks(2000, 1), at(7900, next), at(9000, next)];
@@ -197,7 +203,9 @@ describe('the pods', () => {
     expect(pods(2000, ...begun, gone, listed(1000, {}))).toEqual([]);
     // pods beside the servers are not listed
     const app = at(500, {
-      ...{ kind: 'pod', part: 'other', turn: 1 },
+      kind: 'pod',
+      part: 'other',
+      turn: 1,
       pod: { ...podState(2, ''), uid: 'uid-9' },
     } as const);
     expect(pods(2000, ...begun, app, listed(1000, { 'uid-1': 1 }))).toEqual([]);

@@ -8,10 +8,20 @@ import { at, indexedFault, initial, request, runIndexOf } from '../small-index.t
 /** Goal: a check with a coverage gap names what was not observed. Method: the few events on which a check depends, less one. */
 const app = (own: boolean): EventBody => ({ kind: 'app', own, service: 'shop' });
 const ledger: EventBody = {
-  ...{ kind: 'ledger', key: 'hits', owner: 'x', offset: 0, entries: [], last: true },
+  kind: 'ledger',
+  key: 'hits',
+  owner: 'x',
+  offset: 0,
+  entries: [],
+  last: true,
 };
 const read: Extract<EventBody, { kind: 'counter-read' }> = {
-  ...{ kind: 'counter-read', key: 'hits', stage: 'after', value: 1, owner: 'x', error: null },
+  kind: 'counter-read',
+  key: 'hits',
+  stage: 'after',
+  value: 1,
+  owner: 'x',
+  error: null,
 };
 const begun = initial('hits', 100);
 
@@ -50,8 +60,15 @@ test('of the load of a user’s app: one key', () => {
 test('of the owners: a canary, and the pods that there are at the end', () => {
   expect(looked('one-owner', [])).toBe('no observation of a canary');
   const canary: EventBody = {
-    ...{ kind: 'canary', purpose: 'canary', stage: 'after', seed: 'redis-0', key: 'c0' },
-    ...{ expected: 'v', value: 'v', owner: 'n@x', error: null },
+    kind: 'canary',
+    purpose: 'canary',
+    stage: 'after',
+    seed: 'redis-0',
+    key: 'c0',
+    expected: 'v',
+    value: 'v',
+    owner: 'n@x',
+    error: null,
   };
   expect(looked('one-owner', [canary])).toBe('green');
   const pods = [{ fromUs: 0, toUs: 9 }];

@@ -16,8 +16,11 @@ import { container, MiB, profile } from './build-profile.ts';
 type Change = Partial<ServerProfileEvent>;
 
 const timing = (activity: TimingEvent['activity'], durationMs: number, mib = 100): TimingEvent => ({
-  ...{ kind: 'timing', pod: 'kv-1' },
-  ...{ activity, durationMs, dataBytes: mib * MiB },
+  kind: 'timing',
+  pod: 'kv-1',
+  activity,
+  durationMs,
+  dataBytes: mib * MiB,
 });
 const timings = [
   ...[timing('save', 500), timing('load', 1000)],
@@ -81,7 +84,9 @@ test('scales the copy-on-write only of a fork during the run', () => {
 });
 
 const probe = (seconds: number, whileLoading: ProbeLimit['whileLoading'] = 'fails') => ({
-  ...{ delayMs: 0, failingMs: seconds * 1000, whileLoading },
+  delayMs: 0,
+  failingMs: seconds * 1000,
+  whileLoading,
 });
 const limits = (change: Parameters<typeof container>[0]) => ({ container: container(change) });
 const buffer = (text: string) => ({

@@ -13,7 +13,11 @@ import { evidenceOf, storedRun } from './stored-run.ts';
  * lost all its data, with the record of another fault behind it or under another name.
  */
 const failing = (id: CheckId, faultId?: string, more: Partial<Finding> = {}): Finding => ({
-  ...{ id, verdict: 'fail', expected: '', observed: 'red', evidence: [] },
+  id,
+  verdict: 'fail',
+  expected: '',
+  observed: 'red',
+  evidence: [],
   ...(faultId === undefined ? {} : { faultId }),
   ...more,
 });

@@ -49,7 +49,12 @@ const well = [
 ] as const;
 
 const passing: Finding[] = (['single-master', 'endpoint-follows-master'] as const).map((id) => ({
-  ...{ id, verdict: 'pass', expected: '', observed: 'green', evidence: [], faultId: 'f1' },
+  id,
+  verdict: 'pass',
+  expected: '',
+  observed: 'green',
+  evidence: [],
+  faultId: 'f1',
 }));
 
 function judged(
@@ -181,8 +186,14 @@ describe('how many and how long', () => {
   /** Nothing after the recovery and the 3 s in which an address may follow, but what is added. */
   const until33 = [...well.slice(0, 2), { from: 15, to: 33, server: 1 }] as const;
   const line = (second: number, server: 0 | 1 | 2, count: number, error = ''): RunEvent => ({
-    ...{ kind: 'client', address: 'redis-proxy:6379', key: 'rkc:r1:client:@mymaster' },
-    ...{ atUs: Math.round(second * s), stays: false, server: `run-${server}`, count, forUs: 0 },
+    kind: 'client',
+    address: 'redis-proxy:6379',
+    key: 'rkc:r1:client:@mymaster',
+    atUs: Math.round(second * s),
+    stays: false,
+    server: `run-${server}`,
+    count,
+    forUs: 0,
     error: error || null,
   });
   const enough = line(33.001, 1, 20);

@@ -128,7 +128,10 @@ describe('a relapse during a severe host stall', () => {
 
 test('a duplicate Sentinel entry fails at the deadline, whatever the stalls', () => {
   const listedTwice: CheckViolation['violation'] = {
-    ...{ kind: 'listed-twice', sentinel: 's', name: 'm', pod: 'redis-0' },
+    kind: 'listed-twice',
+    sentinel: 's',
+    name: 'm',
+    pod: 'redis-0',
     addresses: ['x:1', 'y:1'],
   };
   const busy = { ...patience, deadlineUs: 200e6 };

@@ -128,7 +128,12 @@ describe('stale-sentinel-replicas', () => {
 
 test('a risk that checks report after several faults is one warning with the last message', () => {
   const after = (faultId: string, message: string): Finding => ({
-    ...{ id: 'no-ghosts', verdict: 'pass', expected: '', observed: '', evidence: [], faultId },
+    id: 'no-ghosts',
+    verdict: 'pass',
+    expected: '',
+    observed: '',
+    evidence: [],
+    faultId,
     risks: [{ id: 'sentinel-reset', message }],
   });
   expect(warningsOf(runIndexOf([]), [after('f1', 'first'), after('f2', 'second')])).toEqual([
@@ -143,7 +148,11 @@ test('a risk that checks report after several faults is one warning with the las
 
 test("a warning's fix has the place that the run recorded, and none in older evidence", () => {
   const finding: Finding = {
-    ...{ id: 'no-ghosts', verdict: 'pass', expected: '', observed: '', evidence: [] },
+    id: 'no-ghosts',
+    verdict: 'pass',
+    expected: '',
+    observed: '',
+    evidence: [],
     risks: [{ id: 'sentinel-reset', message: 'm' }],
   };
   const place = { object: 'StatefulSet redis', file: 'redis.yaml', line: 4 };

@@ -6,7 +6,12 @@ import { type FaultPlan, stepsOf } from '../../../../src/model/fault-step.ts';
 import { type Cut, cutTable, type Disturbance } from '../../../../src/provider/disturbance.ts';
 
 const target = (pod: string): FaultTarget => ({
-  ...{ pod, uid: `uid-${pod}`, nodeId: 'n', ip: '10.0.0.1', role: 'master', slots: ['0-5460'] },
+  pod,
+  uid: `uid-${pod}`,
+  nodeId: 'n',
+  ip: '10.0.0.1',
+  role: 'master',
+  slots: ['0-5460'],
 });
 
 /** Strikes two targets; the node of the pod named `fails` refuses. */

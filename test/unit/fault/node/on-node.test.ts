@@ -9,7 +9,12 @@ type Server = readonly [pod: string, node: string, role: 'master' | 'slave', sha
 function taken(servers: readonly Server[], cluster: boolean) {
   const targets = servers.map(
     ([pod, , role, shard]): FaultTarget => ({
-      ...{ pod, uid: pod, ip: pod, role, shard, slots: null },
+      pod,
+      uid: pod,
+      ip: pod,
+      role,
+      shard,
+      slots: null,
       nodeId: cluster ? pod : null,
     }),
   );

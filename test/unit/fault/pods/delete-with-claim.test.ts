@@ -3,7 +3,10 @@ import { deleteWithClaim } from '../../../../src/fault/pods/delete-with-claim.ts
 import type { KubeObject } from '../../../../src/model/kube-object.ts';
 
 const set = (spec: object, kind = 'StatefulSet'): KubeObject => ({
-  ...{ apiVersion: 'apps/v1', kind, metadata: { name: 'redis' }, spec },
+  apiVersion: 'apps/v1',
+  kind,
+  metadata: { name: 'redis' },
+  spec,
 });
 const why = (...workloads: KubeObject[]) =>
   deleteWithClaim.unmetRequirement?.({ workloads, toImages: [], operators: [] });

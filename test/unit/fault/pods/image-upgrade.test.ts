@@ -5,7 +5,9 @@ import { withRestartAnnotation } from '../../../../src/fault/pods/rolling-restar
 import type { KubeObject } from '../../../../src/model/kube-object.ts';
 
 const running = (image: string, kind = 'StatefulSet'): KubeObject => ({
-  ...{ apiVersion: 'apps/v1', kind, metadata: { name: 'redis' } },
+  apiVersion: 'apps/v1',
+  kind,
+  metadata: { name: 'redis' },
   spec: { replicas: 6, template: { spec: { containers: [{ name: 'redis', image }] } } },
 });
 const toImages = [{ from: 'redis:8.0', to: 'redis:8.2' }];

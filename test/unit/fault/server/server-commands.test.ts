@@ -8,7 +8,12 @@ import type { FaultName, FaultTarget } from '../../../../src/model/fault.ts';
  * server's own word, and do not when that word is taken away.
  */
 const target = (pod: string): FaultTarget => ({
-  ...{ pod, uid: `uid-${pod}`, nodeId: `id-${pod}`, ip: `ip-${pod}`, role: 'master', slots: ['0'] },
+  pod,
+  uid: `uid-${pod}`,
+  nodeId: `id-${pod}`,
+  ip: `ip-${pod}`,
+  role: 'master',
+  slots: ['0'],
 });
 
 type Answers = (pod: string, command: string) => unknown;

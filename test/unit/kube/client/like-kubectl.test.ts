@@ -86,7 +86,8 @@ describe('a credential plugin', () => {
       user,
     );
     expect(JSON.parse(await connection.send(read, signal))).toMatchObject({
-      ...{ apiVersion, kind: 'ExecCredential' },
+      apiVersion,
+      kind: 'ExecCredential',
       spec: { interactive: false, cluster: { server: connection.server } },
     });
   });

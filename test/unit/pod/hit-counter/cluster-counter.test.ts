@@ -29,13 +29,18 @@ test('a master that is cut off and refuses is left for its successor, also by wh
   const counter = new ClusterCounter(
     { host, port: Number(port) },
     {
-      ...{ mode: 'cluster', password: null, clock: systemClock },
-      ...{ connectTimeoutMs: 5000, commandTimeoutMs: 5000 },
+      mode: 'cluster',
+      password: null,
+      clock: systemClock,
+      connectTimeoutMs: 5000,
+      commandTimeoutMs: 5000,
     },
   );
   const hit = async () => {
     const { outcome, errorClass, node } = await counter.increment({
-      ...{ key: 'hits', opId: 'x', wait: null },
+      key: 'hits',
+      opId: 'x',
+      wait: null,
     });
     return errorClass ?? `${outcome} by ${node?.split('@')[0]}`;
   };

@@ -104,7 +104,11 @@ async function setUp(): Promise<SetUp> {
     '127.0.0.1',
   );
   return {
-    ...{ a, b, roles, sentinels, proxy },
+    a,
+    b,
+    roles,
+    sentinels,
+    proxy,
     name: (...servers) => {
       named = servers;
     },

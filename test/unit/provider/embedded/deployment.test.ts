@@ -161,7 +161,8 @@ test('an indexed Job backs off one index while the others go on, and gives it up
   expect(running()).toEqual(['j-0']);
   end(0, 'Failed');
   expect(job.status).toMatchObject({
-    ...{ completedIndexes: '1-3', failedIndexes: '0' },
+    completedIndexes: '1-3',
+    failedIndexes: '0',
     conditions: [{ type: 'Failed', reason: 'FailedIndexes' }],
   });
 });

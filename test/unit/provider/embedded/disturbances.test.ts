@@ -26,11 +26,16 @@ const program = (name: string, script: string) => {
 const tools = (nft: string) =>
   ({ nsenter: program('nsenter', 'shift; exec "$@"'), nft: program('nft', nft) }) as Tools;
 const place = {
-  ...{ network: 'victim', witness: 'peer', pid: null },
+  network: 'victim',
+  witness: 'peer',
+  pid: null,
   node: { name: 'worker', is: () => false, set: () => {} },
 };
 const lossy = (): Disturbance => ({
-  ...{ how: 'cut', from: null, ports: null, percent: 10 },
+  how: 'cut',
+  from: null,
+  ports: null,
+  percent: 10,
   witness: { pod: { name: 'peer', uid: 'p' }, ip: '127.0.0.1', port },
 });
 

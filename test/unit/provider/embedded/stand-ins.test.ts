@@ -152,7 +152,9 @@ describe('scripts of an image', () => {
       data: { 'start.sh': script },
     },
     {
-      ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'store' } },
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: 'store' },
       spec: {
         containers: [
           {

@@ -6,7 +6,10 @@ import {
 } from '../../../../src/provider/kind/empty-cluster.ts';
 
 const objectOf = (kind: string, spec: object = {}, annotations: Record<string, string> = {}) => ({
-  ...{ apiVersion: 'v1', kind, metadata: { name: 'data', annotations }, spec },
+  apiVersion: 'v1',
+  kind,
+  metadata: { name: 'data', annotations },
+  spec,
 });
 const provisioned = { 'pv.kubernetes.io/provisioned-by': 'rancher.io/local-path' };
 

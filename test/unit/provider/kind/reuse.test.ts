@@ -16,7 +16,8 @@ import { claimJournal, findJournals, journalDir } from '../../../../src/run/undo
 const signal = new AbortController().signal;
 const record = {
   ...({ kind: 'kind-cluster', name: 'rkc-dev', provider: 'docker' } as const),
-  ...{ kubeconfig: '/does/not/exist', nodeId: 'a1' },
+  kubeconfig: '/does/not/exist',
+  nodeId: 'a1',
 };
 const node = { id: 'a1', name: 'rkc-dev-control-plane', running: true };
 const state = { shape: 'one node', inventory: [], unfit: null };
@@ -73,7 +74,9 @@ test('commands and objects in a system namespace leave a lasting change', () => 
 test('a hostPath leaves a lasting change even if its pod is gone, and so does a Node', () => {
   const run = { namespace: 'rkc-r1', runsCommands: false };
   const job = (volume: object) => ({
-    ...{ apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'seed' } },
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata: { name: 'seed' },
     spec: { template: { spec: { containers: [], volumes: [volume] } } },
   });
   expect(lastingChange({ ...run, released: [job({ emptyDir: {} })] })).toBeNull();

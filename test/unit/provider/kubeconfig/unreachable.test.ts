@@ -12,7 +12,9 @@ import {
 import { scriptedApi } from '../../kube/client/scripted-api.ts';
 
 const service = (metadata: object = {}, status: object = {}, port = 80): LoadBalancer => ({
-  ...{ apiVersion: 'v1', kind: 'Service', metadata: { name: 'shop', uid: 'u', ...metadata } },
+  apiVersion: 'v1',
+  kind: 'Service',
+  metadata: { name: 'shop', uid: 'u', ...metadata },
   spec: { type: 'LoadBalancer', ports: [{ port }] },
   status,
 });

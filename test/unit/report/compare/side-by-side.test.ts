@@ -19,7 +19,10 @@ const healthy = buildReport({
   toolVersion: '0.1.0',
   run: { id: 'r1', seed: 1, startedAt: '2026-01-01T00:00:00.000Z', wallMs: 101_000 },
   environment: {
-    ...{ provider: 'embedded', kubernetes: 'embedded', redis: '7.0.15', topology: 'cluster' },
+    provider: 'embedded',
+    kubernetes: 'embedded',
+    redis: '7.0.15',
+    topology: 'cluster',
     fidelity: [],
     host: { platform: 'linux', cpus: 2, node: 'v24.0.0' },
     clockErrorMs: 0.3,
@@ -112,7 +115,11 @@ test('only clients that ran on both sides get rows', () => {
         options: {},
         informational: false,
       },
-      ...{ verdict: 'pass', reason: '', topError: null, symptoms: [], ...figures },
+      verdict: 'pass',
+      reason: '',
+      topError: null,
+      symptoms: [],
+      ...figures,
       faults: [{ id: 'f1', name: 'master-delete', verdict: 'pass', budgetMs: null, ...figures }],
     };
   };

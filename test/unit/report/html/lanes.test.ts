@@ -50,8 +50,12 @@ test('a Sentinel beside a server has a lane of its own, and says when it takes a
     atUs,
     view: {
       ...template.view,
-      ...{ pod: 'redis-0', uid: 'u0/sentinel', address: '10.0.0.1:26379', kind: 'sentinel' },
-      ...{ status: 'ok', server: null },
+      pod: 'redis-0',
+      uid: 'u0/sentinel',
+      address: '10.0.0.1:26379',
+      kind: 'sentinel',
+      status: 'ok',
+      server: null,
       sentinel: { version: '7', myId: 's', masters: [{ ...watched, flags }] },
     },
   });
@@ -69,6 +73,13 @@ test('a Sentinel beside a server has a lane of its own, and says when it takes a
 });
 
 const watched = {
-  ...{ name: 'mymaster', ip: '10.0.0.1', port: 6379, configEpoch: 1, quorum: 2 },
-  ...{ downAfterMs: 5000, failoverTimeoutMs: 10_000, replicas: [], sentinels: [] },
+  name: 'mymaster',
+  ip: '10.0.0.1',
+  port: 6379,
+  configEpoch: 1,
+  quorum: 2,
+  downAfterMs: 5000,
+  failoverTimeoutMs: 10_000,
+  replicas: [],
+  sentinels: [],
 };

@@ -7,7 +7,11 @@ const seconds = 20;
 const operations = Array.from({ length: 40_000 }, (_, index): Operation => {
   const startUs = Math.round((index / 40_000) * seconds * 1e6);
   return {
-    ...{ id: `o${index}`, key: 'hits', worker: 0, intendedUs: startUs, startUs },
+    id: `o${index}`,
+    key: 'hits',
+    worker: 0,
+    intendedUs: startUs,
+    startUs,
     ...{
       endUs: startUs + 1000 + ((index * 7919) % 90_000),
       value: index + 1,

@@ -74,7 +74,11 @@ test('a cause that failed several checks in several runs is listed once', () => 
   const broken = (seed: number): Report => {
     const base = run(seed, 'fail');
     const checks = (['data-kept', 'counter-continuity'] as const).map((id) => ({
-      ...{ id, verdict: 'fail' as const, expected: '', observed: `${id} is red`, evidence: [] },
+      id,
+      verdict: 'fail' as const,
+      expected: '',
+      observed: `${id} is red`,
+      evidence: [],
       why,
     }));
     return { ...base, checks, reasons: reasonsOf(checks) };

@@ -88,12 +88,26 @@ describe('a move', () => {
   test.each([false, true])('of a client names its version (informational: %s)', (informational) => {
     const clients = (version: string, outageMs: number) => {
       const figures = {
-        ...{ verdict: 'pass' as const, outageMs, redisOutageMs: 4500, recovered: true },
-        ...{ healthyShardsStalled: false, lost: 0, duplicates: 0, appliedLate: 0 },
+        verdict: 'pass' as const,
+        outageMs,
+        redisOutageMs: 4500,
+        recovered: true,
+        healthyShardsStalled: false,
+        lost: 0,
+        duplicates: 0,
+        appliedLate: 0,
       } as const;
       const client: ClientResult = {
-        ...{ id: 'ioredis', name: 'ioredis', version, preset: 'defaults', options: {} },
-        ...{ informational, reason: '', topError: null, symptoms: [], ...figures },
+        id: 'ioredis',
+        name: 'ioredis',
+        version,
+        preset: 'defaults',
+        options: {},
+        informational,
+        reason: '',
+        topError: null,
+        symptoms: [],
+        ...figures,
         faults: [{ id: 'f1', name: 'master-delete', budgetMs: null, ...figures }],
       };
       return { clients: [client] };

@@ -89,8 +89,12 @@ describe('progress of a sync or load', () => {
 
   test('counts overlapping transfers once, within the period', () => {
     const transfer = (fromMs: number, toMs: number): RunEvent => ({
-      ...{ kind: 'transfer', pod: 'a', stage: 'sync', done: 1 },
-      ...{ fromUs: fromMs * 1000, atUs: toMs * 1000 },
+      kind: 'transfer',
+      pod: 'a',
+      stage: 'sync',
+      done: 1,
+      fromUs: fromMs * 1000,
+      atUs: toMs * 1000,
     });
     const events = [transfer(0, 20), transfer(15, 30), transfer(50, 70)];
     expect(transferMs(events, 10_000, 60_000)).toBe(30);

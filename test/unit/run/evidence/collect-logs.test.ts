@@ -13,12 +13,29 @@ import { advance, emptyWorld } from '../../../../src/topology/state.ts';
 
 function pod(name: string, { uid = name, restarts = 0, terminating = false } = {}): PodState {
   const container = {
-    ...{ name: 'redis', image: 'redis:8.0', state: 'running' as const, restarts, ready: true },
-    ...{ reason: null, message: null, exitCode: null, lastExit: null },
+    name: 'redis',
+    image: 'redis:8.0',
+    state: 'running' as const,
+    restarts,
+    ready: true,
+    reason: null,
+    message: null,
+    exitCode: null,
+    lastExit: null,
   };
   return {
-    ...{ name, uid, terminating, labels: {}, owner: null, nodeName: null, reason: null },
-    ...{ phase: 'Running', ips: [], ready: true, finalizers: [], containers: [container] },
+    name,
+    uid,
+    terminating,
+    labels: {},
+    owner: null,
+    nodeName: null,
+    reason: null,
+    phase: 'Running',
+    ips: [],
+    ready: true,
+    finalizers: [],
+    containers: [container],
   };
 }
 

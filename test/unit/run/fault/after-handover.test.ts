@@ -55,7 +55,11 @@ function afterDelete(given: Case) {
   const violations = ({ views }: typeof recorder.world) =>
     views.get('uid-2')?.status === 'ok' ? [] : [{ code: 'no-answer' }];
   const context = {
-    ...{ recorder, clock, plan, observer: { ask }, signal: new AbortController().signal },
+    recorder,
+    clock,
+    plan,
+    observer: { ask },
+    signal: new AbortController().signal,
     topology: { ...sentinelTopology, violations },
     progress: { status: () => {}, say: () => {} },
     setup: { redisPorts: new Map(), sentinelPorts: new Map([['sentinel', 26379]]) },

@@ -28,7 +28,11 @@ async function run(
   const done: { number: number; atMs: number }[] = [];
   const notes: string[] = [];
   const events: RunEvent[] = Array.from({ length: deeds.stillSeconds ?? 0 }, (_, second) => ({
-    ...{ atUs: (second + 1) * 1e6, kind: 'host', loopLagMs: 900, steal: 0, cpuPressure: 1 },
+    atUs: (second + 1) * 1e6,
+    kind: 'host',
+    loopLagMs: 900,
+    steal: 0,
+    cpuPressure: 1,
   })) as RunEvent[];
   if (deeds.replacedAtMs !== undefined) {
     const now = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
@@ -84,7 +88,12 @@ async function run(
   return { done, notes, plan: context.plan };
 }
 const step = (fault: FaultName, pauseMs = 0) => ({
-  ...{ fault, target: null, hold: 'auto', awayMs: null, graceSeconds: null, pauseMs, mustFail: [] },
+  fault,
+  target: null,
+  awayMs: null,
+  graceSeconds: null,
+  pauseMs,
+  mustFail: [],
   hold: 'auto' as const,
 });
 

@@ -9,7 +9,9 @@ async function waited(livenessProbe: object | null, failsAt?: string, victims: s
   const fromMs = nowMs;
   const told: EventBody[] = [];
   const pod: KubeObject = {
-    ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'redis-0', uid: 'a' } },
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'redis-0', uid: 'a' },
     spec: { containers: [{ name: 'redis', ...(livenessProbe ? { livenessProbe } : {}) }] },
     status: {
       containerStatuses: [
@@ -18,8 +20,10 @@ async function waited(livenessProbe: object | null, failsAt?: string, victims: s
     },
   };
   const failure = {
-    ...{ reason: 'Unhealthy', message: 'Liveness probe failed: timeout' },
-    ...{ involvedObject: { uid: 'a' }, lastTimestamp: failsAt },
+    reason: 'Unhealthy',
+    message: 'Liveness probe failed: timeout',
+    involvedObject: { uid: 'a' },
+    lastTimestamp: failsAt,
   };
   const clock = {
     wallMs: () => nowMs,

@@ -25,7 +25,8 @@ function after(...names: readonly FaultName[]) {
   const rest = { target: null, awayMs: null, graceSeconds: null, pauseMs: 0, mustFail: [] };
   const steps = [...names, 'noop' as const].map((fault) => ({
     ...rest,
-    ...{ hold: 'auto' as const, fault },
+    hold: 'auto' as const,
+    fault,
   }));
   return workloadsBeforeFault(names.length + 1, { ...plan.faults, steps, toImages }, [
     running('redis:7.0'),

@@ -58,7 +58,11 @@ test.each<[string, number, AskReply]>([
 
 test('accepts hostNetwork pods that share an IP', () => {
   const server = (port: number) => ({
-    ...{ pod: `r-${port}`, uid: `${port}`, container: 'redis', ip: '10.0.0.9', port },
+    pod: `r-${port}`,
+    uid: `${port}`,
+    container: 'redis',
+    ip: '10.0.0.9',
+    port,
     address: `10.0.0.9:${port}`,
   });
   const replication = { masterHost: '10.0.0.9', masterPort: 7000, connectedReplicas: [] };

@@ -31,7 +31,9 @@ async function routeOf({ load, expose = [], why, missingRights = [], hasQuota }:
   let live: readonly KubeObject[] = [];
   let reported: Pick<RunContext, 'plan' | 'setup'> = { plan, setup };
   const context = {
-    ...{ plan, setup, signal },
+    plan,
+    setup,
+    signal,
     progress: { say: (text: string) => said.push(text), status: () => {} },
     onSetupChange: (now: typeof reported) => {
       reported = now;
@@ -75,7 +77,8 @@ test('a LoadBalancer that answers gets the load from this process', async () => 
 
 test('generators use the cluster IP and the port of the page, and this process a port-forward', async () => {
   expect(await routeOf({ load: { generators: 4 }, hasQuota: true })).toMatchObject({
-    ...{ host: 'forward', said: '' },
+    host: 'forward',
+    said: '',
     generators: { count: 4, appOrigin },
   });
 });
@@ -85,7 +88,9 @@ test.each<[Scenario, string]>([
   [{ hasQuota: true }, 'refuses LoadBalancer Service hit-counter-lb, so the load comes from a pod'],
 ])('with %j one generator is chosen, and progress and report say so', async (scenario, text) => {
   expect(await routeOf(scenario)).toEqual({
-    ...{ host: 'forward', generators: { count: 1, appOrigin }, planned: 1 },
+    host: 'forward',
+    generators: { count: 1, appOrigin },
+    planned: 1,
     said: expect.stringContaining(text),
     remarks: expect.stringContaining(text),
   });

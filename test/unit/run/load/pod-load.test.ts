@@ -102,7 +102,12 @@ async function startOn(pods: PodLoadOptions['pods'], more: Partial<PodLoadOption
   const events: EventBody[] = [];
   const said: string[] = [];
   const options = {
-    ...{ pods, token, keys, idPrefix, historyPath, nowUs },
+    pods,
+    token,
+    keys,
+    idPrefix,
+    historyPath,
+    nowUs,
     origin: app.origin,
     appOrigin: app.origin,
     protocol: hitCounterProtocol(),

@@ -36,12 +36,22 @@ test('a failed run writes its patch and the result of the second run, and keeps 
   }
   let deployed = '';
   const options: RunOptions = {
-    ...{ plan, runId: 'rfirst', journalDir: root, clock: systemClock, progress, signal },
+    plan,
+    runId: 'rfirst',
+    journalDir: root,
+    clock: systemClock,
+    progress,
+    signal,
     where: { namespace: 'ns', clusterScoped: 'allow' },
     openProvider: noProvider,
     runPatched: (second, read) =>
       launch(second, {
-        ...{ runId: 'rsecond', stateDir: root, progress, signal, read, keepsV8Flags: true },
+        runId: 'rsecond',
+        stateDir: root,
+        progress,
+        signal,
+        read,
+        keepsV8Flags: true,
         openProvider: (_name, _plan, _run, { applied }) => {
           deployed = JSON.stringify(applied);
           return noProvider();

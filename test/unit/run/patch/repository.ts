@@ -59,7 +59,11 @@ export async function patchedRepository(
 
 export function failedFor(...causes: readonly string[]): readonly Finding[] {
   return causes.map((id) => ({
-    ...{ id: 'data-kept', verdict: 'fail', expected: '', observed: '', evidence: [] },
+    id: 'data-kept',
+    verdict: 'fail',
+    expected: '',
+    observed: '',
+    evidence: [],
     cause: { id },
   }));
 }

@@ -48,7 +48,9 @@ describe('containerLimits', () => {
   const volumeMounts = [{ name: 'data', mountPath: '/data' }];
   const limitsOf = (container: object, spec: object = {}) => {
     const pod: KubeObject = {
-      ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'kv-0' } },
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: 'kv-0' },
       spec: {
         containers: [{ name: 'redis', volumeMounts, ...container }],
         volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data-kv-0' } }],
@@ -62,7 +64,9 @@ describe('containerLimits', () => {
   test("reads the memory limit, and applies the API's defaults", () => {
     const container = { resources: { limits: { memory: '64Mi' } }, livenessProbe: {} };
     expect(limitsOf(container)).toMatchObject({
-      ...{ memoryLimitBytes: 64 * MiB, graceMs: 30_000, dataClaim: 'data-kv-0' },
+      memoryLimitBytes: 64 * MiB,
+      graceMs: 30_000,
+      dataClaim: 'data-kv-0',
       livenessProbe: { delayMs: 0, failingMs: 30_000 },
     });
   });

@@ -65,10 +65,13 @@ test('with steps, the report and the redaction know every chart and its password
 
 test('a chart sees the custom resources that an earlier step defines', async () => {
   const definition = {
-    ...{ apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' },
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
     metadata: { name: 'caches.example.com' },
     spec: {
-      ...{ group: 'example.com', scope: 'Namespaced', names: { kind: 'Cache', plural: 'caches' } },
+      group: 'example.com',
+      scope: 'Namespaced',
+      names: { kind: 'Cache', plural: 'caches' },
       versions: [{ name: 'v1', served: true, storage: true }],
     },
   };
@@ -98,7 +101,9 @@ test('a kubeconfig cluster is asked, but only if its context is allowed', async 
   await once(api, 'listening');
   const server = `http://127.0.0.1:${(api.address() as AddressInfo).port}`;
   const config = JSON.stringify({
-    ...{ apiVersion: 'v1', kind: 'Config', 'current-context': 'c' },
+    apiVersion: 'v1',
+    kind: 'Config',
+    'current-context': 'c',
     clusters: [{ name: 'c', cluster: { server, 'insecure-skip-tls-verify': true } }],
     users: [{ name: 'u', user: {} }],
     contexts: [{ name: 'c', context: { cluster: 'c', user: 'u' } }],

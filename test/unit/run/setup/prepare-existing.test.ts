@@ -155,7 +155,9 @@ test('excludes the Sentinels of a set-up that the selector leaves out', async ()
 
 test('remarks that a CronJob may not have been tested', async () => {
   const nightly: KubeObject = {
-    ...{ apiVersion: 'batch/v1', kind: 'CronJob', metadata: { name: 'rebalance' } },
+    apiVersion: 'batch/v1',
+    kind: 'CronJob',
+    metadata: { name: 'rebalance' },
     spec: { schedule: '0 3 * * *' },
   };
   const { remarks } = await prepared([...asGiven(listed), nightly]);

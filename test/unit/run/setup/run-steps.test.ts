@@ -7,7 +7,9 @@ import { runSteps } from '../../../../src/run/setup/steps/run-steps.ts';
 
 /** Each step waits for its objects, and a failed step quotes its pod's log. */
 const object = (kind: string, name: string, status?: object): KubeObject => ({
-  ...{ apiVersion: 'v1', kind, metadata: { name, uid: name } },
+  apiVersion: 'v1',
+  kind,
+  metadata: { name, uid: name },
   ...(status && { status }),
 });
 const step = (name: string, change: Partial<PreparedStep> = {}): PreparedStep => ({
@@ -39,9 +41,13 @@ function contextOf(pods: readonly KubeObject[] = []) {
   };
   let us = 0;
   const context = {
-    ...{ provider, clock: systemClock, signal: new AbortController().signal },
-    ...{ recorder: { nowUs: () => (us += 60e6), events: [] }, progress: { status: () => {} } },
-    ...{ setup: { namespace: 'default' }, redact: String },
+    provider,
+    clock: systemClock,
+    signal: new AbortController().signal,
+    recorder: { nowUs: () => (us += 60e6), events: [] },
+    progress: { status: () => {} },
+    setup: { namespace: 'default' },
+    redact: String,
   } as unknown as RunContext;
   return { stage: context, told };
 }

@@ -91,8 +91,13 @@ async function installed(hasNamespaces: boolean) {
     logs: async () => log,
   });
   const context = {
-    ...{ plan, setup, runId: 'r1', provider: providerFor('default'), redact: String },
-    ...{ clock: systemClock, signal: new AbortController().signal },
+    plan,
+    setup,
+    runId: 'r1',
+    provider: providerFor('default'),
+    redact: String,
+    clock: systemClock,
+    signal: new AbortController().signal,
     recorder: { nowUs: () => 0, events: [], world: emptyWorld, record() {} },
     progress: { status() {}, say: (text: string) => said.push(text) },
   } as unknown as RunContext;
@@ -102,7 +107,9 @@ async function installed(hasNamespaces: boolean) {
 
 const operatorPod = {
   metadata: {
-    ...{ name: 'maker-5d4f-x', uid: 'u1', labels: { 'pod-template-hash': '5d4f' } },
+    name: 'maker-5d4f-x',
+    uid: 'u1',
+    labels: { 'pod-template-hash': '5d4f' },
     ownerReferences: [{ kind: 'ReplicaSet', name: 'maker-5d4f', uid: 'u2', controller: true }],
   },
   spec: { containers: [{ name: 'main' }] },

@@ -16,7 +16,10 @@ import { runRows } from '../../../../src/run/suite/rows.ts';
 import { faultOf, reportOf } from '../../action/report.ts';
 
 const workload = (kind: string, spec: object = {}): KubeObject => ({
-  ...{ apiVersion: 'apps/v1', kind, metadata: { name: 'redis' }, spec },
+  apiVersion: 'apps/v1',
+  kind,
+  metadata: { name: 'redis' },
+  spec,
 });
 
 function rowsOf(values: PlanValues = {}, facts: Partial<SetupFacts> = {}, only?: string[]) {
@@ -92,7 +95,9 @@ describe('the choice of rows', () => {
     const [held, plain] = rowsOf({ ...values, keep: 'always' }, { failovers: 3 });
     expect(held?.plan).toMatchObject({
       faults: { name: 'master-delete', hold: 'auto', failovers: 3, steps: [] },
-      ...{ assert: { mustFail: [] }, load: { rate: 60 }, keep: 'never' },
+      assert: { mustFail: [] },
+      load: { rate: 60 },
+      keep: 'never',
       reportDir: 'report/held-delete',
     });
     expect(plain?.plan.faults).toMatchObject({ hold: 'none', failovers: 1 });

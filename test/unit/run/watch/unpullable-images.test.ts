@@ -20,12 +20,21 @@ async function endsAt(message: string, { part = 'other', pod, underLoad, existin
   const clock = { nowUs: () => second * 1e6, wallMs: () => 0, sleep: async () => {} };
   const recorder = openRecorder(clock, 0, { write: () => {} } as unknown as NdjsonWriter);
   const context = {
-    ...{ recorder, signal: new AbortController().signal, provider: { name: 'kind' } },
+    recorder,
+    signal: new AbortController().signal,
+    provider: { name: 'kind' },
     plan: { setup: { existing }, faults: { assertOnly: false } },
   } as unknown as RunContext;
   const container: ContainerState = {
-    ...{ name: 'main', image: 'example:1', state: 'waiting', reason: 'ErrImagePull', message },
-    ...{ exitCode: null, restarts: 0, ready: false, lastExit: null },
+    name: 'main',
+    image: 'example:1',
+    state: 'waiting',
+    reason: 'ErrImagePull',
+    message,
+    exitCode: null,
+    restarts: 0,
+    ready: false,
+    lastExit: null,
   };
   try {
     await endingOnUnpullableImage(context, async ({ signal }) => {

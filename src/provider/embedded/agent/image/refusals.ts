@@ -30,7 +30,8 @@ const listedUpTo = { redis: '8.8', valkey: '9.1' } as const;
 
 const releases: readonly Release[] = [
   {
-    ...{ redis: '6.2', valkey: '7.2' },
+    redis: '6.2',
+    valkey: '7.2',
     flag: '-e -D --insecure --quoted-input --quoted-pattern --show-pushes --tls-ciphers --tls-ciphersuites',
     command:
       'blmove client|info client|pause|*|write client|pause|*|all client|trackinginfo client|unpause copy failover geosearch geosearchstore getdel getex hrandfield lmove reset sentinel|config sentinel|myid smismember xautoclaim xgroup|createconsumer zdiff zdiffstore zinter zmscore zrandmember zrangestore zunion',
@@ -38,21 +39,24 @@ const releases: readonly Release[] = [
       'replica-announced sentinel|announce-hostnames sentinel|resolve-hostnames sentinel|sentinel-pass sentinel|sentinel-user',
   },
   {
-    ...{ redis: '7.0', valkey: '7.2' },
+    redis: '7.0',
+    valkey: '7.2',
     flag: '-2 -X --functions-rdb --json --quoted-json',
     command:
       'acl|dryrun blmpop bzmpop client|no-evict cluster|addslotsrange cluster|delslotsrange cluster|links cluster|shards command|docs command|getkeysandflags command|list eval_ro evalsha_ro expiretime fcall fcall_ro function latency|histogram lcs lmpop module|loadex pexpiretime pubsub|shardchannels pubsub|shardnumsub sentinel|debug shutdown|*abort shutdown|*force shutdown|*now sintercard sort_ro spublish ssubscribe sunsubscribe zintercard zmpop',
     option: 'appenddirname bind-source-addr sentinel|master-reboot-down-after-period',
   },
   {
-    ...{ redis: '7.2', valkey: '7.2' },
+    redis: '7.2',
+    valkey: '7.2',
     flag: '--count',
     command: 'client|no-touch client|setinfo cluster|myshardid waitaof',
   },
   { redis: '7.4', valkey: '8.0', flag: '-t -4 -6', command: 'client|kill|*maxage' },
   { redis: '7.4', flag: '--cursor --keystats --keystats-samples --top' },
   {
-    ...{ redis: '7.4', valkey: '9.0' },
+    redis: '7.4',
+    valkey: '9.0',
     command: 'hexpire hexpireat hexpiretime hpersist hpexpire hpexpireat hpexpiretime hpttl httl',
   },
   {
@@ -90,17 +94,20 @@ const releases: readonly Release[] = [
   },
   { valkey: '9.1', command: 'clusterscan' },
   {
-    ...{ ...listedUpTo, orEarlier: true },
+    ...listedUpTo,
+    orEarlier: true,
     option: 'aof-rewrite-cpulist bgsave-cpulist bio-cpulist server-cpulist tls-auth-clients-user',
   },
   {
-    ...{ redis: listedUpTo.redis, orEarlier: true },
+    redis: listedUpTo.redis,
+    orEarlier: true,
     flag: '--name --vset-recall --vset-recall-count --vset-recall-ef --vset-recall-ele',
     option:
       'array-slice-size array-sparse-kmax array-sparse-kmin key-memory-histograms slowlog-entry-max-argc slowlog-entry-max-string-len stream-idmp-duration stream-idmp-maxsize vset-force-single-threaded-execution',
   },
   {
-    ...{ valkey: listedUpTo.valkey, orEarlier: true },
+    valkey: listedUpTo.valkey,
+    orEarlier: true,
     flag: '--hotkeys-count --mptcp',
     option:
       'cluster-announce-client-port cluster-announce-client-tls-port cluster-config-save-behavior cluster-slot-migration-log-max-len hash-seed mptcp rdma-bind rdma-completion-vector rdma-port rdma-rx-size slot-migration-max-failover-repl-bytes tls-auto-reload-interval unixsocketgroup',

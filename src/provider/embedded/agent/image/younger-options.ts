@@ -39,12 +39,14 @@ interface Release {
  */
 const releases: readonly Release[] = [
   {
-    ...{ redis: '6.2', valkey: '7.2' },
+    redis: '6.2',
+    valkey: '7.2',
     leftOut:
       'acl-pubsub-default client-query-buffer-limit crash-log-enabled crash-memcheck-enabled disable-thp lazyfree-lazy-user-flush oom-score-adj oom-score-adj-values proc-title-template sanitize-dump-payload set-proc-title',
   },
   {
-    ...{ redis: '7.0', valkey: '7.2' },
+    redis: '7.0',
+    valkey: '7.2',
     leftOut:
       'aof-timestamp-enabled busy-reply-threshold cluster-allow-pubsubshard-when-down cluster-link-sendbuf-limit enable-debug-command enable-module-command enable-protected-configs hash-max-listpack-entries hash-max-listpack-value latency-tracking latency-tracking-info-percentiles list-max-listpack-size maxmemory-clients propagation-error-behavior repl-diskless-sync-max-replicas replica-ignore-disk-write-errors shutdown-timeout socket-mark-id zset-max-listpack-entries zset-max-listpack-value',
     telling: [
@@ -56,12 +58,14 @@ const releases: readonly Release[] = [
     ],
   },
   {
-    ...{ redis: '7.2', valkey: '7.2' },
+    redis: '7.2',
+    valkey: '7.2',
     leftOut:
       'cluster-announce-human-nodename locale-collate set-max-listpack-entries set-max-listpack-value',
   },
   {
-    ...{ redis: '7.4', valkey: '8.0' },
+    redis: '7.4',
+    valkey: '8.0',
     leftOut:
       'hide-user-data-from-log max-new-connections-per-cycle max-new-tls-connections-per-cycle',
   },

@@ -10,21 +10,49 @@ import { at, indexedFault, initial, runIndexOf } from '../../small-index.ts';
 const shard = '0-16383';
 const canary = (stage: 'before' | 'after', value: string | null) =>
   at(stage === 'after' ? 9000 : 1000, {
-    ...{ kind: 'canary', purpose: 'canary', stage, seed: 'kv-1', key: 'c' },
-    ...{ expected: 'v', value, owner: 'n@10.0.0.1:6379', error: null },
+    kind: 'canary',
+    purpose: 'canary',
+    stage,
+    seed: 'kv-1',
+    key: 'c',
+    expected: 'v',
+    value,
+    owner: 'n@10.0.0.1:6379',
+    error: null,
   });
 const master = (change: Partial<DataVerifiedEvent> = {}) =>
   at(5000, {
-    ...{ kind: 'data-verified', faultId: 'f1', shard, pod: 'kv-1', master: true, recovered: true },
-    ...{ keys: 10_240, missing: 0, changed: 0, stale: [], error: null, ...change },
+    kind: 'data-verified',
+    faultId: 'f1',
+    shard,
+    pod: 'kv-1',
+    master: true,
+    recovered: true,
+    keys: 10_240,
+    missing: 0,
+    changed: 0,
+    stale: [],
+    error: null,
+    ...change,
   });
 const replica = (change: Partial<DataVerifiedEvent> = {}) =>
   master({ pod: 'kv-0', master: false, ...change });
 const evicting = (stage: KeyspaceEvent['stage'], change: Partial<KeyspaceEvent> = {}) =>
   at(2000, {
-    ...{ kind: 'keyspace', stage, faultId: 'f1', shard, pod: 'kv-1', runId: 'a', master: true },
-    ...{ keys: 9000, evictedKeys: 40, otherWrites: 0, usedMemoryBytes: 10, maxmemoryBytes: 100 },
-    ...{ maxmemoryPolicy: 'volatile-lru', ...change },
+    kind: 'keyspace',
+    stage,
+    faultId: 'f1',
+    shard,
+    pod: 'kv-1',
+    runId: 'a',
+    master: true,
+    keys: 9000,
+    evictedKeys: 40,
+    otherWrites: 0,
+    usedMemoryBytes: 10,
+    maxmemoryBytes: 100,
+    maxmemoryPolicy: 'volatile-lru',
+    ...change,
   });
 
 function judged(events: readonly RunEvent[], { requested = true, canaryKept = true } = {}) {

@@ -74,9 +74,17 @@ describe('the window of loss', () => {
     const toUs = (fencedAfterMs: number | null | undefined) => {
       const said = fencedAfterMs === undefined ? {} : { fencedAfterMs };
       const snapshot: Extract<EventBody, { kind: 'snapshot' }> = {
-        ...{ kind: 'snapshot', stage: 'before', faultId: 'f1', pod: target.pod, uid: target.uid },
-        ...{ diskMyselfIp: null, diskNodes: [], announceIp: null, nodeTimeoutMs: null },
-        ...{ error: null, ...said },
+        kind: 'snapshot',
+        stage: 'before',
+        faultId: 'f1',
+        pod: target.pod,
+        uid: target.uid,
+        diskMyselfIp: null,
+        diskNodes: [],
+        announceIp: null,
+        nodeTimeoutMs: null,
+        error: null,
+        ...said,
       };
       const others = [{ uid: 'uid-4' }, { stage: 'after' }, { faultId: 'f0' }] as const;
       const told: readonly EventBody[] = [

@@ -10,15 +10,32 @@ type Change = Partial<KeyspaceEvent>;
 
 const server = (change: Change) =>
   at(change.stage === 'after' ? 3000 : 2000, {
-    ...{ kind: 'keyspace', stage: 'before', faultId: 'f1', shard: '0-16383' },
-    ...{ pod: 'kv-1', runId: 'b', master: false, keys: 20_000, evictedKeys: 0, otherWrites: 7 },
-    ...{ usedMemoryBytes: 24 * mib, maxmemoryBytes: 100 * mib, maxmemoryPolicy: 'allkeys-lru' },
+    kind: 'keyspace',
+    stage: 'before',
+    faultId: 'f1',
+    shard: '0-16383',
+    pod: 'kv-1',
+    runId: 'b',
+    master: false,
+    keys: 20_000,
+    evictedKeys: 0,
+    otherWrites: 7,
+    usedMemoryBytes: 24 * mib,
+    maxmemoryBytes: 100 * mib,
+    maxmemoryPolicy: 'allkeys-lru',
     ...change,
   });
 const canary = (stage: 'before' | 'after', value: string | null) =>
   at(stage === 'after' ? 4000 : 1000, {
-    ...{ kind: 'canary', purpose: 'canary', stage, seed: 'kv-1', key: 'c' },
-    ...{ expected: 'v', value, owner: 'n@10.0.0.1:6379', error: null },
+    kind: 'canary',
+    purpose: 'canary',
+    stage,
+    seed: 'kv-1',
+    key: 'c',
+    expected: 'v',
+    value,
+    owner: 'n@10.0.0.1:6379',
+    error: null,
   });
 
 /** kv-0 is the master before the fault; its replica kv-1 is the master after it. */

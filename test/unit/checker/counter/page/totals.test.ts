@@ -21,13 +21,18 @@ const unknown = (id: string) => request({ id, outcome: 'indeterminate', value: n
 
 test('are exact when every request has its answer and every number fits', () => {
   expect(totals(visits(101, 102, 103), 103)).toMatchObject({
-    ...{ lost: 0, lostExact: true, duplicate: 0, duplicateExact: true },
+    lost: 0,
+    lostExact: true,
+    duplicate: 0,
+    duplicateExact: true,
   });
 });
 
 test('are lower bounds when a request of unknown outcome may hide a loss', () => {
   expect(totals([...visits(101, 102), unknown('x')], 102)).toMatchObject({
-    ...{ lost: 0, lostExact: false, duplicateExact: false },
+    lost: 0,
+    lostExact: false,
+    duplicateExact: false,
   });
 });
 

@@ -20,14 +20,19 @@ import { folderOf } from '../../../kube/manifest-files.ts';
  */
 const labels = { app: 'redis' };
 const workload = JSON.stringify({
-  ...{ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'redis' } },
+  apiVersion: 'apps/v1',
+  kind: 'StatefulSet',
+  metadata: { name: 'redis' },
   spec: {
-    ...{ serviceName: 'redis', selector: { matchLabels: labels } },
+    serviceName: 'redis',
+    selector: { matchLabels: labels },
     template: { metadata: { labels }, spec: { containers: [{ name: 'r', image: 'redis:8.0' }] } },
   },
 });
 const service = JSON.stringify({
-  ...{ apiVersion: 'v1', kind: 'Service', metadata: { name: 'redis' } },
+  apiVersion: 'v1',
+  kind: 'Service',
+  metadata: { name: 'redis' },
   spec: { selector: labels, ports: [{ port: 6379 }] },
 });
 const manifest = `${workload}\n---\n${service}`;
@@ -68,7 +73,12 @@ async function upgraded(before: string, after: string) {
   const events: RunEvent[] = [];
   const { signal } = new AbortController();
   const given = {
-    ...{ plan, provider, signal, runId: 'r0', clock: systemClock, redact: String },
+    plan,
+    provider,
+    signal,
+    runId: 'r0',
+    clock: systemClock,
+    redact: String,
     setup: await prepareSetup(plan, 'r0', where),
     recorder: { events, record: (event: RunEvent) => events.push(event), nowUs: () => 0 },
     progress: { status() {}, say() {} },
@@ -97,7 +107,9 @@ test('an upgrade is injected once its workloads roll, before Helm has ended', as
 
 test('a hook that fails before the rollout stops the upgrade', async () => {
   expect(await upgraded('pre-upgrade hooks failed', '')).toMatchObject({
-    ...{ isInjected: false, hasRolled: false, verdict: 'fail' },
+    isInjected: false,
+    hasRolled: false,
+    verdict: 'fail',
     symptoms: [{ kind: 'upgrade-hook-failed' }],
   });
 });

@@ -17,13 +17,18 @@ import { helmObjects, renderForInstall } from '../../../../../src/run/setup/char
  * given message, and saves its arguments, its chart's files and its input.
  */
 const secret = {
-  ...{ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'login' } },
+  apiVersion: 'v1',
+  kind: 'Secret',
+  metadata: { name: 'login' },
   stringData: { password: 'only-by-pipe' },
 };
 const chartOf = (...objects: readonly KubeObject[]) =>
   renderedChart(
     {
-      ...{ name: 'r', given: 'c', values: {}, passwords: [] },
+      name: 'r',
+      given: 'c',
+      values: {},
+      passwords: [],
       chart: { name: 'c', version: '1.0.0', appVersion: null, content: 'c' },
     },
     objects.map((one) => JSON.stringify(one)).join('\n---\n'),
@@ -50,8 +55,12 @@ exit 1
       kind === 'Secret' && selector === 'owner=helm,name=r' ? secrets : [],
   };
   const context = {
-    ...{ provider, clock: systemClock, signal: new AbortController().signal, redact: String },
-    ...{ runId: 'id', progress: { status() {}, say() {} } },
+    provider,
+    clock: systemClock,
+    signal: new AbortController().signal,
+    redact: String,
+    runId: 'id',
+    progress: { status() {}, say() {} },
   } as unknown as ChartContext;
   return { context, saved: (name: string) => readFileSync(join(dir, name), 'utf8') };
 }

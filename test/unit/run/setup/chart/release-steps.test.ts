@@ -30,15 +30,20 @@ const rendered = renderedChart(
 
 const contextOf = (provider: object) =>
   ({
-    ...{ provider, clock: systemClock, signal: new AbortController().signal, redact: String },
-    ...{ recorder: { nowUs: () => 0, events: [] }, progress: { status() {}, say() {} } },
+    provider,
+    clock: systemClock,
+    signal: new AbortController().signal,
+    redact: String,
+    recorder: { nowUs: () => 0, events: [] },
+    progress: { status() {}, say() {} },
   }) as unknown as ChartContext;
 
 /** Installs on a cluster whose hook pod reaches `phase` after it was seen running. */
 async function install(phase: string, releases?: object) {
   const told: string[] = [];
   const provider = {
-    ...{ name: 'embedded', releases },
+    name: 'embedded',
+    releases,
     apply: async (objects: readonly KubeObject[]) =>
       told.push(objects.map(({ metadata }) => metadata.name).join()),
     async list() {

@@ -8,12 +8,16 @@ import { tlsFilesOf, withTls } from '../../../../../src/run/setup/harness/tls-fi
 /** The TLS files are read or reported as missing, and reach our pods only through a Secret. */
 const { ca, certificate, key } = issueServingCertificate(['redis'], [], { authority: 'set-up' });
 const secret = {
-  ...{ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'kv-tls' } },
+  apiVersion: 'v1',
+  kind: 'Secret',
+  metadata: { name: 'kv-tls' },
   data: { 'ca.crt': Buffer.from(ca).toString('base64') },
   stringData: { 'tls.crt': certificate, 'tls.key': key, empty: '' },
 } as KubeObject;
 const pod = {
-  ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'observer' } },
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name: 'observer' },
   spec: { containers: [{ name: 'c', env: [{ name: 'A', value: 'b' }] }] },
 } as KubeObject;
 

@@ -111,17 +111,25 @@ async function loggedIn(
   const zeroUs = clock.nowUs();
   const recorder = openRecorder(clock, zeroUs, { write() {} } as unknown as NdjsonWriter);
   const pod = podState({
-    ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'kv-0', uid: 'u0' } },
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'kv-0', uid: 'u0' },
     spec: { nodeName: 'n', containers: [{ name: 'server' }] },
     status: {
-      ...{ phase: 'Running', podIP: '127.0.0.1', podIPs: [{ ip: '127.0.0.1' }] },
+      phase: 'Running',
+      podIP: '127.0.0.1',
+      podIPs: [{ ip: '127.0.0.1' }],
       containerStatuses: [{ name: 'server', ready: true, state: { running: {} } }],
     },
   });
   recorder.record({ kind: 'pod', pod, part: 'redis' });
   const observer = await openObserver({
-    ...{ origin: `http://127.0.0.1:${service.port}`, token: setup.token },
-    ...{ clock, zeroUs, signal, record: recorder.record },
+    origin: `http://127.0.0.1:${service.port}`,
+    token: setup.token,
+    clock,
+    zeroUs,
+    signal,
+    record: recorder.record,
   });
   const stopFollowing = followPods({ recorder, setup, clock, signal }, observer);
   onTestFinished(async () => {
@@ -134,7 +142,12 @@ async function loggedIn(
   const told: Setup[] = [];
   const secret = { kind: 'Secret', metadata: { name: 'login' }, stringData: live };
   const context = await logIn({
-    ...{ plan, setup, recorder, observer, clock, signal },
+    plan,
+    setup,
+    recorder,
+    observer,
+    clock,
+    signal,
     progress: { say: (text: string) => said.push(text) },
     onSetupChange: (now: { setup: Setup }) => told.push(now.setup),
     provider: {

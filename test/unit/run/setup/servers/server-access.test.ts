@@ -70,7 +70,9 @@ describe('TLS on the only port', () => {
   });
   test('names the Secret of the manifests that has the CA', () => {
     const secret = {
-      ...{ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'kv-tls' } },
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name: 'kv-tls' },
       data: { 'ca.crt': 'eA==', 'tls.crt': 'eA==' },
     } as KubeObject;
     const args = ['redis-server', '--port', '0', '--tls-port', '6380'];
@@ -83,7 +85,9 @@ describe('TLS on the only port', () => {
     const tlsClient: SetupPlan['tlsClient'] = { kind: 'file', certificate: 'a', key: 'b' };
     const told = (text: string, more: Partial<SetupPlan>) => () =>
       requireAccess([workload(run), configMap({ 'redis.conf': text })], [workload(run)], {
-        ...{ auth: null, tls, ...more },
+        auth: null,
+        tls,
+        ...more,
       });
     const asking = 'port 0\ntls-port 6379\n';
     expect(told(asking, {})).toThrow(/ask for a client certificate.*--tls-client secret:NAME/);

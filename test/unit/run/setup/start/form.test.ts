@@ -75,7 +75,11 @@ function unformed(
     setup: { ...plan.setup, manifests: 'cluster.yaml', form: wish, ...settings },
   };
   const context = {
-    ...{ plan: asked, recorder, clock, provider, topology: topologyOf('cluster') },
+    plan: asked,
+    recorder,
+    clock,
+    provider,
+    topology: topologyOf('cluster'),
     setup: {
       objects,
       selector: null,

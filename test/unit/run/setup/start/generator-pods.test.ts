@@ -7,7 +7,9 @@ const setup = await prepareSetup(plan, 'r1', { namespace: 'default', clusterScop
 
 const pod = (index: number, phase: string, state: object, metadata: object = {}) => ({
   metadata: {
-    ...{ name: `generator-${index}`, uid: `uid-${index}`, ...metadata },
+    name: `generator-${index}`,
+    uid: `uid-${index}`,
+    ...metadata,
     annotations: { 'batch.kubernetes.io/job-completion-index': String(index) },
   },
   spec: { nodeName: 'node', containers: [{ name: 'generator', image: 'node:24-slim' }] },
@@ -25,7 +27,10 @@ function clusterWith(pods: readonly object[], events: readonly object[] = []) {
   let nowUs = 0;
   const job = { metadata: { name: 'rkc-generator', uid: 'job' }, spec: { parallelism: 2 } };
   const context = {
-    ...{ plan, setup, signal: new AbortController().signal, redact: (text: string) => text },
+    plan,
+    setup,
+    signal: new AbortController().signal,
+    redact: (text: string) => text,
     clock: {
       nowUs: () => nowUs,
       sleep: async () => {
@@ -66,7 +71,9 @@ test('gives each index its own origin, and saves the logs before it removes the 
 });
 
 const refusal = (message: string) => ({
-  ...{ involvedObject: { uid: 'job' }, reason: 'FailedCreate', message },
+  involvedObject: { uid: 'job' },
+  reason: 'FailedCreate',
+  message,
 });
 
 test.each([

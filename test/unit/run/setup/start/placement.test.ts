@@ -7,7 +7,9 @@ import { readLayout } from '../../../../../src/run/setup/start/placement.ts';
 import { podOf, worldOf } from '../../../topology/replication-world.ts';
 
 const node = (name: string, zone: string, spec = {}): KubeObject => ({
-  ...{ apiVersion: 'v1', kind: 'Node', spec },
+  apiVersion: 'v1',
+  kind: 'Node',
+  spec,
   metadata: { name, labels: { [zoneLabel]: zone } },
 });
 const listed = async () => [

@@ -46,7 +46,10 @@ describe('the first start: 90 s for the program and 25 s for the probe', () => {
     };
     const recorder = openRecorder(clock, 0, { write: () => {} } as unknown as NdjsonWriter);
     const context = {
-      ...{ setup, recorder, clock, signal: new AbortController().signal },
+      setup,
+      recorder,
+      clock,
+      signal: new AbortController().signal,
       provider: { name: 'embedded', list: async () => [] },
       progress: { status: () => {} },
     };

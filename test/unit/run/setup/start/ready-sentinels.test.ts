@@ -9,12 +9,22 @@ import { podOf } from '../../../topology/replication-world.ts';
 
 /** A Sentinel pod that does not start is reported with its own cause, not as unreachable. */
 const container = (change: Partial<ContainerState>): ContainerState => ({
-  ...{ name: 'sentinel', image: 'redis:8', state: 'waiting', reason: null, message: null },
-  ...{ exitCode: null, restarts: 0, ready: false, lastExit: null },
+  name: 'sentinel',
+  image: 'redis:8',
+  state: 'waiting',
+  reason: null,
+  message: null,
+  exitCode: null,
+  restarts: 0,
+  ready: false,
+  lastExit: null,
   ...change,
 });
 const configured = container({
-  ...{ name: 'config', state: 'terminated', reason: 'Completed', exitCode: 0 },
+  name: 'config',
+  state: 'terminated',
+  reason: 'Completed',
+  exitCode: 0,
 });
 
 async function told(
@@ -35,7 +45,8 @@ async function told(
 }
 
 const looping = container({
-  ...{ reason: 'CrashLoopBackOff', restarts: 4 },
+  reason: 'CrashLoopBackOff',
+  restarts: 4,
   lastExit: { reason: 'Error', exitCode: 1 },
 });
 

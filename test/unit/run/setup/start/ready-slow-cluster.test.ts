@@ -27,7 +27,9 @@ interface Scenario {
 async function outcome(wait: (context: RunContext) => Promise<void>, scenario: Scenario) {
   const { provider: name = 'kind', part = 'redis', pod = {}, events = [] } = scenario;
   const workload = {
-    ...{ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'redis', uid: 'set' } },
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: { name: 'redis', uid: 'set' },
     spec: { template: { metadata: { labels: { [partLabel]: part } } } },
     ...scenario.workload,
   };
@@ -51,7 +53,10 @@ async function outcome(wait: (context: RunContext) => Promise<void>, scenario: S
     return kind === 'Pod' ? pods : [workload];
   };
   const context = {
-    ...{ recorder, clock, signal: new AbortController().signal, progress: { status: () => {} } },
+    recorder,
+    clock,
+    signal: new AbortController().signal,
+    progress: { status: () => {} },
     setup: { objects: [workload], applied: [workload], selector: null, redisPorts: new Map() },
     provider: { name, list, logs: async () => '' },
   };
@@ -60,23 +65,35 @@ async function outcome(wait: (context: RunContext) => Promise<void>, scenario: S
 }
 
 const container: ContainerState = {
-  ...{ name: 'main', image: 'example:1', state: 'running', reason: null, message: null },
-  ...{ exitCode: null, restarts: 0, ready: true, lastExit: null },
+  name: 'main',
+  image: 'example:1',
+  state: 'running',
+  reason: null,
+  message: null,
+  exitCode: null,
+  restarts: 0,
+  ready: true,
+  lastExit: null,
 };
 const running = podOf(0, { nodeName: 'node', containers: [container] });
 const waiting = (reason: string, message: string | null = null): PodState => ({
   ...running,
-  ...{ phase: 'Pending', ready: false },
+  phase: 'Pending',
+  ready: false,
   containers: [{ ...container, state: 'waiting', ready: false, reason, message }],
 });
 const creating = waiting('ContainerCreating');
 const unschedulable: PodState = {
   ...creating,
-  ...{ nodeName: null, containers: [], reason: 'Unschedulable: 1 Insufficient cpu' },
+  nodeName: null,
+  containers: [],
+  reason: 'Unschedulable: 1 Insufficient cpu',
 };
 const event = (reason: string, message = '', count = 1) => ({
   involvedObject: { uid: running.uid, fieldPath: 'spec.containers{main}' },
-  ...{ reason, message, count },
+  reason,
+  message,
+  count,
 });
 const error = (text: string) => expect.stringMatching(`^InfrastructureError: .*${text}`);
 const verdict = expect.stringMatching(/^SetupBroken: /);
@@ -172,7 +189,8 @@ describe('a cluster without capacity', () => {
 describe('pods that the API server refuses', () => {
   const quota = 'pods "redis-0" is forbidden: exceeded quota: none';
   const failedCreate = (why: string, uid = 'set') => ({
-    ...{ involvedObject: { uid }, reason: 'FailedCreate' },
+    involvedObject: { uid },
+    reason: 'FailedCreate',
     message: `create Pod redis-0 in StatefulSet redis failed error: ${why}`,
   });
 

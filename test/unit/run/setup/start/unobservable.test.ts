@@ -62,8 +62,10 @@ function contextOf(told: Told): TopologyContext {
   const pods = [0, 1].map((index) => ({ ...podState(index, ipOf(0)), ready }));
   return {
     setup: {
-      ...{ user: null, sentinelPassword: told.sentinelPassword ?? null },
-      ...{ password: told.password ?? null, tls: told.spoken ?? false },
+      user: null,
+      sentinelPassword: told.sentinelPassword ?? null,
+      password: told.password ?? null,
+      tls: told.spoken ?? false,
       redisPorts: new Map([['redis', 6379]]),
       objects: objectsOf(told.offered ?? 6379),
     },
