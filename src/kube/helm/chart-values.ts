@@ -99,7 +99,7 @@ export async function valueArguments(chart: ChartValues, folder: string): Promis
     await writeFile(file, JSON.stringify(chart.declared), { mode: 0o600 });
     files.unshift(file);
   }
-  const args = files.flatMap((file) => ['--values', file]);
+  const args = files.flatMap((file) => ['--values', csvField(file)]);
   for (const [index, { key, value, typed }] of given.entries()) {
     // Helm reads --set-file last, so an earlier text would win over a later number.
     if (given.slice(index + 1).some((later) => replaces(later.key, key))) continue;
@@ -124,6 +124,11 @@ export async function valueArguments(chart: ChartValues, folder: string): Promis
     }
   }
   return [...args, ...(chart.setFile ?? []).flatMap((pair) => ['--set-file', pair])];
+}
+
+/** Helm reads `--values` as CSV, where a comma in a path would start another path. */
+function csvField(text: string): string {
+  return /[,"\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
 /** The items of `{a,b}`; null for another value. */

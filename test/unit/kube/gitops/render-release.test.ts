@@ -89,7 +89,7 @@ function serverIn(objects: readonly KubeObject[] = []): string {
   return `${server?.metadata.namespace}/${server?.metadata.name} ${container.args[1]}`;
 }
 
-describe.skipIf(!hasHelm)('--chart with the file of a release', () => {
+describe.skipIf(!hasHelm)('--chart with the file of a release', { timeout: 60_000 }, () => {
   const small = release({ values: { memory: '2mb' } });
 
   test('deploys its values under its name and in its namespace, unless flags override them', async () => {

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { parseArguments } from '../../../../src/cli/arguments.ts';
 import { valueArguments } from '../../../../src/kube/helm/chart-values.ts';
+import { renderChart } from '../../../../src/kube/render/chart.ts';
 import { InfrastructureError, UsageError } from '../../../../src/model/errors.ts';
 import { asMap } from '../../../../src/model/json-value.ts';
 import { planFrom } from '../../../../src/run/setup/plan-from.ts';
@@ -95,6 +96,13 @@ describe.skipIf(!hasHelm)('a chart', { timeout: 60_000 }, () => {
     expect(older.names).toEqual(['mine-cache']);
     expect(older.remarks[0]).toContain('chart cache 1.0.0');
     await expect(rendered([...chart, '--chart-version', '3.0.0'])).rejects.toThrow(UsageError);
+  });
+
+  test('takes a values file with a comma in its path as one file', async () => {
+    const folder = await folderOf({ ...chartFiles('cache', '1.0.0'), 'a,"b/own.yaml': 'size: 3' });
+    const values = [join(folder, 'a,"b/own.yaml')];
+    const { objects } = await renderChart({ path: join(folder, 'cache'), namespace: 'ns', values });
+    expect(asMap(objects[0]?.data).values).toBe('{"size":3}');
   });
 
   test('comes from a repository, by its URL or by its name in the Helm configuration', async () => {
