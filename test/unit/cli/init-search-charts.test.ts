@@ -100,7 +100,7 @@ describe('images in a chart', () => {
     expect((await search(files, helm(redis))).sources).toEqual(expected([]));
   });
 
-  test('gives Helm a values file with a comma in its path as one path', async () => {
+  test('gives Helm a Kubernetes version, and a path with a comma as one path', async () => {
     const root = folderWith({
       'a,b/Chart.yaml': chart(),
       'a,b/values-prod.yaml': '',
@@ -108,9 +108,9 @@ describe('images in a chart', () => {
     });
     const programs = folderWith({ helm: `#!/bin/sh\nprintf '%s\\n' "$@" > "\${0%/*}/args"` });
     await searchIn(root, programs);
-    expect(readFileSync(join(programs, 'args'), 'utf8').split('\n')).toContain(
-      `--values="${root}/a,b/values-prod.yaml"`,
-    );
+    const args = readFileSync(join(programs, 'args'), 'utf8').split('\n');
+    expect(args).toContain(`--values="${root}/a,b/values-prod.yaml"`);
+    expect(args).toContainEqual(expect.stringMatching(/^--kube-version=v1\.\d+/));
   });
 
   test('does not render a chart with a link out of the repository', async () => {

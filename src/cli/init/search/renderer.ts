@@ -3,6 +3,7 @@ import { InfrastructureError } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { findOnPath } from '../../../platform/find-on-path.ts';
 import { runProcess } from '../../../platform/process.ts';
+import { version } from '../../../provider/embedded/agent/kube-api/discovery.ts';
 import type { Found } from './found.ts';
 import { parseWithoutDefinitions, unlessInvalid } from './repository.ts';
 
@@ -40,6 +41,8 @@ export class Renderer {
     // Helm would fetch what a schema refers to.
     return this.#render('helm', [
       ...['template', 'redis', path, '--skip-tests', '--skip-schema-validation'],
+      // Some builds of Helm assume a Kubernetes that is too old for current charts.
+      `--kube-version=${version.gitVersion}`,
       ...(settings?.values ?? []).map((file) => `--values=${csvField(resolve(this.#root, file))}`),
       ...(settings?.set ?? []).map((value) => `--set=${value}`),
     ]);
