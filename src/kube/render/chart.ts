@@ -17,7 +17,13 @@ import {
   passwordsIn,
   valueArguments,
 } from '../helm/chart-values.ts';
-import { type Helm, type HelmResult, privateFolder, runHelm } from '../helm/helm-program.ts';
+import {
+  type Helm,
+  type HelmResult,
+  networkTrouble,
+  privateFolder,
+  runHelm,
+} from '../helm/helm-program.ts';
 import { parseManifests } from '../manifest-text.ts';
 import { checkedObjects } from '../validate.ts';
 import { byHooks, hookEvents, skippedHookRemark } from './chart-hooks.ts';
@@ -125,6 +131,11 @@ export async function renderChart(
     release = { ...release, chart: await withDependencies(helm, release.chart, source) };
     result = await runOnChart(helm, 'template', release, flags);
   }
+  if (result.error !== null && lacksRemoteSchema(result.error)) {
+    throw new InfrastructureError(
+      `chart ${given}: Helm cannot download a part of its values schema: ${result.error}`,
+    );
+  }
   if (result.error !== null) throw chartError('template', release, result.error);
   const rendered = renderedChart(release, result.stdout);
   await rememberChartOrigins(helm, release, result.stdout, rendered.objects);
@@ -132,6 +143,11 @@ export async function renderChart(
   return unknown === undefined
     ? rendered
     : { ...rendered, remarks: [...rendered.remarks, assumed] };
+}
+
+/** Helm reports a schema's `$ref` that it cannot reach as a fault of the values. */
+function lacksRemoteSchema(error: string): boolean {
+  return /specifications of the schema.* Get "https?:/.test(error) && networkTrouble.test(error);
 }
 
 /** Runs `helm COMMAND RELEASE CHART` with the values. Its message has no password of theirs. */

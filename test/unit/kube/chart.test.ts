@@ -49,6 +49,13 @@ describe('a chart', () => {
     expect(error?.message).toContain('execution error at (x.yaml:3:4): image must be set');
     expect(error?.message).not.toContain('hunter2');
   });
+  test.each([
+    ['Get "https://schemas.invalid/pod.json": no such host', InfrastructureError],
+    ['- at /size: got string, want number', UsageError],
+  ])('whose schema says %s: the network’s fault or the values’', async (words, kind) => {
+    const script = `echo 'Error: values do not meet the specifications of the schema(s): single: ${words}' >&2; exit 1`;
+    expect(await errorOf(script)).toBeInstanceOf(kind);
+  });
   test('whose values file is wrong: its line', async () => {
     const file = join(folder, 'values.yaml');
     writeFileSync(file, 'a: 1\nb: [\n');
