@@ -144,14 +144,6 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'test/integration/replication.test.ts',
     'sentinel-claims',
   ],
-  'run --manifests k8s/ --auth secret:redis-auth/password': [
-    'test/integration/replication.test.ts',
-    "'--auth', 'secret:",
-  ],
-  'run --manifests k8s/ --tls secret:redis-tls/ca.crt': [
-    'test/integration/cluster-tls.test.ts',
-    'tls',
-  ],
   'run --manifests k8s/ --service web': ['test/integration/tutorials.test.ts', "'--service'"],
   'run --fault process-kill --target replica-of:hits': [
     'test/integration/faults.test.ts',
@@ -171,6 +163,12 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   ],
   'suite --manifests k8s/ --nodes 7 --zones 3': ['test/integration/suite.test.ts', "'--manifests'"],
   'suite --manifests k8s/ --budget 10m': ['test/unit/run/suite/suite.test.ts', "budget: '10m'"],
+  'git init': ['test/support/tutorial.ts', "'git init'"],
+  'plan .github/redis-chaos.yaml': ['test/unit/scripts/tutorial.test.ts', "outputOf('plan')"],
+  'lint .github/redis-chaos.yaml': ['test/unit/scripts/tutorial.test.ts', "outputOf('lint')"],
+  'run .github/redis-chaos.yaml': ['test/integration/shop.test.ts', 'redis-k8s-chaos run'],
+  // Only its arguments are read.
+  'suite .github/redis-chaos.yaml': ['test/unit/scripts/tutorial.test.ts', 'redis-k8s-chaos suite'],
   'run plan.yaml': ['test/integration/default-run.test.ts', 'plan.yaml'],
 };
 
