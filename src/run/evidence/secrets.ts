@@ -1,4 +1,5 @@
 import { spelledPasswords } from '../../kube/server/passwords.ts';
+import { withoutComments } from '../../kube/server/texts.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { valuesByPattern } from './secret-patterns.ts';
@@ -77,7 +78,8 @@ function secretValues(secret: KubeObject): readonly string[] {
 
 /** Passwords found by pattern in the object's strings and in `name: X_PASSWORD, value: …`. */
 function inlinePasswords(value: unknown): readonly string[] {
-  if (typeof value === 'string') return valuesByPattern(value);
+  // The stock redis.conf has prose after `requirepass`. A password in a comment is hidden by its place.
+  if (typeof value === 'string') return valuesByPattern(withoutComments(value));
   if (Array.isArray(value)) return [...value.flatMap(inlinePasswords), ...optionValues(value)];
   const map = asMap(value);
   const { name, value: given } = map as { name?: unknown; value?: unknown };

@@ -272,3 +272,11 @@ test('redacts an error and its causes, and keeps its class', () => {
   expect(error.stack).not.toContain('hunter2');
   expect((error.cause as AggregateError).errors[0].message).toBe('b ******');
 });
+
+test('a word after a directive in a comment stays readable, and a password there does not', () => {
+  const conf = '# the "requirepass" setting\n# masterauth old-Pw-71\nrequirepass new-Pw-72\n';
+  const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'conf' }, data: { conf } };
+  const redact = redactor(secretsOf([map], []));
+  expect(redact('a bad setting near new-Pw-72')).toBe('a bad setting near ******');
+  expect(redact(conf)).not.toContain('old-Pw-71');
+});
