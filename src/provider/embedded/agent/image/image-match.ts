@@ -18,6 +18,8 @@ export interface Match {
   readonly version: string | null;
   /** Its tools are busybox's: the image is that, or made of Alpine. */
   readonly busybox: boolean;
+  /** Its C library is musl, as Alpine's is. */
+  readonly musl?: boolean;
 }
 
 /** What a public image is built on, as far as scripts notice it; null for the host's own tools. */
@@ -90,10 +92,13 @@ const programs: readonly (readonly [Family, RegExp])[] = [
 /** The family of local programs that a reference stands for; null when we do not know it. */
 export function matchImage(reference: string): Match | null {
   const busybox = publicName(reference) === 'busybox' || reference.includes('alpine');
+  const library = /alpine|musl/.test(reference) && { musl: true };
   if (reference.startsWith('/')) {
     const family = programs.find(([, path]) => path.test(reference))?.[0] ?? 'program';
     return { family, program: reference, version: null, busybox };
   }
   const family = publicNames[publicName(reference)];
-  return family ? { family, program: null, version: versionOf(reference), busybox } : null;
+  return family
+    ? { family, program: null, version: versionOf(reference), busybox, ...library }
+    : null;
 }

@@ -5,6 +5,7 @@ import { projectFolder } from '../../../../kube/shipped-files.ts';
 import { busyboxPrograms } from './busybox.ts';
 import { type Entrypoint, entrypoints, onlyProgram } from './entrypoints.ts';
 import type { Match } from './image-match.ts';
+import { muslPrograms } from './musl.ts';
 import { isAnotherVersion, type StandIn, youngerCommands } from './refusals.ts';
 import { localCli, localServer, redisExporter, stepDown } from './stand-ins.ts';
 import { findProgram } from './tools.ts';
@@ -37,7 +38,11 @@ export async function programsFor(match: Match, rootless: boolean): Promise<Prog
   const version = match.family === 'shell' ? match.version : null;
   return {
     ...programs,
-    files: { ...busyboxPrograms(version, findProgram('busybox')), ...programs.files },
+    files: {
+      ...busyboxPrograms(version, findProgram('busybox')),
+      ...(match.musl && muslPrograms()),
+      ...programs.files,
+    },
   };
 }
 
