@@ -64,7 +64,7 @@ inputs:
     description: 'your own manifests: a file, a folder, a glob, a kustomization or - for standard input, one a line (default: the shipped ones)'
     required: false
   chart:
-    description: 'a Helm chart: a folder, an archive, oci://…, REPO/NAME, or a name in --repo (needs helm on PATH)'
+    description: 'a Helm chart: a folder, an archive, oci://…, REPO/NAME, a name in --repo, or the file of a Flux, Argo CD or Helmfile release (needs helm on PATH)'
     required: false
   repo:
     description: 'the repository that has the chart'
@@ -85,7 +85,10 @@ inputs:
     description: 'one value of the chart, read from a file, one a line'
     required: false
   release-name:
-    description: 'name of the chart''s release (default: the last part of chart)'
+    description: 'name of the chart''s release; chooses among the releases of a file (default: the last part of chart)'
+    required: false
+  run-helmfile:
+    description: 'start helmfile for a templated Helmfile, which can run the repository''s commands (not in a plan file) (default: false; true for run and suite)'
     required: false
   only-redis:
     description: 'deploy only Redis and what it depends on, and leave out the rest of the application (default: false)'
@@ -273,6 +276,9 @@ inputs:
   keep:
     description: 'when to keep the set-up afterwards: always, on-failure, never (default: never)'
     required: false
+  base:
+    description: 'folder with a checkout of the base branch: pass without a run if Redis is unchanged; otherwise lint, run, and upgrade from the base'
+    required: false
   baseline:
     description: 'report folder, or a folder of several, to compare this run with; the step fails if it got worse'
     required: false
@@ -325,6 +331,10 @@ outputs:
     description: 'longest time without an acknowledged write at the LoadBalancer, ms; blank without load'
   summary-file:
     description: 'absolute path of the job summary''s text, report-dir/summary.md'
+  changed:
+    description: 'with base: false when Redis is unchanged and nothing ran, otherwise true'
+  upgrade-verdict:
+    description: 'with base: the verdict of the upgrade, or skipped'
 # end of the generated part
 runs:
   using: node24

@@ -1,35 +1,38 @@
-# Copy to .github/workflows/. Like pull-request.yml without the failover: deploys the Redis manifests
-# of the base branch and rolls out those of the pull request under load. Replace org/redis-k8s-chaos
-# and its SHA by those of the release you use.
+# Copy to .github/workflows/. Deploys the Redis manifests of the base branch and rolls out those of
+# the pull request under load. Replace org/redis-k8s-chaos and its SHA by those of the release you use.
+# Its path filter keeps it from being a required check; pull-request.yml can be one.
 name: redis-upgrade
-# No path filter: a required check whose workflow is skipped stays pending.
 on:
   pull_request:
-  merge_group:
+    paths:
+      - deploy/redis/**
+      - .github/workflows/redis-upgrade.yml
 permissions:
   contents: read
 concurrency:
   group: redis-upgrade-${{ github.ref }}
   cancel-in-progress: true
 jobs:
-  redis-upgrade:
+  upgrade:
     runs-on: ubuntu-latest
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
+          ref: ${{ github.event.pull_request.base.sha }}
+          path: base
           persist-credentials: false
+      # Without a ref this is the pull request's head merged into the base branch.
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
-          ref: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_ref }}
-          path: .redis-chaos-base
+          path: head
           persist-credentials: false
       - id: chaos
         uses: org/redis-k8s-chaos@0123456789abcdef0123456789abcdef01234567 # v1
         with:
           fault: upgrade
-          manifests: deploy/redis
-          base: .redis-chaos-base
+          manifests: base/deploy/redis
+          to-manifests: head/deploy/redis
       - if: always()
         uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:

@@ -51,6 +51,10 @@ export const actionInputs: readonly ActionInput[] = [
   own('plan', 'plan file; the inputs below override it'),
   ...planInputs,
   own(
+    'base',
+    'folder with a checkout of the base branch: pass without a run if Redis is unchanged; otherwise lint, run, and upgrade from the base',
+  ),
+  own(
     'baseline',
     'report folder, or a folder of several, to compare this run with; the step fails if it got worse',
   ),

@@ -10,6 +10,8 @@ import { actionInputs } from './input-table.ts';
 /** The inputs of the Action, parsed. */
 export interface ActionInputs {
   readonly planPath: string | null;
+  /** A checkout of the branch that a pull request is to be merged into. */
+  readonly base: string | null;
   /** A report folder, or a folder of several, to compare this run with. */
   readonly baseline: string | null;
   readonly source: PlanSource;
@@ -46,10 +48,12 @@ export function readInputs(): ActionInputs {
   const verifyFix = switchInput('verify-fix', given('verify-fix'), false);
   if (verifyFix && (lint || isSuite))
     throw new UsageError('input verify-fix: it is for a single run, not for lint or a suite');
+  if (given('base') !== null && (lint || isSuite))
+    throw new UsageError('input base: it is for a single run, not for lint or a suite');
   const trend = core.getMultilineInput('trend').filter((line) => line !== '');
   const ignored =
     options.find(({ id }) => id !== 'reportDir')?.label.replace('input ', '') ??
-    ['plan', 'baseline'].find(given) ??
+    ['plan', 'base', 'baseline'].find(given) ??
     (lint ? 'lint' : isSuite ? 'suite' : verifyFix ? 'verify-fix' : null);
   if (trend.length > 0 && ignored !== null) {
     throw new UsageError(`input ${ignored}: trend only reads reports; give the run its own step`);
@@ -61,6 +65,7 @@ export function readInputs(): ActionInputs {
     lint,
     sarif: given('sarif'),
     planPath: given('plan'),
+    base: given('base'),
     baseline: given('baseline'),
     source: readPlanOptions(options),
     failOn: parseFailOn('input fail-on', given('fail-on') ?? 'failure'),
@@ -87,6 +92,11 @@ function suiteInputs(
     (given('baseline') === null ? null : 'input baseline');
   if (ignored !== null) throw new UsageError(`${ignored}: it is for a single run, not a suite`);
   return parseSelection('input ', { only, budget });
+}
+
+/** An input as the workflow gave it. */
+export function inputLines(name: string): readonly string[] {
+  return core.getMultilineInput(name);
 }
 
 function switchInput(name: string, text: string | null, absent: boolean): boolean {

@@ -17,6 +17,8 @@ export const actionOutputs = {
   'outage-ms':
     'longest time without an acknowledged write at the LoadBalancer, ms; blank without load',
   'summary-file': "absolute path of the job summary's text, report-dir/summary.md",
+  changed: 'with base: false when Redis is unchanged and nothing ran, otherwise true',
+  'upgrade-verdict': 'with base: the verdict of the upgrade, or skipped',
 } as const;
 
 type ActionOutputs = Readonly<Record<keyof typeof actionOutputs, string>>;
@@ -34,7 +36,7 @@ export function reportOutputs(
   report: Report,
   reportDir: string,
   summaryFile: string,
-): ActionOutputs {
+): Omit<ActionOutputs, 'changed' | 'upgrade-verdict'> {
   return {
     verdict: report.verdict,
     seed: String(report.run.seed),

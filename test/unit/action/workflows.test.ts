@@ -8,6 +8,7 @@ import { parse } from 'yaml';
 import { tiers } from '../../../scripts/test-tiers.ts';
 import { actionInputs } from '../../../src/action/input-table.ts';
 import { actionOutputs } from '../../../src/action/outputs.ts';
+import { requiredCheck, workflowText } from '../../../src/cli/init/workflow-file.ts';
 
 /**
  * Goal: the workflows that people copy, and our own, are right and safe. Method: actionlint, and what
@@ -134,7 +135,7 @@ describe('the check', () => {
     ['an expression', 'steps.chaos.outputs', 'stepz.chaos.outputs', /undefined variable "stepz"/],
     ['a tag for a pin', '@de0fac2e4500dabe0009e67214ff5f5447ce83dd #', '@v6 #', /not pinned/],
     ['a permission', 'contents: read', 'contents: write', /more than needed/],
-    ['no deadline', '    timeout-minutes: 20\n', '', /no timeout-minutes/],
+    ['no deadline', '    timeout-minutes: 40\n', '', /no timeout-minutes/],
     ['an input', 'manifests: deploy', 'manifest: deploy', /no such input: manifest/],
     ['an output', 'outputs.report-dir', 'outputs.report', /no such output: report/],
   ];
@@ -225,4 +226,35 @@ test('the example in docs/action.md is right too', () => {
   const [, text = ''] = /```yaml\n(name: [\s\S]*?)```/.exec(read('docs/action.md')) ?? [];
   expect(text).toContain('redis-k8s-chaos@');
   expect(complaints('example.yml', text)).toEqual([]);
+});
+
+describe('the workflow that init writes', () => {
+  const action = `org/redis-k8s-chaos@${'a'.repeat(40)}`;
+  const plans = ['prod', '1.0'].map((name) => ({ name, path: `.github/redis-chaos/${name}.yaml` }));
+
+  test.each([1, 2])('for %i plans is valid, and always starts the required check', (count) => {
+    const text = workflowText(action, plans.slice(0, count));
+    const { on, jobs } = parse(text);
+    expect(complaints('written.yml', text)).toEqual([`not pinned to a commit: uses: ${action}`]);
+    expect(on).toEqual({ pull_request: null, merge_group: null });
+    expect(jobs[requiredCheck].if).toBe(count === 1 ? undefined : 'always()');
+  });
+
+  test('runs each plan, and its gate fails unless all passed', () => {
+    const { jobs } = parse(workflowText(action, plans));
+    expect(jobs.plan.strategy.matrix.include).toEqual(
+      plans.map(({ name, path }) => ({ name, plan: path })),
+    );
+    const { needs, steps } = jobs[requiredCheck];
+    expect(needs).toBe('plan');
+    const gate = (RESULT: string) => () =>
+      execFileSync('/bin/sh', ['-ec', steps[0].run], { env: { RESULT } });
+    expect(gate('success')).not.toThrow();
+    for (const result of ['failure', 'cancelled', 'skipped']) expect(gate(result)).toThrow();
+  });
+
+  test('refuses a path that GitHub would evaluate', () => {
+    const path = ['$', '{{ github.token }}.yaml'].join('');
+    expect(() => workflowText(action, [{ name: 'a', path }])).toThrow(/cannot name the plan/);
+  });
 });

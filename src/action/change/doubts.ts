@@ -1,0 +1,85 @@
+/** Why a pull request may change a run although the plan and the set-up look the same. */
+import { glob, readFile } from 'node:fs/promises';
+import { isAbsolute, join, normalize } from 'node:path';
+import type { Plan } from '../../model/plan.ts';
+import { pathKind } from '../../platform/files.ts';
+import { actionInputs } from '../input-table.ts';
+import { inputLines } from '../inputs.ts';
+import { commitOf } from './base-checkout.ts';
+import { certificateFiles, filesSet } from './setup-digest.ts';
+
+/** Why the two checkouts cannot be compared at all; null when they can. */
+export async function comparisonObstacle(
+  base: string,
+  planPath: string | null,
+  plan: Plan,
+  signal: AbortSignal,
+): Promise<string | null> {
+  if (plan.setup.existing) return 'an existing set-up has no files to compare';
+  const outside = [...(planPath === null ? [] : [planPath]), ...pathsOf(plan)].find(isOutside);
+  if (outside !== undefined) {
+    return `${outside} is no relative path within the repository, so it cannot be read from the base`;
+  }
+  const commit = await commitOf('.', signal);
+  return commit !== null && commit === (await commitOf(base, signal))
+    ? `both checkouts are of commit ${commit.slice(0, 12)}, so there is no change to judge`
+    : null;
+}
+
+/** The first reason to run although the plan and the set-up are unchanged; null without one. */
+export async function doubtAbout(base: string, plan: Plan): Promise<string | null> {
+  if (process.env.GITHUB_EVENT_NAME === 'pull_request_target') {
+    return 'on pull_request_target the checkout may not have the changes of the pull request';
+  }
+  if (plan.provider.loadImages.length > 0) return 'a local image may be built from the changes';
+  if (plan.setup.steps?.some(({ command }) => command !== undefined)) {
+    return 'a command among the steps may read any file';
+  }
+  const [ours, theirs] = [await workflowFiles('.'), await workflowFiles(base)];
+  const changed = [...ours.keys(), ...theirs.keys()].find(
+    (file) => ours.get(file) !== theirs.get(file),
+  );
+  if (changed !== undefined) return `${changed} changes`;
+  const computed = computedInput([...ours.values()].join('\n'));
+  return computed === null
+    ? null
+    : `input ${computed} is not spelled out in the workflow, so it may differ for the base`;
+}
+
+function pathsOf({ setup }: Plan): readonly string[] {
+  const ofSources = [setup, ...(setup.steps ?? [])].flatMap((source) => [
+    ...(source.manifests?.split('\n') ?? []),
+    ...(source.chart ? [source.chart] : []),
+    ...(source.repo?.startsWith('file://') ? [source.repo.slice('file://'.length)] : []),
+    ...(source.values ?? []),
+    ...filesSet(source.setFile),
+  ]);
+  return [...ofSources, ...certificateFiles(setup)];
+}
+
+function isOutside(path: string): boolean {
+  return path === '-' || isAbsolute(path) || normalize(path).split('/')[0] === '..';
+}
+
+/** The texts of the running workflow, and of the workflows and actions that may lead to this step. */
+async function workflowFiles(root: string): Promise<ReadonlyMap<string, string>> {
+  const running = /\.github\/workflows\/[^@]+/.exec(process.env.GITHUB_WORKFLOW_REF ?? '')?.[0];
+  const texts = new Map<string, string>();
+  for await (const file of glob('.github/{workflows,actions}/**/*.{yml,yaml}', { cwd: root })) {
+    if ((await pathKind(join(root, file))) !== 'file') continue;
+    const text = await readFile(join(root, file), 'utf8');
+    const matters = running === undefined || file === running || /redis-(k8s-)?chaos/.test(text);
+    if (matters) texts.set(file, text);
+  }
+  return texts;
+}
+
+/** An input such as an image that is tagged with the commit; both sides are read with its value. */
+function computedInput(workflows: string): string | null {
+  const computed = actionInputs.find(
+    ({ name, plan }) =>
+      (name === 'plan' || (plan !== null && plan !== 'seed' && plan !== 'reportDir')) &&
+      inputLines(name).some((line) => !workflows.includes(line)),
+  );
+  return computed?.name ?? null;
+}

@@ -1,0 +1,120 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { withoutReplaced } from '../../kube/helm/chart-values.ts';
+import { releaseName } from '../../kube/render/chart.ts';
+import { UsageError } from '../../model/errors.ts';
+import { upgradeFault } from '../../model/fault.ts';
+import { isShipped, type Plan } from '../../model/plan.ts';
+import { allowingHelmfile, isReleaseFile } from '../../model/release-file.ts';
+import { planField } from '../../plan/fields.ts';
+import type { PlanSource } from '../../plan/plan-source.ts';
+import type { PlanFieldId, PlanValues } from '../../plan/plan-values.ts';
+import { appliesToSuite } from '../../plan/suite-fields.ts';
+import { pathKind } from '../../platform/files.ts';
+import { checkPlan } from '../../run/check-plan.ts';
+import { planFrom } from '../../run/setup/plan-from.ts';
+import { defaultProvider } from '../input-table.ts';
+import { filesSet } from './setup-digest.ts';
+
+export interface UpgradeSides {
+  readonly base: string;
+  /** With paths from the base's root. */
+  readonly from: Plan;
+  readonly to: Plan;
+  /** The plan file and the inputs that gave `to`. */
+  readonly settings: PlanSource;
+}
+
+/** An upgrade has one value of each of these for both of its set-ups. */
+const sharedIds = ['repo', 'setString', 'setFile', 'releaseName', 'namespace', 'images'] as const;
+
+/**
+ * The plan that deploys the base's set-up and rolls out the pull request's, with the load and the
+ * limits of the pull request's plan.
+ * @returns why the upgrade is refused, instead
+ */
+export async function upgradeFromBase(
+  sides: UpgradeSides,
+  signal: AbortSignal,
+): Promise<Plan | string> {
+  const { to, settings } = sides;
+  const obstacle = await obstacleTo(sides);
+  if (obstacle !== null) return obstacle;
+  const given = {
+    ...Object.fromEntries(
+      Object.entries(settings.values).filter(([id]) => appliesToSuite(id as PlanFieldId)),
+    ),
+    ...(await sourceValues(sides)),
+    fault: upgradeFault,
+    seed: to.seed,
+    keep: to.keep,
+    reportDir: join(to.reportDir, upgradeFault),
+  };
+  const values: PlanValues = Object.fromEntries(
+    Object.entries(given).filter(([, value]) => value !== undefined),
+  );
+  try {
+    const plan = await planFrom(null, { values, origins: settings.origins }, defaultProvider);
+    await checkPlan(allowingHelmfile(plan), signal);
+    return plan;
+  } catch (error) {
+    if (error instanceof UsageError) return error.message;
+    throw error;
+  }
+}
+
+/** A difference that the `to-*` settings cannot express, so that another upgrade would be tested. */
+async function obstacleTo({ base, from, to }: UpgradeSides): Promise<string | null> {
+  if (to.faults.assertOnly) return 'an assert-only plan changes nothing';
+  const [old, next] = [from.setup, to.setup];
+  if (isShipped(old) || isShipped(next)) return 'one of the two set-ups is a shipped one';
+  if (!old.chart !== !next.chart || !old.manifests !== !next.manifests) {
+    return 'the set-up moves between manifests and a chart';
+  }
+  const differing = sharedIds.find(
+    (id) => !isDeepStrictEqual(planField(id).of(from), planField(id).of(to)),
+  );
+  if (differing) return `an upgrade cannot change ${planField(differing).path}`;
+  if (next.repo?.startsWith('file://'))
+    return 'an upgrade has one file:// repository for both sides';
+  if (withoutReplaced(old.set ?? [], next.set ?? []).length > 0) {
+    return 'an upgrade cannot take a value out of setup.set';
+  }
+  if (old.chartVersion !== undefined && next.chartVersion === undefined) {
+    return 'an upgrade cannot take setup.chartVersion out';
+  }
+  for (const file of filesSet(next.setFile)) {
+    const before = await readFile(join(base, file));
+    if (!before.equals(await readFile(file)))
+      return `an upgrade cannot change the set-file ${file}`;
+  }
+  return null;
+}
+
+/** An undefined value takes the pull request's setting out of the first set-up. */
+async function sourceValues({ base, from, to }: UpgradeSides): Promise<Record<string, unknown>> {
+  const [old, next] = [from.setup, to.setup];
+  const inBase = (path: string): string => join(base, path);
+  const manifests = {
+    manifests: old.manifests?.split('\n').map(inBase).join('\n'),
+    toManifests: next.manifests ?? undefined,
+  };
+  if (old.chart === null || next.chart === null) return manifests;
+  const isDeclared = isReleaseFile(old.chart);
+  const isLocal =
+    isDeclared || (old.repo === undefined && (await pathKind(inBase(old.chart))) !== 'missing');
+  return {
+    ...manifests,
+    chart: isLocal ? inBase(old.chart) : old.chart,
+    toChart: next.chart,
+    chartVersion: old.chartVersion,
+    toChartVersion: next.chartVersion,
+    values: old.values.map(inBase),
+    toValues: next.values,
+    set: old.set,
+    toSet: isDeepStrictEqual(old.set, next.set) ? undefined : next.set,
+    // Otherwise a chart at the root would be named after the base's folder.
+    releaseName: old.releaseName ?? (isDeclared ? undefined : releaseName(old.chart)),
+  };
+}

@@ -1,0 +1,132 @@
+import { join, resolve } from 'node:path';
+import * as core from '@actions/core';
+import type { Plan } from '../model/plan.ts';
+import type { Report } from '../model/report.ts';
+import type { Verdict } from '../model/verdict.ts';
+import { systemClock } from '../platform/clock.ts';
+import { stateDir } from '../platform/state-dir.ts';
+import { summaryText } from '../report/summary-text.ts';
+import { launch, newRunId } from '../run/launch.ts';
+import { isInterrupted } from '../run/run.ts';
+import { journalDir } from '../run/undo/journal.ts';
+import { annotate, annotationsOf, runAnnotations } from './annotations.ts';
+import { heldAgainst } from './baseline.ts';
+import type { ActionInputs } from './inputs.ts';
+import { placesIn } from './manifest-place.ts';
+import { earlyOutputs, reportOutputs, setOutputs } from './outputs.ts';
+import { logRunnerPrograms } from './runner-programs.ts';
+import { saveRun, saveVerdict } from './state.ts';
+import { logAnnotation, logText, openStepLog } from './step-log.ts';
+import { suiteStep } from './suite-step.ts';
+import { publishSummary } from './summary.ts';
+
+export interface StepResult {
+  readonly outcome: 'success' | 'failure';
+  readonly verdict: Verdict;
+}
+
+/** What differs for the second run of a step. */
+export interface FollowUp {
+  /** True for a report that the caller explains, and that is not to be annotated or summarised. */
+  isSetAside(report: Report): boolean;
+}
+
+/**
+ * One run or suite, with its outputs, summary and annotations. A follow-up leaves the outputs of
+ * the first run as they are.
+ */
+export async function runStep(
+  plan: Plan,
+  { failOn, failOnInconclusive, baseline, suite, verifyFix }: ActionInputs,
+  signal: AbortSignal,
+  followUp?: FollowUp,
+): Promise<StepResult> {
+  const startUs = systemClock.nowUs();
+  const runId = newRunId();
+  const keptIn = actionStateDir();
+  const reportDir = resolve(plan.reportDir);
+  saveRun({ runId, journalDir: journalDir(keptIn), keep: suite ? 'never' : plan.keep });
+  if (!followUp) {
+    setOutputs(earlyOutputs(plan.seed, reportDir));
+    maskPassword(plan);
+    await logRunnerPrograms(plan, signal);
+  }
+
+  const progress = openStepLog(() => (systemClock.nowUs() - startUs) / 1000);
+  try {
+    if (suite !== null) {
+      const options = { ...suite, suiteId: runId, stateDir: keptIn, progress, signal };
+      const report = await suiteStep(plan, options);
+      const concluded = conclude({ ...report, run: report.suite }, failOnInconclusive);
+      const tolerated = failOn !== 'warning' || hasNoWarnings(report);
+      return { outcome: tolerated ? concluded : 'failure', verdict: report.verdict };
+    }
+    const { report, lastTime, failure } = await launch(plan, {
+      ...{ runId, stateDir: keptIn, progress, signal, baseline, verifyFix },
+      // The first run has cleaned up by then, so `post` looks after the second.
+      onSecondRun: (id) => saveRun({ runId: id, journalDir: journalDir(keptIn), keep: 'never' }),
+    });
+    progress.end();
+    const verdict = failure === null ? report.verdict : 'error';
+    if (!isInterrupted(failure)) saveVerdict(verdict);
+    const summaryFile = join(reportDir, 'summary.md');
+    if (!followUp) setOutputs({ ...reportOutputs(report, reportDir, summaryFile), verdict });
+    logText(summaryText(report, plan.reportDir, lastTime));
+    if (failure === null && followUp?.isSetAside(report)) return { outcome: 'success', verdict };
+    await publishSummary(summaryFile);
+    // First, because the runner shows only so many.
+    annotate(runAnnotations(report));
+    annotate(annotationsOf(report.checks, await placesIn(plan, report), report.warnings));
+    if (failure !== null) throw failure;
+    const concluded = conclude(report, failOnInconclusive);
+    const held = baseline === null || (await heldAgainst(baseline, reportDir));
+    const tolerated = failOn !== 'warning' || hasNoWarnings(report);
+    return { outcome: held && tolerated ? concluded : 'failure', verdict };
+  } finally {
+    progress.end();
+  }
+}
+
+/** Says in one line why the step failed; the checks have annotations of their own. */
+function conclude(
+  report: Pick<Report, 'verdict' | 'reasons'> & { readonly run: Pick<Report['run'], 'seed'> },
+  failOnInconclusive: boolean,
+): 'success' | 'failure' {
+  const { verdict, run: of } = report;
+  if (verdict === 'pass') return 'success';
+  const line = `${report.reasons[0] ?? 'the report has the details'} (seed ${of.seed})`;
+  const title = `redis-k8s-chaos: ${verdict}`;
+  if (verdict === 'inconclusive' && !failOnInconclusive) {
+    logAnnotation('warning', line, { title });
+    return 'success';
+  }
+  logAnnotation('error', line, { title });
+  return 'failure';
+}
+
+/** Says in one line which warnings fail the step. */
+function hasNoWarnings({ warnings = [] }: Pick<Report, 'warnings'>): boolean {
+  if (warnings.length === 0) return true;
+  const ids = warnings.map(({ id }) => id).join(', ');
+  logAnnotation('error', `fail-on is warning, and the report has warnings: ${ids}`, {
+    title: 'redis-k8s-chaos: warnings',
+  });
+  return false;
+}
+
+/**
+ * The journal and the kubeconfigs are in the job's temporary folder: `post` of the same job
+ * finishes what the journal holds, and the runner empties the folder afterwards.
+ */
+function actionStateDir(): string {
+  const temp = process.env.RUNNER_TEMP;
+  return temp ? join(temp, 'redis-k8s-chaos') : stateDir();
+}
+
+/** A password from the environment is not always a GitHub secret, so it is masked here. */
+export function maskPassword({ setup }: Plan): void {
+  for (const auth of [setup.auth, setup.sentinelAuth]) {
+    const password = auth?.kind === 'env' ? process.env[auth.variable] : undefined;
+    if (password) core.setSecret(password);
+  }
+}

@@ -1,0 +1,76 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { vi } from 'vitest';
+import { changeStep } from '../../../src/action/change/change-step.ts';
+import { readInputs } from '../../../src/action/inputs.ts';
+import type { Plan } from '../../../src/model/plan.ts';
+import type { Report } from '../../../src/model/report.ts';
+import { planFrom } from '../../../src/run/setup/plan-from.ts';
+import { reportOf } from './report.ts';
+import { openRunner } from './runner.ts';
+
+/** Null removes a file. */
+export type Files = Readonly<Record<string, string | null>>;
+
+export const base = '.redis-chaos-base';
+export const workflow = '.github/workflows/redis-chaos.yml';
+export const redis = readFileSync(
+  join(import.meta.dirname, '../../fixtures/upgrade/standalone.yaml'),
+  'utf8',
+);
+
+interface Options {
+  readonly inputs?: Readonly<Record<string, string>>;
+  /** What the runs end with, in order; by default they pass. */
+  readonly reports?: readonly Report[];
+}
+
+/** Does the step on shallow checkouts of two commits, and records its runs in place of making them. */
+export async function pullRequest(before: Files, changes: Files, options: Options = {}) {
+  using runner = openRunner();
+  const [origin, workspace] = [join(runner.dir, 'origin'), join(runner.dir, 'workspace')];
+  const identity = ['-c', 'user.name=test', '-c', 'user.email=test@example.com'];
+  const env = { PATH: process.env.PATH, GIT_CONFIG_GLOBAL: '/dev/null' };
+  const git = (...args: string[]) =>
+    execFileSync('git', [...identity, ...args], { cwd: origin, env, stdio: 'pipe' });
+  const commit = (files: Files) => {
+    for (const [name, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(origin, name)), { recursive: true });
+      if (text === null) rmSync(join(origin, name));
+      else writeFileSync(join(origin, name), text);
+    }
+    git('add', '-A');
+    git('commit', '-m', 'change');
+  };
+  mkdirSync(origin);
+  git('init', '-b', 'main');
+  commit({ [workflow]: 'plan: plan.yaml\n', ...before });
+  git('checkout', '-b', 'pull');
+  if (Object.keys(changes).length > 0) commit(changes);
+  git('clone', '--depth=1', '-b', 'pull', `file://${origin}`, workspace);
+  git('clone', '--depth=1', '-b', 'main', `file://${origin}`, join(workspace, base));
+
+  vi.stubEnv('GITHUB_EVENT_NAME', 'pull_request');
+  vi.stubEnv('GITHUB_WORKFLOW_REF', `org/shop/${workflow}@refs/pull/1/merge`);
+  runner.with({ plan: 'plan.yaml', base, ...options.inputs });
+  const runs: Plan[] = [];
+  const cwd = process.cwd();
+  process.chdir(workspace);
+  try {
+    const inputs = readInputs();
+    const plan = await planFrom(inputs.planPath, inputs.source, 'kind');
+    const { signal } = new AbortController();
+    const outcome = await changeStep(inputs.base ?? '', plan, inputs, signal, async (...args) => {
+      const [one, , , followUp] = args;
+      const report = options.reports?.[runs.length] ?? reportOf();
+      runs.push(one);
+      const passes = followUp?.isSetAside(report) || report.verdict === 'pass';
+      return { outcome: passes ? 'success' : 'failure', verdict: report.verdict };
+    });
+    const faults = runs.map((one) => one.faults.name);
+    return { outcome, runs, faults, log: runner.log(), outputs: runner.values('GITHUB_OUTPUT') };
+  } finally {
+    process.chdir(cwd);
+  }
+}
