@@ -19,6 +19,7 @@ import { hideChartSecrets } from '../run/evidence/chart-secrets.ts';
 import { redactor } from '../run/evidence/redact.ts';
 import { secretsOf } from '../run/evidence/secrets.ts';
 import { releaseRemarks } from '../run/setup/chart/render-plan-chart.ts';
+import { requireConfigMaps } from '../run/setup/login/secret-references.ts';
 import { planFrom, readPlan } from '../run/setup/plan-from.ts';
 import { selectionRemarks } from '../run/setup/select/plan-selection.ts';
 import { serverWorkloads } from '../run/setup/servers/workloads.ts';
@@ -68,12 +69,28 @@ export async function lint(
     unsupportedServers(objects).length === 0
       ? []
       : unsupportedRemarks(objects, serverWorkloads(objects, setup.selector).redis);
-  const notes = [...releaseRemarks(read), ...selectionRemarks(remarks), ...unsupported];
+  const notes = [
+    ...releaseRemarks(read),
+    ...selectionRemarks(remarks),
+    ...unsupported,
+    ...missingConfigMapNotes(plan, objects),
+  ];
   return {
     ...result,
     ...(notes.length > 0 && { notes }),
     ...(!isNamed && { isDefaultSource: true }),
   };
+}
+
+/** Only a note, because the namespace that these manifests are meant for may have it already. */
+function missingConfigMapNotes({ setup }: Plan, objects: readonly KubeObject[]): string[] {
+  try {
+    requireConfigMaps(objects, { steps: setup.steps, mayExist: false });
+    return [];
+  } catch (error) {
+    if (error instanceof UsageError) return [error.message];
+    throw error;
+  }
 }
 
 /** The plan without its provider and faults, whose demands do not apply where nothing runs. */
