@@ -3,7 +3,8 @@ import { formatMs } from '../model/duration.ts';
 import type { ClientFaultResult, ClientResult } from '../model/report.ts';
 import { escapedCell as cell } from './markdown.ts';
 import { plural } from './plural.ts';
-import { marks } from './summary-checks.ts';
+import { markdownTable, terminalTable } from './tables.ts';
+import { markedVerdict } from './verdict-marks.ts';
 
 /** The Clients table in words, for every format. Its text is not escaped. */
 export interface ClientTable {
@@ -97,18 +98,9 @@ function notesOf(client: ClientResult): readonly string[] {
 export function clientLines(clients: readonly ClientResult[] | undefined): readonly string[] {
   const table = clientTable(clients);
   if (table === null) return [];
-  const grid = [
-    ['client', 'result', ...table.heads],
-    ...table.rows.map(({ label, verdict, cells }) => [label, verdict, ...cells]),
-  ];
-  const width = (column: number) => Math.max(...grid.map((row) => row[column]?.length ?? 0));
+  const rows = table.rows.map(({ label, verdict, cells }) => [label, verdict, ...cells]);
   return [
-    ...grid.map((row) =>
-      row
-        .map((text, column) => text.padEnd(width(column)))
-        .join('  ')
-        .trimEnd(),
-    ),
+    ...terminalTable(['client', 'result', ...table.heads], rows),
     '',
     ...table.rows.flatMap(({ label, verdict, notes: [first, ...more] }) => [
       `${label}: ${first}`,
@@ -120,16 +112,16 @@ export function clientLines(clients: readonly ClientResult[] | undefined): reado
 export function clientsMarkdown(clients: readonly ClientResult[] | undefined): string {
   const table = clientTable(clients);
   if (table === null) return '';
-  const row = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
+  const rows = table.rows.map(({ label, verdict, cells }) => [
+    cell(label),
+    markedVerdict(verdict),
+    ...cells.map(cell),
+  ]);
   const heads = ['client', 'result', ...table.heads];
   return [
     `### ${clientsTitle}`,
     '',
-    row(heads.map(cell)),
-    `|${'---|'.repeat(heads.length)}`,
-    ...table.rows.map(({ label, verdict, cells }) =>
-      row([cell(label), marks[verdict], ...cells.map(cell)]),
-    ),
+    ...markdownTable(heads.map(cell), rows),
     '',
     ...table.rows.flatMap(({ label, notes: [first = '', ...more] }) => [
       `- **${cell(label)}**: ${cell(first)}`,

@@ -1,9 +1,9 @@
 import type { Finding } from '../model/finding.ts';
 import { escapedCell as cell, folded } from './markdown.ts';
 import { plural } from './plural.ts';
+import { markdownTable } from './tables.ts';
+import { markedVerdict } from './verdict-marks.ts';
 import { adjustmentLines } from './warning-text.ts';
-
-export const marks = { pass: '✅ pass', fail: '❌ fail', inconclusive: '❔ inconclusive' } as const;
 
 /** Lines of evidence of one check. */
 const maxLines = 40;
@@ -18,7 +18,7 @@ export function checksMarkdown(findings: readonly Finding[]): string {
     const { id, faultId, observed, expected } = finding;
     const name = several && faultId ? `${id} (${faultId})` : id;
     const text = [observed, ...adjustmentLines(finding)].map(cell).join('<br>');
-    return `| ${markOf(finding)} | ${cell(name)} | ${text} | ${cell(expected)} |`;
+    return [markOf(finding), cell(name), text, cell(expected)];
   });
   const evidence = others.flatMap(({ id, evidence }) =>
     evidence.length === 0
@@ -31,20 +31,20 @@ export function checksMarkdown(findings: readonly Finding[]): string {
   const passedRows = [...Map.groupBy(passed, ({ id }) => id)].map(([id, same]) => {
     const [first] = same;
     const observed = same.length === 1 ? first?.observed : `passed ${same.length} times`;
-    return `| ${marks.pass} | ${id} | ${cell(observed ?? '')} | ${cell(first?.expected ?? '')} |`;
+    return [markedVerdict('pass'), id, cell(observed ?? ''), cell(first?.expected ?? '')];
   });
   const count = `${plural(passed.length, 'check')} passed`;
   return [
     '### Checks',
-    ...(rows.length > 0 ? [[...head, ...rows].join('\n')] : []),
+    ...(rows.length > 0 ? [markdownTable(heads, rows).join('\n')] : []),
     ...evidence,
-    ...(passedRows.length > 0 ? [folded(count, [...head, ...passedRows])] : []),
+    ...(passedRows.length > 0 ? [folded(count, markdownTable(heads, passedRows))] : []),
   ].join('\n\n');
 }
 
-const head = ['| | check | observed | expected |', '|---|---|---|---|'];
+const heads = ['', 'check', 'observed', 'expected'];
 
 function markOf({ verdict, expectedRed, asPlanned }: Finding): string {
   if (expectedRed) return `⚪ expected failure (${asPlanned ? 'planned' : 'not claimed'})`;
-  return marks[verdict];
+  return markedVerdict(verdict);
 }

@@ -19,10 +19,12 @@ import { beyondTheRun } from './projection-text.ts';
 import type { RateSlices } from './rate-slices.ts';
 import { detailLines, detailsTitle, failoverLines } from './statistics-lines.ts';
 import { stopModeLines } from './stop-mode-lines.ts';
-import { checksMarkdown, marks } from './summary-checks.ts';
+import { checksMarkdown } from './summary-checks.ts';
+import { markdownTable } from './tables.ts';
 import { requestCounts } from './tally.ts';
 import { timeText } from './time-text.ts';
 import { signedText, sinceText, timelineRows } from './timeline-rows.ts';
+import { lossMark, markedVerdict, verdictMarks } from './verdict-marks.ts';
 import { warningsMarkdown } from './warning-text.ts';
 
 const maxLines = 40;
@@ -43,9 +45,8 @@ export function summaryMarkdown(
   report: Report,
   { rates, lastTime }: SummaryExtras = { rates: null, lastTime: null },
 ): string {
-  const loss = lossOfPass(report);
   const parts = [
-    `## ${loss === null ? verdictMarks[report.verdict] : `⚠️ Pass, ${loss}`}: ${cell(headline(report))}`,
+    `## ${verdictTitle(report)}: ${cell(headline(report))}`,
     answersMarkdown(answers(report, lastTime)),
     causes(report),
     patchMarkdown(report.patch),
@@ -82,12 +83,12 @@ function causes(report: Report): string {
   return [report.verdict === 'pass' ? '### Notes' : '### Why', '', ...shown, ...more].join('\n');
 }
 
-const verdictMarks = {
-  pass: '✅ Pass',
-  fail: '❌ Fail',
-  inconclusive: '❔ Inconclusive',
-  error: '💥 Error',
-} as const;
+function verdictTitle(report: Report): string {
+  const { verdict } = report;
+  const loss = lossOfPass(report);
+  if (loss !== null) return `${lossMark} Pass, ${loss}`;
+  return `${verdictMarks[verdict]} ${verdict.charAt(0).toUpperCase()}${verdict.slice(1)}`;
+}
 
 /** The chart of the most relevant fault; the others are folded. */
 function faultCharts({ faults }: Report): readonly string[] {
@@ -105,18 +106,17 @@ function timelines({ faults, operations }: Report): string {
 
 function timeline(fault: FaultRecord, entry: string): string {
   const { low, high } = predicted(fault);
-  const rows = timelineRows(fault, entry).map(
-    ({ what, atMs, sinceStopMs }) =>
-      `| ${what} | ${atMs === null ? '–' : formatMs(atMs)} | ${signedText(sinceStopMs)} |`,
-  );
+  const rows = timelineRows(fault, entry).map(({ what, atMs, sinceStopMs }) => [
+    what,
+    atMs === null ? '–' : formatMs(atMs),
+    signedText(sinceStopMs),
+  ]);
   return [
     `### ${fault.id}: ${fault.name} of ${cell(fault.target.pod)} (${modeName(fault)})`,
     '',
     `${cell(fault.target.pod)} was ${fault.target.role}${masteredShard(fault.target) === null ? '' : ` of ${cell(masteredShard(fault.target) ?? '')}`} at ${cell(fault.oldIp ?? 'an unknown address')}, and is now at ${cell(fault.newIp ?? 'no address')}.${low === null ? '' : ` Predicted promotion if it stays down: ${low} to ${high} after the exit.`}`,
     '',
-    `| event | in the run | ${sinceText(fault)} |`,
-    '|---|---|---|',
-    ...rows,
+    ...markdownTable(['event', 'in the run', sinceText(fault)], rows),
     '',
   ].join('\n');
 }
@@ -141,19 +141,26 @@ function stopModes({ beside }: Report): string {
 function failoverRows(faults: Report['faults']): readonly string[] {
   const between = (from: number | null, to: number | null) =>
     from === null || to === null ? '–' : formatMs(Math.max(0, to - from));
-  return [
-    '| | fault | target | outcome | promoted after | writes resumed after | verdict |',
-    '|---|---|---|---|---|---|---|',
-    ...faults.map((fault) => {
-      const { id, name, target, timeline, verdict, draws = [] } = fault;
-      const drawn = draws.map(({ of, among }) => `, chosen out of ${among.length} ${of}`).join('');
-      const targetText = `${target.pod}, ${targetRoleText(target)}${drawn}`;
-      const goneMs = silentFromMs(timeline);
-      const promoted = between(goneMs, timeline.promotedMs);
-      const served = between(goneMs, timeline.firstOkMs);
-      return `| ${id} | ${name} | ${cell(targetText)} | ${outcomeName(fault)} | ${promoted} | ${served} | ${verdict ? marks[verdict] : '–'} |`;
-    }),
+  const heads = [
+    '',
+    'fault',
+    'target',
+    'outcome',
+    'promoted after',
+    'writes resumed after',
+    'verdict',
   ];
+  const rows = faults.map((fault) => {
+    const { id, name, target, timeline, verdict, draws = [] } = fault;
+    const drawn = draws.map(({ of, among }) => `, chosen out of ${among.length} ${of}`).join('');
+    const targetText = `${target.pod}, ${targetRoleText(target)}${drawn}`;
+    const goneMs = silentFromMs(timeline);
+    const promoted = between(goneMs, timeline.promotedMs);
+    const served = between(goneMs, timeline.firstOkMs);
+    const mark = verdict ? markedVerdict(verdict) : '–';
+    return [id, name, cell(targetText), outcomeName(fault), promoted, served, mark];
+  });
+  return markdownTable(heads, rows);
 }
 
 function failovers({ statistics, faults }: Report): string {
@@ -179,13 +186,13 @@ function operations(report: Report): string {
     ...requestCounts(report),
     ...(o.jobs ? [] : [['final counter', o.finalCounter ?? '–'] as const]),
   ];
-  const row = (cells: readonly (string | number)[]) => `| ${cells.join(' | ')} |`;
   return [
     '### Requests',
     '',
-    row(columns.map(([title]) => title)),
-    `|${'---|'.repeat(columns.length)}`,
-    row(columns.map(([, value]) => value)),
+    ...markdownTable(
+      columns.map(([title]) => title),
+      [columns.map(([, value]) => value)],
+    ),
     '',
     `Latency of acknowledged requests: p50 ${us(o.latencyUs.p50)}, p95 ${us(o.latencyUs.p95)}, p99 ${us(o.latencyUs.p99)}, max ${us(o.latencyUs.max)}.`,
   ].join('\n');

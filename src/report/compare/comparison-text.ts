@@ -1,6 +1,8 @@
 import { formatMs } from '../../model/duration.ts';
 import { escapedCell } from '../markdown.ts';
+import { markdownTable, terminalTable } from '../tables.ts';
 import { tallyText } from '../tally.ts';
+import { verdictMarks } from '../verdict-marks.ts';
 import type { CheckChange, Comparison, FigureChange } from './compare.ts';
 import { figureNames } from './figures.ts';
 import type { SideBySide } from './side-by-side.ts';
@@ -28,44 +30,43 @@ export function comparisonText(comparison: Comparison): string {
 export function comparisonMarkdown(comparison: Comparison): string {
   const { figures, checks, differences } = comparison;
   const rows = [
-    ...figures.map(
-      (figure) =>
-        `| ${mark(figure)} | ${figureNames[figure.id]} | ${amountText(figure, 'base')} | ${amountText(figure, 'head')} | ${figure.limit === null ? '–' : amountText(figure, 'limit')} |`,
-    ),
-    ...checks.map(
-      (check) => `| ${mark(check)} | ${check.id} | ${check.base} | ${check.head} | – |`,
-    ),
+    ...figures.map((figure) => [
+      mark(figure),
+      figureNames[figure.id],
+      amountText(figure, 'base'),
+      amountText(figure, 'head'),
+      amountText(figure, 'limit'),
+    ]),
+    ...checks.map((check) => [mark(check), check.id, check.base, check.head, '–']),
   ];
   return [
     `### ${headlineOf(comparison)}`,
     '',
-    '| | | base | now | limit |',
-    '|---|---|---|---|---|',
-    ...rows,
-    ...(differences.length > 0 ? ['', ...differences.map((line) => `- ${plain(line)}`)] : []),
+    ...markdownTable(['', '', 'base', 'now', 'limit'], rows),
+    ...(differences.length > 0 ? ['', ...differences.map((line) => `- ${escapedCell(line)}`)] : []),
     '',
   ].join('\n');
 }
 
 /** Two set-ups for a terminal. A figure is that of the worst fault. */
 export function sideBySideText({ names, rows, caveats }: SideBySide): string {
-  const grid = [['', ...names], ...rows.map(({ label, cells }) => [label, ...cells])];
-  const width = (column: number) => Math.max(...grid.map((row) => row[column]?.length ?? 0));
-  const lines = grid.map((row) =>
-    `  ${row.map((text, at) => text.padEnd(width(at))).join('  ')}`.trimEnd(),
+  const lines = terminalTable(
+    ['', ...names],
+    rows.map(({ label, cells }) => [label, ...cells]),
+    '  ',
   );
   const notes = caveats.length > 0 ? ['', 'Not alike', ...caveats.map((line) => `  ${line}`)] : [];
   return ['Side by side', '', ...lines, ...notes, ''].join('\n');
 }
 
 export function sideBySideMarkdown({ names, rows, caveats }: SideBySide): string {
-  const row = (cells: readonly string[]) => `| ${cells.map(escapedCell).join(' | ')} |`;
   return [
     '### Side by side',
     '',
-    row(['', ...names]),
-    '|---|---|---|',
-    ...rows.map(({ label, cells }) => row([label, ...cells])),
+    ...markdownTable(
+      ['', ...names].map(escapedCell),
+      rows.map(({ label, cells }) => [label, ...cells].map(escapedCell)),
+    ),
     ...(caveats.length > 0
       ? ['', 'Not alike:', '', ...caveats.map((line) => `- ${escapedCell(line)}`)]
       : []),
@@ -86,7 +87,7 @@ function headlineOf({ regressed, runs, base, head, figures, checks }: Comparison
 }
 
 function mark({ regressed }: FigureChange | CheckChange): string {
-  return regressed ? '❌ worse' : '✅';
+  return regressed ? `${verdictMarks.fail} worse` : verdictMarks.pass;
 }
 
 function limitText(figure: FigureChange): string {
@@ -100,9 +101,4 @@ export function amountText(figure: FigureChange, which: 'base' | 'head' | 'limit
   if (figure.unit === 'ms') return formatMs(amount);
   const exact = which === 'limit' || !figure[`${which}AtLeast`];
   return tallyText({ count: Math.floor(amount), exact });
-}
-
-/** Versions come from the servers, so they must not act as Markdown. */
-function plain(text: string): string {
-  return text.replaceAll(/[\\|`*_[\]<>]/g, '\\$&').replaceAll(/[\r\n]+/g, ' ');
 }

@@ -3,12 +3,14 @@ import { verdictText } from '../losses.ts';
 import { escapedCell, folded, withinLimit } from '../markdown.ts';
 import { rtoText } from '../rto.ts';
 import { detailLines, detailsTitle, failoverLines } from '../statistics-lines.ts';
+import { markdownTable } from '../tables.ts';
 import { tallyText } from '../tally.ts';
+import { lossMark, markedVerdict, verdictMarks } from '../verdict-marks.ts';
 import { warningsMarkdown } from '../warning-text.ts';
 import type { MergedReport } from './merge.ts';
 import { lossOfPasses, mergedAnswers } from './merged-answers.ts';
 
-export const marks = { pass: '✅', fail: '❌', inconclusive: '❔', error: '💥' } as const;
+const runHeads = ['verdict', 'seed', 'provider', 'Redis', 'fault', 'write outage', 'lost', 'run'];
 
 const maxReasons = 40;
 
@@ -24,14 +26,20 @@ const listed = (line: string) => `- ${line}`;
 /** The result of the whole matrix, for a job summary or a comment on a pull request. */
 export function mergedMarkdown(merged: MergedReport): string {
   const { verdict, runs, reasons, statistics, operations: o } = merged;
-  const rows = runs.map(
-    (run) =>
-      `| ${marks[run.verdict]} ${run.verdict} | ${run.seed} | ${escapedCell(run.provider)} | ${escapedCell(run.redis)} | ${escapedCell(run.fault)} | ${run.rto ? rtoText(run.rto) : '–'} | ${lostText(run)} | ${run.id} |`,
-  );
+  const rows = runs.map((run) => [
+    markedVerdict(run.verdict),
+    run.seed,
+    escapedCell(run.provider),
+    escapedCell(run.redis),
+    escapedCell(run.fault),
+    run.rto ? rtoText(run.rto) : '–',
+    lostText(run),
+    run.id,
+  ]);
   const why = shownReasons(reasons).map((reason) => listed(escapedCell(reason)));
   const loss = lossOfPasses(merged);
   const parts = [
-    `## ${loss === null ? marks[verdict] : '⚠️'} ${verdictText(countsText(merged), loss)}`,
+    `## ${loss === null ? verdictMarks[verdict] : lossMark} ${verdictText(countsText(merged), loss)}`,
     answersMarkdown(mergedAnswers(merged)),
     why.length > 0 ? ['### Why', '', ...why].join('\n') : '',
     warningsMarkdown(merged.warnings),
@@ -44,13 +52,7 @@ export function mergedMarkdown(merged: MergedReport): string {
         ]
           .filter((part) => part !== '')
           .join('\n\n'),
-    [
-      '### Runs',
-      '',
-      '| verdict | seed | provider | Redis | fault | write outage | lost | run |',
-      '|---|---|---|---|---|---|---|---|',
-      ...rows,
-    ].join('\n'),
+    ['### Runs', '', ...markdownTable(runHeads, rows)].join('\n'),
     `${o.attempted} requests in total: ${o.ok} acknowledged, ${o.rejected} rejected, ${o.indeterminate} indeterminate; lost ${tallyText({ count: o.lost, exact: o.lostExact })}, applied twice ${tallyText({ count: o.duplicate, exact: o.duplicateExact })}, rejected but applied ${o.phantom}.`,
   ];
   return withinLimit(`${parts.filter((part) => part !== '').join('\n\n')}\n`, 'merged.json');

@@ -9,7 +9,9 @@ import { lostWritesText, verdictText } from '../losses.ts';
 import { escapedCell, withinLimit } from '../markdown.ts';
 import { rtoText } from '../rto.ts';
 import type { MarkedLine } from '../summary-text.ts';
+import { markdownTable, terminalTable } from '../tables.ts';
 import { tallyText } from '../tally.ts';
+import { lossMark, verdictMarks } from '../verdict-marks.ts';
 import { warningLines, warningsMarkdown } from '../warning-text.ts';
 import { isDeciding } from './suite.ts';
 
@@ -24,11 +26,9 @@ const outcomeNames: Readonly<Record<RowOutcome, string>> = {
   'over-budget': 'over budget',
   'not-run': 'not run',
 };
-const marks = { pass: '✅', fail: '❌', inconclusive: '❔', error: '💥' } as const;
-const lossMark = '⚠️';
 const notMeasured = 'not measured';
 
-const hasRun = ({ outcome }: SuiteRow) => outcome in marks;
+const hasRun = ({ outcome }: SuiteRow) => outcome in verdictMarks;
 const isExcused = (row: SuiteRow) => hasRun(row) && !isDeciding(row);
 const hasLoss = ({ figures }: SuiteRow) => Boolean(figures?.lost || figures?.otherKeysLost);
 
@@ -112,8 +112,7 @@ export function suiteLines(
   reportDir: string,
 ): readonly [MarkedLine, ...string[]] {
   const { rows, verdict } = report;
-  const cells = [heads, ...rows.map((row) => [row.id, outcomeText(row), ...figureCells(row)])];
-  const widths = heads.map((_, at) => Math.max(...cells.map((line) => line[at]?.length ?? 0)));
+  const cells = rows.map((row) => [row.id, outcomeText(row), ...figureCells(row)]);
   const notes = [
     ...remarks(report),
     ...rows.flatMap((row) =>
@@ -129,12 +128,7 @@ export function suiteLines(
     },
     ...contextLines(report),
     '',
-    ...cells.map((line) =>
-      line
-        .map((cell, at) => cell.padEnd(widths[at] ?? 0))
-        .join('  ')
-        .trimEnd(),
-    ),
+    ...terminalTable(heads, cells),
     ...(notes.length > 0 ? ['', ...notes] : []),
     ...warningLines(report.warnings),
     '',
@@ -151,24 +145,22 @@ export function suiteText(report: SuiteReport, reportDir: string): string {
 function markOf(row: SuiteRow): string {
   if (!hasRun(row) || isExcused(row)) return '';
   const isLossy = row.outcome === 'pass' && hasLoss(row);
-  return `${isLossy ? lossMark : marks[row.outcome as keyof typeof marks]} `;
+  return `${isLossy ? lossMark : verdictMarks[row.outcome as keyof typeof verdictMarks]} `;
 }
 
 /** For a job summary, where links into the folder would lead nowhere. */
 export function suiteMarkdown(report: SuiteReport): string {
-  const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
   const rows = report.rows.map((row) => {
     const detail = escapedCell(row.detail);
-    return line([row.id, `${markOf(row)}${outcomeText(row)}`, ...figureCells(row), detail]);
+    return [row.id, `${markOf(row)}${outcomeText(row)}`, ...figureCells(row), detail];
   });
-  const all = [...heads, 'Details'];
   const loss = lossText(report);
   const parts = [
     loss === null
-      ? `## ${marks[report.verdict]} ${countsText(report)}`
+      ? `## ${verdictMarks[report.verdict]} ${countsText(report)}`
       : `## ${lossMark} Pass, ${loss}: ${countsText(report)}`,
     ...remarks(report).map(escapedCell),
-    [line(all), line(all.map(() => '---')), ...rows].join('\n'),
+    markdownTable([...heads, 'Details'], rows).join('\n'),
     ...contextLines(report).map(escapedCell),
     warningsMarkdown(report.warnings),
   ];

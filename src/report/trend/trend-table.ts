@@ -1,6 +1,7 @@
 import { escapedCell, withinLimit } from '../markdown.ts';
-import { marks } from '../merge/merged-markdown.ts';
 import { plural } from '../plural.ts';
+import { markdownTable, terminalTable } from '../tables.ts';
+import { verdictMarks } from '../verdict-marks.ts';
 import { warningLines, warningsMarkdown } from '../warning-text.ts';
 import type { Night, Series, Trend } from './trend.ts';
 import {
@@ -46,18 +47,17 @@ const cutText = ({ series }: Trend, latest: number) =>
 /** One table of all series, for a job summary. */
 export function trendMarkdown(trend: Trend): string {
   const isSeveral = trend.series.length > 1;
-  const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
   const rows = trend.series.flatMap((series) =>
     shownNights(series, markdownNights).map((night) => {
       const bold = (text: string, isBold: boolean) => (isBold ? `**${text}**` : text);
       const moved = (id: string) => night.moves.some(({ figure }) => figure === id);
-      return line([
+      return [
         ...(isSeveral ? [escapedCell(series.label)] : []),
         bold(night.name, night.moves.length > 0),
-        `${marks[night.verdict]} ${bold(verdictText(night), moved('verdict'))}`,
+        `${verdictMarks[night.verdict]} ${bold(verdictText(night), moved('verdict'))}`,
         ...columns.map((id) => bold(figureText(night, id), moved(id))),
         nightNotes(night).map(escapedCell).join('<br>'),
-      ]);
+      ];
     }),
   );
   const all = isSeveral ? ['series', ...heads] : heads;
@@ -69,12 +69,12 @@ export function trendMarkdown(trend: Trend): string {
   const listed = (lines: readonly string[]) =>
     lines.map((one) => `- ${escapedCell(one)}`).join('\n');
   const parts = [
-    `## ${marks[trend.verdict]} ${escapedCell(headline(trend))}`,
+    `## ${verdictMarks[trend.verdict]} ${escapedCell(headline(trend))}`,
     latestText(trend),
     listed(findingLines(trend)),
     '### Nights',
     listed(about),
-    [line(all), line(all.map(() => '---')), ...rows].join('\n'),
+    markdownTable(all, rows).join('\n'),
     ...cutText(trend, markdownNights),
     ruleText(trend),
     warningsMarkdown(trend.warnings),
@@ -85,23 +85,17 @@ export function trendMarkdown(trend: Trend): string {
 /** For a terminal or a log; `quiet` leaves out the tables. */
 export function trendText(trend: Trend, reportDir: string, quiet = false): string {
   const tables = trend.series.flatMap((series) => {
-    const grid = [
-      heads,
-      ...shownNights(series, terminalNights).map((night) => [
-        night.name,
-        verdictText(night),
-        ...columns.map((id) => figureText(night, id)),
-        nightNotes(night).join('. '),
-      ]),
-    ];
-    const widths = heads.map((_, at) => Math.max(...grid.map((row) => row[at]?.length ?? 0)));
+    const rows = shownNights(series, terminalNights).map((night) => [
+      night.name,
+      verdictText(night),
+      ...columns.map((id) => figureText(night, id)),
+      nightNotes(night).join('. '),
+    ]);
     return [
       '',
       `${series.name}${series.claimed ? '' : ' (not claimed)'}`,
       ...[tooFewText(series) ?? []].flat().map((text) => `  ${text}`),
-      ...grid.map((row) =>
-        `  ${row.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join('  ')}`.trimEnd(),
-      ),
+      ...terminalTable(heads, rows, '  '),
     ];
   });
   return `${[

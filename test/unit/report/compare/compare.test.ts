@@ -217,5 +217,5 @@ test('as text and as Markdown: golden', () => {
   const markdown = comparisonMarkdown(comparison);
   expect(markdown).toContain('| ❌ worse | write outage (RTO) | 6.0s | 20.0s | 10.0s |');
   const newer = { ...base, environment: { ...base.environment, redis: '8|<b>' } };
-  expect(comparisonMarkdown(compareReports([base], newer, 20))).toContain('8\\|\\<b\\>');
+  expect(comparisonMarkdown(compareReports([base], newer, 20))).toContain('8\\|&lt;b&gt;');
 });
