@@ -1,6 +1,7 @@
 import { namespacesIn, type Server, serversOf, settingValue } from '../kube/server/server.ts';
 import { asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube-object.ts';
+import { hasLabels, serviceLabels } from '../model/label-selector.ts';
 
 /** A server with its relations to the other objects, which rules look up in constant time. */
 export interface Subject extends Server {
@@ -164,13 +165,12 @@ function linkSelectors(subjects: readonly Subject[], objects: readonly KubeObjec
     if (!isBudget && object.kind !== 'Service') continue;
     const { selector } = asMap(object.spec);
     // A budget's matchExpressions count as met, which can only silence a rule.
-    const wanted = Object.entries(asMap(isBudget ? asMap(selector).matchLabels : selector));
-    const [rarest] = wanted
+    const wanted = asMap(isBudget ? asMap(selector).matchLabels : serviceLabels(object));
+    const [rarest] = Object.entries(wanted)
       .map((label) => byLabel.get(label.join('=')) ?? [])
       .toSorted((a, b) => a.length - b.length);
     for (const subject of rarest?.map((one) => one.subject) ?? (isBudget ? subjects : [])) {
-      if (wanted.every(([key, value]) => subject.labels[key] === value))
-        subject.selectedBy.push(object);
+      if (hasLabels(subject.labels, wanted)) subject.selectedBy.push(object);
     }
   }
 }

@@ -1,4 +1,5 @@
 /** What a namespace holds, and which of it others would lose if the namespace were deleted. */
+
 import type { KubeConnection } from '../../kube/client/connection.ts';
 import { isNotFound, KubeApiError } from '../../kube/client/errors.ts';
 import { listObjects, listResource } from '../../kube/client/read.ts';
@@ -8,6 +9,7 @@ import { podTemplatePath } from '../../kube/pod-template.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
+import { hasLabels } from '../../model/label-selector.ts';
 import { claimTemplateOf } from './takeover.ts';
 
 export interface NamespaceContents {
@@ -176,7 +178,7 @@ function madeClaim(workload: KubeObject, { metadata }: KubeObject): boolean {
   const { matchLabels } = asMap(asMap(workload.spec).selector);
   const labels = { ...asMap(asMap(template.metadata).labels), ...asMap(matchLabels) };
   const isOlder = String(metadata.creationTimestamp) < String(workload.metadata.creationTimestamp);
-  return !isOlder && Object.entries(labels).every(([key, is]) => metadata.labels?.[key] === is);
+  return !isOlder && hasLabels(metadata.labels ?? {}, labels);
 }
 
 function writesTo({ metadata }: KubeObject): readonly JsonMap[] {

@@ -2,6 +2,7 @@
  * Kubernetes joins claims to pods by name, and pods to Services by label. So a set-up can take over
  * the data or the traffic of others although none of its objects has the name of theirs.
  */
+
 import type { KubeConnection } from '../../kube/client/connection.ts';
 import { listObjects } from '../../kube/client/read.ts';
 import { runLabel } from '../../kube/labels.ts';
@@ -9,6 +10,7 @@ import { podTemplatePath } from '../../kube/pod-template.ts';
 import { ForeignObjectError } from '../../model/errors.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
+import { serviceLabels, serviceSelects } from '../../model/label-selector.ts';
 import { waitFor } from '../../platform/wait.ts';
 import type { Ownership } from './ownership.ts';
 
@@ -63,7 +65,7 @@ export function takeovers(
   existing: readonly KubeObject[],
 ): readonly Takeover[] {
   const workloads = objects.filter((object) => podTemplatePath(object) !== null);
-  const services = objects.filter((object) => selectorOf(object) !== null);
+  const services = objects.filter((object) => serviceLabels(object) !== null);
   return existing.flatMap((foreign) =>
     workloads.flatMap((workload) => takeoverBy(workload, services, foreign) ?? []).slice(0, 1),
   );
@@ -80,14 +82,14 @@ function takeoverBy(
   const remedy = `${otherNamespace}, or other labels`;
   if (kind === 'Pod') {
     if (['Succeeded', 'Failed'].includes(String(asMap(status).phase))) return null;
-    const service = ownServices.find((one) => selects(one, metadata.labels ?? {}));
+    const service = ownServices.find((one) => serviceSelects(one, metadata.labels ?? {}));
     if (service === undefined) return null;
     return { foreign, effect: `the run's ${nameOf(service)} would send it traffic`, remedy };
   }
   // Our own Services tell of labels that the pods get later, such as their role.
-  const later = [{}, ...ownServices.map(selectorOf)];
-  const labels = podLabels(workload, selectorOf(foreign) ?? {});
-  if (!later.some((more) => selects(foreign, { ...more, ...labels }))) return null;
+  const later = [{}, ...ownServices.map(serviceLabels)];
+  const labels = podLabels(workload, serviceLabels(foreign) ?? {});
+  if (!later.some((more) => serviceSelects(foreign, { ...more, ...labels }))) return null;
   return { foreign, effect: `it would send its clients to pods of ${nameOf(workload)}`, remedy };
 }
 
@@ -162,21 +164,9 @@ function podLabels(workload: KubeObject, selector: JsonMap): JsonMap {
   return { ...labels, [podName]: `${workload.metadata.name}-${ordinal}`, [podIndex]: ordinal };
 }
 
-/** Null for what selects no pods: Kubernetes ignores the selector of an ExternalName Service. */
-function selectorOf({ kind, spec }: KubeObject): JsonMap | null {
-  const selector = asMap(asMap(spec).selector);
-  const isUsed = kind === 'Service' && asMap(spec).type !== 'ExternalName';
-  return isUsed && Object.keys(selector).length > 0 ? selector : null;
-}
-
-function selects(service: KubeObject, labels: JsonMap): boolean {
-  const selector = selectorOf(service);
-  return selector !== null && Object.entries(selector).every(([key, is]) => labels[key] === is);
-}
-
 /** Whether the workload's pods have some of the Service's labels, and none with another value. */
 function mayLeadTo(service: KubeObject, workload: KubeObject): boolean {
-  const selector = selectorOf(service) ?? {};
+  const selector = serviceLabels(service) ?? {};
   const labels = podLabels(workload, selector);
   const shared = Object.keys(selector).filter((key) => Object.hasOwn(labels, key));
   return shared.length > 0 && shared.every((key) => labels[key] === selector[key]);

@@ -1,5 +1,5 @@
-import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
+import { serviceSelects } from '../../model/label-selector.ts';
 import { type PodState, workloadOf } from '../../model/pod.ts';
 import type { NodeView } from '../../model/view.ts';
 import { liveServerPods, podUidOf, type WorldState } from '../../topology/state.ts';
@@ -132,11 +132,8 @@ function isWorkload(name: string): (object: KubeObject) => boolean {
     metadata.name === name && ['StatefulSet', 'Deployment', 'ReplicaSet', 'Pod'].includes(kind);
 }
 
-function selectsPod({ kind, spec }: KubeObject, { labels }: PodState): boolean {
-  const wanted = Object.entries(asMap(asMap(spec).selector));
-  return (
-    kind === 'Service' && wanted.length > 0 && wanted.every(([key, value]) => labels[key] === value)
-  );
+function selectsPod(service: KubeObject, { labels }: PodState): boolean {
+  return serviceSelects(service, labels);
 }
 
 function shareService(

@@ -1,7 +1,9 @@
 /** What an object needs, because it names it. */
+
 import { isCustomResource } from '../../../kube/scope.ts';
 import { asList, asMap, isMap, type JsonMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
+import { matchesSelector } from '../../../model/label-selector.ts';
 import { accountOf } from './accounts.ts';
 import { hasWord, podTexts } from './pod-texts.ts';
 import { groupOf, isWorkload, podSpecOf, type SourceIndex, textsIn } from './source-index.ts';
@@ -151,15 +153,11 @@ function ofOtherKinds(index: SourceIndex, object: KubeObject): readonly KubeObje
 }
 
 function aggregated(index: SourceIndex, role: KubeObject): readonly KubeObject[] {
-  const selectors = asList(asMap(role.aggregationRule).clusterRoleSelectors).map((selector) =>
-    Object.entries(asMap(asMap(selector).matchLabels)),
-  );
+  const selectors = asList(asMap(role.aggregationRule).clusterRoleSelectors);
   return index
     .ofKind(role, 'ClusterRole')
     .filter(({ metadata }) =>
-      selectors.some((wanted) =>
-        wanted.every(([key, value]) => asMap(metadata.labels)[key] === value),
-      ),
+      selectors.some((one) => matchesSelector(one, asMap(metadata.labels))),
     );
 }
 

@@ -1,12 +1,12 @@
 import { asList, asMap, type JsonMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
+import {
+  expressionsOf,
+  type Requirement,
+  satisfies,
+  serviceLabels,
+} from '../../../model/label-selector.ts';
 import { podLabelsOf, podSpecOf, type SourceIndex } from './source-index.ts';
-
-interface Requirement {
-  readonly key: string;
-  readonly operator: string;
-  readonly values: readonly string[];
-}
 
 const podNameLabel = 'statefulset.kubernetes.io/pod-name';
 /** Kubernetes adds these to a workload's pods. */
@@ -15,10 +15,9 @@ const builtInLabel =
 const roleWord = /role|master|primary|leader|replica|slave/i;
 
 /** A Service's selector as a label selector; null when it selects no pods. */
-export function serviceSelector({ spec }: KubeObject): JsonMap | null {
-  const { selector, type } = asMap(spec);
-  const isEmpty = Object.keys(asMap(selector)).length === 0;
-  return isEmpty || type === 'ExternalName' ? null : { matchLabels: selector };
+export function serviceSelector(service: KubeObject): JsonMap | null {
+  const matchLabels = serviceLabels(service);
+  return matchLabels && { matchLabels };
 }
 
 /**
@@ -36,7 +35,7 @@ export function selectedBy(
   return index.workloads.filter((workload) => {
     const labels = podLabelsOf(workload);
     const unmet = wanted.filter((one) => !isMet(one, workload));
-    const isRole = ({ key, values }: Requirement): boolean =>
+    const isRole = ({ key, values = [] }: Requirement): boolean =>
       key !== podNameLabel && roleWord.test([key, ...values].join(' '));
     const hasMatch = unmet.length < wanted.length;
     return (
@@ -87,24 +86,18 @@ export function declaredPorts(workload: KubeObject): readonly unknown[] {
 }
 
 function requirementsOf(selector: unknown): readonly Requirement[] {
-  const { matchLabels, matchExpressions } = asMap(selector);
+  const { matchLabels } = asMap(selector);
   return [
     ...Object.entries(asMap(matchLabels)).map(([key, value]) => ({
       key,
       operator: 'In',
       values: [String(value)],
     })),
-    ...asList(matchExpressions)
-      .map(asMap)
-      .map(({ key, operator, values }) => ({
-        key: String(key),
-        operator: String(operator),
-        values: asList(values).map(String),
-      })),
+    ...expressionsOf(selector),
   ];
 }
 
-function isMet({ key, operator, values }: Requirement, workload: KubeObject): boolean {
+function isMet({ key, operator, values = [] }: Requirement, workload: KubeObject): boolean {
   const isNegative = operator === 'NotIn' || operator === 'DoesNotExist';
   if (key === podNameLabel && !isNegative) {
     const isOwn = (pod: string): boolean => pod.replace(/-\d+$/, '') === workload.metadata.name;
@@ -114,7 +107,5 @@ function isMet({ key, operator, values }: Requirement, workload: KubeObject): bo
     return workload.kind === 'Job' && values.includes(workload.metadata.name);
   }
   if (builtInLabel.test(key)) return true;
-  const value = podLabelsOf(workload)[key];
-  const has = value !== undefined && (!operator.endsWith('In') || values.includes(String(value)));
-  return has !== isNegative;
+  return satisfies({ key, operator, values }, podLabelsOf(workload)[key]);
 }

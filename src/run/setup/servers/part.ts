@@ -5,6 +5,7 @@ import { UsageError } from '../../../model/errors.ts';
 import type { PodEvent } from '../../../model/event/kube.ts';
 import { changeAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
+import { hasLabels } from '../../../model/label-selector.ts';
 import { workloadOf } from '../../../model/pod.ts';
 import { redisContainer, runsServer, sentinelContainer } from './server-container.ts';
 
@@ -52,7 +53,7 @@ export function partOf(
       ? runsServer(pod)
       : selector === null
         ? redisContainer(pod, new Set(), servicePorts) !== null
-        : [...selector].every(([key, value]) => labels[key] === value) && !sentinelAlone(pod);
+        : hasLabels(labels, Object.fromEntries(selector)) && !sentinelAlone(pod);
   if (isRedis) return 'redis';
   return sentinelContainer(pod) === null ? 'other' : 'sentinel';
 }

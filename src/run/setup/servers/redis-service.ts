@@ -1,6 +1,7 @@
 import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { asMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
+import { serviceSelects } from '../../../model/label-selector.ts';
 import { isMasterServiceName } from '../../../rules/master-service.ts';
 import {
   type DeclaredServer,
@@ -202,17 +203,8 @@ export function portsOf({ kind, spec }: KubeObject): readonly ServiceEntry[] {
   return kind === 'Service' ? ((spec as ServiceSpec).ports ?? []) : [];
 }
 
-/** An ExternalName Service points to another host, even if it has a selector. */
-export function selects({ kind, spec }: KubeObject, workload: KubeObject): boolean {
-  if (kind !== 'Service') return false;
-  const { selector = {}, type } = (spec ?? {}) as ServiceSpec;
-  const labels = podOf(workload).metadata?.labels ?? {};
-  const wanted = Object.entries(selector);
-  return (
-    type !== 'ExternalName' &&
-    wanted.length > 0 &&
-    wanted.every(([key, value]) => labels[key] === value)
-  );
+export function selects(service: KubeObject, workload: KubeObject): boolean {
+  return serviceSelects(service, podOf(workload).metadata?.labels ?? {});
 }
 
 /** A headless Service resolves to the pods, so its `port` counts and not its `targetPort`. */

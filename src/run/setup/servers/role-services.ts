@@ -1,5 +1,6 @@
 import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
+import { serviceLabels, serviceSelects } from '../../../model/label-selector.ts';
 import { type PodState, workloadOf } from '../../../model/pod.ts';
 import { isMasterServiceName } from '../../../rules/master-service.ts';
 import { partOf, type ServerChoice } from './part.ts';
@@ -88,13 +89,12 @@ export function servicesByRuntimeLabel(
   objects: readonly KubeObject[],
   pods: readonly PodState[],
 ): ReadonlySet<string> {
-  const services = objects.filter(({ kind, spec }) => {
-    if (kind !== 'Service') return false;
-    const wanted = Object.entries(asMap(asMap(spec).selector));
+  const services = objects.filter((service) => {
+    const wanted = Object.entries(serviceLabels(service) ?? {});
     // With such a label the Service is bound to one pod or revision, whatever its role.
     if (wanted.some(([key]) => builtInLabels.has(key))) return false;
     return pods
-      .filter(({ labels }) => wanted.every(([key, value]) => labels[key] === value))
+      .filter(({ labels }) => serviceSelects(service, labels))
       .some((pod) => wanted.some(([key]) => isRoleLabel(key, pod, pods, objects)));
   });
   return new Set(services.map(({ metadata }) => metadata.name));

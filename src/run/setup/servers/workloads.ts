@@ -1,5 +1,6 @@
 import type { PodEvent } from '../../../model/event/kube.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
+import { hasLabels } from '../../../model/label-selector.ts';
 import type { Plan } from '../../../model/plan.ts';
 import {
   type DeclaredServer,
@@ -159,7 +160,7 @@ function chosenSentinels(
   if (selector === null || selector === 'named') return all;
   const chosen = all.filter((object) => {
     const labels = podOf(object)?.metadata?.labels ?? {};
-    return [...selector].every(([key, value]) => labels[key] === value);
+    return hasLabels(labels, Object.fromEntries(selector));
   });
   return chosen.length > 0 ? chosen : all.filter((object) => !isOfOthers(object));
 }

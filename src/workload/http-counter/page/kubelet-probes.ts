@@ -2,6 +2,7 @@ import { podTemplatePath } from '../../../kube/pod-template.ts';
 import type { PageProbe } from '../../../model/event/counter.ts';
 import { valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
+import { serviceSelects } from '../../../model/label-selector.ts';
 import type { ServicePort } from '../../service-ports.ts';
 
 interface Probe {
@@ -25,13 +26,11 @@ export function probesRequestingPage(
   port: ServicePort,
   path: string,
 ): readonly PageProbe[] {
-  const { selector = {} } = service.spec as { selector?: Readonly<Record<string, string>> };
   return objects.flatMap((object) => {
     const at = podTemplatePath(object);
     const template = at === null ? null : (valueAt(object, at) as KubeObject | undefined);
     const labels = template?.metadata?.labels ?? {};
-    const selected = Object.entries(selector).every(([key, value]) => labels[key] === value);
-    if (!template || !selected || Object.keys(selector).length === 0) return [];
+    if (!template || !serviceSelects(service, labels)) return [];
     const { containers = [] } = template.spec as { containers?: readonly Container[] };
     const { replicas = 1 } = object.spec as { replicas?: number };
     return containers.flatMap((container) =>

@@ -1,9 +1,9 @@
 import { InfrastructureError } from '../../../../model/errors.ts';
+import { matchesSelector } from '../../../../model/label-selector.ts';
 import type { EvictionAnswer } from '../../../provider.ts';
 import { isFinished, isReady, isTerminating, setStatus } from '../kubelet/pod-facts.ts';
 import type { AnyObject, DisruptionBudget } from '../store/objects.ts';
 import type { Pod } from '../store/pod-objects.ts';
-import { matchesSelector } from '../store/selectors.ts';
 import type { ObjectStore } from '../store/store.ts';
 import { deleteObject } from './deletion.ts';
 
@@ -87,9 +87,8 @@ function podsOf(store: ObjectStore, budget: DisruptionBudget): Pod[] {
   return store.list('Pod').filter((pod) => covers(budget, pod));
 }
 
-/** In policy/v1 an empty selector matches all pods and a missing one matches none. */
 function covers({ spec }: DisruptionBudget, pod: Pod): boolean {
-  return spec.selector !== undefined && matchesSelector(spec.selector, pod.metadata.labels);
+  return matchesSelector(spec.selector, pod.metadata.labels);
 }
 
 /** How many pods their controllers want; each controller counts once. */

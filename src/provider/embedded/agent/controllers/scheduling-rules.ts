@@ -1,6 +1,6 @@
+import { hasLabels, matchesSelector, satisfies } from '../../../../model/label-selector.ts';
 import type { KubeNode, Taint } from '../store/objects.ts';
 import type { PodSpec } from '../store/pod-objects.ts';
-import { matchesSelector, satisfies } from '../store/selectors.ts';
 import type {
   NodeSelectorTerm,
   PodAffinityTerm,
@@ -48,7 +48,7 @@ export function wantsNode(pod: SchedulablePod, node: SchedulableNode): boolean {
   const terms =
     affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   return (
-    Object.entries(nodeSelector).every(([key, value]) => labels[key] === value) &&
+    hasLabels(labels, nodeSelector) &&
     (terms === undefined || terms.some((term) => matchesTerm(term, node)))
   );
 }
@@ -90,14 +90,14 @@ export function inDomain(
   return nodes
     .filter(({ metadata }) => metadata.labels[topologyKey] === domain)
     .flatMap(({ metadata }) => placed.get(metadata.name) ?? [])
-    .filter((pod) => labelSelector && matchesSelector(labelSelector, pod.metadata.labels)).length;
+    .filter((pod) => matchesSelector(labelSelector, pod.metadata.labels)).length;
 }
 
 export function selects(
   { labelSelector }: Pick<PodAffinityTerm, 'labelSelector'>,
   pod: SchedulablePod,
 ): boolean {
-  return labelSelector !== undefined && matchesSelector(labelSelector, pod.metadata.labels);
+  return matchesSelector(labelSelector, pod.metadata.labels);
 }
 
 /**

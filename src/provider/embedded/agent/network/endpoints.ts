@@ -1,8 +1,8 @@
+import { hasLabels } from '../../../../model/label-selector.ts';
 import { deleteObject } from '../controllers/deletion.ts';
 import { isFinished, isReady, isTerminating } from '../kubelet/pod-facts.ts';
 import type { Endpoint, EndpointSlice, Service } from '../store/objects.ts';
 import type { Pod } from '../store/pod-objects.ts';
-import { matchesSelector } from '../store/selectors.ts';
 import type { ObjectStore } from '../store/store.ts';
 
 /**
@@ -17,7 +17,7 @@ export function reconcileEndpoints(store: ObjectStore, service: Service): void {
   for (const pod of store.list('Pod')) {
     const ip = pod.status.podIP;
     if (!ip || isFinished(pod)) continue;
-    if (!matchesSelector({ matchLabels: selector }, pod.metadata.labels)) continue;
+    if (!hasLabels(pod.metadata.labels, selector)) continue;
     const ports = resolvePorts(service, pod);
     const key = JSON.stringify(ports);
     const group = groups.get(key) ?? { ports, endpoints: [] };

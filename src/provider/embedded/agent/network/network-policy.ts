@@ -1,7 +1,7 @@
+import { matchesSelector } from '../../../../model/label-selector.ts';
 import type { Tools } from '../image/tools.ts';
 import { isFinished } from '../kubelet/pod-facts.ts';
 import type { Pod } from '../store/pod-objects.ts';
-import { matchesSelector } from '../store/selectors.ts';
 import type { ObjectStore } from '../store/store.ts';
 import { dnsIp, nodeIp } from './addresses.ts';
 import { keepLoaded } from './loaded-rules.ts';

@@ -1,32 +1,7 @@
 import { UsageError } from '../../../../model/errors.ts';
-import type { LabelSelector, Requirement } from './stored-object.ts';
 
 type Labels = Readonly<Record<string, string>>;
 type LabelTest = (labels: Labels) => boolean;
-
-/** Whether labels match a LabelSelector as controllers use it; an empty one matches everything. */
-export function matchesSelector(selector: LabelSelector, labels: Labels): boolean {
-  const equal = Object.entries(selector.matchLabels ?? {}).every(([k, v]) => labels[k] === v);
-  return (
-    equal &&
-    (selector.matchExpressions ?? []).every((requirement) =>
-      satisfies(requirement, labels[requirement.key]),
-    )
-  );
-}
-
-/** Only nodes are selected by `Gt` and `Lt`. */
-export function satisfies(
-  { operator, values = [] }: Requirement,
-  value: string | undefined,
-): boolean {
-  if (operator === 'Exists') return value !== undefined;
-  if (operator === 'DoesNotExist') return value === undefined;
-  if (operator === 'Gt') return Number(value) > Number(values[0]);
-  if (operator === 'Lt') return Number(value) < Number(values[0]);
-  const among = value !== undefined && values.includes(value);
-  return operator === 'In' ? among : !among;
-}
 
 /**
  * Parses the text form of a label selector: `a=b`, `a==b`, `a!=b`, `a in (b,c)`, `a notin (b)`,
