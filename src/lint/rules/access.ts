@@ -1,7 +1,13 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
+import {
+  getsNoPassword,
+  lacksMasterauth,
+  rulesThatWrite,
+  unnamedPods,
+} from '../../kube/server/mistakes.ts';
 import { type Server, settingValue } from '../../kube/server/server.ts';
 import { redisConf, sentinelConf, yaml } from '../../model/fix.ts';
-import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
+import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { isMasterServiceName } from '../../rules/master-service.ts';
 import { exporterPorts } from '../../run/evidence/exporters.ts';
@@ -56,20 +62,8 @@ function servicesOf(server: Subject): readonly KubeObject[] {
 
 /** The rules of the pod's service account that let it change a resource; null when not known. */
 function writeRules({ container, namespace }: Subject, resource: string) {
-  const has = (rule: JsonMap, field: string, ...wanted: string[]) =>
-    asList(rule[field]).some((one) => one === '*' || wanted.includes(String(one)));
-  return (
-    namespace.rolesOf(String(container.pod.serviceAccountName ?? 'default'))?.flatMap((object) =>
-      asList(object.rules)
-        .map((rule, index) => ({
-          rule: asMap(rule),
-          origin: { object, path: ['rules', index, 'resourceNames'] },
-        }))
-        .filter(
-          ({ rule }) => has(rule, 'resources', resource) && has(rule, 'verbs', 'patch', 'update'),
-        ),
-    ) ?? null
-  );
+  const roles = namespace.rolesOf(String(container.pod.serviceAccountName ?? 'default'));
+  return roles && rulesThatWrite(roles, resource);
 }
 
 export const accessRules: readonly LintRule[] = [
@@ -83,7 +77,7 @@ export const accessRules: readonly LintRule[] = [
     confirm: '--fault master-delete',
     of: 'data',
     check(server) {
-      if (!followsItsOwnKind(server) || !hasPassword(server) || !isDefault(server, 'masterauth'))
+      if (!followsItsOwnKind(server) || !hasPassword(server) || !lacksMasterauth(server))
         return null;
       return {
         origin: originOf(server, 'requirepass'),
@@ -150,11 +144,11 @@ export const accessRules: readonly LintRule[] = [
       const exporter = containers.find(({ name }) =>
         exporters.has(`${workload.metadata.name}/${name}`),
       );
-      if (!exporter || exporter === container) return null;
-      const { command, args, env, envFrom, volumeMounts } = exporter.spec;
+      if (!exporter || exporter === container || !getsNoPassword(exporter)) return null;
+      // A mounted script may find the password.
+      const { command, args, env, volumeMounts } = exporter.spec;
       const given = JSON.stringify([command, args, env, volumeMounts]);
-      const isScripted = [...exporter.files.keys()].some((path) => given.includes(`"${path}"`));
-      if (envFrom || isScripted || /pass|pwd|auth|secret|cred|@|KeyRef/i.test(given)) return null;
+      if ([...exporter.files.keys()].some((path) => given.includes(`"${path}"`))) return null;
       return {
         origin: exporter.origin,
         message: `container ${exporter.name} cannot log in, and reports the server as down`,
@@ -227,19 +221,12 @@ export const accessRules: readonly LintRule[] = [
     confirm: '--fault master-delete',
     of: 'data',
     check(server) {
-      const { kind, metadata, spec } = server.workload;
-      const rules =
-        kind === 'StatefulSet' && !asMap(spec).ordinals ? (writeRules(server, 'pods') ?? []) : [];
-      const lists = rules.map(({ rule }) => asList(rule.resourceNames));
-      const named = new Set(lists.flat());
-      if (!rules[0] || lists.some(({ length }) => length === 0) || !named.has(`${metadata.name}-0`))
-        return null;
-      let ordinal = 0;
-      while (named.has(`${metadata.name}-${ordinal}`)) ordinal++;
-      if (ordinal >= Number(server.replicas)) return null;
+      const rules = writeRules(server, 'pods') ?? [];
+      const [pod] = unnamedPods(server, rules);
+      if (!rules[0] || pod === undefined) return null;
       return {
         origin: rules[0].origin,
-        message: `pod ${metadata.name}-${ordinal} may not be patched, so its labels cannot follow a failover`,
+        message: `pod ${pod} may not be patched, so its labels cannot follow a failover`,
       };
     },
   },

@@ -1,24 +1,24 @@
 import { posix } from 'node:path';
 import * as snippets from '../../checker/fixes/snippets.ts';
+import {
+  announcesNoIp,
+  ephemeralNodesConf,
+  failingReadOfNodesConf,
+  nodesConfOf,
+  requiresFullCoverage,
+  soleSedRewrite,
+} from '../../kube/server/mistakes.ts';
 import { below, isPersistent, mountAt } from '../../kube/server/pod.ts';
-import { dataFolderOf, settingValue } from '../../kube/server/server.ts';
+import { settingValue } from '../../kube/server/server.ts';
 import { podAddress } from '../../kube/server/shell.ts';
 import { redisConf } from '../../model/fix.ts';
 import { isDefault, type LintRule, originOf } from '../rule.ts';
 import { sedEdit } from '../sed.ts';
 import { hasSeveralPods, type Subject } from '../subject.ts';
 
-/** The path of nodes.conf; null outside a cluster, and when it is not known. */
-function stateFileOf(server: Subject): string | null {
-  const name = server.isCluster ? settingValue(server, 'cluster-config-file', 'nodes.conf') : null;
-  if (name === null || /[$%{]/.test(name)) return null;
-  const folder = name.startsWith('/') ? '/' : dataFolderOf(server);
-  return folder === null ? null : posix.resolve(folder, name);
-}
-
-/** The same, if a pod comes back with that file and with another IP address. */
+/** The path of nodes.conf, if a pod comes back with that file and with another IP address. */
 function keptStateFile(server: Subject): string | null {
-  const file = stateFileOf(server);
+  const file = nodesConfOf(server);
   const { container } = server;
   return file !== null && isPersistent(container, file) && !container.pod.hostNetwork ? file : null;
 }
@@ -44,7 +44,7 @@ export const clusterRules: readonly LintRule[] = [
       const file = keptStateFile(server);
       const { inPod, launch, container } = server;
       if (file === null || !inPod.isComplete || meets.test(inPod.text)) return null;
-      if (!isDefault(server, 'cluster-announce-ip', 'cluster-announce-hostname')) return null;
+      if (!announcesNoIp(server) || !isDefault(server, 'cluster-announce-hostname')) return null;
       const name = posix.basename(file);
       const touches = inPod.steps.some(
         (step) => step !== launch && [step.text, ...step.words].join().includes(name),
@@ -68,11 +68,8 @@ export const clusterRules: readonly LintRule[] = [
     of: 'data',
     check(server) {
       const file = keptStateFile(server);
-      const [step, another] = server.beforeStart.steps.filter(
-        ({ program, words }) =>
-          program === 'sed' && words.at(-1) === file && words.some((word) => /^-[Er]?i/.test(word)),
-      );
-      if (!step || another) return null;
+      const step = soleSedRewrite(server);
+      if (file === null || step === null) return null;
       const edit = sedEdit(step.words.slice(1).map((word) => word.replaceAll(podAddress, newIp)));
       if (edit === null) return null;
       const own = addressIn(edit(nodeLine(oldIp, 'myself,master')));
@@ -81,8 +78,7 @@ export const clusterRules: readonly LintRule[] = [
         return { origin, message: `this gives every node in ${file} the address of this pod` };
       }
       // Redis learns an empty address anew, and an announced one replaces the file's.
-      if (!own || own === oldIp || own === newIp || !isDefault(server, 'cluster-announce-ip'))
-        return null;
+      if (!own || own === oldIp || own === newIp || !announcesNoIp(server)) return null;
       return {
         origin,
         message: `in a pod at ${newIp}, this turns the node's address ${oldIp} into ${own}`,
@@ -99,8 +95,8 @@ export const clusterRules: readonly LintRule[] = [
     confirm: '--fault master-delete',
     of: 'data',
     check(server) {
-      const file = stateFileOf(server);
-      if (file === null || isPersistent(server.container, file)) return null;
+      const file = ephemeralNodesConf(server);
+      if (file === null) return null;
       // Such a set-up replaces its nodes on purpose, or links the file to a volume.
       if (/\bcluster\W+forget\b|\bdel-node\b|\bln\s/i.test(server.inPod.text)) return null;
       const isMoved = settingValue(server, 'cluster-config-file', '')?.startsWith('/');
@@ -121,22 +117,12 @@ export const clusterRules: readonly LintRule[] = [
     confirm: '--fault noop',
     of: 'data',
     check(server) {
-      const file = stateFileOf(server);
-      if (file === null || !server.beforeStart.isComplete) return null;
-      for (const step of server.beforeStart.steps) {
-        const { program, words, output, end, origin } = step;
-        const mayAvoid =
-          ['exit', 'return', 'cp', 'mv', 'touch'].includes(program) || output === file;
-        if (mayAvoid || step === server.launch) return null;
-        const reads = ['sed', 'grep', 'cat', 'awk'].includes(program) && words.at(-1) === file;
-        if (reads && step.stopsOnError && !step.isConditional && (end === '\n' || end === ';')) {
-          return {
-            origin,
-            message: `${program} fails while there is no ${file}, and set -e ends the script`,
-          };
-        }
-      }
-      return null;
+      const step = failingReadOfNodesConf(server);
+      if (step === null) return null;
+      return {
+        origin: step.origin,
+        message: `${step.program} fails while there is no ${nodesConfOf(server)}, and set -e ends the script`,
+      };
     },
   },
   {
@@ -195,7 +181,7 @@ export const clusterRules: readonly LintRule[] = [
     of: 'data',
     check(server) {
       const name = 'cluster-require-full-coverage';
-      if (!server.isCluster || settingValue(server, name, 'yes') !== 'yes') return null;
+      if (!requiresFullCoverage(server)) return null;
       return {
         origin: originOf(server, name),
         message: `${name} is yes${isDefault(server, name) ? ' by default' : ''}: while one shard has no master, all shards answer CLUSTERDOWN`,

@@ -1,4 +1,5 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
+import { persistentFolder } from '../../kube/server/mistakes.ts';
 import { below } from '../../kube/server/pod.ts';
 import { type Server, settingValue } from '../../kube/server/server.ts';
 import { type Step, traceHandler } from '../../kube/server/trace.ts';
@@ -6,7 +7,7 @@ import { asMap, valueAt } from '../../model/json-value.ts';
 import type { LintRule } from '../rule.ts';
 import { hasSeveralPods, isOnlyReplica, isReplicated } from '../subject.ts';
 import { dataFlag } from './capacity.ts';
-import { persistentFolder, persists } from './storage.ts';
+import { persists } from './storage.ts';
 
 /** A liveness probe that waits this long is taken for a deliberate allowance for loading. */
 const enoughToLoadSeconds = 300;

@@ -1,6 +1,6 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
+import { lacksWriteFence, majorityOf, needsEverySentinel } from '../../kube/server/mistakes.ts';
 import { isPersistent } from '../../kube/server/pod.ts';
-import { settingValue } from '../../kube/server/server.ts';
 import { sentinelConf } from '../../model/fix.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
 
@@ -21,10 +21,9 @@ export const sentinelRules: readonly LintRule[] = [
     check(server) {
       const [master = null, , , quorum] = wordsOf(server, 'sentinel monitor');
       const pods = server.namespace.sentinelPods(master);
-      if (!pods) return null;
-      const majority = Math.floor(pods / 2) + 1;
+      if (!pods || !needsEverySentinel(Number(quorum), pods)) return null;
+      const majority = majorityOf(pods);
       const needed = Math.max(majority, Number(quorum) || 0);
-      if (needed < pods) return null;
       return {
         origin:
           needed > majority
@@ -116,7 +115,7 @@ export const sentinelRules: readonly LintRule[] = [
     of: 'data',
     check(server) {
       const name = 'min-replicas-to-write';
-      if (server.sentinels.length === 0 || settingValue(server, name, '0') !== '0') return null;
+      if (server.sentinels.length === 0 || !lacksWriteFence(server)) return null;
       return {
         origin: originOf(server, name),
         message: `${name} is 0: a master that was replaced while cut off or paused acknowledges writes that are then discarded`,

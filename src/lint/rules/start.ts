@@ -1,13 +1,13 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
 import { crlfFiles } from '../../kube/crlf-scripts.ts';
-import { meantDirective } from '../../kube/server/directive-names.ts';
+import {
+  misspeltDirectives,
+  unexecutableScripts,
+  unexpandedDirectives,
+} from '../../kube/server/mistakes.ts';
 import { settingValue } from '../../kube/server/server.ts';
-import { fileAt } from '../../kube/server/trace.ts';
 import { redisConf, shell } from '../../model/fix.ts';
-import { asList } from '../../model/json-value.ts';
 import { type LintRule, originOf } from '../rule.ts';
-
-const variable = /^\$(\([A-Z_]+\)|\{[A-Z_]+\}|[A-Z]+_[A-Z_]+|HOSTNAME)(\.|$)/;
 
 export const startRules: readonly LintRule[] = [
   {
@@ -18,16 +18,13 @@ export const startRules: readonly LintRule[] = [
     },
     confirm: '--fault noop',
     of: 'both',
-    check({ settings }) {
-      for (const { name, origin } of settings.directives) {
-        const meant = meantDirective(name);
-        if (meant)
-          return {
-            origin,
-            message: `the server exits at the unknown directive ${name}; did you mean ${meant}?`,
-          };
-      }
-      return null;
+    check(server) {
+      const [found] = misspeltDirectives(server);
+      if (!found) return null;
+      return {
+        origin: found.origin,
+        message: `the server exits at the unknown directive ${found.name}; did you mean ${found.meant}?`,
+      };
     },
   },
   {
@@ -39,14 +36,8 @@ export const startRules: readonly LintRule[] = [
     },
     confirm: '--fault master-delete',
     of: 'both',
-    check({ settings }) {
-      const last = new Map(settings.directives.map((one) => [one.name, one]));
-      const found = [...last.values()].find(
-        ({ name, words, isVerbatim }) =>
-          isVerbatim &&
-          words.some((word) => variable.test(word ?? '')) &&
-          settings.get(name).state === 'set',
-      );
+    check(server) {
+      const [found] = unexpandedDirectives(server);
       if (!found) return null;
       return {
         origin: found.origin,
@@ -67,16 +58,14 @@ export const startRules: readonly LintRule[] = [
     },
     confirm: '--fault noop',
     of: 'both',
-    check({ containers }) {
-      for (const container of containers) {
-        const file = fileAt(container, String(asList(container.spec.command)[0]));
-        if (!file || (file.mode & 0o111) !== 0) continue;
-        return {
-          origin: file.modeOrigin,
-          message: `${file.key} has mode 0${file.mode.toString(8)}, so container ${container.name} fails with "permission denied"`,
-        };
-      }
-      return null;
+    check(server) {
+      const [found] = unexecutableScripts(server);
+      if (!found) return null;
+      const { container, file } = found;
+      return {
+        origin: file.modeOrigin,
+        message: `${file.key} has mode 0${file.mode.toString(8)}, so container ${container.name} fails with "permission denied"`,
+      };
     },
   },
   {

@@ -1,5 +1,6 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
-import { below, isPersistent, mountAt } from '../../kube/server/pod.ts';
+import { ephemeralFolder, persistentFolder } from '../../kube/server/mistakes.ts';
+import { below, mountAt } from '../../kube/server/pod.ts';
 import { dataFolderOf, type Server, settingValue } from '../../kube/server/server.ts';
 import { redisConf } from '../../model/fix.ts';
 import { asMap } from '../../model/json-value.ts';
@@ -12,12 +13,6 @@ export function persists(server: Server): boolean | null {
   const save = settingValue(server, 'save', '3600');
   if (aof === 'yes' || /^\d/.test(save ?? '')) return true;
   return aof === 'no' && save === '' ? false : null;
-}
-
-/** The data folder, if it is known and outlives the pod. */
-export function persistentFolder(server: Server): string | null {
-  const folder = dataFolderOf(server);
-  return folder !== null && isPersistent(server.container, folder) ? folder : null;
 }
 
 export const storageRules: readonly LintRule[] = [
@@ -48,11 +43,11 @@ export const storageRules: readonly LintRule[] = [
     confirm: '--fault all-delete --claims one-pod,all',
     of: 'data',
     check(server) {
-      const folder = dataFolderOf(server);
+      const folder = ephemeralFolder(server);
       const isAskedFor =
         settingValue(server, 'appendonly', 'no') === 'yes' ||
         /^\d/.test(settingValue(server, 'save', '') ?? '');
-      if (folder === null || !isAskedFor || isPersistent(server.container, folder)) return null;
+      if (folder === null || !isAskedFor) return null;
       if (server.beforeStart.steps.some(({ program }) => program === 'ln')) return null;
       return {
         origin: mountAt(server.container, folder)?.origin ?? originOf(server, 'dir'),

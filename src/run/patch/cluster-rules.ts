@@ -1,6 +1,16 @@
 import { posix } from 'node:path';
-import { below, isPersistent, mountAt } from '../../kube/server/pod.ts';
-import { dataFolderOf, type Server, settingValue } from '../../kube/server/server.ts';
+import {
+  announcesNoIp,
+  ephemeralNodesConf,
+  failingReadOfNodesConf,
+  nodesConfOf,
+  persistentFolder,
+  requiresFullCoverage,
+  soleSedRewrite,
+  unexpandedDirectives,
+} from '../../kube/server/mistakes.ts';
+import { below, mountAt } from '../../kube/server/pod.ts';
+import { dataFolderOf, type Server } from '../../kube/server/server.ts';
 import type { Step } from '../../kube/server/trace.ts';
 import { asList, asMap, fieldAt } from '../../model/json-value.ts';
 import {
@@ -14,27 +24,12 @@ import {
   setDirective,
 } from './edits.ts';
 
-/** The path of nodes.conf; null outside a cluster, and when it is not known. */
-function nodesConfOf(server: Server): string | null {
-  if (settingValue(server, 'cluster-enabled', 'no') !== 'yes') return null;
-  const name = settingValue(server, 'cluster-config-file', 'nodes.conf');
-  const folder = name?.startsWith('/') ? '/' : dataFolderOf(server);
-  return name === null || folder === null || /[$%{]/.test(name)
-    ? null
-    : posix.resolve(folder, name);
-}
-
 /** The only command of the server's own start that edits nodes.conf in place. */
 function rewriteOf(server: Server): (Step & { readonly file: string }) | null {
   const file = nodesConfOf(server);
-  const [step, another] = server.beforeStart.steps.filter(
-    ({ program, words }) =>
-      program === 'sed' && words.at(-1) === file && words.some((word) => /^-[Er]?i/.test(word)),
-  );
+  const step = soleSedRewrite(server);
   const isOwn = server.start.steps.some((one) => one === step);
-  return file !== null && /^[\w./-]+$/.test(file) && step && !another && isOwn
-    ? { ...step, file }
-    : null;
+  return file !== null && /^[\w./-]+$/.test(file) && step && isOwn ? { ...step, file } : null;
 }
 
 function announcing(server: Server, ...more: readonly Edit[]) {
@@ -44,14 +39,12 @@ function announcing(server: Server, ...more: readonly Edit[]) {
 }
 
 export const announceAddress: Rule = (server) =>
-  nodesConfOf(server) !== null && server.setting('cluster-announce-ip').state === 'default'
-    ? announcing(server)
-    : null;
+  nodesConfOf(server) !== null && announcesNoIp(server) ? announcing(server) : null;
 
 /** Nothing expands a variable in a mounted file. */
 export const expandAnnouncedAddress: Rule = (server) => {
-  const setting = server.setting('cluster-announce-ip');
-  if (setting.state !== 'set' || !setting.isVerbatim) return null;
+  const setting = unexpandedDirectives(server).find(({ name }) => name === 'cluster-announce-ip');
+  if (!setting) return null;
   const { origin } = setting;
   const from = lineAt(origin) ?? '';
   if (!/^\s*cluster-announce-ip\s+"?\$[({]?\w*IP[)}]?"?\s*$/i.test(from)) return null;
@@ -60,7 +53,7 @@ export const expandAnnouncedAddress: Rule = (server) => {
 
 export const correctRewrite: Rule = (server) => {
   const step = rewriteOf(server);
-  if (!step || server.setting('cluster-announce-ip').state !== 'default') return null;
+  if (!step || !announcesNoIp(server)) return null;
   // A command that does more than one substitution would lose the rest.
   const [script = '', ...files] = step.words.slice(1).filter((word) => !word.startsWith('-'));
   if (files.length !== 1 || !/^(\/[^/]*\/\s*)?s\/[^/]+\/[^/]*\/g?$/.test(script)) return null;
@@ -79,11 +72,7 @@ export const correctRewrite: Rule = (server) => {
 /** With `set -e`, sed ends the script while there is no nodes.conf. */
 export const skipRewriteAtFirstStart: Rule = (server) => {
   const step = rewriteOf(server);
-  if (!step?.stopsOnError || step.isConditional) return null;
-  const mayAvoid = server.beforeStart.steps.some(
-    ({ program, output }) => /^(exit|return|cp|mv|touch)$/.test(program) || output === step.file,
-  );
-  if (mayAvoid || !server.beforeStart.isComplete) return null;
+  if (!step || failingReadOfNodesConf(server)?.origin !== step.origin) return null;
   const command = step.text.trim();
   if (lineAt(step.origin)?.trim() !== command) return null;
   return change(
@@ -94,9 +83,8 @@ export const skipRewriteAtFirstStart: Rule = (server) => {
 
 export const moveNodesConf: Rule = (server) => {
   const { container, containers, inPod } = server;
-  const [from, folder] = [nodesConfOf(server), dataFolderOf(server)];
+  const [from, folder] = [ephemeralNodesConf(server), persistentFolder(server)];
   if (from === null || folder === null || !inPod.isComplete) return null;
-  if (isPersistent(container, from) || !isPersistent(container, folder)) return null;
   const to = posix.join(folder, posix.basename(from));
   // Scripts must follow the file. They do if only the server's own variables name it.
   const others = JSON.stringify(containers.flatMap((one) => (one === container ? [] : one.spec)));
@@ -130,7 +118,7 @@ function claimVolume({ container, workload }: Server, path: string): readonly Ed
 }
 
 export const claimForNodesConf: Rule = (server) => {
-  const [file, folder] = [nodesConfOf(server), dataFolderOf(server)];
+  const [file, folder] = [ephemeralNodesConf(server), dataFolderOf(server)];
   if (file === null || folder === null || !file.startsWith(`${folder}/`)) return null;
   return change(
     'Replace the emptyDir of the data by a claim (check its size; an existing StatefulSet must be created anew)',
@@ -152,7 +140,7 @@ export const addReplicas: Rule = (server, { plan, servers }) => {
 };
 
 export const allowPartialCoverage: Rule = (server) =>
-  nodesConfOf(server) === null
+  !requiresFullCoverage(server)
     ? null
     : change(
         'Set cluster-require-full-coverage no',

@@ -1,10 +1,21 @@
 import type { CauseId } from '../../checker/fixes/catalogue.ts';
-import { meantDirective } from '../../kube/server/directive-names.ts';
-import { below, isPersistent } from '../../kube/server/pod.ts';
-import { dataFolderOf, settingValue } from '../../kube/server/server.ts';
-import { fileAt } from '../../kube/server/trace.ts';
+import {
+  getsNoPassword,
+  lacksMasterauth,
+  lacksWriteFence,
+  majorityOf,
+  misspeltDirectives,
+  needsEverySentinel,
+  persistentFolder,
+  rulesThatWrite,
+  unexecutableScripts,
+  unnamedPods,
+} from '../../kube/server/mistakes.ts';
+import { below } from '../../kube/server/pod.ts';
+import { settingValue } from '../../kube/server/server.ts';
 import { asList, asMap, fieldAt } from '../../model/json-value.ts';
-import { originsOf, settingOrigins } from '../setup/places.ts';
+import { exporterPorts } from '../evidence/exporters.ts';
+import { settingOrigins } from '../setup/places.ts';
 import * as cluster from './cluster-rules.ts';
 import {
   addArguments,
@@ -18,9 +29,8 @@ import {
 } from './edits.ts';
 
 const persistData: Rule = (server) => {
-  const folder = dataFolderOf(server);
-  const { kind, container, beforeStart } = server;
-  if (kind !== 'data' || folder === null || !isPersistent(container, folder)) return null;
+  const { kind, beforeStart } = server;
+  if (kind !== 'data' || persistentFolder(server) === null) return null;
   if (beforeStart.steps.some(({ program }) => program === 'rm')) return null;
   return change(
     'Turn on appendonly (on running servers, first with CONFIG SET, or they start empty)',
@@ -30,7 +40,7 @@ const persistData: Rule = (server) => {
 
 /** Only from a variable, because a copy of the password itself would be in the patch. */
 const addMasterauth: Rule = (server) => {
-  if (server.kind !== 'data' || server.setting('masterauth').state !== 'default') return null;
+  if (server.kind !== 'data' || !lacksMasterauth(server)) return null;
   const words = argumentsOf(server.container).map(({ word }) => word);
   const at = words.lastIndexOf('--requirepass');
   const password = words[at + 1] ?? '';
@@ -39,18 +49,15 @@ const addMasterauth: Rule = (server) => {
   return change('Give masterauth the password of requirepass', flag);
 };
 
-const correctSpelling: Rule = ({ settings }) => {
-  const edits = settings.directives.flatMap(({ name, origin }) => {
-    const meant = meantDirective(name);
-    return meant ? [replaceInLine(origin, name, meant)] : [];
-  });
+const correctSpelling: Rule = (server) => {
+  const edits = misspeltDirectives(server).map(({ name, meant, origin }) =>
+    replaceInLine(origin, name, meant),
+  );
   return change('Correct the name of a misspelt directive', ...edits);
 };
 
-const makeExecutable: Rule = ({ containers }) => {
-  const edits = containers.flatMap((container): Edit[] => {
-    const file = fileAt(container, String(asList(container.spec.command)[0]));
-    if (!file || (file.mode & 0o111) !== 0) return [];
+const makeExecutable: Rule = (server) => {
+  const edits = unexecutableScripts(server).flatMap(({ file }): Edit[] => {
     const { mode, modeOrigin: origin } = file;
     // The file has a mode of its own if the volume's differs.
     if ((fieldAt(origin.object, origin.path) ?? 0o644) !== mode) return [];
@@ -65,13 +72,14 @@ const lowerQuorum: Rule = (server, { servers }) => {
   const [monitor, another] = server.settings.directives.filter(
     ({ name }) => name === 'sentinel monitor',
   );
-  if (!monitor || another || !(count >= 3 && Number(monitor.words[3]) >= count)) return null;
+  if (!monitor || another || !(count >= 3)) return null;
+  if (!needsEverySentinel(Number(monitor.words[3]), count)) return null;
   // The quorum is the last word of the directive, and of a printf that ends with it.
   const line = lineAt(monitor.origin) ?? '';
   if (!/^\s*(sentinel monitor |printf '[^']*sentinel monitor [^'\\]* %[sd]\\n' )/.test(line))
     return null;
   if (/[>|;&#]/.test(line)) return null;
-  const majority = String(Math.floor(count / 2) + 1);
+  const majority = String(majorityOf(count));
   return change(
     'Set the quorum to a majority of the Sentinels',
     replaceInLine(monitor.origin, /(?<=\s)(?:\d+|"?\$\{?\w+\}?"?)\s*$/, majority),
@@ -103,32 +111,23 @@ const detectSooner: Rule = (server, { plan }) => {
 const fenceMaster: Rule = (server) => {
   const name = 'min-replicas-to-write';
   if (server.kind !== 'data' || settingValue(server, 'cluster-enabled', 'no') !== 'no') return null;
-  if (Number(server.replicas) < 3 || settingValue(server, name, '0') !== '0') return null;
+  if (Number(server.replicas) < 3 || !lacksWriteFence(server)) return null;
   return change(`Set ${name} 1`, setDirective(server, name, '1'));
 };
 
 /** Completes a Role of the pods' service account that names some of the StatefulSet's pods. */
-const nameEveryPod: Rule = ({ kind, workload, replicas, container }, { setup: { objects } }) => {
-  if (kind !== 'data' || workload.kind !== 'StatefulSet' || asMap(workload.spec).ordinals)
-    return null;
-  const account = container.pod.serviceAccountName ?? 'default';
+const nameEveryPod: Rule = (server, { setup: { objects } }) => {
+  if (server.kind !== 'data') return null;
+  const account = server.container.pod.serviceAccountName ?? 'default';
   const bound = objects
     .filter((one) => one.kind === 'RoleBinding' && asMap(one.roleRef).kind === 'Role')
     .filter(({ subjects }) => asList(subjects).some((one) => asMap(one).name === account))
     .map(({ roleRef }) => asMap(roleRef).name);
-  const [found, another] = objects
-    .filter((one) => one.kind === 'Role' && bound.includes(one.metadata.name))
-    .flatMap((object) =>
-      asList(object.rules).map((rule, index) => ({ object, index, rule: asMap(rule) })),
-    )
-    .filter(({ rule }) => asList(rule.resources).includes('pods'))
-    .filter(({ rule }) => asList(rule.verbs).includes('patch'));
+  const roles = objects.filter((one) => one.kind === 'Role' && bound.includes(one.metadata.name));
+  const [found, another] = rulesThatWrite(roles, 'pods');
   if (!found || another) return null;
-  const named = asList(found.rule.resourceNames);
-  const pods = Array.from({ length: replicas ?? 0 }, (_, at) => `${workload.metadata.name}-${at}`);
-  if (!pods.some((pod) => named.includes(pod))) return null;
-  const origin = { object: found.object, path: ['rules', found.index, 'resourceNames'] };
-  const missing = pods.filter((pod) => !named.includes(pod));
+  const { origin } = found;
+  const missing = unnamedPods(server, [found]);
   return change(
     'Let the Role patch every pod of the StatefulSet',
     missing.map((item): Edit => ({ kind: 'append', origin, item })),
@@ -136,19 +135,17 @@ const nameEveryPod: Rule = ({ kind, workload, replicas, container }, { setup: { 
 };
 
 /** REDIS_PASSWORD is the variable that redis_exporter reads. */
-const givePasswordToExporter: Rule = ({ kind, workload }, { plan, setup }) => {
+const givePasswordToExporter: Rule = ({ kind, workload, containers }, { plan, setup }) => {
   const { auth } = plan.setup;
   if (kind !== 'data' || auth?.kind !== 'secret' || setup.user !== null || setup.tls) return null;
   const item = {
     name: 'REDIS_PASSWORD',
     valueFrom: { secretKeyRef: { name: auth.name, key: auth.key } },
   };
-  const edits = originsOf(setup).flatMap(({ anchor, origin }): Edit[] => {
-    if (anchor !== 'exporter' || origin.object !== workload) return [];
-    const { command, args, env, envFrom } = asMap(fieldAt(workload, origin.path));
-    const mayHaveOne = envFrom || /pass|auth|@|KeyRef/i.test(JSON.stringify([command, args, env]));
-    return mayHaveOne ? [] : [{ kind: 'append', origin: below(origin, 'env'), item }];
-  });
+  const exporters = exporterPorts([workload]);
+  const edits = containers
+    .filter((one) => exporters.has(`${workload.metadata.name}/${one.name}`) && getsNoPassword(one))
+    .map(({ origin }): Edit => ({ kind: 'append', origin: below(origin, 'env'), item }));
   return change("Give the exporter the servers' password from their Secret", edits);
 };
 

@@ -1,24 +1,24 @@
 import { posix } from 'node:path';
 import { anchorsInUse } from '../../checker/fixes/catalogue.ts';
+import { crlfFiles } from '../../kube/crlf-scripts.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { placeOf } from '../../kube/place.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { spelledOut } from '../../kube/server/likely.ts';
 import {
-  below,
-  type Container,
-  containersIn,
-  isPersistent,
-  linesBelow,
-  mountAt,
-  type Origin,
-} from '../../kube/server/pod.ts';
-import { dataFolderOf, type Server, serversOf } from '../../kube/server/server.ts';
+  addressRewrites,
+  ephemeralFolder,
+  ephemeralNodesConf,
+  lacksMasterauth,
+} from '../../kube/server/mistakes.ts';
+import { below, containersIn, linesBelow, mountAt, type Origin } from '../../kube/server/pod.ts';
+import { type Server, serversOf } from '../../kube/server/server.ts';
 import { isSentinelConfig } from '../../kube/server/texts.ts';
 import type { Anchor, AnchoredPlace } from '../../model/event/places.ts';
 import type { Place } from '../../model/fix.ts';
 import { asMap, fieldAt, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
+import { serviceSelects } from '../../model/label-selector.ts';
 import { isMasterServiceName } from '../../rules/master-service.ts';
 import { exporterPorts } from '../evidence/exporters.ts';
 import { partLabel } from './servers/part.ts';
@@ -161,13 +161,13 @@ function inCopiedFiles({ kind, containers, beforeStart }: Server, name: string):
 }
 
 function ofDataServer(server: Server): readonly Found[] {
-  const { container, launch, beforeStart, settings } = server;
+  const { container, launch, settings } = server;
   const { origin, podOrigin } = container;
   const set = (name: string) => {
     const setting = server.setting(name);
     return setting.state === 'set' ? { ...setting, origin: spelledOut(setting, server) } : null;
   };
-  const folder = dataFolderOf(server);
+  const folder = ephemeralFolder(server);
   const nodesConf = set('cluster-config-file');
   const nodesPath = nodesConf?.words[0] ?? '';
   const appendOnly = set('appendonly');
@@ -179,31 +179,18 @@ function ofDataServer(server: Server): readonly Found[] {
     ['server-pre-stop-hook', field(origin, 'lifecycle', 'preStop')],
     ['server-memory-limit', field(origin, 'resources', 'limits', 'memory')],
     ['server-grace-period', field(podOrigin, 'terminationGracePeriodSeconds')],
-    ['ephemeral-data-volume', folder === null ? null : ephemeralVolume(container, folder)],
+    ['ephemeral-data-volume', folder === null ? null : mountAt(container, folder)?.origin],
     [
       'ephemeral-nodes-conf',
-      posix.isAbsolute(nodesPath) && !isPersistent(container, nodesPath) ? nodesConf?.origin : null,
+      posix.isAbsolute(nodesPath) && ephemeralNodesConf(server) !== null ? nodesConf?.origin : null,
     ],
     ['appendonly-off', appendOnly?.words[0] === 'no' ? appendOnly.origin : null],
-    [
-      'requirepass-without-masterauth',
-      server.setting('masterauth').state === 'default' ? set('requirepass')?.origin : null,
-    ],
-    ...beforeStart.steps
-      .filter(({ program }) => /^(sed|awk|perl)$/.test(program))
-      .filter(({ words }) => words.some((word) => /myself|nodes\.conf/.test(word)))
-      .map((step): Found => ['address-rewrite', step.origin]),
+    ['requirepass-without-masterauth', lacksMasterauth(server) ? set('requirepass')?.origin : null],
+    ...addressRewrites(server).map((step): Found => ['address-rewrite', step.origin]),
     ...server.containers
-      .flatMap(({ files }) => [...files.values()])
-      .filter(
-        ({ key, text }) => text.includes('\r\n') && (key.endsWith('.sh') || text.startsWith('#!')),
-      )
+      .flatMap(crlfFiles)
       .map((file): Found => ['crlf-script', whole(file.origin)]),
   ];
-}
-
-function ephemeralVolume(container: Container, folder: string): Origin | undefined {
-  return isPersistent(container, folder) ? undefined : mountAt(container, folder)?.origin;
 }
 
 function ofSentinel({ workload, launch, settings }: Server): readonly Found[] {
@@ -229,11 +216,10 @@ function appWorkloads(objects: readonly KubeObject[], app: Setup['app']): readon
   const service = objects.find(
     ({ kind, metadata }) => kind === 'Service' && metadata.name === app.service,
   );
-  const wanted = Object.entries(asMap(asMap(service?.spec).selector));
-  if (app.own || wanted.length === 0) return [];
+  if (app.own || !service) return [];
   return objects.filter((object) => {
     const path = podTemplatePath(object);
     const labels = asMap(path && valueAt(object, [...path, 'metadata', 'labels']));
-    return wanted.every(([key, value]) => labels[key] === value);
+    return serviceSelects(service, labels);
   });
 }
