@@ -1,6 +1,6 @@
 import { asMap } from '../../src/model/json-value.ts';
+import type { PlanField } from '../../src/plan/field.ts';
 import { planField, planFieldIds } from '../../src/plan/fields.ts';
-import type { PlanField } from '../../src/plan/plan-values.ts';
 import { cell, table } from './table.ts';
 
 /** Longer lists of names, such as the faults, stand once, beside their flag. */

@@ -1,10 +1,10 @@
 import { choice, duration, listOf, size, text } from './codec/codec.ts';
 import { checksThatFail } from './codec/steps.ts';
-import type { PlanFieldId, PlanFieldsOf } from './plan-values.ts';
+import { field } from './field.ts';
 
 /** The plan's settings for what must hold. */
 export const assertFields = {
-  outageBudgetMs: {
+  outageBudgetMs: field({
     path: 'assert.outageBudget',
     flag: 'outage-budget',
     placeholder: 'DURATION',
@@ -12,8 +12,8 @@ export const assertFields = {
     defaultText: "the prediction's upper end + 3s",
     description: 'longest time without an acknowledged write',
     of: (plan) => plan.assert.outageBudgetMs,
-  },
-  greenWithinMs: {
+  }),
+  greenWithinMs: field({
     path: 'assert.greenWithin',
     flag: 'green-within',
     placeholder: 'DURATION',
@@ -22,8 +22,8 @@ export const assertFields = {
     description:
       'how long the set-up may take to become healthy, at the start and after each fault',
     of: (plan) => plan.assert.greenWithinMs ?? null,
-  },
-  loss: {
+  }),
+  loss: field({
     path: 'assert.loss',
     flag: 'loss',
     placeholder: 'RULE',
@@ -32,8 +32,8 @@ export const assertFields = {
     description:
       "which acknowledged writes may be lost: those of the fault's window, none (strict), or any, as in a cache",
     of: (plan) => plan.assert.loss,
-  },
-  mustFail: {
+  }),
+  mustFail: field({
     path: 'assert.mustFail',
     flag: 'must-fail',
     placeholder: 'CHECKS',
@@ -41,8 +41,8 @@ export const assertFields = {
     defaultText: null,
     description: 'checks that are expected to fail (a list); the run passes only if they do',
     of: (plan) => plan.assert.mustFail ?? null,
-  },
-  subscribers: {
+  }),
+  subscribers: field({
     path: 'assert.subscribers',
     flag: 'subscribers',
     placeholder: 'CHANNELS',
@@ -51,8 +51,8 @@ export const assertFields = {
     description:
       'channels on which your app must subscribe again after a fault (a list of names or PREFIX*), or none',
     of: (plan) => plan.assert.subscribers ?? null,
-  },
-  projectToBytes: {
+  }),
+  projectToBytes: field({
     path: 'assert.projectTo',
     flag: 'project-to',
     placeholder: 'SIZE',
@@ -61,5 +61,5 @@ export const assertFields = {
     description:
       'size of the production data; warns of limits that the measured rates would pass at that size',
     of: (plan) => plan.assert.projectToBytes ?? null,
-  },
-} satisfies Partial<PlanFieldsOf<PlanFieldId>>;
+  }),
+};

@@ -3,9 +3,9 @@ import type { FaultStep } from '../model/fault-step.ts';
 import { targetForms } from '../model/target.ts';
 import { choice, duration, flag, integer, listOf, paths, positive, text } from './codec/codec.ts';
 import { chartReference, chartValues, chartVersion, imagePair } from './codec/setup.ts';
-import { steps } from './codec/steps.ts';
+import { type StepValues, steps } from './codec/steps.ts';
 import { target } from './codec/target.ts';
-import type { PlanFieldId, PlanFieldsOf, StepValues } from './plan-values.ts';
+import { field } from './field.ts';
 
 /** The settings of a step that differ from their defaults. */
 function givenOf(step: FaultStep): StepValues {
@@ -20,7 +20,7 @@ function givenOf(step: FaultStep): StepValues {
 
 /** The plan's settings for faults: which, how often, and what the set-up claims to survive. */
 export const faultFields = {
-  fault: {
+  fault: field({
     path: 'faults.name',
     flag: 'fault',
     placeholder: 'NAME',
@@ -30,8 +30,8 @@ export const faultFields = {
     // A plan file that spelled the default out would accept the loss of an existing set-up's data.
     of: ({ faults, setup }) =>
       setup.existing && faults.name === defaultFault && !faults.named ? null : faults.name,
-  },
-  hold: {
+  }),
+  hold: field({
     path: 'faults.hold',
     flag: 'hold',
     placeholder: 'MODE',
@@ -40,8 +40,8 @@ export const faultFields = {
     description:
       'whether a deleted pod is kept down until its replica is promoted, and a while longer',
     of: (plan) => plan.faults.hold,
-  },
-  awayMs: {
+  }),
+  awayMs: field({
     path: 'faults.away',
     flag: 'away',
     placeholder: 'DURATION',
@@ -49,8 +49,8 @@ export const faultFields = {
     defaultText: '5s, or the node timeout where that is longer',
     description: 'how much longer a held pod stays down, under load, once its replica is promoted',
     of: (plan) => plan.faults.awayMs,
-  },
-  graceSeconds: {
+  }),
+  graceSeconds: field({
     path: 'faults.graceSeconds',
     flag: 'grace',
     placeholder: 'SECONDS',
@@ -58,8 +58,8 @@ export const faultFields = {
     defaultText: "the pod's own",
     description: 'grace period of the delete; 0 forces it',
     of: (plan) => plan.faults.graceSeconds,
-  },
-  failovers: {
+  }),
+  failovers: field({
     path: 'faults.failovers',
     flag: 'failovers',
     placeholder: 'N',
@@ -67,8 +67,8 @@ export const faultFields = {
     defaultText: '1; 3 with Sentinels',
     description: 'number of faults to inject in sequence',
     of: (plan) => plan.faults.failovers,
-  },
-  target: {
+  }),
+  target: field({
     path: 'faults.target',
     flag: 'target',
     placeholder: 'WHO',
@@ -76,8 +76,8 @@ export const faultFields = {
     defaultText: "the fault's own; with several faults, the master of the next shard each time",
     description: `the target server, resolved just before the fault: ${targetForms.join(', ')}`,
     of: (plan) => plan.faults.target ?? null,
-  },
-  steps: {
+  }),
+  steps: field({
     path: 'faults.steps',
     flag: null,
     placeholder: null,
@@ -85,8 +85,8 @@ export const faultFields = {
     defaultText: null,
     description: 'a sequence of faults; a step inherits from faults what it does not set',
     of: (plan) => plan.faults.steps?.map(givenOf) ?? null,
-  },
-  beside: {
+  }),
+  beside: field({
     path: 'faults.beside',
     flag: 'beside',
     placeholder: 'FAULT',
@@ -95,8 +95,8 @@ export const faultFields = {
     description:
       'another fault after the first one, on the same set-up, to compare how long writes stop (process-kill: without a shutdown)',
     of: () => null, // its two faults are the plan's steps
-  },
-  operator: {
+  }),
+  operator: field({
     path: 'faults.operator',
     flag: 'operator',
     placeholder: 'NAME',
@@ -104,8 +104,8 @@ export const faultFields = {
     defaultText: 'the one whose service account may create pods',
     description: 'Deployment of the operator that operator-away scales down',
     of: (plan) => plan.faults.operator ?? null,
-  },
-  toImages: {
+  }),
+  toImages: field({
     path: 'faults.toImages',
     flag: 'to-image',
     input: 'to-images',
@@ -114,8 +114,8 @@ export const faultFields = {
     defaultText: null,
     description: 'the image that image-upgrade upgrades the servers to (repeatable)',
     of: (plan) => plan.faults.toImages ?? null,
-  },
-  toManifests: {
+  }),
+  toManifests: field({
     path: 'faults.toManifests',
     flag: 'to-manifests',
     placeholder: 'PATH',
@@ -123,8 +123,8 @@ export const faultFields = {
     defaultText: null,
     description: 'the manifests that the fault upgrade rolls out (repeatable)',
     of: (plan) => plan.faults.toManifests ?? null,
-  },
-  toChart: {
+  }),
+  toChart: field({
     path: 'faults.toChart',
     flag: 'to-chart',
     placeholder: 'CHART',
@@ -132,8 +132,8 @@ export const faultFields = {
     defaultText: 'the same chart',
     description: 'the Helm chart that the fault upgrade rolls out',
     of: (plan) => plan.faults.toChart ?? null,
-  },
-  toChartVersion: {
+  }),
+  toChartVersion: field({
     path: 'faults.toChartVersion',
     flag: 'to-chart-version',
     placeholder: 'VERSION',
@@ -141,8 +141,8 @@ export const faultFields = {
     defaultText: 'the same; of another chart, the latest',
     description: 'version of the remote chart that the fault upgrade rolls out',
     of: (plan) => plan.faults.toChartVersion ?? null,
-  },
-  toValues: {
+  }),
+  toValues: field({
     path: 'faults.toValues',
     flag: 'to-values',
     placeholder: 'FILE',
@@ -150,8 +150,8 @@ export const faultFields = {
     defaultText: 'the same values',
     description: 'the values files after the upgrade, in place of the first ones (repeatable)',
     of: (plan) => plan.faults.toValues ?? null,
-  },
-  toSet: {
+  }),
+  toSet: field({
     path: 'faults.toSet',
     flag: 'to-set',
     placeholder: 'KEY=VALUE',
@@ -159,8 +159,8 @@ export const faultFields = {
     defaultText: null,
     description: 'one value of the chart that the upgrade adds or changes (repeatable)',
     of: (plan) => plan.faults.toSet ?? null,
-  },
-  repetitions: {
+  }),
+  repetitions: field({
     path: 'faults.repetitions',
     flag: 'repetitions',
     placeholder: 'N',
@@ -168,8 +168,8 @@ export const faultFields = {
     defaultText: '1',
     description: 'how often the steps of a plan file are repeated',
     of: (plan) => ((plan.faults.steps?.length ?? 0) > 0 ? (plan.faults.repetitions ?? 1) : null),
-  },
-  minutes: {
+  }),
+  minutes: field({
     path: 'faults.minutes',
     flag: 'minutes',
     placeholder: 'M',
@@ -177,8 +177,8 @@ export const faultFields = {
     defaultText: null,
     description: 'keep injecting faults for this many minutes of load',
     of: (plan) => plan.faults.minutes ?? null,
-  },
-  jitterMs: {
+  }),
+  jitterMs: field({
     path: 'faults.jitter',
     flag: 'jitter',
     placeholder: 'DURATION',
@@ -186,8 +186,8 @@ export const faultFields = {
     defaultText: '1s',
     description: 'longest random wait before each fault but the first; the seed draws it',
     of: (plan) => plan.faults.jitterMs ?? null,
-  },
-  keepGoing: {
+  }),
+  keepGoing: field({
     path: 'faults.keepGoing',
     flag: 'keep-going',
     placeholder: null,
@@ -195,8 +195,8 @@ export const faultFields = {
     defaultText: 'false',
     description: 'continue with the next fault even after a consistency violation',
     of: (plan) => plan.faults.keepGoing ?? null,
-  },
-  assertOnly: {
+  }),
+  assertOnly: field({
     path: 'faults.assertOnly',
     flag: 'assert-only',
     placeholder: null,
@@ -204,8 +204,8 @@ export const faultFields = {
     defaultText: 'false',
     description: 'check a running set-up and change nothing',
     of: (plan) => plan.faults.assertOnly,
-  },
-  claims: {
+  }),
+  claims: field({
     path: 'faults.claims',
     flag: 'claims',
     placeholder: 'CLASSES',
@@ -214,5 +214,5 @@ export const faultFields = {
     description:
       'what the set-up claims to survive (a list); after other faults an outage is excused, but never a lost write, a duplicate or two owners',
     of: (plan) => plan.faults.claims,
-  },
-} satisfies Partial<PlanFieldsOf<PlanFieldId>>;
+  }),
+};

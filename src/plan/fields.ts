@@ -1,17 +1,20 @@
 import { assertFields } from './assert-fields.ts';
 import { choice, flag, integer, text } from './codec/codec.ts';
 import { faultFields } from './fault-fields.ts';
-import { apiVersion, type PlanField, type PlanFieldId, type PlanFieldsOf } from './plan-values.ts';
+import { field, type PlanField } from './field.ts';
 import { providerFields } from './provider-fields.ts';
 import { setupFields } from './setup-fields.ts';
 import { workloadFields } from './workload-fields.ts';
 
+/** The format of this version's plan files. */
+export const apiVersion = 'redis-k8s-chaos/v1' as const;
+
 /**
- * The one table from which the plan file, its schema, the flags, the help and the Action's inputs
- * are made.
+ * The one table from which the plan file, its schema, the flags, the help, the Action's inputs
+ * and the type `PlanValues` are made.
  */
-const planFields: PlanFieldsOf<PlanFieldId> = {
-  apiVersion: {
+export const planFields = {
+  apiVersion: field({
     path: 'apiVersion',
     flag: null,
     placeholder: null,
@@ -19,13 +22,13 @@ const planFields: PlanFieldsOf<PlanFieldId> = {
     defaultText: apiVersion,
     description: 'format of the plan file',
     of: () => apiVersion,
-  },
+  }),
   ...providerFields,
   ...setupFields,
   ...faultFields,
   ...workloadFields,
   ...assertFields,
-  seed: {
+  seed: field({
     path: 'seed',
     flag: 'seed',
     placeholder: 'N',
@@ -33,8 +36,8 @@ const planFields: PlanFieldsOf<PlanFieldId> = {
     defaultText: 'random, printed',
     description: 'the same seed makes the same choices',
     of: (plan) => plan.seed,
-  },
-  reportDir: {
+  }),
+  reportDir: field({
     path: 'reportDir',
     flag: 'report-dir',
     placeholder: 'DIR',
@@ -42,8 +45,8 @@ const planFields: PlanFieldsOf<PlanFieldId> = {
     defaultText: 'report',
     description: 'folder of the report',
     of: (plan) => plan.reportDir,
-  },
-  compress: {
+  }),
+  compress: field({
     path: 'compress',
     flag: 'compress',
     placeholder: null,
@@ -51,8 +54,8 @@ const planFields: PlanFieldsOf<PlanFieldId> = {
     defaultText: 'false',
     description: 'store the history with gzip, as history.ndjson.gz',
     of: (plan) => plan.compress ?? null,
-  },
-  keep: {
+  }),
+  keep: field({
     path: 'keep',
     flag: 'keep',
     placeholder: 'WHEN',
@@ -60,18 +63,20 @@ const planFields: PlanFieldsOf<PlanFieldId> = {
     defaultText: 'never',
     description: 'when to keep the set-up afterwards',
     of: (plan) => plan.keep,
-  },
+  }),
 };
 
-export const planFieldIds = Object.keys(planFields) as readonly PlanFieldId[];
+type FieldId = keyof typeof planFields;
+
+export const planFieldIds = Object.keys(planFields) as readonly FieldId[];
 
 /** The field without the type of its value, for code that treats all fields alike. */
-export function planField(id: PlanFieldId): PlanField<unknown> {
+export function planField(id: FieldId): PlanField<unknown> {
   return planFields[id] as PlanField<unknown>;
 }
 
 /** The Action's input for a field; null when it is only in plan files. */
-export function inputName(id: PlanFieldId): string | null {
+export function inputName(id: FieldId): string | null {
   const { input, flag } = planField(id);
   return input ?? flag;
 }

@@ -2,9 +2,9 @@ import { UsageError } from '../model/errors.ts';
 import { isMap } from '../model/json-value.ts';
 import { closestName } from '../model/suggestion.ts';
 import { parseYaml, type YamlDocument } from '../model/yaml/document.ts';
-import { planField, planFieldIds } from './fields.ts';
+import { apiVersion, planField, planFieldIds } from './fields.ts';
 import { type Origin, type PlanSource, valueError } from './plan-source.ts';
-import { apiVersion, type PlanFieldId, type PlanValues } from './plan-values.ts';
+import type { PlanFieldId, PlanValues } from './plan-values.ts';
 
 const idByPath: ReadonlyMap<string, PlanFieldId> = new Map(
   planFieldIds.map((id) => [planField(id).path, id]),

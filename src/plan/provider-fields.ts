@@ -3,11 +3,11 @@ import { exposables, providerNames } from '../model/plan.ts';
 import { choice, duration, integer, listOf, text } from './codec/codec.ts';
 import { annotations, sourceRange } from './codec/services.ts';
 import { dnsLabel, isDnsLabel } from './codec/setup.ts';
-import type { PlanFieldId, PlanFieldsOf } from './plan-values.ts';
+import { field } from './field.ts';
 
 /** The plan's settings for where it runs. */
 export const providerFields = {
-  provider: {
+  provider: field({
     path: 'provider.name',
     flag: 'provider',
     placeholder: 'NAME',
@@ -16,8 +16,8 @@ export const providerFields = {
     description:
       'the Kubernetes to run on (auto: embedded if this machine can run it, otherwise kind)',
     of: (plan) => plan.provider.name,
-  },
-  nodes: {
+  }),
+  nodes: field({
     path: 'provider.nodes',
     flag: 'nodes',
     placeholder: 'N',
@@ -26,8 +26,8 @@ export const providerFields = {
     description:
       'nodes of the kind cluster or of embedded; the first of several is the control plane',
     of: (plan) => plan.provider.nodes,
-  },
-  zones: {
+  }),
+  zones: field({
     path: 'provider.zones',
     flag: 'zones',
     placeholder: 'N',
@@ -36,8 +36,8 @@ export const providerFields = {
     description:
       'availability zones of the kind cluster or of embedded; the workers get their labels in turn',
     of: (plan) => plan.provider.zones ?? null,
-  },
-  notReadyAfterMs: {
+  }),
+  notReadyAfterMs: field({
     path: 'provider.notReadyAfter',
     flag: 'not-ready-after',
     placeholder: 'DURATION',
@@ -45,8 +45,8 @@ export const providerFields = {
     defaultText: '40s, as on a real cluster',
     description: 'embedded: how long a lost node is silent before it is NotReady',
     of: (plan) => plan.provider.notReadyAfterMs,
-  },
-  evictAfterMs: {
+  }),
+  evictAfterMs: field({
     path: 'provider.evictAfter',
     flag: 'evict-after',
     placeholder: 'DURATION',
@@ -54,8 +54,8 @@ export const providerFields = {
     defaultText: '5m, as on a real cluster',
     description: 'embedded: from NotReady to the deletion of its pods',
     of: (plan) => plan.provider.evictAfterMs,
-  },
-  nodeImage: {
+  }),
+  nodeImage: field({
     path: 'provider.nodeImage',
     flag: 'node-image',
     placeholder: 'IMAGE',
@@ -63,8 +63,8 @@ export const providerFields = {
     defaultText: "kind's own",
     description: 'node image of the kind cluster',
     of: (plan) => plan.provider.nodeImage,
-  },
-  kindVersion: {
+  }),
+  kindVersion: field({
     path: 'provider.kindVersion',
     flag: 'kind-version',
     placeholder: 'VERSION',
@@ -72,8 +72,8 @@ export const providerFields = {
     defaultText: 'the one on PATH',
     description: 'version of kind to use',
     of: (plan) => plan.provider.kindVersion,
-  },
-  reuseCluster: {
+  }),
+  reuseCluster: field({
     path: 'provider.reuseCluster',
     flag: 'reuse-cluster',
     placeholder: 'NAME',
@@ -86,8 +86,8 @@ export const providerFields = {
     description:
       'kind cluster to create once and keep for later runs, each in a fresh namespace; `clean` removes it',
     of: (plan) => plan.provider.reuseCluster ?? null,
-  },
-  kubeconfig: {
+  }),
+  kubeconfig: field({
     path: 'provider.kubeconfig',
     flag: 'kubeconfig',
     placeholder: 'FILE',
@@ -95,8 +95,8 @@ export const providerFields = {
     defaultText: "kubectl's",
     description: 'kubeconfig file of the cluster to use',
     of: (plan) => plan.provider.kubeconfig,
-  },
-  context: {
+  }),
+  context: field({
     path: 'provider.context',
     flag: 'context',
     placeholder: 'NAME',
@@ -104,8 +104,8 @@ export const providerFields = {
     defaultText: 'the current one',
     description: 'context in the kubeconfig',
     of: (plan) => plan.provider.context,
-  },
-  allowContext: {
+  }),
+  allowContext: field({
     path: 'provider.allowContext',
     flag: 'allow-context',
     placeholder: 'NAME',
@@ -113,8 +113,8 @@ export const providerFields = {
     defaultText: null,
     description: 'the context in which faults may be injected; required with kubeconfig',
     of: (plan) => plan.provider.allowContext,
-  },
-  namespace: {
+  }),
+  namespace: field({
     path: 'provider.namespace',
     flag: 'namespace',
     placeholder: 'NAME',
@@ -122,8 +122,8 @@ export const providerFields = {
     defaultText: null,
     description: 'the one namespace to work in',
     of: (plan) => plan.provider.namespace,
-  },
-  loadImages: {
+  }),
+  loadImages: field({
     path: 'provider.loadImages',
     flag: 'load-image',
     input: 'load-images',
@@ -132,8 +132,8 @@ export const providerFields = {
     defaultText: null,
     description: 'local image to load into the kind nodes (repeatable)',
     of: (plan) => plan.provider.loadImages,
-  },
-  sourceRanges: {
+  }),
+  sourceRanges: field({
     path: 'provider.sourceRanges',
     flag: 'source-range',
     input: 'source-ranges',
@@ -142,8 +142,8 @@ export const providerFields = {
     defaultText: 'every address',
     description: 'kubeconfig: addresses that the LoadBalancers we add admit (repeatable)',
     of: (plan) => plan.provider.sourceRanges ?? [],
-  },
-  serviceAnnotations: {
+  }),
+  serviceAnnotations: field({
     path: 'provider.serviceAnnotations',
     flag: 'service-annotation',
     input: 'service-annotations',
@@ -152,8 +152,8 @@ export const providerFields = {
     defaultText: null,
     description: 'kubeconfig: annotation for the LoadBalancers we add (repeatable)',
     of: (plan) => plan.provider.serviceAnnotations ?? [],
-  },
-  expose: {
+  }),
+  expose: field({
     path: 'provider.expose',
     flag: 'expose',
     placeholder: 'WHAT',
@@ -162,5 +162,5 @@ export const providerFields = {
     description:
       'kubeconfig: give your internal app or the shipped Redis Services a LoadBalancer; app also opens the built-in page (repeatable)',
     of: (plan) => plan.provider.expose ?? [],
-  },
-} satisfies Partial<PlanFieldsOf<PlanFieldId>>;
+  }),
+};

@@ -4,10 +4,11 @@ import type { FaultStep } from '../model/fault-step.ts';
 import type { Plan, ProviderName, TopologyName } from '../model/plan.ts';
 import { roleOf, type TargetSpec, targetText } from '../model/target.ts';
 import { checkClients, clientsOf, needsClientFaults } from './clients.ts';
+import type { StepValues } from './codec/steps.ts';
 import { checkConsistency, type Origins } from './consistency.ts';
 import { checkOverlap, type FaultTraits } from './overlap.ts';
 import { emptySource, itemError, originError, type PlanSource } from './plan-source.ts';
-import type { PlanValues, StepValues } from './plan-values.ts';
+import type { PlanValues } from './plan-values.ts';
 
 export interface PlanDefaults {
   /** The seed when none is given: 32 random bits from the caller. */

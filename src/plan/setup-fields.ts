@@ -12,11 +12,11 @@ import {
 } from './codec/setup.ts';
 import { setupSteps } from './codec/setup-steps.ts';
 import { certificateSource, keyPairSource } from './codec/tls.ts';
-import type { PlanFieldId, PlanFieldsOf } from './plan-values.ts';
+import { field } from './field.ts';
 
 /** The plan's settings for what is tested. */
 export const setupFields = {
-  topology: {
+  topology: field({
     path: 'setup.topology',
     flag: 'topology',
     placeholder: 'NAME',
@@ -24,8 +24,8 @@ export const setupFields = {
     defaultText: 'cluster; with --manifests, read from the servers',
     description: 'the Redis topology to test',
     of: (plan) => plan.setup.topology,
-  },
-  manifests: {
+  }),
+  manifests: field({
     path: 'setup.manifests',
     flag: 'manifests',
     placeholder: 'PATH',
@@ -34,8 +34,8 @@ export const setupFields = {
     description:
       'your own manifests: a file, a folder, a glob, a kustomization or - for standard input (repeatable)',
     of: (plan) => plan.setup.manifests,
-  },
-  chart: {
+  }),
+  chart: field({
     path: 'setup.chart',
     flag: 'chart',
     placeholder: 'CHART',
@@ -44,8 +44,8 @@ export const setupFields = {
     description:
       'a Helm chart: a folder, an archive, oci://…, REPO/NAME, a name in --repo, or the file of a Flux, Argo CD or Helmfile release (needs helm on PATH)',
     of: (plan) => plan.setup.chart,
-  },
-  repo: {
+  }),
+  repo: field({
     path: 'setup.repo',
     flag: 'repo',
     placeholder: 'URL',
@@ -53,8 +53,8 @@ export const setupFields = {
     defaultText: null,
     description: 'the repository that has the chart',
     of: (plan) => plan.setup.repo ?? null,
-  },
-  chartVersion: {
+  }),
+  chartVersion: field({
     path: 'setup.chartVersion',
     flag: 'chart-version',
     placeholder: 'VERSION',
@@ -62,8 +62,8 @@ export const setupFields = {
     defaultText: 'the latest',
     description: 'version of a remote chart, or a range',
     of: (plan) => plan.setup.chartVersion ?? null,
-  },
-  values: {
+  }),
+  values: field({
     path: 'setup.values',
     flag: 'values',
     alias: '-f',
@@ -72,8 +72,8 @@ export const setupFields = {
     defaultText: null,
     description: "the chart's values (repeatable)",
     of: (plan) => plan.setup.values,
-  },
-  set: {
+  }),
+  set: field({
     path: 'setup.set',
     flag: 'set',
     placeholder: 'KEY=VALUE',
@@ -81,8 +81,8 @@ export const setupFields = {
     defaultText: null,
     description: 'one value of the chart (repeatable)',
     of: (plan) => plan.setup.set ?? [],
-  },
-  setString: {
+  }),
+  setString: field({
     path: 'setup.setString',
     flag: 'set-string',
     placeholder: 'KEY=VALUE',
@@ -90,8 +90,8 @@ export const setupFields = {
     defaultText: null,
     description: 'one value of the chart that stays a string (repeatable)',
     of: (plan) => plan.setup.setString ?? null,
-  },
-  setFile: {
+  }),
+  setFile: field({
     path: 'setup.setFile',
     flag: 'set-file',
     placeholder: 'KEY=FILE',
@@ -99,8 +99,8 @@ export const setupFields = {
     defaultText: null,
     description: 'one value of the chart, read from a file (repeatable)',
     of: (plan) => plan.setup.setFile ?? null,
-  },
-  releaseName: {
+  }),
+  releaseName: field({
     path: 'setup.releaseName',
     flag: 'release-name',
     alias: '--release',
@@ -109,8 +109,8 @@ export const setupFields = {
     defaultText: 'the last part of --chart',
     description: "name of the chart's release; chooses among the releases of a file",
     of: (plan) => plan.setup.releaseName ?? null,
-  },
-  runHelmfile: {
+  }),
+  runHelmfile: field({
     path: 'setup.runHelmfile',
     flag: 'run-helmfile',
     placeholder: null,
@@ -119,8 +119,8 @@ export const setupFields = {
     description:
       "start helmfile for a templated Helmfile, which can run the repository's commands (not in a plan file)",
     of: () => null,
-  },
-  onlyRedis: {
+  }),
+  onlyRedis: field({
     path: 'setup.onlyRedis',
     flag: 'only-redis',
     placeholder: null,
@@ -129,8 +129,8 @@ export const setupFields = {
     description:
       'deploy only Redis and what it depends on, and leave out the rest of the application',
     of: (plan) => plan.setup.onlyRedis ?? null,
-  },
-  include: {
+  }),
+  include: field({
     path: 'setup.include',
     flag: 'include',
     placeholder: 'KIND/NAME',
@@ -143,8 +143,8 @@ export const setupFields = {
     defaultText: null,
     description: 'with --only-redis, also deploy this object and what it depends on (repeatable)',
     of: (plan) => plan.setup.include ?? null,
-  },
-  images: {
+  }),
+  images: field({
     path: 'setup.images',
     flag: 'image',
     input: 'images',
@@ -153,8 +153,8 @@ export const setupFields = {
     defaultText: null,
     description: 'run the same manifests on another image (repeatable)',
     of: (plan) => plan.setup.images,
-  },
-  nodeTimeoutMs: {
+  }),
+  nodeTimeoutMs: field({
     path: 'setup.nodeTimeout',
     flag: 'node-timeout',
     placeholder: 'DURATION',
@@ -163,8 +163,8 @@ export const setupFields = {
     description:
       'node timeout of the shipped manifests (Sentinel: down-after); your own manifests keep theirs',
     of: (plan) => plan.setup.nodeTimeoutMs,
-  },
-  storageClass: {
+  }),
+  storageClass: field({
     path: 'setup.storageClass',
     flag: 'storage-class',
     placeholder: 'NAME',
@@ -175,8 +175,8 @@ export const setupFields = {
     defaultText: "the cluster's default",
     description: "StorageClass of the shipped manifests' claims",
     of: (plan) => plan.setup.storageClass ?? null,
-  },
-  form: {
+  }),
+  form: field({
     path: 'setup.form',
     flag: 'form',
     placeholder: 'WHO',
@@ -184,8 +184,8 @@ export const setupFields = {
     defaultText: 'auto',
     description: 'who forms the cluster (self: the manifests)',
     of: (plan) => plan.setup.form,
-  },
-  clusterReplicas: {
+  }),
+  clusterReplicas: field({
     path: 'setup.clusterReplicas',
     flag: 'cluster-replicas',
     placeholder: 'N',
@@ -193,8 +193,8 @@ export const setupFields = {
     defaultText: 'as many as leave three masters',
     description: 'replicas of each master when the tool forms the cluster',
     of: (plan) => plan.setup.clusterReplicas ?? null,
-  },
-  auth: {
+  }),
+  auth: field({
     path: 'setup.auth',
     flag: 'auth',
     placeholder: 'SOURCE',
@@ -202,8 +202,8 @@ export const setupFields = {
     defaultText: null,
     description: 'where the password is: env:VARIABLE or secret:NAME/KEY',
     of: (plan) => plan.setup.auth,
-  },
-  authUser: {
+  }),
+  authUser: field({
     path: 'setup.authUser',
     flag: 'auth-user',
     placeholder: 'NAME',
@@ -212,8 +212,8 @@ export const setupFields = {
     description:
       'the ACL user to log in as; the shipped cluster-auth gets it in place of the default user',
     of: (plan) => plan.setup.authUser ?? null,
-  },
-  sentinelAuth: {
+  }),
+  sentinelAuth: field({
     path: 'setup.sentinelAuth',
     flag: 'sentinel-auth',
     placeholder: 'SOURCE',
@@ -221,8 +221,8 @@ export const setupFields = {
     defaultText: null,
     description: "where the Sentinels' password is, if they have another one",
     of: (plan) => plan.setup.sentinelAuth ?? null,
-  },
-  tls: {
+  }),
+  tls: field({
     path: 'setup.tls',
     flag: 'tls',
     placeholder: '[SOURCE]',
@@ -231,8 +231,8 @@ export const setupFields = {
     description:
       'use TLS; where the CA of the servers is: secret:NAME/KEY, file:PATH, or auto (the flag alone): in a Secret that they mount',
     of: (plan) => plan.setup.tls ?? null,
-  },
-  tlsClient: {
+  }),
+  tlsClient: field({
     path: 'setup.tlsClient',
     flag: 'tls-client',
     placeholder: 'SOURCE',
@@ -241,8 +241,8 @@ export const setupFields = {
     description:
       'the client certificate, if the servers ask for one: secret:NAME or file:CERTIFICATE,KEY',
     of: (plan) => plan.setup.tlsClient ?? null,
-  },
-  selector: {
+  }),
+  selector: field({
     path: 'setup.selector',
     flag: 'selector',
     placeholder: 'LABELS',
@@ -250,8 +250,8 @@ export const setupFields = {
     defaultText: 'what answers on its Redis port',
     description: 'label selector of the Redis pods',
     of: (plan) => plan.setup.selector,
-  },
-  container: {
+  }),
+  container: field({
     path: 'setup.container',
     flag: 'container',
     placeholder: 'NAME',
@@ -259,8 +259,8 @@ export const setupFields = {
     defaultText: 'the one that starts a server',
     description: 'container of the Redis pods that runs the server',
     of: (plan) => plan.setup.container ?? null,
-  },
-  serverPort: {
+  }),
+  serverPort: field({
     path: 'setup.port',
     flag: 'port',
     placeholder: 'PORT',
@@ -268,8 +268,8 @@ export const setupFields = {
     defaultText: 'the one at which it answers',
     description: 'port of the Redis servers',
     of: (plan) => plan.setup.port ?? null,
-  },
-  existing: {
+  }),
+  existing: field({
     path: 'setup.existing',
     flag: 'existing',
     placeholder: null,
@@ -278,8 +278,8 @@ export const setupFields = {
     description:
       'test what already runs in --namespace on your own cluster, instead of deploying it',
     of: (plan) => plan.setup.existing ?? false,
-  },
-  setupSteps: {
+  }),
+  setupSteps: field({
     path: 'setup.steps',
     flag: null,
     placeholder: null,
@@ -287,5 +287,5 @@ export const setupFields = {
     defaultText: null,
     description: 'what to install before your own manifests or chart, such as an operator',
     of: (plan) => plan.setup.steps ?? null,
-  },
-} satisfies Partial<PlanFieldsOf<PlanFieldId>>;
+  }),
+};

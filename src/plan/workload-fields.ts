@@ -2,11 +2,11 @@ import { workloadKinds } from '../model/schema/workloads.ts';
 import { clients } from './codec/clients.ts';
 import { choice, duration, integer, positive, size, text } from './codec/codec.ts';
 import { dnsLabel, isCounterPattern, isDnsLabel } from './codec/setup.ts';
-import type { PlanFieldId, PlanFieldsOf } from './plan-values.ts';
+import { field } from './field.ts';
 
 /** The plan's settings for the load and the page that it requests. */
 export const workloadFields = {
-  workload: {
+  workload: field({
     path: 'workload.name',
     flag: 'workload',
     placeholder: 'NAME',
@@ -14,8 +14,8 @@ export const workloadFields = {
     defaultText: 'counter',
     description: 'what each request does: count, add a job to a queue, or publish a message',
     of: (plan) => plan.load.workload ?? null,
-  },
-  rate: {
+  }),
+  rate: field({
     path: 'workload.rate',
     flag: 'rate',
     placeholder: 'N',
@@ -23,8 +23,8 @@ export const workloadFields = {
     defaultText: '200',
     description: 'requests per second over all keys',
     of: (plan) => plan.load.rate,
-  },
-  requestTimeoutMs: {
+  }),
+  requestTimeoutMs: field({
     path: 'workload.requestTimeout',
     flag: 'request-timeout',
     placeholder: 'DURATION',
@@ -32,8 +32,8 @@ export const workloadFields = {
     defaultText: '1s',
     description: 'timeout of one request',
     of: (plan) => plan.load.requestTimeoutMs,
-  },
-  maxInFlight: {
+  }),
+  maxInFlight: field({
     path: 'workload.maxInFlight',
     flag: 'max-in-flight',
     placeholder: 'N',
@@ -42,8 +42,8 @@ export const workloadFields = {
     description:
       'highest number of requests in flight; when it is reached, the generator falls behind',
     of: (plan) => plan.load.maxInFlight,
-  },
-  generators: {
+  }),
+  generators: field({
     path: 'workload.generators',
     flag: 'generators',
     placeholder: 'N',
@@ -52,8 +52,8 @@ export const workloadFields = {
     description:
       'send the load from this many pods in the cluster; they share the rate and the requests in flight',
     of: (plan) => plan.load.generators ?? null,
-  },
-  through: {
+  }),
+  through: field({
     path: 'workload.through',
     flag: 'through',
     placeholder: 'SERVICE',
@@ -62,8 +62,8 @@ export const workloadFields = {
     description:
       'the built-in app connects only to this Service, such as redis-master, and not to the Sentinels',
     of: (plan) => plan.load.through ?? null,
-  },
-  waitReplicas: {
+  }),
+  waitReplicas: field({
     path: 'workload.waitReplicas',
     flag: 'wait-replicas',
     placeholder: 'N',
@@ -72,8 +72,8 @@ export const workloadFields = {
     description:
       'the built-in app acknowledges a write only when this many replicas have it (WAIT)',
     of: (plan) => plan.load.waitReplicas ?? null,
-  },
-  loadPods: {
+  }),
+  loadPods: field({
     path: 'workload.pods',
     flag: 'load-pods',
     placeholder: 'N',
@@ -81,8 +81,8 @@ export const workloadFields = {
     defaultText: '2',
     description: 'number of pods of the built-in app',
     of: (plan) => plan.load.pods ?? null,
-  },
-  clients: {
+  }),
+  clients: field({
     path: 'workload.clients',
     flag: 'client',
     input: 'clients',
@@ -92,8 +92,8 @@ export const workloadFields = {
     description:
       'a client library to test beside the app, as NAME[:tuned][@VERSION], all, all:tuned or none (repeatable)',
     of: (plan) => plan.load.clients ?? null,
-  },
-  dataBytes: {
+  }),
+  dataBytes: field({
     path: 'workload.data',
     flag: 'data',
     placeholder: 'SIZE',
@@ -102,8 +102,8 @@ export const workloadFields = {
     description:
       'data to write before the load and to verify after each fault, over all shards, such as 64Mi or 4Gi; 0 for none',
     of: (plan) => plan.load.dataBytes ?? null,
-  },
-  dataChurn: {
+  }),
+  dataChurn: field({
     path: 'workload.dataChurn',
     flag: 'data-churn',
     placeholder: 'RATE',
@@ -111,8 +111,8 @@ export const workloadFields = {
     defaultText: null,
     description: 'keys of that data to rewrite per second during the run, about 1 KiB each',
     of: (plan) => plan.load.dataChurn ?? null,
-  },
-  service: {
+  }),
+  service: field({
     path: 'workload.service',
     flag: 'service',
     placeholder: 'NAME',
@@ -120,8 +120,8 @@ export const workloadFields = {
     defaultText: 'hit-counter-lb',
     description: "your own app's Service",
     of: (plan) => plan.load.service,
-  },
-  pattern: {
+  }),
+  pattern: field({
     path: 'workload.pattern',
     flag: 'pattern',
     placeholder: 'REGEX',
@@ -132,8 +132,8 @@ export const workloadFields = {
     defaultText: "our own app's",
     description: "regular expression whose first group is the counter on your own app's page",
     of: (plan) => plan.load.pattern,
-  },
-  port: {
+  }),
+  port: field({
     path: 'workload.port',
     flag: 'service-port',
     placeholder: 'PORT',
@@ -144,8 +144,8 @@ export const workloadFields = {
     defaultText: 'the one whose page counts',
     description: "the port of your own app's Service that has the page, by name or number",
     of: (plan) => plan.load.port,
-  },
-  path: {
+  }),
+  path: field({
     path: 'workload.path',
     flag: 'path',
     placeholder: 'PATH',
@@ -156,8 +156,8 @@ export const workloadFields = {
     defaultText: '/',
     description: "path of your own app's page; 'POST /PATH' where only a POST counts",
     of: (plan) => plan.load.path,
-  },
-  key: {
+  }),
+  key: field({
     path: 'workload.key',
     flag: 'key',
     placeholder: 'KEY',
@@ -166,5 +166,5 @@ export const workloadFields = {
     description:
       "the key that your own app counts under (in a hash: 'HGET KEY FIELD'): its master is the fault's target",
     of: (plan) => plan.load.key,
-  },
-} satisfies Partial<PlanFieldsOf<PlanFieldId>>;
+  }),
+};

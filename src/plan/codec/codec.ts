@@ -39,7 +39,7 @@ const plain = {
   toYaml: (value: unknown) => value,
 };
 
-export function choice<T extends string>(names: readonly T[]): Codec<T> {
+export function choice<const T extends string>(names: readonly T[]): Codec<NoInfer<T>> {
   const find = (value: unknown) => names.find((name) => name === value);
   return {
     ...plain,

@@ -1,9 +1,25 @@
+import type { FaultName, HoldMode } from '../../model/fault.ts';
 import { faultNames } from '../../model/fault.ts';
+import type { CheckId } from '../../model/finding.ts';
 import { checkIds } from '../../model/finding.ts';
-import type { StepValues } from '../plan-values.ts';
+import type { TargetSpec } from '../../model/target.ts';
 import { type Codec, choice, duration, flag, integer, listOf } from './codec.ts';
 import { stepList } from './maps.ts';
 import { target } from './target.ts';
+
+/**
+ * One step as the plan file gives it. For what it leaves out, the plan's general settings apply.
+ */
+export interface StepValues {
+  readonly fault?: FaultName;
+  readonly target?: TargetSpec;
+  readonly hold?: HoldMode;
+  readonly awayMs?: number;
+  readonly graceSeconds?: number;
+  readonly pauseMs?: number;
+  readonly overlap?: boolean;
+  readonly mustFail?: readonly CheckId[];
+}
 
 /** The checks that can fail in this version. */
 export const checksThatFail = checkIds.filter(
