@@ -5,16 +5,16 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 /**
  * One project for each kind of test; scripts/test-tiers.ts assigns them to the two tiers. No retries.
  *
- * Files that run the product go side by side: most of a run is waiting. Leave to start one is given by
- * the machine's keeper (test/support/machine), so a test's time holds its wait for its turn: what may
- * last how long is said where the waiting is done, and each run has a limit of its own.
+ * Files that run the product run in parallel, because a run mostly waits. A scheduler
+ * (test/support/machine) admits each run, so a test's duration includes its time in the queue.
+ * Timeouts are therefore set on each wait and each run, not on the test.
  */
-const keeper = 'test/support/machine/keeper.ts';
+const scheduler = 'test/support/machine/keeper.ts';
 const builtTool = 'test/support/built-tool.ts';
-const withQueueMs = 3_600_000;
-/** For what hangs only: vitest's own second is too short on a slow machine. Each project needs it said. */
+const timeoutWithQueueMs = 3_600_000;
+/** Only catches hangs: vitest's default of 1 s is too short on a slow machine. Set per project. */
 const expect = { poll: { timeout: 30_000 } };
-/** They measure what a processor's idle time is part of: nothing runs beside them. */
+/** These measure speed, so nothing runs in parallel with them. */
 const alone = [
   'test/integration/provider/speed.test.ts',
   'test/integration/workload/open-loop-rate.test.ts',
@@ -28,18 +28,18 @@ const smoke = [
 ];
 const onEmbedded = {
   expect,
-  globalSetup: [builtTool, keeper],
-  // as many as runs may go side by side: most of a file is waiting for its turn
+  globalSetup: [builtTool, scheduler],
+  // one worker for each run that may be admitted: a file mostly waits in the queue
   maxWorkers: 4 * availableParallelism(),
   maxConcurrency: 30,
-  testTimeout: withQueueMs,
-  hookTimeout: withQueueMs,
+  testTimeout: timeoutWithQueueMs,
+  hookTimeout: timeoutWithQueueMs,
 };
 
-/** No verdict depends on how busy their clusters are: two side by side. */
+/** No verdict depends on how busy their clusters are, so the two run in parallel. */
 const clusters = ['test/e2e/kind-provider.test.ts', 'test/contract/kind.test.ts'];
 
-/** Files with much to wait for begin first, so that none is left alone at the end; what wants the machine to itself last. */
+/** Long files start first, so that none runs alone at the end. Exclusive ones start last. */
 const long = [
   'known-bad',
   'known-bad-smoke',
@@ -66,7 +66,7 @@ class LongestFirst extends BaseSequencer {
 
 export default defineConfig({
   test: {
-    // vitest takes it from here only: in a project it is ignored without a word
+    // vitest reads this only at the top level, and silently ignores it in a project
     sequence: { sequencer: LongestFirst },
     projects: [
       {
@@ -74,13 +74,13 @@ export default defineConfig({
           name: 'unit',
           expect,
           include: ['test/unit/**/*.test.ts'],
-          // for what hangs only: how long a test takes is the machine's
+          // only catches hangs: a test's duration depends on the machine
           testTimeout: 180_000,
           hookTimeout: 180_000,
-          // loading the source anew for each file was more than half of the whole time; what a test
-          // stubs is put back after it
+          // reloading the source for each file would take more than half of the time; stubs are
+          // restored after each test
           isolate: false,
-          // vitest leaves one processor idle; what the tests wait for leaves some of it too
+          // vitest's default leaves one core idle, and the tests also wait for I/O
           maxWorkers: availableParallelism() + 1,
           unstubEnvs: true,
           restoreMocks: true,
@@ -133,7 +133,7 @@ export default defineConfig({
           name: 'browser',
           expect,
           include: ['test/browser/*.test.ts'],
-          // one waits for a run of the product while the other has work
+          // one file works while the other waits for a run of the product
           maxWorkers: 2,
           testTimeout: 60_000,
           hookTimeout: 180_000,

@@ -49,6 +49,3 @@ export interface ClientLibrary {
    */
   readonly busyWaits?: true;
 }
-
-/** The tuning of a mode for which no run has been made. */
-export const untried: Tuning = { kind: 'no-known-fix', tried: 'No options were tried.' };

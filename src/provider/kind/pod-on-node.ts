@@ -46,7 +46,7 @@ export function podOnNode(pod: KubeObject): PodOnNode {
       const id = hexId.exec(found?.containerID ?? '')?.[1];
       if (id !== undefined) return id;
       throw new InfrastructureError(
-        `container ${container} of pod ${name} does not run: its id is ${found?.containerID || 'not told'}`,
+        `container ${container} of pod ${name} does not run: its id is ${found?.containerID || 'unknown'}`,
       );
     },
   };

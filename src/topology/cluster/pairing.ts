@@ -52,7 +52,7 @@ function* swapsOf<T>(order: readonly T[]): Generator<T[]> {
   }
 }
 
-/** Counts, the gravest first: what one lost node or zone would stop, then what shares one at all. */
+/** Counts, the most severe first: what one lost node or zone would stop, then what shares one at all. */
 function riskOf(order: readonly Located[], replicas: number): number[] {
   const shards = shardsOfOrder(order, replicas);
   const masters = order.slice(0, shards.length);

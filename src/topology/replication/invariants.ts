@@ -141,8 +141,8 @@ function replicaProblem(
     const { masterHost } = replica.server.replication;
     const label = master?.name ?? address;
     const isGone = master === null && !mayBeService(masterHost ?? '');
-    const astray = isGone ? ({ astray: true } as const) : {};
-    return { kind: 'link-down', pod, link: masterLink, master: label, ...astray };
+    const staleMaster = isGone ? ({ astray: true } as const) : {};
+    return { kind: 'link-down', pod, link: masterLink, master: label, ...staleMaster };
   }
   if (master === null && !isListed(snapshot, replica)) {
     return { kind: 'follows-stranger', pod, address };

@@ -112,14 +112,14 @@ function staleEntryViolations(
       const knows = master.sentinels.length;
       const stale = staleSentinels(snapshot, reply.myId, master.sentinels, others);
       if (knows !== others || stale.length > 0) {
-        const astray = stale.map(hostText);
-        add({ kind: 'sentinel-count', ...of, knows, there: others, astray });
+        const staleAddresses = stale.map(hostText);
+        add({ kind: 'sentinel-count', ...of, knows, there: others, astray: staleAddresses });
       }
       const byPod = Map.groupBy(
         [master, ...master.replicas],
         (entry) => snapshot.podAt(entry)?.name,
       );
-      const astray = (byPod.get(undefined) ?? []).map(hostText);
+      const staleAddresses = (byPod.get(undefined) ?? []).map(hostText);
       byPod.delete(undefined);
       for (const [pod = '', entries] of byPod) {
         if (entries.length === 1) continue;
@@ -130,7 +130,7 @@ function staleEntryViolations(
       const hidden = unannounced(snapshot, master).filter((pod) => !byPod.has(pod)).length;
       if (byPod.size + hidden < wanted - 1) {
         const counts = { knows: master.replicas.length + hidden, there: wanted - 1 };
-        add({ kind: 'replica-count', ...of, ...counts, astray });
+        add({ kind: 'replica-count', ...of, ...counts, astray: staleAddresses });
       }
     }
   }

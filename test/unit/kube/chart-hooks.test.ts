@@ -34,13 +34,13 @@ describe('a chart', () => {
       ),
     ).toEqual(['crd', 'first', 'second', 'a', 'b', 'after']);
   });
-  test('has one that is for both moments once', () => {
+  test('applies a hook for both pre-install and post-install once', () => {
     expect(order(object('both', 'pre-install, post-install'), object('a'))).toEqual(['both', 'a']);
   });
-  test('has hooks of the same weight by name', () => {
+  test('sorts hooks of the same weight by name', () => {
     expect(order(object('b', 'pre-install'), object('a', 'pre-install'))).toEqual(['a', 'b']);
   });
-  test('names what is for another moment', () => {
+  test('names the hooks of other phases and does not apply them', () => {
     const { objects, remarks } = byHooks([
       object('t', 'test', undefined, 'Pod'),
       object('u', 'pre-upgrade'),

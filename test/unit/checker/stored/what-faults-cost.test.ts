@@ -75,7 +75,7 @@ test('with a ledger or requests missing, only losses that a partition cannot cau
   expect(said({ events: numbered, operations: older })['counter-continuity']).toBe('fail');
 });
 
-test('all servers gone at once and no volume: all is lost, expected unless claimed, and nobody was blind', () => {
+test('deleting all servers without volumes loses all data, fails only if claimed, and leaves no gap in the evidence', () => {
   const failing = ['counter-continuity', 'linearizable', 'data-kept'];
   const wiped = { lost: 758, failing, inconclusive: [] };
   expect(judged('wiped-sentinel')).toEqual({ ...wiped, verdict: 'pass' });
