@@ -72,5 +72,7 @@ test('every released input and output is still there', () => {
     'promotion-ms',
     'outage-ms',
     'summary-file',
+    'changed',
+    'upgrade-verdict',
   ]);
 });

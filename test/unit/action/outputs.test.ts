@@ -29,7 +29,8 @@ test('every output is set from the report; promotion counts from the containerâ€
     'outage-ms': '9002',
     'summary-file': '/w/report/summary.md',
   });
-  expect(Object.keys(outputs)).toEqual(Object.keys(actionOutputs));
+  const ofBase = ['changed', 'upgrade-verdict'];
+  expect([...Object.keys(outputs), ...ofBase]).toEqual(Object.keys(actionOutputs));
 });
 
 test('what did not happen is blank, never 0', () => {
