@@ -1,14 +1,12 @@
 import { causes } from '../../src/checker/causes/catalogue.ts';
-import { causeFixes } from '../../src/checker/fixes/catalogue.ts';
-import { type WarningId, warningFixes } from '../../src/checker/fixes/warnings.ts';
 import { warningCatalogue } from '../../src/checker/warnings/catalogue.ts';
 import { lintRules } from '../../src/lint/catalogue.ts';
 
 /** Every cause, in the order in which they are tried. */
 export function causeEntries(): string {
-  const entries = causes.map(({ id, checks, evidence, explanation }) =>
+  const entries = causes.map(({ id, checks, evidence, explanation, fix }) =>
     entry(id, explanation, {
-      Fix: prose(causeFixes[id].summary),
+      Fix: prose(fix.summary),
       Evidence: prose(evidence),
       Checks: checks.map((check) => `[\`${check}\`](checks.md#${check})`).join(', '),
       ...(id in warningCatalogue && {
@@ -21,9 +19,9 @@ export function causeEntries(): string {
 
 /** Every warning of this version. */
 export function warningEntries(): string {
-  const entries = Object.entries(warningCatalogue).map(([id, { summary }]) =>
+  const entries = Object.entries(warningCatalogue).map(([id, { summary, fix }]) =>
     entry(id, sentence(summary), {
-      Fix: prose(warningFixes[id as WarningId].summary),
+      Fix: prose(fix.summary),
       ...(causes.some((cause) => cause.id === id) && {
         'Same id': `[a cause](causes.md#${id}), which has its own meaning`,
       }),

@@ -1,8 +1,6 @@
 import { causes } from '../checker/causes/catalogue.ts';
 import { passesWhen } from '../checker/check-summaries.ts';
 import { type Advice, variants } from '../checker/fixes/advice.ts';
-import { causeFixes } from '../checker/fixes/catalogue.ts';
-import { type WarningId, warningFixes } from '../checker/fixes/warnings.ts';
 import { warningCatalogue } from '../checker/warnings/catalogue.ts';
 import { lintRules } from '../lint/catalogue.ts';
 import { UsageError } from '../model/errors.ts';
@@ -33,22 +31,19 @@ function topics(): readonly Topic[] {
   return [
     ...checkIds.map((id): Topic => {
       const own = causes.filter(({ checks }) => checks.includes(id));
-      const lines = own.flatMap((cause) => [
-        `  ${cause.id}`,
-        `    fix: ${causeFixes[cause.id].summary}`,
-      ]);
+      const lines = own.flatMap((cause) => [`  ${cause.id}`, `    fix: ${cause.fix.summary}`]);
       const fixes =
         own.length === 0
           ? ['It has no causes in the catalogue: its result in the report says what was seen.']
           : ['Its causes; explain CAUSE has the snippet of each:', ...lines];
       return { id, kind: 'check', lines: [`Passes when ${passesWhen[id]}.`, '', ...fixes] };
     }),
-    ...causes.map(({ id, explanation, evidence, checks }): Topic => {
+    ...causes.map(({ id, explanation, evidence, checks, fix }): Topic => {
       const about = [`${explanation}.`, `Evidence: ${evidence}.`, `Checks: ${checks.join(', ')}`];
-      return { id, kind: 'cause', lines: [...about, ...adviceLines(causeFixes[id])] };
+      return { id, kind: 'cause', lines: [...about, ...adviceLines(fix)] };
     }),
-    ...Object.entries(warningCatalogue).map(([id, { summary }]): Topic => {
-      const lines = [`Seen: ${summary}.`, ...adviceLines(warningFixes[id as WarningId])];
+    ...Object.entries(warningCatalogue).map(([id, { summary, fix }]): Topic => {
+      const lines = [`Seen: ${summary}.`, ...adviceLines(fix)];
       return { id, kind: 'warning', lines };
     }),
     ...lintRules.map(({ id, description, fix }): Topic => {

@@ -1,3 +1,7 @@
+import { redisConf } from '../../model/fix.ts';
+import { atSetting, inScript, inWorkload } from '../fixes/advice.ts';
+import { inRewrite, rewriteAddress } from '../fixes/shared-advice.ts';
+import * as snippets from '../fixes/snippets.ts';
 import { type Cause, firstSymptom, has, symptomsOfKind } from './cause.ts';
 
 /** Matches the address that a server gives for itself, at the start or after the fault. */
@@ -9,7 +13,7 @@ function ownAddress(pattern: RegExp): Cause['matches'] {
 }
 
 /** Wrong addresses in a Redis Cluster. */
-export const addressCauses: readonly Cause[] = [
+export const addressCauses = [
   {
     id: 'no-endpoint-announced',
     checks: ['topology-formed'],
@@ -17,6 +21,12 @@ export const addressCauses: readonly Cause[] = [
     explanation: 'Clients are given no address for a node, so they keep asking the same server',
     matches: (symptoms) =>
       symptomsOfKind(symptoms, 'clients-astray').some(({ address }) => address.startsWith(':')),
+    fix: {
+      summary:
+        'Set cluster-preferred-endpoint-type to ip, or to hostname together with cluster-announce-hostname',
+      snippet: redisConf('cluster-preferred-endpoint-type ip'),
+      at: atSetting('cluster-preferred-endpoint-type'),
+    },
   },
   {
     id: 'placeholder-address',
@@ -25,6 +35,11 @@ export const addressCauses: readonly Cause[] = [
     explanation:
       'The start script wrote its placeholder instead of the address, and Redis accepts that',
     matches: ownAddress(/[{}$]/),
+    fix: {
+      summary: 'Make sure that the variable has its $ and is not in single quotes',
+      ...inRewrite,
+      at: ['setting cluster-announce-ip', ...inRewrite.at],
+    },
   },
   {
     id: 'partial-address-rewrite',
@@ -33,6 +48,10 @@ export const addressCauses: readonly Cause[] = [
     explanation:
       "The start script's pattern covers only three of the four octets, so the address gets longer with every restart",
     matches: ownAddress(/^(\d+\.){4,}\d+:/),
+    fix: {
+      summary: 'Replace the whole address up to the port, whatever it looks like',
+      ...inRewrite,
+    },
   },
   {
     id: 'stale-announced-address',
@@ -46,6 +65,13 @@ export const addressCauses: readonly Cause[] = [
           ({ pod, own }) => pod === node.pod && own === address,
         ),
       ),
+    fix: {
+      summary:
+        'Set cluster-announce-ip anew at each start instead of keeping it from an earlier one',
+      snippet: snippets.announcePodIp,
+      at: ['setting cluster-announce-ip', ...inScript],
+      inVictim: true,
+    },
   },
   {
     id: 'address-not-rewritten',
@@ -57,6 +83,7 @@ export const addressCauses: readonly Cause[] = [
       symptomsOfKind(violations, 'own-address').some(({ own }) =>
         fault?.targets.some(({ ip }) => own.startsWith(`${ip}:`)),
       ),
+    fix: rewriteAddress,
   },
   {
     id: 'all-addresses-rewritten',
@@ -70,6 +97,10 @@ export const addressCauses: readonly Cause[] = [
       );
       return new Set(entries).size < entries.length;
     },
+    fix: {
+      summary: 'Rewrite only the line of nodes.conf that has the flag myself',
+      ...inRewrite,
+    },
   },
   {
     id: 'all-addresses-changed',
@@ -81,6 +112,11 @@ export const addressCauses: readonly Cause[] = [
       const pods = new Set(symptomsOfKind(violations, 'peer-address').map(({ pod }) => pod));
       const nodes = fault?.expectation.ids.size ?? 0;
       return nodes > 1 && pods.size >= nodes && !has(violations, 'other-node');
+    },
+    fix: {
+      summary: 'At each start, look the peers up in DNS and introduce them again with CLUSTER MEET',
+      snippet: snippets.meetPeers,
+      at: inScript,
     },
   },
   {
@@ -94,5 +130,11 @@ export const addressCauses: readonly Cause[] = [
         ? has(symptoms, 'clients-astray', 'own-address')
         : firstSymptom('clients-astray')(symptoms, context) &&
           !has(context.violations, 'other-node'),
+    fix: {
+      summary: 'Check cluster-announce-ip, cluster-announce-port and cluster-announce-hostname',
+      snippet: snippets.announcePodIp,
+      // The evidence does not say which of the three is wrong.
+      at: inWorkload,
+    },
   },
-];
+] as const satisfies readonly Cause[];

@@ -1,5 +1,4 @@
 import type { Finding } from '../../model/finding.ts';
-import { causeFixes } from '../fixes/catalogue.ts';
 import { fixOf } from '../fixes/fix.ts';
 import { addressCauses } from './addresses.ts';
 import type { Cause } from './cause.ts';
@@ -7,6 +6,7 @@ import { consumerCauses } from './consumers.ts';
 import type { CauseContext } from './context.ts';
 import { dataLossCauses } from './data-loss.ts';
 import { duplicateCauses } from './duplicates.ts';
+import { formingCauses } from './forming.ts';
 import { membershipCauses } from './membership.ts';
 import { outageCauses } from './outage.ts';
 import { placementCauses } from './placement.ts';
@@ -14,11 +14,12 @@ import { promotionCauses } from './promotion.ts';
 import { replicationCauses } from './replication.ts';
 import { securityAndMetricsCauses } from './security-and-metrics.ts';
 import { sentinelCauses } from './sentinels.ts';
-import { formingCauses, startCauses } from './start.ts';
+import { startCauses } from './start.ts';
 import { upgradeCauses } from './upgrade.ts';
+import { writeLossCauses } from './write-loss.ts';
 
-/** Every known cause. The first match wins, so a root cause comes before its consequences. */
-export const causes: readonly Cause[] = [
+/** The first match wins, so a root cause comes before its consequences. */
+const entries = [
   ...startCauses,
   ...addressCauses,
   ...membershipCauses,
@@ -30,10 +31,16 @@ export const causes: readonly Cause[] = [
   ...consumerCauses,
   ...outageCauses,
   ...dataLossCauses,
+  ...writeLossCauses,
   ...duplicateCauses,
   ...securityAndMetricsCauses,
   ...upgradeCauses,
-];
+] as const;
+
+export type CauseId = (typeof entries)[number]['id'];
+
+/** Every known cause, in the order in which they are tried. */
+export const causes: readonly (Cause & { readonly id: CauseId })[] = entries;
 
 /** The `why` of a failure that matches no entry. Its `observed` says what was seen. */
 export const unknownCause = 'The cause is unknown';
@@ -42,11 +49,11 @@ export const unknownCause = 'The cause is unknown';
 export function withCause(finding: Finding, context: CauseContext): Finding {
   const candidates = causes.filter(({ checks }) => checks.includes(finding.id));
   if (finding.verdict !== 'fail' || candidates.length === 0) return finding;
-  for (const { id, explanation, matches } of candidates) {
+  for (const { id, explanation, matches, fix: advice } of candidates) {
     const match = matches(finding.symptoms ?? [], context);
     if (match === false) continue;
     const { blocking } = context;
-    const fix = { ...fixOf(causeFixes[id], context), ...(blocking && { place: blocking.place }) };
+    const fix = { ...fixOf(advice, context), ...(blocking && { place: blocking.place }) };
     const text = match === true ? explanation : `${explanation}. ${match}`;
     return { ...finding, cause: { id }, why: `${text}. ${fix.summary}`, explanation: text, fix };
   }

@@ -1,12 +1,12 @@
 import type { CheckId } from '../../model/finding.ts';
 import type { Symptom } from '../../model/symptom.ts';
-import type { CauseId } from '../fixes/catalogue.ts';
+import type { Advice } from '../fixes/advice.ts';
 import type { CauseContext } from './context.ts';
 
 /** One entry of the catalogue. Texts have no final period. */
 export interface Cause {
-  /** Kebab-case. Reports store it, so it never changes. Its fix is in ../fixes/. */
-  readonly id: CauseId;
+  /** Kebab-case. Reports store it, so it never changes. */
+  readonly id: string;
   /** The checks whose failure it can explain. */
   readonly checks: readonly CheckId[];
   /** The evidence that `matches` requires, in words, for the docs. */
@@ -15,6 +15,7 @@ export interface Cause {
   readonly explanation: string;
   /** Whether the evidence is there. A string is a match too: a sentence with this run's details. */
   matches(symptoms: readonly Symptom[], context: CauseContext): boolean | string;
+  readonly fix: Advice;
 }
 
 export function symptomsOfKind<T extends Symptom, K extends T['kind']>(

@@ -1,11 +1,16 @@
+import { inAppCode } from '../fixes/shared-advice.ts';
 import { type Cause, hasFailed, symptomsOfKind } from './cause.ts';
 
 function stopped(consumer: 'group' | 'subscription'): Cause['matches'] {
   return (symptoms) => symptomsOfKind(symptoms, 'consumer-stopped')[0]?.consumer === consumer;
 }
 
+const resubscribe = inAppCode(
+  'Subscribe after every reconnect, and send PING with a timeout on that connection, because a subscriber that only reads never notices a dead server',
+);
+
 /** Workers and subscribers that do not resume although Redis has recovered. */
-export const consumerCauses: readonly Cause[] = [
+export const consumerCauses = [
   {
     id: 'stream-worker-stopped',
     checks: ['app-consumers-resume'],
@@ -13,6 +18,9 @@ export const consumerCauses: readonly Cause[] = [
     explanation:
       'Redis has recovered and entries are waiting, but no worker of the group reads them',
     matches: stopped('group'),
+    fix: inAppCode(
+      'Catch errors inside the XREADGROUP loop, reconnect to the current master and go on; give the blocking read a client-side timeout, and create the group again on NOGROUP',
+    ),
   },
   {
     id: 'queue-consumers-stuck',
@@ -20,6 +28,9 @@ export const consumerCauses: readonly Cause[] = [
     evidence: 'Redis accepted jobs, and the consumers did not take them',
     explanation: 'Redis accepted jobs, but the consumers of that queue did not take them',
     matches: stopped('group'),
+    fix: inAppCode(
+      'A blocking read waits for ever on a silent server or a demoted master: give it a client-side timeout, reconnect to the current master and read the pending entries first',
+    ),
   },
   {
     id: 'subscriber-not-resubscribed',
@@ -27,6 +38,7 @@ export const consumerCauses: readonly Cause[] = [
     evidence: 'A channel had a subscriber throughout before the fault, and lacks it afterwards',
     explanation: 'A subscription ends with its connection, and the client did not subscribe again',
     matches: stopped('subscription'),
+    fix: resubscribe,
   },
   {
     id: 'subscriber-not-listening',
@@ -35,5 +47,6 @@ export const consumerCauses: readonly Cause[] = [
     explanation: 'Redis accepted messages, but the subscriber was not listening',
     matches: (symptoms, context) =>
       stopped('subscription')(symptoms, context) || hasFailed(context, 'subscribers-resume'),
+    fix: resubscribe,
   },
-];
+] as const satisfies readonly Cause[];

@@ -1,6 +1,10 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import { upgradeFault } from '../../model/fault.ts';
+import { redisConf, shell } from '../../model/fix.ts';
+import { atSetting, inConfig, inScript, inWorkload } from '../fixes/advice.ts';
+import { persist } from '../fixes/shared-advice.ts';
+import * as snippets from '../fixes/snippets.ts';
 import {
   anySymptom,
   type Cause,
@@ -10,19 +14,19 @@ import {
   symptomsOfKind,
 } from './cause.ts';
 import { affectedShards, type CauseContext } from './context.ts';
-import { acknowledgedWithin, lostBeforeMasterEnded, rolledBackAtMasterEnd } from './loss-timing.ts';
+import { lostBeforeMasterEnded } from './loss-timing.ts';
 import { differenceText } from './promoted-replica.ts';
 
-const writeChecks = ['counter-continuity', 'linearizable', 'jobs-processed'] as const;
+export const writeChecks = ['counter-continuity', 'linearizable', 'jobs-processed'] as const;
 const checks = [...writeChecks, 'data-kept'] as const;
 
-function isOnlyCopy({ fault }: CauseContext): boolean {
+export function isOnlyCopy({ fault }: CauseContext): boolean {
   const shards = affectedShards(fault);
   return shards.length > 0 && shards.every(({ members }) => members.length === 1);
 }
 
-/** Why acknowledged writes or keys are missing. */
-export const dataLossCauses: readonly Cause[] = [
+/** Why keys, or all the data of a shard, are missing or changed. */
+export const dataLossCauses = [
   {
     id: 'new-master-evicts',
     checks: ['data-kept'],
@@ -32,6 +36,11 @@ export const dataLossCauses: readonly Cause[] = [
     matches: (symptoms, context) =>
       has(symptoms, 'evicted') &&
       (differenceText(context, ({ about }) => about.startsWith('maxmemory')) || true),
+    fix: {
+      summary: 'Give every server of a shard the same maxmemory, in its configuration file',
+      snippet: snippets.sameMaxmemory,
+      at: inConfig,
+    },
   },
   {
     id: 'keys-deleted-elsewhere',
@@ -47,6 +56,12 @@ export const dataLossCauses: readonly Cause[] = [
       const missing = symptomsOfKind(relatedSymptoms(context), 'key-missing');
       return new Set(missing.flatMap(({ owner }) => owner ?? [])).size > 1;
     },
+    fix: {
+      summary:
+        'Check maxmemory-policy and expiry times, and look for FLUSHALL in sidecars, hooks and jobs',
+      snippet: snippets.commandCounts,
+      at: [],
+    },
   },
   {
     id: 'slots-reassigned',
@@ -56,6 +71,12 @@ export const dataLossCauses: readonly Cause[] = [
       "The lost master's slots were assigned to a master of another shard, which never had their keys. Redis never does that by itself",
     matches: (_, context) =>
       symptomsOfKind(relatedSymptoms(context), 'key-missing').some(({ moved }) => moved),
+    fix: {
+      summary:
+        'Look for redis-cli --cluster fix, CLUSTER ADDSLOTS or SETSLOT in sidecars, jobs and operators, and let them wait for the replica',
+      snippet: shell("grep -rniE 'cluster +(fix|addslots|setslot)' ."),
+      at: [],
+    },
   },
   {
     id: 'writable-replica',
@@ -73,6 +94,11 @@ export const dataLossCauses: readonly Cause[] = [
         !context.wiped
       );
     },
+    fix: {
+      summary: 'Set replica-read-only yes, and route the app to the master',
+      snippet: redisConf('replica-read-only yes'),
+      at: atSetting('replica-read-only'),
+    },
   },
   {
     id: 'key-overwritten',
@@ -82,6 +108,12 @@ export const dataLossCauses: readonly Cause[] = [
       'The server that had acknowledged the higher value kept running and then returned a lower one, so something other than the fault deleted or overwrote the key',
     matches: (symptoms, context) =>
       has([...symptoms, ...relatedSymptoms(context)], 'decreased-without-restart'),
+    fix: {
+      summary:
+        'Look for FLUSHALL, DEL or SET by other clients, and check expiry times and maxmemory-policy',
+      snippet: snippets.commandCounts,
+      at: [],
+    },
   },
   {
     id: 'all-copies-stopped',
@@ -90,6 +122,11 @@ export const dataLossCauses: readonly Cause[] = [
     explanation:
       'Healthy servers that the fault did not target were stopped from outside. They held the data in memory only, so it was lost with them',
     matches: (_, context) => context.wiped && has(relatedSymptoms(context), 'others-killed'),
+    fix: {
+      summary: 'Check their liveness probe: it must pass during a failover',
+      snippet: snippets.tolerantLiveness,
+      at: ['server-liveness-probe', ...inWorkload],
+    },
   },
   {
     id: 'killed-after-grace-period',
@@ -102,6 +139,13 @@ export const dataLossCauses: readonly Cause[] = [
       (context.wiped ||
         (lostBeforeMasterEnded(symptoms, context) && context.handovers.length === 0)) &&
       `${context.killed.pod} was killed after ${formatMs(context.killed.afterMs)}`,
+    fix: {
+      summary:
+        'Start the server with exec, so that it receives SIGTERM, and check its log for a failed shutdown',
+      snippet: snippets.execServer,
+      at: inScript,
+      inVictim: true,
+    },
   },
   {
     id: 'replacement-started-early',
@@ -110,6 +154,13 @@ export const dataLossCauses: readonly Cause[] = [
     explanation:
       'The new server started while the old one was still terminating, so it could not load what the old one saved on exit',
     matches: (_, { wiped, overlapped }) => wiped && overlapped,
+    fix: {
+      summary:
+        'Use a StatefulSet with a volume: unlike a Deployment, it waits for the old pod to end',
+      snippet: snippets.dataClaim,
+      at: inWorkload,
+      inVictim: true,
+    },
   },
   {
     id: 'empty-after-upgrade',
@@ -118,6 +169,16 @@ export const dataLossCauses: readonly Cause[] = [
     explanation: 'The server came back empty with the new set-up, and there is no other copy',
     matches: (_, context) =>
       context.fault?.name === upgradeFault && context.wiped && isOnlyCopy(context),
+    fix: {
+      summary:
+        'If the old set-up survives --fault rolling-restart, look for a change of dir, dbfilename, the volume or appendonly; a server that starts with appendonly newly on ignores its RDB file, so run CONFIG SET appendonly yes before the rollout',
+      snippet: shell(
+        'redis-cli config set appendonly yes',
+        "redis-cli info persistence | grep -E 'aof_rewrite_(in_progress|scheduled)' # roll out once both are 0",
+      ),
+      // The recorded places are those of the set-up before the upgrade.
+      at: [],
+    },
   },
   {
     id: 'only-copy-not-persisted',
@@ -125,6 +186,7 @@ export const dataLossCauses: readonly Cause[] = [
     evidence: 'A shard of one server came back empty',
     explanation: 'The server came back empty, and there is no other copy',
     matches: (_, context) => context.wiped && isOnlyCopy(context),
+    fix: persist,
   },
   {
     id: 'empty-replica-promoted',
@@ -132,6 +194,12 @@ export const dataLossCauses: readonly Cause[] = [
     evidence: 'A shard lost its data, and its replica was promoted',
     explanation: 'A replica that did not have the data was promoted',
     matches: (_, { wiped, promoted }) => wiped && promoted,
+    fix: {
+      summary:
+        'Let replicas keep their data on a volume, and let a pod become ready only once it is in sync, so that a rollout waits for it',
+      snippet: snippets.readyInSync,
+      at: inWorkload,
+    },
   },
   {
     id: 'master-restarted-empty',
@@ -140,6 +208,23 @@ export const dataLossCauses: readonly Cause[] = [
     explanation:
       'The master came back empty before a replica took over, and its replicas synced the empty data set',
     matches: (_, { wiped }) => wiped,
+    fix: {
+      ...persist,
+      withSentinels: {
+        summary:
+          'Let a master that lost its data wait at its start until the Sentinels name another, or keep its data with appendonly on a volume that outlives the pod',
+        snippet: shell(
+          '# SELF is the name under which the Sentinels know this pod; FIRST that of pod 0',
+          'named() { redis-cli -h sentinel -p 26379 --raw sentinel get-master-addr-by-name mymaster | head -n 1; }',
+          '# the wait must outlast down-after-milliseconds and the election',
+          'for _ in $(seq 60); do master=$(named); [ "$master" = "$SELF" ] || break; sleep 1; done',
+          // biome-ignore lint/suspicious/noTemplateCurlyInString: the shell's own syntax
+          '[ "${master:=$FIRST}" = "$SELF" ] || set -- --replicaof "$master" 6379',
+        ),
+        at: inScript,
+        inVictim: true,
+      },
+    },
   },
   {
     id: 'incomplete-replica-promoted',
@@ -147,106 +232,10 @@ export const dataLossCauses: readonly Cause[] = [
     evidence: 'Sampled keys without a TTL are missing, and no client removed them',
     explanation: 'The current master lacks keys that the old one had, so its copy was incomplete',
     matches: anySymptom('sample-missing'),
-  },
-  {
-    id: 'handover-without-write-pause',
-    checks: writeChecks,
-    evidence:
-      "A lost write was acknowledged between a replica's promotion and the old master's exit",
-    explanation:
-      'A replica was promoted while the old master was still running, and clients that stayed connected kept writing to the old one. Those writes are lost',
-    matches: (symptoms, context) =>
-      acknowledgedWithin([...symptoms, ...relatedSymptoms(context)], context.handovers),
-  },
-  {
-    id: 'unplanned-failover',
-    checks: writeChecks,
-    evidence: 'The master that acknowledged a lost write was replaced, and no fault targeted it',
-    explanation:
-      "There was a second failover that the fault does not explain, and the old master's last acknowledged writes were lost in it",
-    matches: (_, context) =>
-      symptomsOfKind(relatedSymptoms(context), 'lost').some(({ replaced }) => replaced),
-  },
-  {
-    id: 'writes-to-old-master',
-    checks: writeChecks,
-    evidence:
-      'A replaced master acknowledged writes during the same fault, or a lost write was acknowledged while there were two masters',
-    explanation:
-      'Two masters accepted writes: clients still reached one that had been replaced. Its writes were discarded when it became a replica',
-    matches: (symptoms, context) =>
-      context.findings.some(
-        ({ verdict, symptoms = [] }) => verdict === 'fail' && has(symptoms, 'wrote-to-old-master'),
-      ) || acknowledgedWithin([...symptoms, ...relatedSymptoms(context)], context.twoMasters),
-  },
-  {
-    id: 'app-counts-without-redis',
-    checks: writeChecks,
-    evidence: 'The app returned new values while the key had no master, and the counter lacks them',
-    explanation:
-      'The app returned new values while no master could store them, and never wrote them to Redis',
-    matches: (_, context) =>
-      symptomsOfKind(relatedSymptoms(context), 'rolled-back').some(({ uncounted }) => uncounted),
-  },
-  {
-    id: 'counter-rolled-back',
-    checks: writeChecks,
-    evidence: 'The counter continued from an older value after its master was lost',
-    explanation:
-      'The counter lost its last increments: the server that became master had older data',
-    matches: (_, context) => rolledBackAtMasterEnd(relatedSymptoms(context), context),
-  },
-  {
-    id: 'app-returns-duplicate-values',
-    checks: writeChecks,
-    evidence: 'Two requests got the same value, and no lost write explains it',
-    explanation:
-      'Two requests got the same value, so the app does not return the result of one atomic increment',
-    matches: (symptoms, { findings }) => {
-      const order = findings.find(({ id }) => id === 'linearizable')?.symptoms ?? [];
-      const first = symptoms[0]?.kind;
-      // Where values also decrease, the first contradiction in the history points to the cause.
-      return (
-        first === 'duplicate-value' ||
-        (first === 'inconsistent-values' &&
-          order[0]?.kind === 'duplicate-value' &&
-          !has([...symptoms, ...order], 'lost'))
-      );
+    fix: {
+      summary: 'Keep replica-read-only and replica-ignore-maxmemory at yes',
+      snippet: redisConf('replica-read-only yes', 'replica-ignore-maxmemory yes'),
+      at: inConfig,
     },
   },
-  {
-    id: 'replicated-write-lost',
-    checks: writeChecks,
-    evidence: 'A replica had the lost write before its master stopped',
-    explanation:
-      'A replica had the write before its master stopped, and a server with older data became master',
-    matches: (symptoms) => symptomsOfKind(symptoms, 'lost').some(({ copied }) => copied),
-  },
-  {
-    id: 'write-lost-without-failover',
-    checks: writeChecks,
-    evidence: 'Later writes to the same server survived, with no fault in between',
-    explanation: 'Later writes to the same server survived, so the fault did not lose this one',
-    matches: (symptoms, context) => {
-      // Only counter-continuity looks for later writes.
-      const own = context.findings.find(({ id }) => id === 'counter-continuity')?.symptoms;
-      const lost = symptomsOfKind(own ?? symptoms, 'lost');
-      return has(symptoms, 'lost') && lost.length > 0 && lost.every(({ followed }) => followed);
-    },
-  },
-  {
-    id: 'unsaved-writes-lost',
-    checks: writeChecks,
-    evidence: 'A shard of one server lost writes that were acknowledged before it stopped',
-    explanation: 'The server restarted without its last writes, and there is no other copy',
-    matches: (symptoms, context) => isOnlyCopy(context) && lostBeforeMasterEnded(symptoms, context),
-  },
-  {
-    id: 'asynchronous-replication',
-    checks: writeChecks,
-    evidence: 'A lost write was acknowledged before its master stopped or was replaced',
-    explanation:
-      'Redis acknowledges a write before its replica has it, and the last writes of the old master were never replicated',
-    matches: lostBeforeMasterEnded,
-  },
-];
+] as const satisfies readonly Cause[];

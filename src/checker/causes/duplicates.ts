@@ -1,15 +1,17 @@
+import { inAppCode } from '../fixes/shared-advice.ts';
 import { type Cause, has, symptomsOfKind } from './cause.ts';
 
 const checks = ['no-duplicates'] as const;
 
 /** Why requests were applied more than once. */
-export const duplicateCauses: readonly Cause[] = [
+export const duplicateCauses = [
   {
     id: 'request-counted-repeatedly',
     checks,
     evidence: 'The counter grows by more than one per request throughout the load',
     explanation: 'Each request increments the counter more than once, with or without a fault',
     matches: (symptoms) => has(symptoms, 'counted-repeatedly'),
+    fix: inAppCode('Look for a second increment in the app, and for request mirroring in a proxy'),
   },
   {
     id: 'unexplained-increments',
@@ -19,6 +21,9 @@ export const duplicateCauses: readonly Cause[] = [
       'The counter has more increments than there were requests, and no request timed out',
     matches: (symptoms) =>
       symptomsOfKind(symptoms, 'excess-increments').some(({ unknown }) => unknown === 0),
+    fix: inAppCode(
+      'Look for retries or a second increment in the app, and for probes or other clients that request the page',
+    ),
   },
   {
     id: 'request-retried',
@@ -29,5 +34,6 @@ export const duplicateCauses: readonly Cause[] = [
       'Something between the client and Redis retries requests, and Redis applies each attempt',
     // With a ledger the check fails only on a repeated request id, and reports no symptom.
     matches: (symptoms) => symptoms.length === 0 || has(symptoms, 'excess-increments'),
+    fix: inAppCode('Do not retry a write whose outcome is unknown, or make it idempotent'),
   },
-];
+] as const satisfies readonly Cause[];

@@ -1,4 +1,7 @@
 import { traitsOf } from '../../fault/catalogue.ts';
+import { redisConf, shell } from '../../model/fix.ts';
+import { inWorkload } from '../fixes/advice.ts';
+import * as snippets from '../fixes/snippets.ts';
 import { type Cause, has, symptomsOfKind } from './cause.ts';
 
 const checks = [
@@ -9,8 +12,10 @@ const checks = [
   'one-owner',
 ] as const;
 
+const forgetOldNode = 'for host in $HOSTS; do redis-cli -h "$host" cluster forget "$OLD_ID"; done';
+
 /** Nodes that changed their identity, left the cluster, or disagree about who is a master. */
-export const membershipCauses: readonly Cause[] = [
+export const membershipCauses = [
   {
     id: 'volume-deleted',
     checks: [...checks, 'ip-rewrite'],
@@ -18,6 +23,15 @@ export const membershipCauses: readonly Cause[] = [
     explanation: 'The fault deleted the volume too, so the pod came back as an empty new node',
     matches: (_, { violations, fault }) =>
       has(violations, 'other-node') && fault !== null && Boolean(traitsOf(fault.name).takesClaim),
+    fix: {
+      summary:
+        'Introduce the pod to the others (CLUSTER MEET), make it a replica, and remove the old node',
+      snippet: shell(
+        'redis-cli --cluster add-node "$NEW_IP:6379" "$PEER_IP:6379" --cluster-slave --cluster-master-id "$MASTER_ID"',
+        forgetOldNode,
+      ),
+      at: [],
+    },
   },
   {
     id: 'old-node-not-forgotten',
@@ -27,6 +41,12 @@ export const membershipCauses: readonly Cause[] = [
     matches: (_, { violations }) =>
       has(violations, 'other-node') &&
       symptomsOfKind(violations, 'node-count').some(({ knows, expected }) => knows > expected),
+    fix: {
+      summary: 'Remove the old node from every node (CLUSTER FORGET), within one minute',
+      snippet: shell(forgetOldNode),
+      at: inWorkload,
+      inVictim: true,
+    },
   },
   {
     id: 'nodes-conf-lost-data-kept',
@@ -36,6 +56,13 @@ export const membershipCauses: readonly Cause[] = [
       'The pod kept its data and lost nodes.conf, so it came back as a new node that claims the slots of that data: two masters accept writes for them',
     matches: (_, { violations }) =>
       has(violations, 'other-node') && has(violations, 'slots-claimed-twice'),
+    fix: {
+      summary:
+        'Put cluster-config-file on the data volume, under a name that does not change with the pod',
+      snippet: redisConf('dir /data', 'cluster-config-file nodes.conf'),
+      at: ['ephemeral-nodes-conf', ...inWorkload],
+      inVictim: true,
+    },
   },
   {
     id: 'nodes-conf-lost',
@@ -43,6 +70,13 @@ export const membershipCauses: readonly Cause[] = [
     evidence: 'A pod has a new node id',
     explanation: 'The pod lost nodes.conf, so it came back as a new node that no other node knows',
     matches: (_, { violations }) => has(violations, 'other-node'),
+    fix: {
+      summary:
+        'Put cluster-config-file on a volume that outlives the pod, under a name that does not change with the pod, and do not delete it at the start',
+      snippet: snippets.dataClaim,
+      at: ['ephemeral-nodes-conf', 'ephemeral-data-volume', ...inWorkload],
+      inVictim: true,
+    },
   },
   {
     id: 'node-removed',
@@ -52,6 +86,12 @@ export const membershipCauses: readonly Cause[] = [
       'Nodes were removed from the cluster and not added again. Redis never forgets a node by itself',
     matches: (_, { violations }) =>
       symptomsOfKind(violations, 'node-count').some(({ knows, expected }) => knows < expected),
+    fix: {
+      summary:
+        'Look for redis-cli --cluster del-node, CLUSTER FORGET or CLUSTER RESET in hooks, scripts, sidecars and operators',
+      snippet: shell("grep -rniE 'del-node|cluster +(forget|reset)' ."),
+      at: inWorkload,
+    },
   },
   {
     id: 'split-brain',
@@ -60,6 +100,14 @@ export const membershipCauses: readonly Cause[] = [
     explanation:
       'Split brain: two masters accept writes for the same keys, so the value that a client gets depends on the pod that it asks',
     matches: (symptoms) => has(symptoms, 'slots-claimed-twice', 'split-brain'),
+    fix: {
+      summary:
+        'Find the master that the other nodes do not list for those slots, and let its pod keep nodes.conf and never form a cluster of its own',
+      snippet: shell(
+        'for host in $HOSTS; do echo "$host:"; redis-cli -h "$host" cluster nodes | grep master; done',
+      ),
+      at: inWorkload,
+    },
   },
   {
     id: 'password-mismatch',
@@ -69,5 +117,13 @@ export const membershipCauses: readonly Cause[] = [
       'A server came back with a different password than the others, so clients cannot log in to it',
     matches: (_, { violations }) =>
       symptomsOfKind(violations, 'no-answer').some(({ error }) => error?.startsWith('WRONGPASS')),
+    fix: {
+      summary: 'Keep the old password valid until every server and client has the new one',
+      snippet: redisConf(
+        '# in place of requirepass, until the rotation is over',
+        'user default on >OLD_PASSWORD >NEW_PASSWORD ~* &* +@all',
+      ),
+      at: inWorkload,
+    },
   },
-];
+] as const satisfies readonly Cause[];

@@ -1,5 +1,9 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
+import { redisConf, sentinelConf, shell } from '../../model/fix.ts';
+import { type Advice, atSentinelSetting, atSetting, inApp, inWorkload } from '../fixes/advice.ts';
+import { inAppCode } from '../fixes/shared-advice.ts';
+import * as snippets from '../fixes/snippets.ts';
 import { anySymptom, type Cause, hasFailed, symptomsOfKind } from './cause.ts';
 import { promotedReplicaCauses } from './promoted-replica.ts';
 import { wasSignalled } from './terminations.ts';
@@ -18,8 +22,20 @@ function appRestarted(bySignal: boolean): Cause['matches'] {
     `${app.pod} exited with code ${app.exitCode ?? 'unknown'}`;
 }
 
+const discoverMaster =
+  "Configure the app's client to discover the current master, and to refresh that after an error";
+
+const spareReplica: Advice = {
+  summary:
+    'Keep min-replicas-to-write below the number of replicas (NOREPLICAS): add a replica, or lower it',
+  snippet: redisConf('# needs two replicas for each master', 'min-replicas-to-write 1'),
+  at: atSetting('min-replicas-to-write'),
+};
+
+const lowerTimeout = 'Lower the timeout after which a master counts as down, or raise the budget';
+
 /** Why the write outage exceeded its budget. */
-export const outageCauses: readonly Cause[] = [
+export const outageCauses = [
   {
     id: 'app-never-served',
     checks,
@@ -31,6 +47,9 @@ export const outageCauses: readonly Cause[] = [
           id === 'load-sufficient' &&
           symptomsOfKind(symptoms, 'too-few-before')[0]?.acknowledged === 0,
       ),
+    fix: inAppCode(
+      "Check the app's Redis host and credentials, that its client follows MOVED in a cluster, and that its page shows the number",
+    ),
   },
   {
     id: 'new-master-needs-replica',
@@ -39,6 +58,7 @@ export const outageCauses: readonly Cause[] = [
     explanation:
       'The new master accepts no writes while a member of its shard is missing, so the shard is down for as long as the pod is, however soon a replica takes over',
     matches: anySymptom('no-writes-while-degraded'),
+    fix: spareReplica,
   },
   {
     id: 'master-needs-replica',
@@ -47,6 +67,7 @@ export const outageCauses: readonly Cause[] = [
     explanation:
       'The master rejects writes while a replica is missing (min-replicas-to-write), so the shard is down for as long as the replica is',
     matches: anySymptom('no-writes-without-replica'),
+    fix: spareReplica,
   },
   {
     id: 'full-coverage-required',
@@ -60,6 +81,11 @@ export const outageCauses: readonly Cause[] = [
       traitsOf(fault.name).class === 'shard' &&
       clusterDown &&
       tooFewMasters(fault) === null,
+    fix: {
+      summary: 'Set cluster-require-full-coverage no, so that the other shards keep serving',
+      snippet: redisConf('cluster-require-full-coverage no'),
+      at: atSetting('cluster-require-full-coverage'),
+    },
   },
   {
     id: 'no-promotion',
@@ -67,6 +93,11 @@ export const outageCauses: readonly Cause[] = [
     evidence: 'The promotion check failed for the same fault',
     explanation: 'No replica was promoted, so writes had to wait for the pod to come back',
     matches: (_, context) => hasFailed(context, 'promotion'),
+    fix: {
+      summary: 'Apply the fix of the failed promotion check, of which this outage is the result',
+      snippet: null,
+      at: [],
+    },
   },
   {
     id: 'slow-prestop-hook',
@@ -76,6 +107,16 @@ export const outageCauses: readonly Cause[] = [
     explanation:
       'Writes stopped long before the old master exited: its preStop hook blocks clients and waits, which makes the outage longer than a crash would',
     matches: anySymptom('outage-before-exit'),
+    fix: {
+      summary:
+        'Let the preStop hook request a failover instead of only waiting, as in the shipped cluster-handover.yaml and sentinel-handover.yaml, or remove it',
+      snippet: shell(
+        '# compares a stop with the hook and one without',
+        'redis-k8s-chaos run --manifests redis.yaml --beside process-kill',
+      ),
+      at: ['server-pre-stop-hook', ...inWorkload],
+      inVictim: true,
+    },
   },
   {
     id: 'slow-failure-detection',
@@ -87,6 +128,16 @@ export const outageCauses: readonly Cause[] = [
       outageBudgetMs !== null &&
       detectionMs > outageBudgetMs &&
       `Detection took ${formatMs(detectionMs)} (${fault?.expectation.sentinels ? 'down-after-milliseconds' : 'cluster-node-timeout'})`,
+    fix: {
+      summary: lowerTimeout,
+      snippet: redisConf('cluster-node-timeout 5000'),
+      at: atSetting('cluster-node-timeout'),
+      withSentinels: {
+        summary: lowerTimeout,
+        snippet: sentinelConf('sentinel down-after-milliseconds mymaster 5000'),
+        at: atSentinelSetting('down-after-milliseconds'),
+      },
+    },
   },
   {
     id: 'app-requests-hang',
@@ -94,6 +145,9 @@ export const outageCauses: readonly Cause[] = [
     evidence: 'After Redis recovered, a share of the requests keeps getting no answer',
     explanation: 'Redis recovered, but some requests to the app still get no answer',
     matches: persistentErrors('silence'),
+    fix: inAppCode(
+      "Give the app's client a command timeout, and do not let it queue commands without limit while it is disconnected",
+    ),
   },
   {
     id: 'app-writes-to-replica',
@@ -102,6 +156,9 @@ export const outageCauses: readonly Cause[] = [
     explanation:
       "Redis recovered, but some of the app's connections lead to a replica, which rejects writes (READONLY)",
     matches: persistentErrors('replica'),
+    fix: inAppCode(
+      'Connect through an address that leads only to the master, and reconnect on READONLY',
+    ),
   },
   ...promotedReplicaCauses,
   {
@@ -110,6 +167,11 @@ export const outageCauses: readonly Cause[] = [
     evidence: 'During the fault a container of the app restarted with exit code 0, 137 or 143',
     explanation: "The app's own pods were restarted during the fault",
     matches: appRestarted(true),
+    fix: {
+      summary: "Check the app's liveness probe: it must not fail while Redis fails over",
+      snippet: snippets.appProbe('liveness'),
+      at: ['app-liveness-probe', ...inApp],
+    },
   },
   {
     id: 'app-crashed',
@@ -117,6 +179,7 @@ export const outageCauses: readonly Cause[] = [
     evidence: 'During the fault a container of the app restarted with another exit code',
     explanation: "The app's own pods crashed during the fault",
     matches: appRestarted(false),
+    fix: inAppCode('An error from Redis should fail one request, not the whole process'),
   },
   {
     id: 'app-not-ready',
@@ -124,6 +187,11 @@ export const outageCauses: readonly Cause[] = [
     evidence: "The app's Service had no endpoint for at least half of the outage",
     explanation: 'No pod of the app was ready, so its Service had nowhere to send requests',
     matches: (_, { app }) => app?.kind === 'out-of-service' && `That lasted ${formatMs(app.forMs)}`,
+    fix: {
+      summary: "Check the app's readiness probe: it must not fail on every pod when Redis does",
+      snippet: snippets.appProbe('readiness'),
+      at: ['app-readiness-probe', ...inApp],
+    },
   },
   {
     id: 'app-waits-for-old-master',
@@ -132,6 +200,7 @@ export const outageCauses: readonly Cause[] = [
     explanation:
       'A replica took over and accepted writes, but the app served no request until the lost server was back',
     matches: anySymptom('outage-until-return'),
+    fix: inAppCode(`${discoverMaster}; if it uses WAIT, the new master needs a replica too`),
   },
   {
     id: 'app-never-recovers',
@@ -139,5 +208,8 @@ export const outageCauses: readonly Cause[] = [
     evidence: 'A master accepted writes again, and the app kept failing until the load ended',
     explanation: 'A master accepted writes again, but the app did not recover',
     matches: anySymptom('outage-after-return'),
+    fix: inAppCode(
+      `${discoverMaster}; it must also keep reconnecting, and reload its scripts on NOSCRIPT`,
+    ),
   },
-];
+] as const satisfies readonly Cause[];

@@ -1,3 +1,6 @@
+import { redisConf } from '../../model/fix.ts';
+import { inConfig } from '../fixes/advice.ts';
+import * as snippets from '../fixes/snippets.ts';
 import type { PromotedDifference } from '../profile/replica-differences.ts';
 import { type Cause, has } from './cause.ts';
 import type { CauseContext } from './context.ts';
@@ -22,7 +25,7 @@ function appFailsWith(matches: (difference: PromotedDifference) => boolean): Cau
 }
 
 /** Why the app is not served by a replica that was promoted in time. */
-export const promotedReplicaCauses: readonly Cause[] = [
+export const promotedReplicaCauses = [
   {
     id: 'new-master-rejects-user',
     checks,
@@ -30,6 +33,12 @@ export const promotedReplicaCauses: readonly Cause[] = [
       'The app kept failing, and the ACL LOG of the new master names a user that it lacks or that has other rules than on the old master',
     explanation: 'The new master rejects an ACL user that the old master accepted',
     matches: appFailsWith(({ about, rejected }) => about === 'user' && rejected),
+    fix: {
+      summary:
+        'ACL SETUSER is not replicated: define the user on every server, in its configuration or ACL file',
+      snippet: redisConf('user app on >PASSWORD ~* &* +@all -@admin'),
+      at: inConfig,
+    },
   },
   {
     id: 'new-master-out-of-memory',
@@ -39,6 +48,11 @@ export const promotedReplicaCauses: readonly Cause[] = [
     explanation: 'The new master rejects writes with OOM. A replica ignores its maxmemory',
     matches: (_, context) =>
       differenceText(context, ({ about, rejected }) => about !== 'user' && rejected),
+    fix: {
+      summary: 'Give every server of a shard the same maxmemory and maxmemory-policy',
+      snippet: snippets.sameMaxmemory,
+      at: inConfig,
+    },
   },
   {
     id: 'new-master-lacks-commands',
@@ -47,5 +61,10 @@ export const promotedReplicaCauses: readonly Cause[] = [
       'The app kept failing, and the new master lacks a module or function library of the old master',
     explanation: 'The app kept failing, and the new master lacks commands that the old master had',
     matches: appFailsWith(({ about }) => about === 'module' || about === 'function'),
+    fix: {
+      summary: 'Load the same modules and functions on every server',
+      snippet: redisConf('loadmodule /path/to/module.so'),
+      at: inConfig,
+    },
   },
-];
+] as const satisfies readonly Cause[];

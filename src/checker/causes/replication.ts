@@ -1,4 +1,8 @@
+import { redisConf, shell } from '../../model/fix.ts';
 import type { WorldState } from '../../topology/state.ts';
+import { type Advice, atSetting, inScript, inWorkload } from '../fixes/advice.ts';
+import { addReplica } from '../fixes/shared-advice.ts';
+import * as snippets from '../fixes/snippets.ts';
 import { anySymptom, type Cause, has, symptomsOfKind } from './cause.ts';
 
 const checks = ['replication-restored'] as const;
@@ -11,8 +15,27 @@ function replicasIn({ views }: WorldState) {
 
 const unreplicated = ['lonely-slots', 'lonely-master', 'no-replicas'] as const;
 
+const followMasterByName: Advice = {
+  summary:
+    'Let replicas follow their master by a host name that survives a restart, and let Sentinels replace a master that is gone',
+  snippet: redisConf('replicaof redis-0.redis 6379'),
+  at: ['setting replicaof', ...inWorkload],
+  inCluster: {
+    summary:
+      "Bring the master's pod back with its nodes.conf, and introduce its address with CLUSTER MEET at each start",
+    snippet: snippets.meetPeers,
+    at: inScript,
+  },
+  withSentinels: {
+    summary:
+      'Let each server ask the Sentinels for the master when it starts, and announce a host name by which they can reconfigure it',
+    snippet: snippets.askSentinelsAtStart,
+    at: inScript,
+  },
+};
+
 /** Replicas that are missing or do not replicate. */
-export const replicationCauses: readonly Cause[] = [
+export const replicationCauses = [
   {
     id: 'server-listed-twice',
     checks: [...checks, 'no-ghosts'],
@@ -22,6 +45,11 @@ export const replicationCauses: readonly Cause[] = [
     matches: (symptoms, { violations }) =>
       has(symptoms, 'listed-twice') ||
       (has(symptoms, 'follows-itself') && has(violations, 'listed-twice')),
+    fix: {
+      summary: "Set replica-announce-ip to the pod's host name, so that it has only one name",
+      snippet: snippets.announceHostName,
+      at: ['setting replica-announce-ip', ...inScript],
+    },
   },
   {
     id: 'replica-of-itself',
@@ -30,6 +58,16 @@ export const replicationCauses: readonly Cause[] = [
     explanation:
       'A server was made a replica of itself, so it accepts no writes and receives no data',
     matches: anySymptom('follows-itself'),
+    fix: {
+      summary:
+        'The start script must handle the case that the master it is told about is its own pod',
+      snippet: shell(
+        "# SELF is this pod's name or address, in the same form as $master",
+        '[ "$master" = "$SELF" ] || set -- --replicaof "$master" 6379',
+        'exec redis-server /conf/redis.conf "$@"',
+      ),
+      at: inScript,
+    },
   },
   {
     id: 'replica-has-old-master-address',
@@ -38,6 +76,11 @@ export const replicationCauses: readonly Cause[] = [
     explanation:
       "The replica still connects to its master's old address. When both were down together, Redis never tells it the new one",
     matches: (symptoms, { fault }) => fault !== null && has(symptoms, 'dials-elsewhere'),
+    fix: {
+      summary: "Introduce the master's new address with CLUSTER MEET at each start",
+      snippet: snippets.meetPeers,
+      at: inScript,
+    },
   },
   {
     id: 'replica-follows-missing-master',
@@ -46,6 +89,7 @@ export const replicationCauses: readonly Cause[] = [
     explanation:
       'The replica connects to an address that no Redis pod has any more, and was not given the new master',
     matches: (symptoms) => symptomsOfKind(symptoms, 'link-down').some(({ astray }) => astray),
+    fix: followMasterByName,
   },
   {
     id: 'maxclients-reached',
@@ -54,6 +98,11 @@ export const replicationCauses: readonly Cause[] = [
     explanation:
       'The servers are at maxclients, so they reject every new connection, from replicas too',
     matches: (_, { atMaxClients }) => atMaxClients,
+    fix: {
+      summary: 'Reuse or close connections in the app, or raise maxclients',
+      snippet: redisConf('maxclients 10000'),
+      at: atSetting('maxclients'),
+    },
   },
   {
     id: 'replica-follows-dead-master',
@@ -66,6 +115,7 @@ export const replicationCauses: readonly Cause[] = [
           ({ server }) => server === (typeof master === 'string' ? master : master.pod),
         ),
       ),
+    fix: followMasterByName,
   },
   {
     id: 'replica-cannot-sync',
@@ -77,6 +127,17 @@ export const replicationCauses: readonly Cause[] = [
         (has(symptoms, ...unreplicated) &&
           replicasIn(world).some(({ masterLink }) => masterLink === 'down'))) &&
       (!hasPassword || 'The servers require a password'),
+    fix: {
+      summary: "Correct what the replica's log names as the reason why the sync fails",
+      snippet: shell("kubectl logs POD | grep -iE 'master|sync'"),
+      at: inWorkload,
+      withPassword: {
+        summary:
+          "Set masterauth on every server to the password of requirepass; if it is set, the replica's log says why the sync fails",
+        snippet: snippets.samePassword,
+        at: ['requirepass-without-masterauth', ...inWorkload],
+      },
+    },
   },
   {
     id: 'no-replicas',
@@ -84,6 +145,7 @@ export const replicationCauses: readonly Cause[] = [
     evidence: 'A master has no replica, and no replica has its link down',
     explanation: 'A master has no replica, so nothing can replace it',
     matches: anySymptom(...unreplicated),
+    fix: addReplica,
   },
   {
     id: 'independent-masters',
@@ -91,6 +153,11 @@ export const replicationCauses: readonly Cause[] = [
     evidence: 'Several pods of one workload are masters before the fault',
     explanation: 'The pods are separate Redis servers, not copies of one',
     matches: anySymptom('too-many-masters'),
+    fix: {
+      summary: 'Connect the servers with replicaof, Sentinels or cluster mode',
+      snippet: redisConf('# on every pod but the first', 'replicaof redis-0.redis 6379'),
+      at: inWorkload,
+    },
   },
   {
     id: 'old-master-not-demoted',
@@ -101,5 +168,12 @@ export const replicationCauses: readonly Cause[] = [
     matches: (symptoms, { violations }) =>
       has([...symptoms, ...violations], 'too-many-masters') &&
       !has(symptoms, 'wrote-to-old-master'),
+    fix: {
+      summary:
+        'The start script must ask who the master is now, instead of always starting as master',
+      snippet: snippets.askSentinelsAtStart,
+      at: inScript,
+      inVictim: true,
+    },
   },
-];
+] as const satisfies readonly Cause[];

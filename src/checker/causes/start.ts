@@ -1,11 +1,14 @@
 import { formatMs } from '../../model/duration.ts';
 import type { WritesRefusedEvent } from '../../model/event/counter.ts';
+import { redisConf, shell } from '../../model/fix.ts';
 import type { StartSymptom } from '../../model/symptom.ts';
 import { livePods } from '../../topology/state.ts';
+import { atSetting, inConfig, inWorkload } from '../fixes/advice.ts';
+import { patientProbes } from '../fixes/shared-advice.ts';
+import * as snippets from '../fixes/snippets.ts';
 import { crashed } from '../structure/pod-trouble.ts';
 import { crashSymptom } from '../structure/start-symptoms.ts';
 import { anySymptom, type Cause, has, relatedSymptoms, symptomsOfKind } from './cause.ts';
-import { foreignAddresses } from './context.ts';
 
 const checks = ['topology-formed'] as const;
 
@@ -28,7 +31,7 @@ function crashLoop(how: Extract<StartSymptom, { kind: 'crash-loop' }>['how']): C
 }
 
 /** Servers that do not start, do not keep running, or reject every write. */
-export const startCauses: readonly Cause[] = [
+export const startCauses = [
   {
     id: 'crlf-script',
     checks,
@@ -39,6 +42,11 @@ export const startCauses: readonly Cause[] = [
       const [symptom] = symptomsOfKind(symptoms, 'crlf-script');
       return symptom !== undefined && `The script is ${symptom.script}`;
     },
+    fix: {
+      summary: 'Save the script with LF (dos2unix, or eol=lf in .gitattributes)',
+      snippet: shell('dos2unix start.sh', "echo '*.sh text eol=lf' >> .gitattributes"),
+      at: ['crlf-script'],
+    },
   },
   {
     id: 'other-workload-does-not-start',
@@ -46,6 +54,13 @@ export const startCauses: readonly Cause[] = [
     evidence: 'The run ended on the pods of a workload that Redis does not need',
     explanation: 'A workload beside Redis does not start, so no fault was injected',
     matches: (_, { blocking }) => blocking?.isNeeded === false && `It is ${blocking.name}`,
+    fix: {
+      summary:
+        'Leave it out with --only-redis (in a plan, setup.onlyRedis), or give it what it needs to start',
+      snippet: null,
+      // The event that ended the run has the workload's place.
+      at: [],
+    },
   },
   {
     id: 'maxmemory-reached',
@@ -53,6 +68,12 @@ export const startCauses: readonly Cause[] = [
     evidence: 'Writes fail with OOM before the fault',
     explanation: 'Redis is at its maxmemory and may evict nothing, so it rejects every write',
     matches: writesRefused('OOM'),
+    fix: {
+      summary:
+        'Raise maxmemory (replication buffers count too), or choose a maxmemory-policy that evicts',
+      snippet: redisConf('maxmemory 1gb', '# only for a cache:', 'maxmemory-policy allkeys-lru'),
+      at: ['setting maxmemory', ...inConfig],
+    },
   },
   {
     id: 'cannot-save',
@@ -60,6 +81,11 @@ export const startCauses: readonly Cause[] = [
     evidence: 'Writes fail with MISCONF before the fault',
     explanation: 'Redis cannot save to its data directory, so it rejects every write',
     matches: writesRefused('MISCONF'),
+    fix: {
+      summary: "Make sure that the volume has free space and is writable by the server's user",
+      snippet: snippets.ownVolume,
+      at: inWorkload,
+    },
   },
   {
     id: 'min-replicas-unmet',
@@ -68,6 +94,11 @@ export const startCauses: readonly Cause[] = [
     explanation:
       'The master has fewer replicas in sync than min-replicas-to-write requires, so it rejects every write',
     matches: writesRefused('NOREPLICAS'),
+    fix: {
+      summary: 'Lower min-replicas-to-write, or add replicas',
+      snippet: redisConf('# for a master with two replicas', 'min-replicas-to-write 1'),
+      at: atSetting('min-replicas-to-write'),
+    },
   },
   {
     id: 'cluster-bus-protected',
@@ -76,6 +107,15 @@ export const startCauses: readonly Cause[] = [
     explanation:
       'Redis refuses to start a cluster node whose bus has no TLS (cluster-bus-port-protected-mode, on by default in newer Redis 8)',
     matches: anySymptom('bus-protected'),
+    fix: {
+      summary:
+        'Set tls-cluster yes, or set cluster-bus-port-protected-mode no where only trusted pods reach the bus port',
+      snippet: redisConf(
+        '# older Redis and Valkey reject this option',
+        'cluster-bus-port-protected-mode no',
+      ),
+      at: atSetting('cluster-bus-port-protected-mode'),
+    },
   },
   {
     id: 'probe-kills-loading-server',
@@ -92,6 +132,7 @@ export const startCauses: readonly Cause[] = [
       );
       return `${killedLoading.pod} was stopped while loading; ${limits.join(', and ')}`;
     },
+    fix: patientProbes,
   },
   {
     id: 'healthy-servers-stopped',
@@ -101,6 +142,12 @@ export const startCauses: readonly Cause[] = [
     matches: (symptoms, context) =>
       has([...symptoms, ...relatedSymptoms(context)], 'others-killed') &&
       (!context.hasPassword || 'They require a password, which their probes need too'),
+    fix: {
+      summary:
+        'Check their liveness probe: it must pass during a failover, so it must not depend on cluster_state',
+      snippet: snippets.tolerantLiveness,
+      at: ['server-liveness-probe', ...inWorkload],
+    },
   },
   {
     id: 'container-exits-cleanly',
@@ -108,6 +155,12 @@ export const startCauses: readonly Cause[] = [
     evidence: 'A container is in a restart loop with exit code 0',
     explanation: 'A container keeps exiting without an error',
     matches: crashLoop('ended'),
+    fix: {
+      summary:
+        "Check the pod's events for a failing liveness probe or postStart hook, and make sure that the start script ends with exec of the server",
+      snippet: shell('exec redis-server /conf/redis.conf --daemonize no'),
+      at: inWorkload,
+    },
   },
   {
     id: 'container-oom-killed',
@@ -115,6 +168,12 @@ export const startCauses: readonly Cause[] = [
     evidence: 'A container is in a restart loop with the reason OOMKilled',
     explanation: 'A container needs more memory than its limit, so the kernel kills it',
     matches: crashLoop('memory'),
+    fix: {
+      summary: 'Raise the memory limit, or set maxmemory well below it',
+      snippet: snippets.memoryForFork,
+      // It may be any container of the pod.
+      at: inWorkload,
+    },
   },
   {
     id: 'container-killed',
@@ -123,6 +182,12 @@ export const startCauses: readonly Cause[] = [
     explanation:
       'A container keeps being stopped by a signal (exit code 137 is SIGKILL, 143 is SIGTERM)',
     matches: crashLoop('stopped'),
+    fix: {
+      summary:
+        "Check the pod's events for a failing liveness probe or postStart hook; both must allow for the time that the server needs to start",
+      snippet: snippets.patientStartup,
+      at: inWorkload,
+    },
   },
   {
     id: 'container-crashes',
@@ -130,6 +195,11 @@ export const startCauses: readonly Cause[] = [
     evidence: 'A container keeps exiting with an error, or cannot be created',
     explanation: 'A container keeps failing to start',
     matches: crashLoop('failed'),
+    fix: {
+      summary: 'Correct what its exit reason and last log lines name',
+      snippet: shell('kubectl describe pod POD', snippets.previousLog.text),
+      at: inWorkload,
+    },
   },
   {
     id: 'operator-did-not-form',
@@ -140,76 +210,10 @@ export const startCauses: readonly Cause[] = [
       const [symptom] = symptomsOfKind(symptoms, 'operator-did-not-form');
       return symptom !== undefined && `See its log and the status of ${symptom.owner}`;
     },
-  },
-];
-
-/** Servers that run and do not form a topology. These come after the more specific causes. */
-export const formingCauses: readonly Cause[] = [
-  {
-    id: 'command-missing',
-    checks,
-    evidence: 'CLUSTER, INFO, PING or ROLE is an unknown command',
-    explanation: 'A command that every client needs was renamed or removed',
-    matches: anySymptom('command-missing'),
-  },
-  {
-    id: 'too-few-servers',
-    checks,
-    evidence: 'There are too few pods for three masters',
-    explanation: 'There are fewer Redis pods than a cluster needs',
-    matches: anySymptom('too-few-servers'),
-  },
-  {
-    id: 'space-in-announced-address',
-    checks,
-    evidence: 'An address in CLUSTER NODES contains a space',
-    explanation:
-      'The address that the servers announce (cluster-announce-ip) contains a space, so nothing can connect to it',
-    matches: anySymptom('space-in-address'),
-  },
-  {
-    id: 'no-slots-assigned',
-    checks,
-    evidence: 'The nodes know each other, and no slot is served',
-    explanation: 'The nodes know each other, and none was assigned slots',
-    matches: anySymptom('no-slots-assigned'),
-  },
-  {
-    id: 'peers-cannot-reach-announced-address',
-    checks,
-    evidence: 'The cluster did not form, and a node announces an address that no Redis pod has',
-    explanation: 'The nodes could not join: they announce an address that is not that of their pod',
-    matches: (symptoms, { world }) => {
-      const [address] = foreignAddresses(world);
-      return has(symptoms, 'unformed') && address !== undefined && `One announces ${address}`;
+    fix: {
+      summary: "If forming the cluster is not the operator's job, --form tool does it",
+      snippet: shell('redis-k8s-chaos run plan.yaml --form tool'),
+      at: inWorkload,
     },
   },
-  {
-    id: 'protected-mode',
-    checks,
-    evidence: 'A server answers DENIED',
-    explanation:
-      'A server rejects every client outside its own pod: protected-mode is yes and there is no password',
-    matches: (symptoms) =>
-      symptomsOfKind(symptoms, 'no-answer').some(({ error }) => error?.startsWith('DENIED')),
-  },
-  {
-    id: 'server-not-listening',
-    checks,
-    evidence: 'The pod refuses connections on the Redis port',
-    explanation: 'The container runs, and no Redis server listens in it',
-    matches: (symptoms) =>
-      symptomsOfKind(symptoms, 'unreachable').some(({ error }) => error === 'ECONNREFUSED'),
-  },
-  {
-    id: 'pod-never-ready',
-    checks,
-    evidence: 'A pod is running and not ready, and none of its containers is waiting',
-    explanation: 'A pod runs and never becomes ready',
-    matches: (symptoms, { hasPassword }) =>
-      symptomsOfKind(symptoms, 'pod-not-ready').some(
-        ({ phase, reason }) => phase === 'Running' && !reason,
-      ) &&
-      (!hasPassword || 'The servers require a password, which their probes need too'),
-  },
-];
+] as const satisfies readonly Cause[];

@@ -1,13 +1,24 @@
+import { shell } from '../../model/fix.ts';
 import { anySymptom, type Cause } from './cause.ts';
 
 /** Why a new set-up did not take effect. */
-export const upgradeCauses: readonly Cause[] = [
+export const upgradeCauses = [
   {
     id: 'change-refused',
     checks: ['upgrade-accepted'],
     evidence: 'The API server refused an object of the new set-up',
     explanation: 'The new set-up cannot be applied over the running one',
     matches: anySymptom('change-refused'),
+    fix: {
+      summary:
+        'Change what the message names; for an immutable field of a StatefulSet, keep the old value, or plan to recreate it with kubectl delete --cascade=orphan',
+      snippet: shell(
+        'kubectl delete statefulset redis --cascade=orphan # its pods keep running',
+        'kubectl apply -f new.yaml',
+      ),
+      // The recorded places are those of the set-up before the upgrade.
+      at: [],
+    },
   },
   {
     id: 'upgrade-hook-failed',
@@ -15,6 +26,12 @@ export const upgradeCauses: readonly Cause[] = [
     evidence: 'Helm reported a failed hook before any rollout was seen',
     explanation: 'A hook of the new chart failed or did not end, so Helm gave up the upgrade',
     matches: anySymptom('upgrade-hook-failed'),
+    fix: {
+      summary:
+        "Correct what the hook's log names; a pre-upgrade hook runs against the old release, before any new object exists",
+      snippet: shell('helm get hooks RELEASE', 'kubectl logs job/HOOK'),
+      at: [],
+    },
   },
   {
     id: 'new-password-rejected',
@@ -23,6 +40,12 @@ export const upgradeCauses: readonly Cause[] = [
     explanation:
       'A server does not use the password in the new Secret, so its clients are rejected',
     matches: anySymptom('new-password-rejected'),
+    fix: {
+      summary:
+        'Roll every workload that reads the Secret, and look for an old password in a configuration or ACL file on the volume',
+      snippet: shell('kubectl rollout restart statefulset redis'),
+      at: [],
+    },
   },
   {
     id: 'workload-broken-by-upgrade',
@@ -32,6 +55,12 @@ export const upgradeCauses: readonly Cause[] = [
     explanation:
       'A proxy or app does not start in the new set-up; its old pods may hide that until they are replaced',
     matches: anySymptom('rollout-stuck'),
+    fix: {
+      summary:
+        "Correct what the new pod's log names, in that workload's new configuration or pod template; the report folder has the log",
+      snippet: null,
+      at: [],
+    },
   },
   {
     id: 'service-broken-by-upgrade',
@@ -41,5 +70,14 @@ export const upgradeCauses: readonly Cause[] = [
     explanation:
       'In the new set-up a Service no longer leads to the servers, so new connections through it fail',
     matches: anySymptom('service-broken'),
+    fix: {
+      summary:
+        "In the new set-up, make the Service's selector match the pods' labels, and its targetPort the number or name of the server's container port; if it leads to a proxy, check the proxy too",
+      snippet: shell(
+        'kubectl describe service redis # compare Selector, TargetPort and Endpoints',
+        'kubectl get pods --show-labels',
+      ),
+      at: [],
+    },
   },
-];
+] as const satisfies readonly Cause[];

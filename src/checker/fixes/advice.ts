@@ -26,6 +26,7 @@ export const inConfig = ['server-config', 'server-workload'] as const;
 export const inScript = ['server-script', 'server-workload'] as const;
 export const inSentinelScript = ['sentinel-script', 'sentinel-workload'] as const;
 export const inWorkload = ['server-workload'] as const;
+export const sentinelWorkload = ['sentinel-workload'] as const;
 export const inApp = ['app-workload'] as const;
 
 /** The line that sets a directive, or else the configuration to add it to. */

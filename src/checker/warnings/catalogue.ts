@@ -1,158 +1,222 @@
-import type { Finding } from '../../model/finding.ts';
+import { shell } from '../../model/fix.ts';
 import type { Risk } from '../../model/warning.ts';
 import { evictionBeforeFault } from '../data/data-set.ts';
-import type { WarningId } from '../fixes/warnings.ts';
-import { exceededMemoryLimit } from '../profile/embedded-gaps.ts';
+import { inConfig, inWorkload } from '../fixes/advice.ts';
 import {
-  dataAgainstMaxmemory,
-  loadAgainstProbes,
-  memoryAgainstLimit,
-  nothingProjected,
-  projected,
-  restartAgainstBacklog,
-  saveAgainstGrace,
-  syncAgainstOutputBuffer,
-} from '../profile/projected-limits.ts';
+  persist,
+  raiseMaxmemory,
+  raiseMemoryLimit,
+  rewriteAddress,
+  routeBySentinels,
+  spreadSentinels,
+  useHostNames,
+} from '../fixes/shared-advice.ts';
+import * as snippets from '../fixes/snippets.ts';
+import { exceededMemoryLimit } from '../profile/embedded-gaps.ts';
 import { unfitReplicas } from '../profile/replica-differences.ts';
-import type { RunIndex } from '../run-index.ts';
 import { appRestarts, staleSentinelReplicas, unpersistedMasters } from './detectors.ts';
 import { emptyMasterServices, unpromotableReplicas } from './failover.ts';
 import { generatorLosses } from './generators.ts';
 import { notSpread } from './placement.ts';
+import { projectionWarnings } from './projection.ts';
 import { failedHooks, hooksOverGrace } from './stop-hooks.ts';
+import type { WarningEntry } from './warning.ts';
 
-/** One time that the run saw a risk. */
-export interface Occurrence {
-  readonly message: string;
-  readonly evidence: readonly string[];
-}
-
-interface WarningEntry {
-  /** What was seen, for the table in docs/warnings.md. */
-  readonly summary: string;
-  /** Finds the risk in the evidence, oldest first. Left out where a check reports it as a `Risk`, and for a retired id. */
-  readonly detect?: (run: RunIndex, findings: readonly Finding[]) => readonly Occurrence[];
-}
-
-/**
- * Every warning by its id, in the order of the report. Users' scripts match the ids, so they never
- * change. A new warning is one entry here and its fix in ../fixes/; `npm run docs` adds it to the docs.
- */
-export const warningCatalogue: Readonly<Record<WarningId | Risk['id'], WarningEntry>> = {
+const entries = {
   'master-without-persistence': {
     summary:
       'a master may restart without its data, and no fault of the run let it return before a failover',
     detect: unpersistedMasters,
+    fix: {
+      ...persist,
+      summary:
+        'Turn on appendonly on a volume that outlives the pod, unless the start script makes an empty master wait for the failover',
+    },
   },
   'no-automatic-failover': {
     summary: 'the master has replicas, but no Sentinel watches it and nothing else promoted one',
     detect: unpromotableReplicas,
+    fix: {
+      summary: 'Run three Sentinels beside the servers, or use cluster mode',
+      snippet: snippets.sentinelHostNames,
+      at: inWorkload,
+    },
   },
   'prestop-hook-failed': {
     summary:
       "a target's preStop hook failed; with the end of its output on embedded, and of its stderr on kind",
     detect: failedHooks,
+    fix: {
+      summary:
+        "Correct what the hook's output names; running it by hand in a test pod shows all of it",
+      snippet: shell('kubectl get events --field-selector reason=FailedPreStopHook'),
+      // It may be the hook of any container of the pod.
+      at: inWorkload,
+    },
   },
   'prestop-hook-over-grace': {
     summary: 'a server or Sentinel with a preStop hook still ran when its grace period ended',
     detect: hooksOverGrace,
+    fix: {
+      summary:
+        'Give every wait in the hook a deadline, and a grace period that is longer than their sum',
+      snippet: snippets.inPodSpec(
+        'terminationGracePeriodSeconds: 60 # the preStop hook counts against it',
+      ),
+      at: ['server-grace-period', ...inWorkload],
+    },
   },
   'shard-not-spread': {
     summary: 'a master and all its replicas share one node or zone, although there are several',
     detect: notSpread('shard'),
+    fix: {
+      summary:
+        'Spread the pods over nodes and zones, and pair each replica with a master in another of them',
+      snippet: snippets.spreadOver('node', 'zone'),
+      at: inWorkload,
+    },
   },
   'masters-not-spread': {
     summary: "one node or zone holds so many of a cluster's masters that the rest are no majority",
     detect: notSpread('masters'),
+    fix: {
+      summary:
+        'Spread the pods over at least three nodes and zones, and move a master by running CLUSTER FAILOVER on its replica',
+      snippet: snippets.spreadOver('node', 'zone'),
+      at: inWorkload,
+    },
   },
   'sentinels-not-spread': {
     summary: 'one node or zone holds so many Sentinels that the rest cannot start a failover',
     detect: notSpread('sentinels'),
+    fix: spreadSentinels,
   },
   'evicting-before-fault': {
     summary: 'keys of the data set are missing, and their master was evicting before the fault',
     detect: evictionBeforeFault,
+    fix: raiseMaxmemory,
   },
   'app-restarted': {
     summary:
       "the app's own container restarted during a fault, although the outage stayed within its budget",
     detect: appRestarts,
+    fix: {
+      summary:
+        "Let an error from Redis fail one request, and neither the app's process nor its liveness probe",
+      snippet: snippets.appProbe('liveness'),
+      at: ['app-workload'],
+    },
   },
   'liveness-probe-failing': {
     summary:
       "a server's liveness probe was still failing at the end of a fault, without a restart so far",
+    fix: {
+      summary: 'Let the liveness probe pass on a replica, during a failover and while data loads',
+      snippet: snippets.tolerantLiveness,
+      at: ['server-liveness-probe', ...inWorkload],
+    },
   },
   'unrelated-disruption': {
     summary:
       'a sidecar or Sentinel restarted, or a master failed over, that the fault did not target',
+    fix: {
+      summary:
+        "Find the reason in that pod's log and events, and check its probes, its limits and the failure timeout",
+      snippet: snippets.previousLog,
+      at: [],
+    },
   },
   'stale-announced-address': {
     summary: 'clients get correct host names, but CLUSTER NODES has a stale IP address',
+    fix: rewriteAddress,
   },
   'stale-sentinel-replicas': {
     summary: 'the Sentinels still list a replica at an address that no pod of the set-up has',
     detect: staleSentinelReplicas,
+    fix: useHostNames,
   },
   'sentinel-reset': {
     summary: 'a Sentinel forgot its replicas or peers for a while, as after SENTINEL RESET',
+    fix: {
+      summary:
+        'Send SENTINEL RESET to one Sentinel at a time, 30 s apart and never during a failover, or make it needless with stable ids and host names',
+      snippet: shell(
+        'for host in $SENTINELS; do redis-cli -h "$host" -p 26379 sentinel reset mymaster; sleep 30; done',
+      ),
+      at: ['sentinel-workload'],
+    },
   },
   'stale-reads': {
     summary: "new connections to the master's address reached the old master after the failover",
+    fix: routeBySentinels,
   },
   'slow-endpoint-switch': {
     summary: "the master's address led to the new master more than 5 s after its promotion",
+    fix: {
+      summary:
+        'Let whatever moves the label or the proxy ask the Sentinels every second, or listen to their +switch-master',
+      snippet: shell('redis-cli -h sentinel -p 26379 subscribe +switch-master'),
+      at: [],
+    },
   },
   'master-service-empty': {
     summary: "the master's Service had no endpoint for more than 5 s after a promotion",
     detect: emptyMasterServices,
+    fix: {
+      summary:
+        'Label the new master as soon as the Sentinels name it, and let its readiness probe pass while the old one is down',
+      snippet: snippets.selectMaster,
+      // The Service may be right, and whatever sets the label late.
+      at: inWorkload,
+    },
   },
   'hanging-connection': {
     summary: 'a client that kept its connection was not served again after the recovery',
+    fix: {
+      summary:
+        'Give clients a command timeout and let them reconnect, and let a proxy close its connections to a replaced master',
+      snippet: null,
+      at: [],
+    },
   },
   'replica-differs': {
     summary:
       'a replica differs from its master in maxmemory or its policy, persistence, keyspace events, ACL users, modules or functions',
     detect: unfitReplicas,
+    fix: {
+      summary:
+        'Start every server of a shard from the same configuration, because CONFIG SET, ACL SETUSER and MODULE LOAD are not replicated',
+      snippet: shell(
+        'for host in "$MASTER" "$REPLICA"; do redis-cli -h "$host" config get \'maxmemory*\'; done',
+      ),
+      at: inConfig,
+    },
   },
   'memory-limit-exceeded': {
     summary:
       "on the embedded provider, a server's resident size and copy-on-write exceeded its memory limit",
     detect: exceededMemoryLimit,
+    fix: raiseMemoryLimit,
   },
-  'nothing-projected': {
-    summary: 'the run had too little data for --project-to',
-    detect: nothingProjected,
-  },
-  'projected-load-time': {
-    summary: 'projection: loading takes longer than the startup or liveness probe allows',
-    detect: projected(loadAgainstProbes),
-  },
-  'projected-save-time': {
-    summary: 'projection: the save at shutdown takes longer than the grace period',
-    detect: projected(saveAgainstGrace),
-  },
-  'projected-sync-time': {
-    summary:
-      'only in reports of earlier releases, and a false alarm: repl-timeout limits silence, not the length of a full sync',
-  },
-  'projected-backlog': {
-    summary: 'projection: a restarting replica misses more than repl-backlog-size holds',
-    detect: projected(restartAgainstBacklog),
-  },
-  'projected-output-buffer': {
-    summary: "projection: the writes during a full sync exceed the replica's output buffer limit",
-    detect: projected(syncAgainstOutputBuffer),
-  },
-  'projected-memory': {
-    summary: "projection: resident size and copy-on-write exceed the container's memory limit",
-    detect: projected(memoryAgainstLimit),
-  },
-  'projected-maxmemory': {
-    summary: "projection: a shard's data exceeds maxmemory",
-    detect: projected(dataAgainstMaxmemory),
-  },
+  ...projectionWarnings,
   'generator-lost': {
     summary: 'a generator pod stopped reporting, so its remaining requests are indeterminate',
     detect: generatorLosses,
+    fix: {
+      summary:
+        'Find out from the events what ended the pod or cut it off, and run again where nothing evicts it, or without --generators',
+      snippet: shell(
+        'kubectl get events --all-namespaces --field-selector involvedObject.kind=Pod',
+      ),
+      at: [],
+    },
   },
-};
+} satisfies Record<string, WarningEntry>;
+
+export type WarningId = keyof typeof entries;
+
+/**
+ * Every warning by its id, in the order of the report. Users' scripts match the ids, so they never
+ * change. The type requires an entry for each `Risk` that a check can report.
+ */
+export const warningCatalogue: Readonly<Record<WarningId | Risk['id'], WarningEntry>> = entries;

@@ -2,16 +2,16 @@ import type { Finding } from '../../model/finding.ts';
 import type { Warning } from '../../model/warning.ts';
 import { shortened } from '../evidence.ts';
 import { fixContext, fixOf } from '../fixes/fix.ts';
-import { type WarningId, warningFixes } from '../fixes/warnings.ts';
 import type { RunIndex } from '../run-index.ts';
-import { type Occurrence, warningCatalogue } from './catalogue.ts';
+import { warningCatalogue } from './catalogue.ts';
+import type { Occurrence } from './warning.ts';
 
 /**
  * One warning for each risk that the run saw. It has the message of the last occurrence, which
  * includes what earlier faults left behind, and the evidence of all, the newest first.
  */
 export function warningsOf(run: RunIndex, findings: readonly Finding[]): readonly Warning[] {
-  return Object.entries(warningCatalogue).flatMap(([id, { detect }]) => {
+  return Object.entries(warningCatalogue).flatMap(([id, { detect, fix: advice }]) => {
     const occurrences = detect?.(run, findings) ?? reportedByChecks(id, findings);
     const last = occurrences.at(-1);
     if (!last) return [];
@@ -21,7 +21,7 @@ export function warningsOf(run: RunIndex, findings: readonly Finding[]): readonl
         ...evidence,
         ...(message === last.message ? [] : [message]),
       ]);
-    const fix = fixOf(warningFixes[id as WarningId], fixContext(run, null));
+    const fix = fixOf(advice, fixContext(run, null));
     return { id, message: last.message, evidence: shortened([...new Set(lines)]), fix };
   });
 }

@@ -1,5 +1,6 @@
-import { withCause } from '../../../../src/checker/causes/catalogue.ts';
+import { type CauseId, causes, withCause } from '../../../../src/checker/causes/catalogue.ts';
 import type { CauseContext } from '../../../../src/checker/causes/context.ts';
+import type { Advice } from '../../../../src/checker/fixes/advice.ts';
 import type { CheckId, Finding } from '../../../../src/model/finding.ts';
 import type { Symptom } from '../../../../src/model/symptom.ts';
 import { emptyWorld } from '../../../../src/topology/state.ts';
@@ -41,6 +42,12 @@ export function explained(finding: Finding, change: Partial<CauseContext> = {}):
     accepted: [],
     ...change,
   });
+}
+
+export function adviceOf(id: CauseId): Advice {
+  const cause = causes.find((one) => one.id === id);
+  if (!cause) throw new Error(`there is no cause ${id}`);
+  return cause.fix;
 }
 
 export function causeOf(finding: Finding, change: Partial<CauseContext> = {}): string | null {

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { causes } from '../../../../src/checker/causes/catalogue.ts';
-import { causeFixes } from '../../../../src/checker/fixes/catalogue.ts';
 import type { Symptom } from '../../../../src/model/symptom.ts';
 import { indexedFault } from '../small-index.ts';
 import { causeOf, explained, failed } from './build-context.ts';
@@ -67,9 +66,7 @@ test.each([
 });
 
 test('no explanation names a client library, which the run cannot identify', () => {
-  const texts = causes.map(
-    ({ id, explanation }) => `${explanation} ${JSON.stringify(causeFixes[id])}`,
-  );
+  const texts = causes.map(({ explanation, fix }) => `${explanation} ${JSON.stringify(fix)}`);
   expect(texts.filter((text) => /go-redis|ioredis|node-redis|jedis|lettuce/i.test(text))).toEqual(
     [],
   );

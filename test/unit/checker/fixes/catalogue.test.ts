@@ -1,16 +1,14 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { causes } from '../../../../src/checker/causes/catalogue.ts';
-import { causeFixes, everyAdvice } from '../../../../src/checker/fixes/catalogue.ts';
-import { warningFixes } from '../../../../src/checker/fixes/warnings.ts';
-import { warningCatalogue } from '../../../../src/checker/warnings/catalogue.ts';
+import { everyAdvice } from '../../../../src/checker/fixes/catalogue.ts';
 import { parseArguments } from '../../../../src/cli/arguments.ts';
 import { parseManifests } from '../../../../src/kube/manifest-text.ts';
 import { validateManifests } from '../../../../src/kube/validate.ts';
 import { lintRules } from '../../../../src/lint/catalogue.ts';
 import type { Snippet } from '../../../../src/model/fix.ts';
 import { planFrom } from '../../../../src/run/setup/plan-from.ts';
+import { adviceOf } from '../causes/build-context.ts';
 
 function snippetsIn(...languages: readonly Snippet['language'][]): readonly string[] {
   // These two lint rules show an object of their own kind.
@@ -23,11 +21,6 @@ function snippetsIn(...languages: readonly Snippet['language'][]): readonly stri
   expect(texts).not.toEqual([]);
   return [...new Set(texts)];
 }
-
-test('every cause and warning has a fix, and every fix has its cause or warning', () => {
-  expect(Object.keys(causeFixes).toSorted()).toEqual(causes.map(({ id }) => id).toSorted());
-  expect(Object.keys(warningFixes).toSorted()).toEqual(Object.keys(warningCatalogue).toSorted());
-});
 
 test('a summary is one sentence', () => {
   expect(
@@ -89,7 +82,7 @@ test.each([
   ['fd00::1:6379@16379', '10.9.9.9:6379@16379'],
 ])("the rewrite snippet turns %s into the pod's address and leaves its peers", (before, after) => {
   const nodes = (own: string) => `a ${own} myself,master - 0\nb 10.1.2.7:6379@16379 slave a 0\n`;
-  const command = causeFixes['partial-address-rewrite'].snippet?.text.split('\n').at(-1) ?? '';
+  const command = adviceOf('partial-address-rewrite').snippet?.text.split('\n').at(-1) ?? '';
   const { stdout } = spawnSync('sh', ['-c', command.replace(/ -i| \/data\/nodes.conf/g, '')], {
     input: nodes(before),
     env: { ...process.env, POD_IP: '10.9.9.9' },
@@ -99,7 +92,7 @@ test.each([
 });
 
 test('the snippet that waits for the first AOF rewrite shows only figures that return to 0', () => {
-  const command = causeFixes['empty-after-upgrade'].snippet?.text.split(' | ').at(-1) ?? '';
+  const command = adviceOf('empty-after-upgrade').snippet?.text.split(' | ').at(-1) ?? '';
   const input = 'aof_rewrite_in_progress:0\naof_rewrite_scheduled:0\naof_rewrites:1\n';
   const { stdout } = spawnSync('sh', ['-c', command], { input, encoding: 'utf8' });
   expect(stdout).toBe('aof_rewrite_in_progress:0\naof_rewrite_scheduled:0\n');

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
-import { causeFixes } from '../../../../src/checker/fixes/catalogue.ts';
+import type { CauseId } from '../../../../src/checker/causes/catalogue.ts';
 import { type FixContext, fixOf } from '../../../../src/checker/fixes/fix.ts';
 import type { Anchor, AnchoredPlace } from '../../../../src/model/event/places.ts';
+import { adviceOf } from '../causes/build-context.ts';
 
 const plain: FixContext = {
   hasPassword: false,
@@ -14,11 +15,11 @@ const at = (anchor: Anchor, workload: string, line: number): AnchoredPlace => ({
   workload,
   place: { object: 'ConfigMap redis', file: 'redis.yaml', line },
 });
-const lineOf = (id: keyof typeof causeFixes, change: Partial<FixContext>) =>
-  fixOf(causeFixes[id], { ...plain, ...change }).place?.line;
+const lineOf = (id: CauseId, change: Partial<FixContext>) =>
+  fixOf(adviceOf(id), { ...plain, ...change }).place?.line;
 
 test('evidence without places gives the fix without one', () => {
-  expect(fixOf(causeFixes['replica-priority-zero'], plain)).toEqual({
+  expect(fixOf(adviceOf('replica-priority-zero'), plain)).toEqual({
     summary: 'Give at least one replica a replica-priority above 0',
     snippet: { language: 'redis.conf', text: 'replica-priority 100' },
   });
@@ -49,8 +50,8 @@ test("a defect that shows in the victim is placed in the victim's workload", () 
 });
 
 test('the snippet fits the topology and the password', () => {
-  const textOf = (id: keyof typeof causeFixes, change: Partial<FixContext>) =>
-    fixOf(causeFixes[id], { ...plain, ...change }).snippet?.text;
+  const textOf = (id: CauseId, change: Partial<FixContext>) =>
+    fixOf(adviceOf(id), { ...plain, ...change }).snippet?.text;
   expect(textOf('slow-failure-detection', { topologyVariant: 'inCluster' })).toContain(
     'cluster-node-timeout',
   );

@@ -4,13 +4,14 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { entries } from '../../../../scripts/known-bad/entries.ts';
 import { knownBadFolder } from '../../../../scripts/known-bad/manifests.ts';
-import { type CauseId, causeFixes } from '../../../../src/checker/fixes/catalogue.ts';
+import type { CauseId } from '../../../../src/checker/causes/catalogue.ts';
 import { fixOf } from '../../../../src/checker/fixes/fix.ts';
 import { parseArguments } from '../../../../src/cli/arguments.ts';
 import { parseManifests } from '../../../../src/kube/manifest-text.ts';
 import { placesOf } from '../../../../src/run/setup/places.ts';
 import { planFrom } from '../../../../src/run/setup/plan-from.ts';
 import { prepareSetup } from '../../../../src/run/setup/prepare.ts';
+import { adviceOf } from '../../checker/causes/build-context.ts';
 
 async function prepared(...flags: readonly string[]) {
   const invocation = parseArguments(['run', '--provider', 'embedded', ...flags]);
@@ -62,7 +63,7 @@ test.each(Object.entries(expected))('the fix of %s is at %j', async (name, wante
   if (!entry) throw new Error(`there is no entry ${name}`);
   const { cause, fault, base = 'cluster' } = entry;
   const file = join(knownBadFolder, `${name}.yaml`);
-  const { place } = fixOf(causeFixes[cause as CauseId], {
+  const { place } = fixOf(adviceOf(cause as CauseId), {
     places: placesOf(await prepared('--manifests', file, ...fault)),
     victimWorkloads: [],
     hasPassword: fault.includes('--auth'),

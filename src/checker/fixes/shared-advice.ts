@@ -1,0 +1,90 @@
+/** Advice that entries in several files share. */
+import { redisConf } from '../../model/fix.ts';
+import {
+  type Advice,
+  atSentinelSetting,
+  inApp,
+  inConfig,
+  inScript,
+  inWorkload,
+  sentinelWorkload,
+} from './advice.ts';
+import * as snippets from './snippets.ts';
+
+export const inRewrite = {
+  snippet: snippets.rewriteOwnAddress,
+  at: ['address-rewrite', ...inScript],
+  inVictim: true,
+} as const;
+
+export const rewriteAddress: Advice = {
+  summary:
+    "At each start, write the pod's address into its own line of nodes.conf, or pass it as cluster-announce-ip",
+  ...inRewrite,
+};
+
+export const addReplica: Advice = {
+  summary: 'Give the master replicas, and wait until they are in sync',
+  snippet: redisConf('# on each replica', 'replicaof redis-0.redis 6379'),
+  at: inWorkload,
+  inCluster: {
+    summary: 'Give every master a replica, and wait until it is in sync',
+    snippet: snippets.inSpecOf(
+      'StatefulSet',
+      'replicas: 6 # three masters, created with --cluster-replicas 1',
+    ),
+    at: ['server-replicas', ...inWorkload],
+  },
+};
+
+export const spreadSentinels: Advice = {
+  summary: 'Spread the Sentinels over at least three nodes and zones',
+  snippet: snippets.spreadOver('node', 'zone'),
+  at: sentinelWorkload,
+};
+
+export const useHostNames: Advice = {
+  summary: 'Let the Sentinels know the servers by host names, which survive a restart',
+  snippet: snippets.sentinelHostNames,
+  at: atSentinelSetting('announce-hostnames'),
+};
+
+/** A proxy, a sidecar or an operator may do the routing, and the evidence does not say which. */
+export const routeBySentinels: Advice = {
+  summary: 'Route by what the Sentinels say, not by what each server says about itself',
+  snippet: snippets.askForMaster,
+  at: [],
+};
+
+/** A change in the app's code, which depends on its language and client library. */
+export function inAppCode(summary: string): Advice {
+  return { summary, snippet: null, at: inApp };
+}
+
+export const persist: Advice = {
+  summary:
+    'Mount a volume that outlives the pod at the data directory, turn on appendonly or let the server save when it stops (no save "" or SHUTDOWN NOSAVE), and keep the files at the start',
+  snippet: snippets.appendOnly,
+  at: ['ephemeral-data-volume', 'appendonly-off', ...inWorkload],
+  inVictim: true,
+};
+
+export const raiseMemoryLimit: Advice = {
+  summary: 'Raise the memory limit until it has room for a fork, or lower maxmemory',
+  snippet: snippets.memoryForFork,
+  at: ['server-memory-limit', ...inWorkload],
+};
+
+export const raiseMaxmemory: Advice = {
+  summary: 'Raise maxmemory and the memory limit with it, or spread the data over more shards',
+  snippet: redisConf('# the size is an example', 'maxmemory 4gb'),
+  at: ['setting maxmemory', ...inConfig],
+};
+
+export const patientProbes: Advice = {
+  summary:
+    'Let the liveness probe accept LOADING, or add a startup probe that allows for the longest load',
+  snippet: snippets.patientStartup,
+  at: ['server-startup-probe', 'server-liveness-probe', ...inWorkload],
+  inVictim: true,
+};

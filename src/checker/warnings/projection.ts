@@ -1,0 +1,80 @@
+import { redisConf, shell } from '../../model/fix.ts';
+import { atSetting, inConfig, inWorkload } from '../fixes/advice.ts';
+import { patientProbes, raiseMaxmemory, raiseMemoryLimit } from '../fixes/shared-advice.ts';
+import * as snippets from '../fixes/snippets.ts';
+import {
+  dataAgainstMaxmemory,
+  loadAgainstProbes,
+  memoryAgainstLimit,
+  nothingProjected,
+  projected,
+  restartAgainstBacklog,
+  saveAgainstGrace,
+  syncAgainstOutputBuffer,
+} from '../profile/projected-limits.ts';
+import type { WarningEntry } from './warning.ts';
+
+/** The limits that the data set of --project-to would exceed. */
+export const projectionWarnings = {
+  'nothing-projected': {
+    summary: 'the run had too little data for --project-to',
+    detect: nothingProjected,
+    fix: {
+      summary: 'Run with more data, so that loading, saving and syncing can be measured',
+      snippet: shell('redis-k8s-chaos run --manifests redis.yaml --data 256Mi --project-to 20Gi'),
+      at: [],
+    },
+  },
+  'projected-load-time': {
+    summary: 'projection: loading takes longer than the startup or liveness probe allows',
+    detect: projected(loadAgainstProbes),
+    fix: patientProbes,
+  },
+  'projected-save-time': {
+    summary: 'projection: the save at shutdown takes longer than the grace period',
+    detect: projected(saveAgainstGrace),
+    fix: {
+      summary: 'Raise terminationGracePeriodSeconds above the projected time of the save',
+      snippet: snippets.inPodSpec('terminationGracePeriodSeconds: 300'),
+      at: ['server-grace-period', ...inWorkload],
+    },
+  },
+  'projected-sync-time': {
+    summary:
+      'only in reports of earlier releases, and a false alarm: repl-timeout limits silence, not the length of a full sync',
+    fix: {
+      summary: 'Raise repl-timeout above the projected time of a full sync',
+      snippet: redisConf('# seconds', 'repl-timeout 600'),
+      at: atSetting('repl-timeout'),
+    },
+  },
+  'projected-backlog': {
+    summary: 'projection: a restarting replica misses more than repl-backlog-size holds',
+    detect: projected(restartAgainstBacklog),
+    fix: {
+      summary: "Raise repl-backlog-size above the writes during a replica's restart",
+      snippet: redisConf('repl-backlog-size 256mb'),
+      at: atSetting('repl-backlog-size'),
+    },
+  },
+  'projected-output-buffer': {
+    summary: "projection: the writes during a full sync exceed the replica's output buffer limit",
+    detect: projected(syncAgainstOutputBuffer),
+    fix: {
+      summary: 'Raise the output buffer limit for replicas above the writes during a full sync',
+      snippet: redisConf('client-output-buffer-limit replica 1gb 512mb 120'),
+      // The directive has a line for each class of clients.
+      at: inConfig,
+    },
+  },
+  'projected-memory': {
+    summary: "projection: resident size and copy-on-write exceed the container's memory limit",
+    detect: projected(memoryAgainstLimit),
+    fix: raiseMemoryLimit,
+  },
+  'projected-maxmemory': {
+    summary: "projection: a shard's data exceeds maxmemory",
+    detect: projected(dataAgainstMaxmemory),
+    fix: raiseMaxmemory,
+  },
+} satisfies Record<string, WarningEntry>;

@@ -1,0 +1,18 @@
+import type { Finding } from '../../model/finding.ts';
+import type { Advice } from '../fixes/advice.ts';
+import type { RunIndex } from '../run-index.ts';
+
+/** One time that the run saw a risk. */
+export interface Occurrence {
+  readonly message: string;
+  readonly evidence: readonly string[];
+}
+
+/** One entry of the catalogue. */
+export interface WarningEntry {
+  /** What was seen, for the table in docs/warnings.md. */
+  readonly summary: string;
+  /** Finds the risk in the evidence, oldest first. Left out where a check reports it as a `Risk`, and for a retired id. */
+  readonly detect?: (run: RunIndex, findings: readonly Finding[]) => readonly Occurrence[];
+  readonly fix: Advice;
+}
