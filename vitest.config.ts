@@ -9,7 +9,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
  * (test/support/machine) admits each run, so a test's duration includes its time in the queue.
  * Timeouts are therefore set on each wait and each run, not on the test.
  */
-const scheduler = 'test/support/machine/keeper.ts';
+const scheduler = 'test/support/machine/scheduler.ts';
 const builtTool = 'test/support/built-tool.ts';
 const timeoutWithQueueMs = 3_600_000;
 /** Only catches hangs: vitest's default of 1 s is too short on a slow machine. Set per project. */

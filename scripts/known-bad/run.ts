@@ -6,9 +6,9 @@ import { judgeStored } from '../../src/cli/check-command.ts';
 import type { CheckId } from '../../src/model/finding.ts';
 import type { Report } from '../../src/model/report.ts';
 import { exitCodes } from '../../src/model/verdict.ts';
-import type { Company } from '../../test/support/machine/admission.ts';
-import { takeBerth } from '../../test/support/machine/berth.ts';
+import type { Concurrency } from '../../test/support/machine/admission.ts';
 import { starvation, withMoreRoom } from '../../test/support/machine/run-for-verdict.ts';
+import { takeRunSlot } from '../../test/support/machine/run-slot.ts';
 import { readReport as readStored, startTool } from '../../test/support/run-tool.ts';
 import { toolProgram } from '../../test/support/tool-program.ts';
 import type { Place } from '../measure/lab-runs.ts';
@@ -178,9 +178,9 @@ async function runOnce(
   job: Job,
   args: readonly string[],
   options: SuiteOptions,
-  company: Company,
+  concurrency: Concurrency,
 ): Promise<RunResult & { readonly starved: string | null }> {
-  using _berth = await takeBerth(company);
+  using _slot = await takeRunSlot(concurrency);
   const { name } = job;
   const dir = mkdtempSync(join(options.keepDir ?? tmpdir(), `${name}-`));
   const reportDir = join(dir, 'report');

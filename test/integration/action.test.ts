@@ -4,7 +4,7 @@ import { knownBadFolder } from '../../scripts/known-bad/manifests.ts';
 import { isAlive, type ProcessIdentity } from '../../src/platform/process-identity.ts';
 import { readJournal } from '../../src/run/undo/journal.ts';
 import { openActionStep } from '../support/action-step.ts';
-import { takeBerth } from '../support/machine/berth.ts';
+import { takeRunSlot } from '../support/machine/run-slot.ts';
 import { finding, openWorkspace, readReport, redChecks, runTool } from '../support/run-tool.ts';
 import { toolProgram } from '../support/tool-program.ts';
 
@@ -21,7 +21,7 @@ const openStep = (inputs: Readonly<Record<string, string>> = {}) =>
   });
 
 test('a failed check fails the step, with its annotation, outputs, summary and report', async () => {
-  using _berth = await takeBerth();
+  using _slot = await takeRunSlot();
   // an app that counts twice contradicts itself at each hit: no machine is so busy that this is inconclusive
   const manifests = join(knownBadFolder, 'hit-counter-counts-twice.yaml');
   await using step = openStep({ manifests, form: 'tool', fault: 'noop', rate: '40' });
@@ -56,7 +56,7 @@ test('a failed check fails the step, with its annotation, outputs, summary and r
 });
 
 test('killed while a master is held down: post ends every process of it', async () => {
-  using _berth = await takeBerth();
+  using _slot = await takeRunSlot();
   await using step = openStep({ 'node-timeout': '2s', rate: '40' });
   const main = step.startMain();
   await expect

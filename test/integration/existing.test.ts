@@ -11,14 +11,14 @@ import { waitFor } from '../../src/platform/wait.ts';
 import { openEmbedded } from '../../src/provider/embedded/provider.ts';
 import type { Provider } from '../../src/provider/provider.ts';
 import { runPlan } from '../../src/run/run.ts';
-import type { Company } from '../support/machine/admission.ts';
-import { takeBerth } from '../support/machine/berth.ts';
+import type { Concurrency } from '../support/machine/admission.ts';
 import { starvation } from '../support/machine/run-for-verdict.ts';
+import { takeRunSlot } from '../support/machine/run-slot.ts';
 import { openWorkspace, readReport, redChecks } from '../support/run-tool.ts';
 
 /**
  * Goal: a set-up that was there before the run is only observed: it passes when it is healthy, and fails its check when it
- * is not. Method: one that was deployed before on the embedded provider, which outlives both looks; what an API
+ * is not. Method: one that was deployed before on the embedded provider, which outlives both samples; what an API
  * server adds to it is in test/e2e.
  */
 const signal = new AbortController().signal;
@@ -78,11 +78,11 @@ async function look(provider: Provider, runId: string, change: Change = noChange
 async function lookOnce(
   provider: Provider,
   runId: string,
-  company: Company,
+  concurrency: Concurrency,
   change: Change,
   mode: 'assert-only' | 'existing' = 'assert-only',
 ) {
-  using _berth = await takeBerth(company);
+  using _slot = await takeRunSlot(concurrency);
   await change();
   using workspace = openWorkspace();
   const given = { [mode]: 'true', provider: 'kubeconfig', 'allow-context': 'here' };

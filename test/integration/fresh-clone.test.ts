@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Report } from '../../src/model/report.ts';
-import type { Company } from '../support/machine/admission.ts';
-import { takeBerth } from '../support/machine/berth.ts';
+import type { Concurrency } from '../support/machine/admission.ts';
 import { starvation, withMoreRoom } from '../support/machine/run-for-verdict.ts';
+import { takeRunSlot } from '../support/machine/run-slot.ts';
 import { readReport } from '../support/run-tool.ts';
 
 /**
@@ -64,9 +64,9 @@ describe('a fresh clone', () => {
     home: string,
     asUser: readonly string[],
     flags: readonly string[],
-    company: Company,
+    concurrency: Concurrency,
   ): Promise<Started> {
-    using _berth = await takeBerth(company);
+    using _slot = await takeRunSlot(concurrency);
     const rest = flags.length > 0 ? ['--', ...flags] : [];
     const [command = 'npm', ...args] = [...asUser, 'npm', 'start', ...rest];
     const child = spawn(command, args, {

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { takeBerth } from '../support/machine/berth.ts';
+import { takeRunSlot } from '../support/machine/run-slot.ts';
 import { familyOf, stillAlive } from '../support/process-family.ts';
 import { openWorkspace, readReport, runTool, startTool } from '../support/run-tool.ts';
 
@@ -14,7 +14,7 @@ import { openWorkspace, readReport, runTool, startTool } from '../support/run-to
 const isRoot = process.getuid?.() === 0;
 
 test.skipIf(!isRoot)('the disk is full while a pod is held down', async () => {
-  using _berth = await takeBerth();
+  using _slot = await takeRunSlot();
   using workspace = openWorkspace();
   mkdirSync(workspace.reportDir);
   const mounted = spawnSync('mount', [

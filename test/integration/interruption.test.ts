@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { takeBerth } from '../support/machine/berth.ts';
+import { takeRunSlot } from '../support/machine/run-slot.ts';
 import { familyOf, type ProcessEntry, stillAlive } from '../support/process-family.ts';
 import { openWorkspace, runTool, startTool, type Workspace } from '../support/run-tool.ts';
 
@@ -41,7 +41,7 @@ async function startUntilLoad(workspace: Workspace) {
 }
 
 test('SIGINT: healed, exit 130 sooner than it took to start, logs kept, nothing left', async () => {
-  using _berth = await takeBerth();
+  using _slot = await takeRunSlot();
   using workspace = openWorkspace();
   const { child, result, startMs } = await startUntilLoad(workspace);
   const family = wholeFamily(child.pid);
@@ -57,7 +57,7 @@ test('SIGINT: healed, exit 130 sooner than it took to start, logs kept, nothing 
 });
 
 test('SIGKILL: nothing alive soon after, and clean finds nothing or cleans it', async () => {
-  using _berth = await takeBerth();
+  using _slot = await takeRunSlot();
   using workspace = openWorkspace();
   const { child, result, startMs } = await startUntilLoad(workspace);
   const family = wholeFamily(child.pid);

@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { judgeStored } from '../../src/cli/check-command.ts';
 import { hostStalls, stalledUs } from '../../src/rules/host-stall.ts';
-import { type Berth, takeBerth } from '../support/machine/berth.ts';
+import { type RunSlot, takeRunSlot } from '../support/machine/run-slot.ts';
 import { openWorkspace, readReport, startTool } from '../support/run-tool.ts';
 import { acceptable, startBusyLoops, starvedSetUps } from '../support/starvation.ts';
 
@@ -11,12 +11,12 @@ import { acceptable, startBusyLoops, starvedSetUps } from '../support/starvation
  * Method: six runs on embedded at the same time, beside eight busy loops; nobody else has the machine
  * meanwhile. What each run says of its own stalls is its evidence, so `check` must agree.
  */
-let berth: Berth;
+let slot: RunSlot;
 let loops: Disposable;
 let runs: ReadonlyMap<string, Promise<{ verdict: string; told: string; stillUs: number }>>;
 
 beforeAll(async () => {
-  berth = await takeBerth('none');
+  slot = await takeRunSlot('none');
   loops = startBusyLoops(8);
   runs = new Map(
     starvedSetUps.map(({ name, flags }, index) => [name, runOnce(flags, `${index + 1}`)]),
@@ -25,7 +25,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await Promise.allSettled(runs.values());
   loops[Symbol.dispose]();
-  berth[Symbol.dispose]();
+  slot[Symbol.dispose]();
 });
 
 async function runOnce(flags: readonly string[], seed: string) {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { SuiteReport } from '../../src/model/suite.ts';
 import { findJournals } from '../../src/run/undo/journal.ts';
-import { takeBerth } from '../support/machine/berth.ts';
+import { takeRunSlot } from '../support/machine/run-slot.ts';
 import { openWorkspace, readReport, runTool } from '../support/run-tool.ts';
 
 /**
@@ -17,7 +17,7 @@ const manifests = join(
 
 test.concurrent('a failed row is followed by a passed one on a new deployment', async () => {
   using workspace = openWorkspace();
-  using _berth = await takeBerth('many');
+  using _slot = await takeRunSlot('many');
   const { exitCode, stdout, stderr } = await runTool(workspace, [
     ...['suite', '--provider', 'embedded', '--manifests', manifests, '--rate', '40'],
     ...['--only', 'plain-delete,stall'],

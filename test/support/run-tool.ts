@@ -7,8 +7,8 @@ import type { FaultRecord } from '../../src/model/fault.ts';
 import type { CheckId, Finding } from '../../src/model/finding.ts';
 import type { Operation } from '../../src/model/operation.ts';
 import type { Report } from '../../src/model/report.ts';
-import type { Company } from './machine/admission.ts';
-import { takeBerth } from './machine/berth.ts';
+import type { Concurrency } from './machine/admission.ts';
+import { takeRunSlot } from './machine/run-slot.ts';
 import { toolProgram } from './tool-program.ts';
 
 /** What still runs when the tests are stopped is told to heal and end. */
@@ -84,16 +84,16 @@ export function startTool(
 const runLimitMs = 420_000;
 
 /**
- * Runs a command to its end. A `run` waits first until the machine bears one more beside such company.
+ * Runs a command to its end. A `run` waits first until the scheduler admits it.
  * @throws when it takes more than seven minutes, with what it said so far
  */
 export async function runTool(
   workspace: Workspace,
   args: readonly string[],
-  company: Company = 'many',
+  concurrency: Concurrency = 'many',
   onStart: (child: ChildProcess) => void = () => {},
 ): Promise<ToolResult> {
-  using _berth = args[0] === 'run' ? await takeBerth(company) : null;
+  using _slot = args[0] === 'run' ? await takeRunSlot(concurrency) : null;
   const { child, result } = startTool(workspace, args);
   onStart(child);
   let late = false;

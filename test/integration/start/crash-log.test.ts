@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { openActionStep } from '../../support/action-step.ts';
-import { takeBerth } from '../../support/machine/berth.ts';
+import { takeRunSlot } from '../../support/machine/run-slot.ts';
 import { openWorkspace, runTool } from '../../support/run-tool.ts';
 import { toolProgram } from '../../support/tool-program.ts';
 
@@ -49,7 +49,7 @@ test('a crash log is told without the Secret in it', async () => {
 });
 
 async function annotationsOf(path: string): Promise<string> {
-  using _berth = await takeBerth();
+  using _slot = await takeRunSlot();
   await using step = openActionStep({
     main: toolProgram('action'),
     post: toolProgram('post'),

@@ -4,18 +4,18 @@
  * kept apart; and where no processor is idle, more would only starve each other.
  */
 
-/** Beside whom a run may go: as many as the machine bears, about one a processor, nobody. */
-export const companies = ['many', 'few', 'none'] as const;
-export type Company = (typeof companies)[number];
+/** How many others may run in parallel: as many as fit, about one per core, or none. */
+export const concurrencies = ['many', 'few', 'none'] as const;
+export type Concurrency = (typeof concurrencies)[number];
 
 export interface Machine {
-  /** Runs under way, each with the company that it bears. */
-  readonly running: readonly Company[];
+  /** Runs under way, each with the concurrency that it allows. */
+  readonly running: readonly Concurrency[];
   /** Since the last one started; infinite before the first. */
   readonly sinceStartMs: number;
-  /** Share of the last seconds in which some task waited for a processor; null where nobody says. */
+  /** Share of the last seconds in which some task waited for a processor; null when unknown. */
   readonly pressure: number | null;
-  /** Share of the processors' time that nobody used in the last seconds; null where nobody says. */
+  /** Share of the processors' time that nobody used in the last seconds; null when unknown. */
   readonly idle: number | null;
   /** Share of the processors' time that went to programs which are not the tests'. */
   readonly otherWork: number;
@@ -32,17 +32,17 @@ const pressureLimit = 0.95;
 /** What a machine has while nothing of importance happens on it. */
 const quietPressure = 0.2;
 /** A machine that never gets quiet has that as its normal state. */
-const quietPatienceMs = 60_000;
+const quietTimeoutMs = 60_000;
 
 /** Whether the one that is next may start now. `waitedMs`: how long it has been the next one. */
-export function mayStart(machine: Machine, company: Company, waitedMs: number): boolean {
+export function mayStart(machine: Machine, concurrency: Concurrency, waitedMs: number): boolean {
   const { running, sinceStartMs, pressure, idle, otherWork, cpus } = machine;
   if (running.includes('none')) return false;
-  if (company === 'none') {
-    return running.length === 0 && (quiet(pressure) || waitedMs >= quietPatienceMs);
+  if (concurrency === 'none') {
+    return running.length === 0 && (quiet(pressure) || waitedMs >= quietTimeoutMs);
   }
   if (running.length === 0) return true;
-  const few = company === 'few' || running.includes('few');
+  const few = concurrency === 'few' || running.includes('few');
   // A fair scheduler gives a newcomer about half of what other programs use.
   const room = idle === null ? 0 : ((pressure ?? 0) <= pressureLimit ? idle : 0) + otherWork / 2;
   const hasRoom = room >= leastRoom;

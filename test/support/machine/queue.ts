@@ -1,8 +1,8 @@
-import { type Company, companies } from './admission.ts';
+import { type Concurrency, concurrencies } from './admission.ts';
 
-/** One that waits for leave to load the machine. */
+/** A run that waits for a slot. */
 export interface Waiting {
-  readonly company: Company;
+  readonly concurrency: Concurrency;
   /** Who asks: a worker's process. */
   readonly owner: string;
 }
@@ -18,7 +18,7 @@ export function nextOf<T extends Waiting>(
   waiting: readonly T[],
   turns: ReadonlyMap<string, number>,
 ): T | null {
-  const kind = ({ company }: T) => companies.indexOf(company);
+  const kind = ({ concurrency }: T) => concurrencies.indexOf(concurrency);
   const turn = ({ owner }: T) => turns.get(owner) ?? 0;
   const order = waiting.toSorted((a, b) => kind(a) - kind(b) || turn(a) - turn(b));
   return order[0] ?? null;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../../src/model/event.ts';
-import { type Company, type Machine, mayStart } from '../../support/machine/admission.ts';
+import { type Concurrency, type Machine, mayStart } from '../../support/machine/admission.ts';
 import { loadBetween, ticksOf } from '../../support/machine/load.ts';
 import { nextOf } from '../../support/machine/queue.ts';
 import { starvation, withMoreRoom } from '../../support/machine/run-for-verdict.ts';
@@ -81,8 +81,8 @@ test('with more room: beside one a processor, also those that come after it', ()
   expect(mayStart({ ...later, running: ['few', 'many', 'many'] }, 'many', 0)).toBe(false);
 });
 
-test('files take turns, and who bears little company waits for all others', () => {
-  const of = (owner: string, company: Company = 'many') => ({ owner, company });
+test('files take turns, and runs of low concurrency start last', () => {
+  const of = (owner: string, concurrency: Concurrency = 'many') => ({ owner, concurrency });
   const turns = new Map([
     ['known-bad', 7],
     ['faults', 5],
@@ -96,7 +96,7 @@ test('files take turns, and who bears little company waits for all others', () =
   expect(next()).toBeUndefined();
 });
 
-test('how busy a machine was, from two looks at what the kernel counts', () => {
+test('how busy a machine was, from two samples at what the kernel counts', () => {
   const stat = (idle: number, busy: number) =>
     ticksOf(`cpu  ${busy} 0 0 ${idle} 0 0 0 0 0 0\ncpu0 1`);
   const first = { atMs: 1000, stalledUs: 5_000_000, ticks: stat(100, 1000), otherTicks: 50 };
@@ -111,8 +111,8 @@ test('how busy a machine was, from two looks at what the kernel counts', () => {
 });
 
 test('where the time went: how many of each kind, when, and how many at a time', () => {
-  const turn = (company: Company, fromS: number, toS: number) => ({
-    company,
+  const turn = (concurrency: Concurrency, fromS: number, toS: number) => ({
+    concurrency,
     fromMs: fromS * 1000,
     toMs: toS * 1000,
   });

@@ -2,15 +2,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { companies, mayStart } from './admission.ts';
-import { machineVariable } from './berth.ts';
+import { concurrencies, mayStart } from './admission.ts';
 import { type Counted, countNow, loadBetween } from './load.ts';
 import { countOtherWork } from './other-work.ts';
 import { nextOf, type Waiting } from './queue.ts';
+import { machineVariable } from './run-slot.ts';
 import { type Turn, tellTurns, turnsVariable } from './turns.ts';
 
 /**
- * Vitest's global set-up: keeps the machine for the files that run side by side. Each run of the product
+ * Vitest's global set-up: schedules the runs of test files that execute in parallel. Each run of the product
  * holds a connection while it lasts; a worker that dies lets go of its own.
  */
 
@@ -18,11 +18,11 @@ interface Waiter extends Waiting {
   readonly socket: Socket;
 }
 
-const lookEveryMs = 250;
-/** How busy the machine is is told over this many looks. */
-const looks = 12;
+const sampleEveryMs = 250;
+/** The machine's load is averaged over this many samples. */
+const samples = 12;
 
-export default function keepMachine(): () => void {
+export default function startScheduler(): () => void {
   const dir = mkdtempSync(join(tmpdir(), 'rkc-machine-'));
   const path = join(dir, 'socket');
   const waiting: Waiter[] = [];
@@ -42,7 +42,11 @@ export default function keepMachine(): () => void {
     let asked: Waiter | null = null;
     socket.setEncoding('utf8').once('data', (line: string) => {
       const [owner = '', wanted] = line.trim().split(' ');
-      asked = { socket, owner, company: companies.find((name) => name === wanted) ?? 'many' };
+      asked = {
+        socket,
+        owner,
+        concurrency: concurrencies.find((name) => name === wanted) ?? 'many',
+      };
       waiting.push(asked);
       look();
     });
@@ -51,9 +55,9 @@ export default function keepMachine(): () => void {
       if (!asked) return;
       const fromMs = running.get(asked);
       if (fromMs !== undefined) {
-        const { company } = asked;
-        ended.push({ company, fromMs: fromMs - beganMs, toMs: performance.now() - beganMs });
-        if (company === 'many') atLastOfMany = countNow();
+        const { concurrency } = asked;
+        ended.push({ concurrency, fromMs: fromMs - beganMs, toMs: performance.now() - beganMs });
+        if (concurrency === 'many') atLastOfMany = countNow();
       }
       running.delete(asked);
       const at = waiting.indexOf(asked);
@@ -71,12 +75,12 @@ export default function keepMachine(): () => void {
     }
     if (next?.waiter !== waiter) next = { waiter, sinceMs: nowMs };
     const machine = {
-      running: [...running.keys()].map(({ company }) => company),
+      running: [...running.keys()].map(({ concurrency }) => concurrency),
       sinceStartMs: nowMs - startedAtMs,
       ...loadBetween(counted[0], counted.at(-1)),
       cpus: availableParallelism(),
     };
-    if (!mayStart(machine, waiter.company, nowMs - next.sinceMs)) return;
+    if (!mayStart(machine, waiter.concurrency, nowMs - next.sinceMs)) return;
     waiting.splice(waiting.indexOf(waiter), 1);
     running.set(waiter, nowMs);
     turns.set(waiter.owner, ++turn);
@@ -86,9 +90,9 @@ export default function keepMachine(): () => void {
   };
   const timer = setInterval(() => {
     counted.push(countNow(otherTicks()));
-    if (counted.length > looks) counted.shift();
+    if (counted.length > samples) counted.shift();
     look();
-  }, lookEveryMs);
+  }, sampleEveryMs);
 
   server.listen(path);
   process.env[machineVariable] = path;
