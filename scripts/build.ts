@@ -72,7 +72,7 @@ export async function buildPod(outDir: string): Promise<number> {
   await buildIoredis(outDir);
   const outfile = join(outDir, 'pod.cjs');
   await bundle({
-    entryPoints: ['src/pod/main.ts'],
+    entryPoints: ['src/pod.ts'],
     outfile,
     target: 'node20', // any stock Node image runs it
   });

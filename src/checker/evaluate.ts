@@ -10,8 +10,6 @@ import type {
 } from '../model/report.ts';
 import type { CheckVerdict, Verdict } from '../model/verdict.ts';
 import type { Warning } from '../model/warning.ts';
-import { workloadOf } from '../workload/catalogue.ts';
-import type { Analysis } from '../workload/workload.ts';
 import { failoverStatistics } from './availability/failover-statistics.ts';
 import { failoverTrials } from './availability/failover-trials.ts';
 import { type FaultAccount, faultAccounts } from './availability/fault-account.ts';
@@ -42,6 +40,8 @@ import { metricsFinding } from './structure/metrics.ts';
 import { leftovers, runVerdict } from './verdict/run-verdict.ts';
 import { applyVerdictSteps } from './verdict/steps.ts';
 import { warningsOf } from './warnings/warnings.ts';
+import { workloadOf } from './workloads/catalogue.ts';
+import type { Analysis } from './workloads/workload.ts';
 
 /** Everything that a report says about a run, computed from its evidence alone. */
 export interface Evaluation {

@@ -1,10 +1,10 @@
+import type { WorkloadName } from '../checker/workloads/workload.ts';
 import type { Driver } from './driver.ts';
 import { openHttpCounter } from './http-counter/driver.ts';
 import { openLedgerCounter } from './ledger-counter/driver.ts';
 import { openBullmq, openQueue } from './queue/driver.ts';
-import type { WorkloadName } from './workload.ts';
 
-/** The live half of the catalogue. It is a file of its own so that the checker imports no I/O. */
+/** The live half of each workload. Its checks are in checker/workloads/. */
 export const drivers: Readonly<Record<WorkloadName, Driver>> = {
   'ledger-counter': openLedgerCounter,
   'http-counter': openHttpCounter,

@@ -16,7 +16,7 @@ const layers: readonly (readonly string[])[] = [
   ['action', 'cli'],
   ['lint'],
   ['run'],
-  ['pod/generator'], // it runs a workload's load
+  ['generator'],
   ['fault', 'workload'],
   ['topology/cluster', 'topology/replication', 'topology'],
   ['provider'],
@@ -38,8 +38,6 @@ const sideways: ReadonlySet<string> = new Set([
 ]);
 /** All of topology/ but the forming is pure, and the checker shares it with the live run. */
 const pureTopology = /^topology\/(?!.*\bform\.ts$)/;
-/** The pure half of the workloads: the port, the catalogue and each one's checks. */
-const pureWorkload = /^workload\/(workload\.ts$|catalogue\.ts$|[^/]+\/checks\/)/;
 const pure = ['model', 'checker', 'report', 'plan', 'rules'];
 
 interface Import {
@@ -76,8 +74,7 @@ function importsOf(file: string): Import[] {
 }
 
 function rankOf(file: string): number {
-  if (file === 'pod/main.ts') return 0; // the entry point of its bundle
-  const folder = pureWorkload.test(file) ? 'checker' : dirname(file);
+  const folder = dirname(file);
   const rank = layers.findIndex((names) =>
     names.some((name) => folder === name || folder.startsWith(`${name}/`)),
   );
@@ -101,8 +98,6 @@ test('imports only point down the layers', () => {
       rankOf(from) <= layers.findIndex((names) => names.includes('checker'))
     )
       return false;
-    if ([from, to].every((file) => file.startsWith('checker/') || pureWorkload.test(file)))
-      return false;
     // a fault's file holds what it is to the checker and to readers, too (fault.ts, Nature)
     if (to === 'fault/catalogue.ts' && /^(checker|report)\//.test(from)) return false;
     if (sideways.has(`${dirname(from)} > ${dirname(to)}`)) return false;
@@ -125,12 +120,12 @@ test('what is true of one topology only stays in its folder: the catalogue and t
 });
 
 test('only the catalogue imports the folder of a workload', () => {
-  const workloadOf = (file: string) => /^workload\/([^/]+)\//.exec(file)?.[1];
+  const workloadOf = (file: string) => /^(workload|checker\/workloads)\/[^/]+\//.exec(file)?.[0];
   const entering = own.filter(
     ({ from, to }) => workloadOf(to) && workloadOf(from) !== workloadOf(to),
   );
   expect([...new Set(entering.map(({ from }) => from))].sort()).toEqual([
-    'workload/catalogue.ts',
+    'checker/workloads/catalogue.ts',
     'workload/drivers.ts',
     'workload/protocols.ts',
   ]);
@@ -140,7 +135,7 @@ test('availability and structure import nothing about counters', () => {
   const wrong = own.filter(
     ({ from, to }) =>
       /^checker\/(availability|structure)\//.test(from) &&
-      /^(checker\/counter\/|workload\/(?!workload\.ts$))/.test(to),
+      /^checker\/(counter\/|workloads\/(?!workload\.ts$))/.test(to),
   );
   expect(wrong.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
 });
@@ -173,7 +168,7 @@ test('what is true of one fault stays in its file: nobody else asks for its name
   expect(wrong).toEqual([]);
 });
 
-test('no circle of imports, of types neither, in src/ and scripts/', () => {
+test('no import cycle, not even of types, in src/ and scripts/', () => {
   const next = new Map<string, string[]>();
   const scripts = sourcesOf('scripts').flatMap(importsOf);
   expect(scripts.length).toBeGreaterThan(50);
@@ -217,7 +212,7 @@ test.each([
   expect(isReadingWords(text)).toBe(true);
 });
 
-test('nobody reads what people are told: causes go by signs', () => {
+test('no code parses a message: causes match on symptoms', () => {
   const wrong = sources().filter((file) => isReadingWords(readFileSync(join(root, file), 'utf8')));
   expect(wrong).toEqual([]);
   // what the checker reads as text is evidence: answers of Redis, addresses, what the run wrote of a start
@@ -237,9 +232,7 @@ test('nobody reads what people are told: causes go by signs', () => {
 
 test('the pure folders import no side effects', () => {
   const isPure = (file: string) =>
-    pure.some((folder) => file.startsWith(`${folder}/`)) ||
-    pureTopology.test(file) ||
-    pureWorkload.test(file);
+    pure.some((folder) => file.startsWith(`${folder}/`)) || pureTopology.test(file);
   const wrong = imports.filter(
     ({ from, to, typeOnly }) =>
       isPure(from) &&

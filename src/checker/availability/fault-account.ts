@@ -1,7 +1,6 @@
 import { type FaultRecord, type FaultTarget, masteredShard } from '../../model/fault.ts';
 import type { Finding } from '../../model/finding.ts';
 import { successorOf } from '../../topology/successor.ts';
-import type { DataEffects } from '../../workload/workload.ts';
 import { applies } from '../expectations.ts';
 import { spanAt } from '../guards/coverage.ts';
 import { withGeneratorStalls } from '../guards/generator-stalls.ts';
@@ -12,6 +11,7 @@ import { withBystanders } from '../structure/bystanders.ts';
 import { convergenceFindings, type Recovery, recoveryOf } from '../structure/convergence.ts';
 import { withPlainClients } from '../structure/plain-clients.ts';
 import { upgradeFinding } from '../structure/upgrade.ts';
+import type { DataEffects } from '../workloads/workload.ts';
 import { appConsumersFinding } from './app-consumers.ts';
 import { withOpenEnd } from './outage/open-end.ts';
 import { outageFinding } from './outage/outage.ts';

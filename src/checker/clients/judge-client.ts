@@ -6,7 +6,6 @@ import { notHeard } from '../../model/operation.ts';
 import type { ClientFaultResult, ClientResult } from '../../model/report.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
 import type { CheckVerdict } from '../../model/verdict.ts';
-import { workloadOf } from '../../workload/catalogue.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
 import { accountsOf } from '../counter/accounting.ts';
 import { allowsAnyLoss } from '../data/allowed-loss.ts';
@@ -24,6 +23,7 @@ import {
   type RunIndex,
 } from '../run-index.ts';
 import { weighed } from '../verdict/evidence-steps.ts';
+import { workloadOf } from '../workloads/catalogue.ts';
 import { indexClient } from './client-index.ts';
 import { type ClientOutage, clientOutage } from './client-outage.ts';
 import {

@@ -1,9 +1,9 @@
 import type { Finding } from '../../model/finding.ts';
 import type { Symptom } from '../../model/symptom.ts';
-import { workloadOf } from '../../workload/catalogue.ts';
 import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
 import { mostSevere } from '../structure/storage.ts';
+import { workloadOf } from '../workloads/catalogue.ts';
 import { agreedText, nodeOf, type CanaryRead as Read, readText } from './canary-reads.ts';
 import { cacheOf } from './evictions.ts';
 import { readDuringStall } from './stalled-read.ts';

@@ -1,3 +1,4 @@
+import { workloadFor } from '../../checker/workloads/catalogue.ts';
 import { tunedOptions, unknownOptionText } from '../../model/client/catalogue.ts';
 import { clientModes } from '../../model/client/library.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
@@ -6,7 +7,6 @@ import { historyFile, type Operation } from '../../model/operation.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
 import { emptyNdjson, openNdjson } from '../../platform/ndjson/writer.ts';
 import { waitFor } from '../../platform/wait.ts';
-import { workloadFor } from '../../workload/catalogue.ts';
 import type { Session } from '../../workload/driver.ts';
 import { drivers } from '../../workload/drivers.ts';
 import type { HttpAnswer } from '../../workload/http-answer.ts';

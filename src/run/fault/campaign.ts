@@ -2,12 +2,12 @@ import { takeovers } from '../../checker/availability/takeovers.ts';
 import { stallWindows } from '../../checker/data/loss-window.ts';
 import { indexEvidence } from '../../checker/index-evidence.ts';
 import { phaseUs } from '../../checker/phases.ts';
+import { workloadFor } from '../../checker/workloads/catalogue.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import { randomOfFault } from '../../fault/draw.ts';
 import { formatMs } from '../../model/duration.ts';
 import { overlapping, stepOfNumber, stepsOf } from '../../model/fault-step.ts';
 import { wantedFaults } from '../../topology/plain-delete.ts';
-import { workloadFor } from '../../workload/catalogue.ts';
 import { NoFaultTarget, type TopologyContext } from '../context.ts';
 import { topologyNow } from '../setup/start/detect-topology.ts';
 

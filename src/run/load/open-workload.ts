@@ -1,4 +1,4 @@
-import { workloadFor } from '../../workload/catalogue.ts';
+import { workloadFor } from '../../checker/workloads/catalogue.ts';
 import type { Session } from '../../workload/driver.ts';
 import { drivers } from '../../workload/drivers.ts';
 import type { TopologyContext } from '../context.ts';

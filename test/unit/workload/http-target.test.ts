@@ -2,7 +2,7 @@ import { createServer, type Server, type ServerResponse } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer } from 'node:net';
 import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, test } from 'vitest';
-import { openNodeTarget } from '../../../src/pod/generator/node-target.ts';
+import { openNodeTarget } from '../../../src/generator/node-target.ts';
 import { ownPattern } from '../../../src/workload/hit-counter.ts';
 import { classifyAnswer, type HttpAnswer } from '../../../src/workload/http-answer.ts';
 import { numberOn } from '../../../src/workload/http-counter/page/page-number.ts';

@@ -1,12 +1,12 @@
 import { request } from 'undici';
-import { InfrastructureError } from '../../../model/errors.ts';
-import { systemClock } from '../../../platform/clock.ts';
-import { type KernelClock, kernelClock } from '../../../platform/kernel-clock.ts';
 import type {
   GeneratorBatch,
   GeneratorPoll,
   Schedule,
-} from '../../../pod/generator/generator-protocol.ts';
+} from '../../../generator/generator-protocol.ts';
+import { InfrastructureError } from '../../../model/errors.ts';
+import { systemClock } from '../../../platform/clock.ts';
+import { type KernelClock, kernelClock } from '../../../platform/kernel-clock.ts';
 import type { Echo } from '../../../pod/observer/observer-protocol.ts';
 import { tokenHeader } from '../../../pod/token.ts';
 import { agree, startClockOffset } from '../../watch/clock-offset.ts';

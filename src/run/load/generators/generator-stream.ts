@@ -1,13 +1,9 @@
+import type { GeneratorEntry, Orders, Schedule } from '../../../generator/generator-protocol.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { describeError } from '../../../model/errors.ts';
 import type { EventBody } from '../../../model/event.ts';
 import { notReported, type Operation } from '../../../model/operation.ts';
 import { systemClock } from '../../../platform/clock.ts';
-import type {
-  GeneratorEntry,
-  Orders,
-  Schedule,
-} from '../../../pod/generator/generator-protocol.ts';
 import { slotOfId, slotOperation } from '../../../workload/open-loop.ts';
 import {
   type GeneratorClient,

@@ -1,8 +1,8 @@
+import type { Orders, Schedule } from '../../../generator/generator-protocol.ts';
 import { describeError, InfrastructureError, UsageError } from '../../../model/errors.ts';
 import type { Operation } from '../../../model/operation.ts';
 import { systemClock } from '../../../platform/clock.ts';
 import { openNdjson } from '../../../platform/ndjson/writer.ts';
-import type { Orders, Schedule } from '../../../pod/generator/generator-protocol.ts';
 import type { Load, RecordedLoadOptions } from '../recorded-load.ts';
 import { connectGenerator, type GeneratorPod, type RunTime } from './generator-client.ts';
 import { type GeneratorStream, type StreamContext, streamGenerator } from './generator-stream.ts';

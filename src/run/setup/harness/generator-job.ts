@@ -1,9 +1,9 @@
+import { generatorPort } from '../../../generator/generator-protocol.ts';
 import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import { asList, asMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
-import { generatorPort } from '../../../pod/generator/generator-protocol.ts';
 import { generatorPart, partLabel } from '../servers/part.ts';
 import type { Setup } from '../setup.ts';
 import { awayFromLostNodes } from './control-plane.ts';

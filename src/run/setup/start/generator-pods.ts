@@ -1,8 +1,8 @@
+import { generatorPort } from '../../../generator/generator-protocol.ts';
 import { podState } from '../../../kube/pod-state.ts';
 import { describeError, InfrastructureError } from '../../../model/errors.ts';
 import type { PodState } from '../../../model/pod.ts';
 import { waitFor } from '../../../platform/wait.ts';
-import { generatorPort } from '../../../pod/generator/generator-protocol.ts';
 import { authorityOf } from '../../../redis/address.ts';
 import type { RunContext } from '../../context.ts';
 import { generatorJob } from '../harness/generator-job.ts';

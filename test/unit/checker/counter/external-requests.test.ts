@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
 import { lossesOf } from '../../../../src/checker/counter/losses.ts';
 import { oneOwnerFinding } from '../../../../src/checker/data/one-owner.ts';
+import { externalRequestBound } from '../../../../src/checker/workloads/http-counter/external-requests.ts';
 import type { AppEvent } from '../../../../src/model/event/counter.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
-import { externalRequestBound } from '../../../../src/workload/http-counter/checks/external-requests.ts';
 import { at, indexedFault, initial, request, runIndexOf } from '../small-index.ts';
 import { duplicatesFinding, linearizableFinding } from './checks.ts';
 

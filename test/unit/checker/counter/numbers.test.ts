@@ -3,10 +3,10 @@ import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
 import { lossesOf } from '../../../../src/checker/counter/losses.ts';
 import type { LossWindow } from '../../../../src/checker/data/loss-window.ts';
 import type { RunIndex } from '../../../../src/checker/run-index.ts';
+import { workloadOf } from '../../../../src/checker/workloads/catalogue.ts';
+import { boundsProblems } from '../../../../src/checker/workloads/http-counter/bounds.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
-import { workloadOf } from '../../../../src/workload/catalogue.ts';
-import { boundsProblems } from '../../../../src/workload/http-counter/checks/bounds.ts';
 import { at, indexedFault, initial, lossWindowAt, request, runIndexOf } from '../small-index.ts';
 import { continuityFinding, duplicatesFinding, linearizableFinding } from './checks.ts';
 

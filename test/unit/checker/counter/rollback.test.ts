@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
+import { isRolledBack } from '../../../../src/checker/workloads/http-counter/rollback.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
-import { isRolledBack } from '../../../../src/workload/http-counter/checks/rollback.ts';
 import { at, initial, request, runIndexOf } from '../small-index.ts';
 import { visits } from './page/page-index.ts';
 

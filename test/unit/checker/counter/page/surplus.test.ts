@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../../src/checker/counter/accounting.ts';
+import { externalRequestBound } from '../../../../../src/checker/workloads/http-counter/external-requests.ts';
+import { readsAfter } from '../../../../../src/checker/workloads/http-counter/linearizable.ts';
+import { mayBeResent } from '../../../../../src/checker/workloads/http-counter/resent.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import type { Operation } from '../../../../../src/model/operation.ts';
-import { externalRequestBound } from '../../../../../src/workload/http-counter/checks/external-requests.ts';
-import { readsAfter } from '../../../../../src/workload/http-counter/checks/linearizable.ts';
-import { mayBeResent } from '../../../../../src/workload/http-counter/checks/resent.ts';
 import { at, indexedFault, initial, request, runIndexOf } from '../../small-index.ts';
 import { duplicatesFinding } from '../checks.ts';
 import { finalRead, pageIndex, visits } from './page-index.ts';

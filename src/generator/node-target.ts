@@ -8,7 +8,7 @@ import {
   keepAliveMs,
   maxConnections,
   RequestTimeout,
-} from '../../workload/http-target.ts';
+} from '../workload/http-target.ts';
 
 /**
  * The load's target over node:http, because undici's pool alone exceeds the pod bundle's limit.

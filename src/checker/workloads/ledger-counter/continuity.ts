@@ -1,19 +1,19 @@
-import { aheadOfLedger, type KeyAccount } from '../../../checker/counter/accounting.ts';
-import type { Anomaly } from '../../../checker/counter/anomaly.ts';
-import { continuityResult, dropsOf, inconsistent } from '../../../checker/counter/continuity.ts';
-import type { Losses } from '../../../checker/counter/losses.ts';
-import type { Stale } from '../../../checker/counter/stale.ts';
-import { ledgerUnread } from '../../../checker/counter/unread.ts';
-import { acknowledgedBy } from '../../../checker/data/loss-window.ts';
+import type { Finding } from '../../../model/finding.ts';
+import { aheadOfLedger, type KeyAccount } from '../../counter/accounting.ts';
+import type { Anomaly } from '../../counter/anomaly.ts';
+import { continuityResult, dropsOf, inconsistent } from '../../counter/continuity.ts';
+import type { Losses } from '../../counter/losses.ts';
+import type { Stale } from '../../counter/stale.ts';
+import { ledgerUnread } from '../../counter/unread.ts';
+import { acknowledgedBy } from '../../data/loss-window.ts';
 import {
   describe,
   type History,
   isAcknowledged,
   type OpIndex,
   outcomeCodes,
-} from '../../../checker/history.ts';
-import type { RunIndex } from '../../../checker/run-index.ts';
-import type { Finding } from '../../../model/finding.ts';
+} from '../../history.ts';
+import type { RunIndex } from '../../run-index.ts';
 
 /** Finds each acknowledged operation in its key's ledger. */
 export function continuityFinding(

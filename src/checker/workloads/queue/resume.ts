@@ -1,18 +1,18 @@
-import { firstFrom } from '../../../checker/ascending.ts';
-import { budgetOf } from '../../../checker/availability/outage/budget.ts';
-import { withClientStalls } from '../../../checker/availability/outage/client-stalls.ts';
-import { type Gap, outageSpan } from '../../../checker/availability/outage/longest-gaps.ts';
-import { servedAgainMs } from '../../../checker/availability/outage/served-again.ts';
-import { unknownTimeout } from '../../../checker/availability/promotion.ts';
-import { momentsOf } from '../../../checker/availability/timeline.ts';
-import { shortened } from '../../../checker/evidence.ts';
-import { applies } from '../../../checker/expectations.ts';
-import { clockSlackUs, loadedUntilUs } from '../../../checker/generators.ts';
-import type { IndexedFault, RunIndex } from '../../../checker/run-index.ts';
-import { recoveryOf } from '../../../checker/structure/convergence.ts';
 import { formatMs, type Span } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
+import { firstFrom } from '../../ascending.ts';
+import { budgetOf } from '../../availability/outage/budget.ts';
+import { withClientStalls } from '../../availability/outage/client-stalls.ts';
+import { type Gap, outageSpan } from '../../availability/outage/longest-gaps.ts';
+import { servedAgainMs } from '../../availability/outage/served-again.ts';
+import { unknownTimeout } from '../../availability/promotion.ts';
+import { momentsOf } from '../../availability/timeline.ts';
+import { shortened } from '../../evidence.ts';
+import { applies } from '../../expectations.ts';
+import { clockSlackUs, loadedUntilUs } from '../../generators.ts';
+import type { IndexedFault, RunIndex } from '../../run-index.ts';
+import { recoveryOf } from '../../structure/convergence.ts';
 import type { Deliveries } from './deliveries.ts';
 
 /** A time in which no new job of a key was processed. */

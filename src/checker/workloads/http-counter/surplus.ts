@@ -1,6 +1,6 @@
-import type { KeyAccount } from '../../../checker/counter/accounting.ts';
-import { isAcknowledged, outcomeCodes } from '../../../checker/history.ts';
-import { ofKind, type RunIndex } from '../../../checker/run-index.ts';
+import type { KeyAccount } from '../../counter/accounting.ts';
+import { isAcknowledged, outcomeCodes } from '../../history.ts';
+import { ofKind, type RunIndex } from '../../run-index.ts';
 import { externalRequestBound } from './external-requests.ts';
 
 /** The load is cut into this many parts, of which most must show the surplus. */

@@ -1,8 +1,8 @@
-import { firstFrom } from '../../../checker/ascending.ts';
-import type { KeyAccount } from '../../../checker/counter/accounting.ts';
-import { clockSlackUs, isUnreported } from '../../../checker/generators.ts';
-import { isAcknowledged } from '../../../checker/history.ts';
-import type { IndexedFault, RunIndex } from '../../../checker/run-index.ts';
+import { firstFrom } from '../../ascending.ts';
+import type { KeyAccount } from '../../counter/accounting.ts';
+import { clockSlackUs, isUnreported } from '../../generators.ts';
+import { isAcknowledged } from '../../history.ts';
+import type { IndexedFault, RunIndex } from '../../run-index.ts';
 
 /** Clients connect again within this time of the last failure, µs. */
 const settledUs = 1_000_000;

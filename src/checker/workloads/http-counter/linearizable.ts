@@ -1,16 +1,16 @@
-import { firstFrom } from '../../../checker/ascending.ts';
-import type { KeyAccount } from '../../../checker/counter/accounting.ts';
-import type { Anomaly } from '../../../checker/counter/anomaly.ts';
+import type { Contradiction, Finding } from '../../../model/finding.ts';
+import { firstFrom } from '../../ascending.ts';
+import type { KeyAccount } from '../../counter/accounting.ts';
+import type { Anomaly } from '../../counter/anomaly.ts';
 import {
   counterexample,
   linearizable,
   withoutCounterexample,
-} from '../../../checker/counter/linearizability.ts';
-import type { Losses } from '../../../checker/counter/losses.ts';
-import { checkCounter } from '../../../checker/counter/model/linearizable.ts';
-import { isAcknowledged } from '../../../checker/history.ts';
-import type { RunIndex } from '../../../checker/run-index.ts';
-import type { Contradiction, Finding } from '../../../model/finding.ts';
+} from '../../counter/linearizability.ts';
+import type { Losses } from '../../counter/losses.ts';
+import { checkCounter } from '../../counter/model/linearizable.ts';
+import { isAcknowledged } from '../../history.ts';
+import type { RunIndex } from '../../run-index.ts';
 import { boundsProblems } from './bounds.ts';
 import { externalRequestBound } from './external-requests.ts';
 import { sinceReset } from './since-reset.ts';

@@ -1,15 +1,15 @@
-import { describeError, UsageError } from '../model/errors.ts';
-import { exitCodes } from '../model/verdict.ts';
-import { exitProcess } from '../platform/exit.ts';
-import { sweepKeys } from './data/key-sweep.ts';
-import { startExporter } from './exporter.ts';
 import { startGenerator } from './generator/generator.ts';
-import { startHitCounter } from './hit-counter/hit-counter.ts';
-import type { HttpService } from './http.ts';
-import { startObserver } from './observer/observer.ts';
-import { startProxy } from './proxy/proxy.ts';
-import { startReaper } from './reaper.ts';
-import { startRoleLabeller } from './role-labeller.ts';
+import { describeError, UsageError } from './model/errors.ts';
+import { exitCodes } from './model/verdict.ts';
+import { exitProcess } from './platform/exit.ts';
+import { sweepKeys } from './pod/data/key-sweep.ts';
+import { startExporter } from './pod/exporter.ts';
+import { startHitCounter } from './pod/hit-counter/hit-counter.ts';
+import type { HttpService } from './pod/http.ts';
+import { startObserver } from './pod/observer/observer.ts';
+import { startProxy } from './pod/proxy/proxy.ts';
+import { startReaper } from './pod/reaper.ts';
+import { startRoleLabeller } from './pod/role-labeller.ts';
 
 /**
  * The programs that run inside the cluster: `node pod.cjs

@@ -1,5 +1,5 @@
-import { ofKind, type RunIndex } from '../../../checker/run-index.ts';
 import type { Span } from '../../../model/duration.ts';
+import { ofKind, type RunIndex } from '../../run-index.ts';
 
 /** What the consumers processed, joined with the history. */
 export interface Deliveries {

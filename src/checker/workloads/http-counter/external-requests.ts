@@ -1,5 +1,5 @@
-import { ofKind, type RunIndex } from '../../../checker/run-index.ts';
 import type { PageProbe } from '../../../model/event/counter.ts';
+import { ofKind, type RunIndex } from '../../run-index.ts';
 
 /** An upper bound on the increments that external clients made to a key of the user's app. */
 interface ExternalRequests {

@@ -1,17 +1,17 @@
-import type { KeyAccount } from '../../../checker/counter/accounting.ts';
-import { type Losses, lossesOf, whyAllowed } from '../../../checker/counter/losses.ts';
-import { repeatedIds } from '../../../checker/counter/unread.ts';
-import { howToAllow } from '../../../checker/data/allowed-loss.ts';
-import { cacheOf } from '../../../checker/data/evictions.ts';
-import { clockErrorUs, isDuring, type LossWindow } from '../../../checker/data/loss-window.ts';
-import { shortened } from '../../../checker/evidence.ts';
-import { impossibleTimes } from '../../../checker/guards/whole-history.ts';
-import { describe, isAcknowledged, type OpIndex } from '../../../checker/history.ts';
-import { type RunIndex, worldAt } from '../../../checker/run-index.ts';
-import { mostSevere } from '../../../checker/structure/storage.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { acknowledgesAs, masteredShard } from '../../../model/fault.ts';
 import type { Finding } from '../../../model/finding.ts';
+import type { KeyAccount } from '../../counter/accounting.ts';
+import { type Losses, lossesOf, whyAllowed } from '../../counter/losses.ts';
+import { repeatedIds } from '../../counter/unread.ts';
+import { howToAllow } from '../../data/allowed-loss.ts';
+import { cacheOf } from '../../data/evictions.ts';
+import { clockErrorUs, isDuring, type LossWindow } from '../../data/loss-window.ts';
+import { shortened } from '../../evidence.ts';
+import { impossibleTimes } from '../../guards/whole-history.ts';
+import { describe, isAcknowledged, type OpIndex } from '../../history.ts';
+import { type RunIndex, worldAt } from '../../run-index.ts';
+import { mostSevere } from '../../structure/storage.ts';
 import type { Deliveries } from './deliveries.ts';
 
 /**

@@ -1,8 +1,8 @@
-import { describeError } from '../../model/errors.ts';
-import { systemClock } from '../../platform/clock.ts';
-import { startOpenLoop } from '../../workload/open-loop.ts';
-import { protocolFrom } from '../../workload/protocols.ts';
-import type { Echo } from '../observer/observer-protocol.ts';
+import { describeError } from '../model/errors.ts';
+import { systemClock } from '../platform/clock.ts';
+import type { Echo } from '../pod/observer/observer-protocol.ts';
+import { startOpenLoop } from '../workload/open-loop.ts';
+import { protocolFrom } from '../workload/protocols.ts';
 import type {
   GeneratorBatch,
   GeneratorEntry,

@@ -1,13 +1,13 @@
-import type { KeyAccount } from '../checker/counter/accounting.ts';
-import type { LossWindow } from '../checker/data/loss-window.ts';
-import type { OpIndex } from '../checker/history.ts';
-import type { IndexedFault, RunIndex } from '../checker/run-index.ts';
-import type { CheckId, Finding } from '../model/finding.ts';
-import type { ClientFaultResult, OperationTotals } from '../model/report.ts';
+import type { CheckId, Finding } from '../../model/finding.ts';
+import type { ClientFaultResult, OperationTotals } from '../../model/report.ts';
+import type { KeyAccount } from '../counter/accounting.ts';
+import type { LossWindow } from '../data/loss-window.ts';
+import type { OpIndex } from '../history.ts';
+import type { IndexedFault, RunIndex } from '../run-index.ts';
 
 export type WorkloadName = 'ledger-counter' | 'http-counter' | 'queue' | 'bullmq';
 
-/** The pure half of a workload: how its history is judged. The live half is in driver.ts. */
+/** The pure half of a workload: how its history is judged. The live half is workload/driver.ts. */
 export interface Workload {
   readonly name: WorkloadName;
   /** Whether the app logs each operation id in Redis, so that every write can be accounted for. */

@@ -1,9 +1,9 @@
-import { momentsOf, withoutMaster } from '../../../checker/availability/timeline.ts';
-import type { KeyAccount } from '../../../checker/counter/accounting.ts';
-import { type Stale, staleReads } from '../../../checker/counter/stale.ts';
-import { isAcknowledged } from '../../../checker/history.ts';
-import type { RunIndex } from '../../../checker/run-index.ts';
 import { masteredShard } from '../../../model/fault.ts';
+import { momentsOf, withoutMaster } from '../../availability/timeline.ts';
+import type { KeyAccount } from '../../counter/accounting.ts';
+import { type Stale, staleReads } from '../../counter/stale.ts';
+import { isAcknowledged } from '../../history.ts';
+import type { RunIndex } from '../../run-index.ts';
 
 /**
  * Whether a counter without a ledger lost its last visits and went on from there, as after the

@@ -1,8 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { systemClock } from '../../platform/clock.ts';
-import { kernelClock } from '../../platform/kernel-clock.ts';
-import { warmUp } from '../../workload/warm-up.ts';
-import { type Environment, integer, requiredText } from '../environment.ts';
+import { systemClock } from '../platform/clock.ts';
+import { kernelClock } from '../platform/kernel-clock.ts';
+import { type Environment, integer, requiredText } from '../pod/environment.ts';
 import {
   ForbiddenError,
   type HttpService,
@@ -10,8 +9,9 @@ import {
   sendJson,
   sendText,
   serveHttp,
-} from '../http.ts';
-import { sendUnauthorized, tokenCheck } from '../token.ts';
+} from '../pod/http.ts';
+import { sendUnauthorized, tokenCheck } from '../pod/token.ts';
+import { warmUp } from '../workload/warm-up.ts';
 import { type GeneratorPoll, type GeneratorStart, generatorPort } from './generator-protocol.ts';
 import { openNodeTarget } from './node-target.ts';
 import { type SharedLoad, startSharedLoad } from './shared-load.ts';

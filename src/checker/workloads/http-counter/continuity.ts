@@ -1,10 +1,10 @@
-import type { KeyAccount } from '../../../checker/counter/accounting.ts';
-import type { Anomaly } from '../../../checker/counter/anomaly.ts';
-import { continuityResult, dropsOf, inconsistent } from '../../../checker/counter/continuity.ts';
-import type { Losses } from '../../../checker/counter/losses.ts';
-import { asAllowedLoss } from '../../../checker/data/allowed-loss.ts';
-import type { RunIndex } from '../../../checker/run-index.ts';
 import type { Finding } from '../../../model/finding.ts';
+import type { KeyAccount } from '../../counter/accounting.ts';
+import type { Anomaly } from '../../counter/anomaly.ts';
+import { continuityResult, dropsOf, inconsistent } from '../../counter/continuity.ts';
+import type { Losses } from '../../counter/losses.ts';
+import { asAllowedLoss } from '../../data/allowed-loss.ts';
+import type { RunIndex } from '../../run-index.ts';
 import { boundsProblems } from './bounds.ts';
 import { isRolledBack, isUncounted } from './rollback.ts';
 import { sinceReset } from './since-reset.ts';

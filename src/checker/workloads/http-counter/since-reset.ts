@@ -1,11 +1,11 @@
-import type { KeyAccount } from '../../../checker/counter/accounting.ts';
-import { forksOf, isRestart } from '../../../checker/counter/forks.ts';
-import { faultsCausingRollback } from '../../../checker/counter/rollback-faults.ts';
-import { staleReads } from '../../../checker/counter/stale.ts';
-import { clockSlackUs, isUnreported } from '../../../checker/generators.ts';
-import { isAcknowledged, outcomeCodes } from '../../../checker/history.ts';
-import type { RunIndex } from '../../../checker/run-index.ts';
-import type { Storage } from '../../../checker/structure/storage.ts';
+import type { KeyAccount } from '../../counter/accounting.ts';
+import { forksOf, isRestart } from '../../counter/forks.ts';
+import { faultsCausingRollback } from '../../counter/rollback-faults.ts';
+import { staleReads } from '../../counter/stale.ts';
+import { clockSlackUs, isUnreported } from '../../generators.ts';
+import { isAcknowledged, outcomeCodes } from '../../history.ts';
+import type { RunIndex } from '../../run-index.ts';
+import type { Storage } from '../../structure/storage.ts';
 
 /**
  * The account of a counter without a ledger since its last reset, after a fault had taken its

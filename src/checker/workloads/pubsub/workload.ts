@@ -1,17 +1,17 @@
-import { firstFrom } from '../../../checker/ascending.ts';
-import { budgetOf } from '../../../checker/availability/outage/budget.ts';
-import { servedAgainMs } from '../../../checker/availability/outage/served-again.ts';
-import { shortened } from '../../../checker/evidence.ts';
-import { applies } from '../../../checker/expectations.ts';
-import { clockSlackUs, isUnreported } from '../../../checker/generators.ts';
-import { withGeneratorStalls } from '../../../checker/guards/generator-stalls.ts';
-import { isAcknowledged } from '../../../checker/history.ts';
-import { concurrentFaults, type IndexedFault, type RunIndex } from '../../../checker/run-index.ts';
 import { formatMs } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { notHeard } from '../../../model/operation.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
-import type { Workload } from '../../workload.ts';
+import { firstFrom } from '../../ascending.ts';
+import { budgetOf } from '../../availability/outage/budget.ts';
+import { servedAgainMs } from '../../availability/outage/served-again.ts';
+import { shortened } from '../../evidence.ts';
+import { applies } from '../../expectations.ts';
+import { clockSlackUs, isUnreported } from '../../generators.ts';
+import { withGeneratorStalls } from '../../guards/generator-stalls.ts';
+import { isAcknowledged } from '../../history.ts';
+import { concurrentFaults, type IndexedFault, type RunIndex } from '../../run-index.ts';
+import type { Workload } from '../workload.ts';
 
 /**
  * Pub/sub on top of a counter: the app publishes each operation's id with its increment, and

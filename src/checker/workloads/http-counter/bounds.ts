@@ -1,8 +1,8 @@
-import type { KeyAccount } from '../../../checker/counter/accounting.ts';
-import { isUnreported } from '../../../checker/generators.ts';
-import { isAcknowledged } from '../../../checker/history.ts';
-import { ofKind, type RunIndex } from '../../../checker/run-index.ts';
 import type { Symptom } from '../../../model/symptom.ts';
+import type { KeyAccount } from '../../counter/accounting.ts';
+import { isUnreported } from '../../generators.ts';
+import { isAcknowledged } from '../../history.ts';
+import { ofKind, type RunIndex } from '../../run-index.ts';
 import { externalRequestBound } from './external-requests.ts';
 import { mayBeResent } from './resent.ts';
 import { surplusOfLoad } from './surplus.ts';

@@ -1,18 +1,18 @@
-import { aheadOfLedger, type KeyAccount } from '../../../checker/counter/accounting.ts';
-import { analyseCounters, type CounterRules } from '../../../checker/counter/analysis.ts';
-import { type Anomaly, duplicatesResult } from '../../../checker/counter/anomaly.ts';
+import type { Finding } from '../../../model/finding.ts';
+import { aheadOfLedger, type KeyAccount } from '../../counter/accounting.ts';
+import { analyseCounters, type CounterRules } from '../../counter/analysis.ts';
+import { type Anomaly, duplicatesResult } from '../../counter/anomaly.ts';
 import {
   counterexample,
   linearizable,
   withoutCounterexample,
-} from '../../../checker/counter/linearizability.ts';
-import type { Losses } from '../../../checker/counter/losses.ts';
-import { checkCounter } from '../../../checker/counter/model/linearizable.ts';
-import { describe } from '../../../checker/history.ts';
-import { ofKind, type RunIndex } from '../../../checker/run-index.ts';
-import { mostSevere } from '../../../checker/structure/storage.ts';
-import type { Finding } from '../../../model/finding.ts';
-import type { Workload } from '../../workload.ts';
+} from '../../counter/linearizability.ts';
+import type { Losses } from '../../counter/losses.ts';
+import { checkCounter } from '../../counter/model/linearizable.ts';
+import { describe } from '../../history.ts';
+import { ofKind, type RunIndex } from '../../run-index.ts';
+import { mostSevere } from '../../structure/storage.ts';
+import type { Workload } from '../workload.ts';
 import { continuityFinding, ledgerGaps, lostSymptom, unreadLedgers } from './continuity.ts';
 
 export const ledgerRules: CounterRules = {

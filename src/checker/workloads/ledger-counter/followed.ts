@@ -1,6 +1,6 @@
-import { accountsOf, type KeyAccount } from '../../../checker/counter/accounting.ts';
-import { type History, isAcknowledged } from '../../../checker/history.ts';
-import { ofKind, type RunIndex } from '../../../checker/run-index.ts';
+import { accountsOf, type KeyAccount } from '../../counter/accounting.ts';
+import { type History, isAcknowledged } from '../../history.ts';
+import { ofKind, type RunIndex } from '../../run-index.ts';
 
 /**
  * Why the ledger of a user's app cannot account for every write; null when it can. The exact checks

@@ -1,7 +1,7 @@
-import type { Operation } from '../../model/operation.ts';
-import type { ProtocolSpec } from '../../workload/http-target.ts';
-import type { GeneratorSample } from '../../workload/open-loop.ts';
-import type { Echo } from '../observer/observer-protocol.ts';
+import type { Operation } from '../model/operation.ts';
+import type { Echo } from '../pod/observer/observer-protocol.ts';
+import type { ProtocolSpec } from '../workload/http-target.ts';
+import type { GeneratorSample } from '../workload/open-loop.ts';
 
 /**
  * The interface of a load generator's pod, which runs `node pod.cjs generator` with the run's token
