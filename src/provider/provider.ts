@@ -1,5 +1,6 @@
 import type { KubeObject } from '../model/kube-object.ts';
 import type { ProviderName } from '../model/plan.ts';
+import type { ProviderTraits } from '../model/provider-traits.ts';
 import type { ProcessResult } from '../platform/process.ts';
 import type { Disturbance, Disturbed, PodRef } from './disturbance.ts';
 
@@ -119,6 +120,7 @@ export interface Provider {
   readonly name: ProviderName;
   readonly namespace: string;
   readonly capabilities: ReadonlySet<Capability>;
+  readonly traits: ProviderTraits;
   /**
    * The kubeconfig with which programs on this host reach the API server; left out when they
    * cannot.

@@ -1,5 +1,6 @@
 import type { ProviderName } from '../model/plan.ts';
 import type { ContainerState } from '../model/pod.ts';
+import { providerTraits } from '../model/provider-traits.ts';
 
 /** The kubelet retries after 10 s (images) or a second (objects), so an error must outlast that. */
 export const kubeletRetryMs = 10_000;
@@ -28,17 +29,9 @@ export function pullFailure(
   provider: ProviderName,
 ): PullFailure | null {
   if (reason === null || ![...permanentReasons, ...retriedReasons].includes(reason)) return null;
-  // Embedded maps images to local programs, which do not change during a run.
+  // Local programs that stand in for images do not change during a run.
   const never = { transient: false, lastsMs: 0 };
-  if (provider === 'embedded' || permanentReasons.includes(reason)) return never;
+  if (!providerTraits[provider].runsImages || permanentReasons.includes(reason)) return never;
   if (accessDenied.test(message ?? '')) return { transient: false, lastsMs: kubeletRetryMs };
   return noSuchImage.test(message ?? '') ? never : { transient: true, lastsMs: transientPullMs };
-}
-
-/**
- * How long a pod may be unschedulable. Our own nodes only keep their not-ready taint for some
- * seconds; a cluster autoscaler needs three to four minutes to add a node.
- */
-export function unschedulableMs(provider: ProviderName): number {
-  return provider === 'kubeconfig' ? 300_000 : 20_000;
 }

@@ -3,7 +3,6 @@ import type { Plan } from '../model/plan.ts';
 import { allowingHelmfile } from '../model/release-file.ts';
 import { systemClock } from '../platform/clock.ts';
 import { keepYoungGenerationSmall } from '../platform/memory.ts';
-import { withStandInNotices } from '../provider/embedded/stand-in-notices.ts';
 import { refuseUnsupportedFault } from './fault/fault-needs.ts';
 import { type RunPatched, requireVerifiable } from './patch/verify.ts';
 import { runPlan } from './run.ts';
@@ -41,7 +40,7 @@ interface LaunchOptions {
 }
 
 /**
- * Runs a plan on its provider, with the system's clock.
+ * The entry of every run: gives `runPlan` this machine's clock, journal and provider.
  * @throws UsageError before anything is touched
  */
 export async function launch(plan: Plan, options: LaunchOptions): Promise<RunResult> {
@@ -73,9 +72,7 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<RunRes
       context.chose(name);
       progress.say(`provider ${name}`);
       refuseUnsupportedFault(plan, name);
-      const provider = await open(name, plan, { runId, stateDir, say }, context);
-      if (name !== 'embedded') return provider;
-      return withStandInNotices(provider, plan.setup.images, say);
+      return open(name, plan, { runId, stateDir, say }, context);
     },
   });
   progress.end();

@@ -1,17 +1,20 @@
 import { InterruptedError } from '../model/errors.ts';
-import { attemptScenario } from './attempt.ts';
 import { checkStart } from './check-plan.ts';
-import { conclude } from './conclude.ts';
 import { openRecords } from './evidence/records.ts';
 import { checkReportFolder } from './evidence/report-folder.ts';
-import { prepareRun } from './prepare-run.ts';
 import type { RunOptions, RunResult } from './run-options.ts';
 import { releaseRemarks } from './setup/chart/render-plan-chart.ts';
 import { selectionRemarks } from './setup/select/plan-selection.ts';
+import { prepareRun } from './stages/1-prepare.ts';
+import { executeRun } from './stages/2-execute.ts';
+import { judgeRun } from './stages/3-judge.ts';
+import { cleanUpRun } from './stages/4-clean-up.ts';
+import { reportRun } from './stages/5-report.ts';
 
 /**
- * Runs a plan and writes its report. Usage errors are thrown before anything is touched. Whatever
- * happens later is in the report, and everything that was started is ended.
+ * Takes a plan through the five stages: prepare, execute, judge, clean up and report. Usage errors
+ * are thrown before anything is touched. Whatever happens later is in the report, and everything
+ * that was started is ended.
  */
 export async function runPlan(options: RunOptions): Promise<RunResult> {
   checkReportFolder(options.plan.reportDir);
@@ -32,8 +35,11 @@ export async function runPlan(options: RunOptions): Promise<RunResult> {
     records.recorder.record({ kind: 'note', text });
     records.progress.say(text);
   }
-  const attempt = await attemptScenario(options, prepared, records, signal);
-  return conclude(options, attempt, records, signal);
+  const execution = await executeRun(options, prepared, records, signal);
+  const environment = execution.provider?.environment() ?? null;
+  const judgement = judgeRun(execution, records);
+  const leftovers = await cleanUpRun(execution, judgement, records, options.signal);
+  return reportRun(options, { ...execution, environment, judgement, leftovers }, records, signal);
 }
 
 /** Whether the user asked us to stop. */

@@ -1,3 +1,4 @@
+import { providerTraits } from '../../model/provider-traits.ts';
 import { capabilitiesOf } from '../capabilities.ts';
 import { disturbanceName } from '../disturbance.ts';
 import type { Provider, ProviderOptions } from '../provider.ts';
@@ -45,6 +46,7 @@ export async function openEmbedded(options: EmbeddedOptions): Promise<Provider> 
 
   return {
     name: 'embedded',
+    traits: providerTraits.embedded,
     namespace,
     capabilities: capabilitiesOf.embedded,
     environment: () => ({

@@ -10,6 +10,7 @@ import { applyNodeLabels } from '../../kube/client/node-labels.ts';
 import { knownResource, listObjects } from '../../kube/client/read.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
+import { providerTraits } from '../../model/provider-traits.ts';
 import { capabilitiesOf } from '../capabilities.ts';
 import type { PodRef } from '../disturbance.ts';
 import type { ClusterProvider } from '../in-namespace.ts';
@@ -140,6 +141,7 @@ export function createApiProvider(options: ApiProviderOptions): ApiProvider {
 
   const provider: ApiProvider = {
     name: environment.provider,
+    traits: providerTraits[environment.provider],
     namespace,
     kubeconfig: target.kubeconfig,
     releases: options.releases ?? { target, missingRights: async () => [], admit: async () => {} },

@@ -3,12 +3,13 @@ import { getObject, knownResource } from '../../kube/client/read.ts';
 import { podState } from '../../kube/pod-state.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import type { PodState } from '../../model/pod.ts';
+import { providerTraits } from '../../model/provider-traits.ts';
 import { type Clock, systemClock } from '../../platform/clock.ts';
 import { waitFor } from '../../platform/wait.ts';
-import { kubeletRetryMs, pullFailure, unschedulableMs } from '../../rules/start-timeouts.ts';
+import { kubeletRetryMs, pullFailure } from '../../rules/start-timeouts.ts';
 
 /** A node may have to be added, and then an image pulled. */
-const timeoutMs = unschedulableMs('kubeconfig') + 300_000;
+const timeoutMs = providerTraits.kubeconfig.unschedulableMs + 300_000;
 
 /**
  * Waits until one of our pods runs.
@@ -57,6 +58,7 @@ function obstacleOf(pod: PodState): { readonly text: string; readonly lastsMs: n
     return { text: `${text}; ${next}`, lastsMs: pull.transient ? timeoutMs : pull.lastsMs };
   }
   if (pod.reason === null) return null;
-  const lastsMs = pod.nodeName === null ? unschedulableMs('kubeconfig') : kubeletRetryMs;
+  const lastsMs =
+    pod.nodeName === null ? providerTraits.kubeconfig.unschedulableMs : kubeletRetryMs;
   return { text: pod.reason, lastsMs };
 }

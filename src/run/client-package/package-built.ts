@@ -4,6 +4,7 @@ import { mappedImage } from '../../kube/images.ts';
 import { projectFolder } from '../../kube/shipped-files.ts';
 import { clientLibraries } from '../../model/client/catalogue.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
+import { providerTraits } from '../../model/provider-traits.ts';
 import { runProcess } from '../../platform/process.ts';
 import { cacheDir } from '../../platform/state-dir.ts';
 import { findContainerRuntime } from '../../provider/kind/container-runtime.ts';
@@ -33,7 +34,8 @@ export async function packageBuilt(
 ): Promise<ClientPackage> {
   const { name } = client;
   const library = clientLibraries[name];
-  if (context.provider === 'kubeconfig') {
+  const traits = providerTraits[context.provider];
+  if (traits.isUsersCluster) {
     throw new UsageError(
       `client ${name} is built on this machine, and a kubeconfig cluster cannot pull it from here; use --provider kind or embedded, or a Node or Python client`,
     );
@@ -62,7 +64,7 @@ export async function packageBuilt(
     binaryFiles: {},
   };
   const repository = `localhost/rkc-client-${name}`;
-  if (context.provider === 'embedded') {
+  if (!traits.runsImages) {
     const path = await programOf(folder, toolchain);
     const image = `${repository}:${key}`;
     return { ...common, image, command: [path], load: { kind: 'program', path } };

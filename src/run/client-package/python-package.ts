@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { clientLibraries } from '../../model/client/catalogue.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
+import { providerTraits } from '../../model/provider-traits.ts';
 import { listFolder } from '../../platform/files.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { runOrThrow, runProcess } from '../../platform/process.ts';
@@ -23,7 +24,9 @@ export async function packagePythonClient(
 ): Promise<ClientPackage> {
   const wanted = version ?? clientLibraries[name].version;
   checkVersion(name, wanted);
-  const python = context.provider === 'embedded' ? await systemPython(context) : imagePython;
+  const python = providerTraits[context.provider].runsImages
+    ? imagePython
+    : await systemPython(context);
   const folder = await cachedFolder(`pip-redis-${wanted}-python-${python}`, context.env, (draft) =>
     download(wanted, python, draft, context),
   );

@@ -5,6 +5,7 @@ import { clientLibraries } from '../../model/client/catalogue.ts';
 import type { ClientName } from '../../model/client/library.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import type { ClientPlan, Plan, ProviderName } from '../../model/plan.ts';
+import { providerTraits } from '../../model/provider-traits.ts';
 import { type ClientPackage, clientFolder } from '../client-package/client-package.ts';
 import { withAccess } from '../setup/harness/access.ts';
 import { awayFromLostNodes } from '../setup/harness/control-plane.ts';
@@ -47,7 +48,8 @@ export function clientWorkload(
   const labels = { [clientLabel]: name };
   const metadata = { name, labels };
   const { busyWaits } = clientLibraries[library];
-  const prefix = busyWaits && provider === 'embedded' ? onOneCpu : [];
+  const traits = providerTraits[provider];
+  const prefix = busyWaits && !traits.enforcesLimits ? onOneCpu : [];
   const container = {
     name: 'client',
     image: app.load?.kind === 'program' ? app.load.path : app.image,
@@ -97,7 +99,7 @@ export function clientWorkload(
       metadata,
       spec: {
         // On the user's cluster a LoadBalancer costs money and may be public, so a port-forward.
-        type: provider === 'kubeconfig' ? 'ClusterIP' : 'LoadBalancer',
+        type: traits.isUsersCluster ? 'ClusterIP' : 'LoadBalancer',
         selector: labels,
         ports: [{ name: 'http', port: 80, targetPort: 'http' }],
       },

@@ -43,8 +43,7 @@ export function clientPod(context: PodContext, objects: readonly KubeObject[]): 
     async start() {
       isApplied = true;
       await provider.apply(objects, signal);
-      // A real cluster may have to pull the image.
-      const timeoutMs = provider.name === 'embedded' ? 90_000 : 300_000;
+      const timeoutMs = provider.traits.podStartMs;
       let failingSinceUs: number | null = null;
       await waitFor(
         { what: 'its pod to be ready', timeoutMs, everyMs, signal, clock },

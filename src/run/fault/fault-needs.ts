@@ -4,6 +4,7 @@ import type { FaultName } from '../../model/fault.ts';
 import { type FaultStep, stepsOf } from '../../model/fault-step.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { isShipped, type Plan, type ProviderName, providerNames } from '../../model/plan.ts';
+import { isUsersCluster } from '../../model/provider-traits.ts';
 import { capabilitiesOf } from '../../provider/capabilities.ts';
 
 /** A plan adjusted to the set-up; `remark` describes the change, or is null without one. */
@@ -75,7 +76,7 @@ export function refuseUnsuitableFault(
   operators: readonly KubeObject[],
 ): void {
   // On the user's cluster the workloads may not have been read, so their absence proves nothing.
-  if (plan.provider.name === 'kubeconfig') refuseUnsupportedFault(plan, 'kubeconfig');
+  if (isUsersCluster(plan.provider.name)) refuseUnsupportedFault(plan, plan.provider.name);
   for (const { fault } of stepsOf(plan.faults)) {
     if (plan.setup.existing && findFault(fault).changesWorkloads) {
       throw new UsageError(

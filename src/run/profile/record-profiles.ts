@@ -71,5 +71,5 @@ function limitsOf(
   const pod = pods.find(({ metadata }) => metadata.uid === uid);
   if (!pod) return null;
   const limits = containerLimits(pod, container, dataFolder, mountedFiles(setup.objects, pod));
-  return { simulated: provider.name === 'embedded', ...limits };
+  return { simulated: !provider.traits.enforcesLimits, ...limits };
 }

@@ -1,6 +1,7 @@
 import type { Capabilities } from '../../kube/render/chart.ts';
 import { describeError, InfrastructureError, UsageError } from '../../model/errors.ts';
-import type { Plan } from '../../model/plan.ts';
+import type { Plan, ProviderName } from '../../model/plan.ts';
+import { providerTraits } from '../../model/provider-traits.ts';
 
 /**
  * What a chart may know of the cluster that it is rendered for. A kubeconfig cluster is asked; the
@@ -10,19 +11,24 @@ export async function chartCapabilities(
   { provider }: Plan,
   signal: AbortSignal,
 ): Promise<Capabilities> {
-  if (provider.name === 'kubeconfig') return askCluster(provider, signal);
-  if (provider.name !== 'kind') {
-    const { probeEmbedded } = await import('../../provider/embedded/probe.ts');
-    if (provider.name === 'embedded' || (await probeEmbedded(signal)).ok) {
-      const { version } = await import('../../provider/embedded/agent/kube-api/discovery.ts');
-      return { kubeVersion: version.gitVersion };
-    }
+  const name = provider.name === 'auto' ? await providerOfMachine(signal) : provider.name;
+  const traits = providerTraits[name];
+  if (traits.isUsersCluster) return askCluster(provider, signal);
+  if (traits.imitatesKubernetes) {
+    const { version } = await import('../../provider/embedded/agent/kube-api/discovery.ts');
+    return { kubeVersion: version.gitVersion };
   }
   const image = provider.nodeImage ?? process.env.KIND_NODE_IMAGE ?? '';
   const kubeVersion = /:(v1\.\d+\.\d+)[\w.-]*(@|$)/.exec(image)?.[1];
   return kubeVersion
     ? { kubeVersion }
     : { kubeVersion: null, unknown: 'no --node-image has the version in its tag' };
+}
+
+/** What `auto` means before the set-up is known. */
+async function providerOfMachine(signal: AbortSignal): Promise<ProviderName> {
+  const { probeEmbedded } = await import('../../provider/embedded/probe.ts');
+  return (await probeEmbedded(signal)).ok ? 'embedded' : 'kind';
 }
 
 /** Tolerates an unreachable cluster: `plan` needs none, and a run reports it when it connects. */

@@ -5,6 +5,8 @@ import { rendersCharts } from '../../kube/render/kustomize-tree.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import { hasChart, type Plan, type ProviderName } from '../../model/plan.ts';
+import { isUsersCluster } from '../../model/provider-traits.ts';
+import { withStandInNotices } from '../../provider/embedded/stand-in-notices.ts';
 import type { Provider } from '../../provider/provider.ts';
 import type { ProviderContext } from '../run-options.ts';
 import { chartCapabilities } from './chart-capabilities.ts';
@@ -87,7 +89,7 @@ export async function whereOf(plan: Plan, runId: string, signal: AbortSignal): P
 
 async function placeOf(plan: Plan, runId: string, signal: AbortSignal): Promise<Where> {
   const { name, kubeconfig, context, allowContext, namespace, reuseCluster } = plan.provider;
-  if (name !== 'kubeconfig') {
+  if (!isUsersCluster(name)) {
     return { namespace: reuseCluster ? `rkc-${runId}` : 'default', clusterScoped: 'allow' };
   }
   const clusterScoped = 'refuse';
@@ -122,12 +124,13 @@ export async function openProvider(
     case 'embedded': {
       const { openEmbedded } = await import('../../provider/embedded/provider.ts');
       const { nodes, zones, notReadyAfterMs, evictAfterMs } = plan.provider;
-      return openEmbedded({
+      const provider = await openEmbedded({
         nodes,
         zones,
         nodeLoss: { notReadyAfterMs, evictAfterMs },
         ...context,
       });
+      return withStandInNotices(provider, plan.setup.images, run.say);
     }
     case 'kind': {
       const options = {

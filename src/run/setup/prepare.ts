@@ -9,6 +9,7 @@ import type { PodEvent } from '../../model/event/kube.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { isShipped, type Plan } from '../../model/plan.ts';
+import { isUsersCluster } from '../../model/provider-traits.ts';
 import { refuseUnsuitableFault, withoutUnsupportedHolds } from '../fault/fault-needs.ts';
 import { operatorsIn } from '../find/operators.ts';
 import { newAccess } from './harness/access.ts';
@@ -157,7 +158,7 @@ async function prepareOne(
           .then((own) => awayFromLostNodes(own, plan))
           .then((own) => (loadStaysInside(plan) ? withoutLoadBalancers(own) : own))
       : app.entry;
-  const forwarded = plan.provider.name === 'kubeconfig';
+  const forwarded = isUsersCluster(plan.provider.name);
   const access = newAccess(runId, shipped, userObjects, plan.provider);
   const images = [
     ...serverImages(redis, servers.redisPorts, 'server'),

@@ -1,5 +1,6 @@
 import { describeError } from '../../model/errors.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
+import { providerTraits } from '../../model/provider-traits.ts';
 import { systemClock } from '../../platform/clock.ts';
 import type { KindProvider } from '../../provider/kind/kind.ts';
 import type { UndoLog } from '../../provider/provider.ts';
@@ -18,7 +19,9 @@ export interface SharedProvider {
  * reused cluster is shared already.
  */
 const opensItsOwn = (name: ProviderName, { provider, setup }: Plan) =>
-  name !== 'kind' || setup.steps !== undefined || provider.reuseCluster !== undefined;
+  !providerTraits[name].createsCluster ||
+  setup.steps !== undefined ||
+  provider.reuseCluster !== undefined;
 
 /**
  * Gives every row an empty place to deploy to. On kind that is one cluster, emptied between rows;

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { InfrastructureError } from '../../../src/model/errors.ts';
+import { providerTraits } from '../../../src/model/provider-traits.ts';
 import { resolvePlan } from '../../../src/plan/resolve.ts';
 import { systemClock } from '../../../src/platform/clock.ts';
 import type { Provider } from '../../../src/provider/provider.ts';
@@ -17,6 +18,7 @@ async function endedBy(error: Error, list: () => Promise<never[]>) {
   const flags = { values: { reportDir: join(dir, 'report') }, origins: {} };
   const provider = {
     name: 'kind',
+    traits: providerTraits.kind,
     apply: () => Promise.reject(error),
     list,
     environment: () => null,

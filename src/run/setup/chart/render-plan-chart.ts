@@ -8,6 +8,7 @@ import {
 import type { ProgramSearch } from '../../../kube/render/kustomize-program.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
+import { isUsersCluster } from '../../../model/provider-traits.ts';
 import { isReleaseFile } from '../../../model/release-file.ts';
 import { pathKind } from '../../../platform/files.ts';
 import { selectRedis } from '../select/select-redis.ts';
@@ -43,7 +44,7 @@ export async function renderPlanChart(
       beside?.every(({ metadata }) => metadata.namespace !== 'default') === true,
     isNext,
     keep: chart.onlyRedis ? keep : undefined,
-    mayMakePassword: chart.onlyRedis === true && provider.name !== 'kubeconfig',
+    mayMakePassword: chart.onlyRedis === true && !isUsersCluster(provider.name),
   };
   return renderRelease(chart, options, search);
 }

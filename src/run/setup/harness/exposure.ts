@@ -2,13 +2,14 @@ import { withSourceOf } from '../../../kube/manifest-source.ts';
 import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { Exposable, Plan, ProviderPlan } from '../../../model/plan.ts';
+import { isUsersCluster } from '../../../model/provider-traits.ts';
 
 /**
  * Whether we may put a LoadBalancer in front of this. On the user's cluster it may be reachable from
  * the internet, so there they must ask for it.
  */
 export function mayExpose({ name, expose = [] }: ProviderPlan, what: Exposable): boolean {
-  return name !== 'kubeconfig' || expose.includes(what);
+  return !isUsersCluster(name) || expose.includes(what);
 }
 
 export function isLoadBalancer({ kind, spec }: KubeObject): boolean {
@@ -34,7 +35,7 @@ export function withLoadBalancerSettings(
   objects: readonly KubeObject[],
   { name, sourceRanges = [], serviceAnnotations = [] }: ProviderPlan,
 ): readonly KubeObject[] {
-  if (name !== 'kubeconfig') return objects;
+  if (!isUsersCluster(name)) return objects;
   const added = Object.fromEntries(
     serviceAnnotations.map((text) => {
       const at = text.indexOf('=');

@@ -6,6 +6,7 @@ import { InfrastructureError } from '../../../model/errors.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
+import { isUsersCluster } from '../../../model/provider-traits.ts';
 import type { RunContext } from '../../context.ts';
 import { secretsText } from '../harness/secret.ts';
 import type { Where } from '../source.ts';
@@ -88,7 +89,7 @@ function supplyOf(
   { provider, setup }: Pick<Plan, 'provider' | 'setup'>,
   { namespace, where }: Placed,
 ): Supply {
-  const mayExist = provider.name === 'kubeconfig' && namespace !== where.namespace;
+  const mayExist = isUsersCluster(provider.name) && namespace !== where.namespace;
   return { steps: setup.steps, mayExist };
 }
 
@@ -113,7 +114,7 @@ export function requireSecrets(
 ): void {
   const [missing] = neverCreated('Secret', objects, supplyOf(plan, placed));
   if (missing === undefined) return;
-  const hasStandIns = plan.provider.name !== 'kubeconfig' && !plan.setup.onlyRedis;
+  const hasStandIns = !isUsersCluster(plan.provider.name) && !plan.setup.onlyRedis;
   const standIn = hasStandIns ? '; with --only-redis a password gets a stand-in' : '';
   throw objectError(
     missing.workload,

@@ -1,3 +1,4 @@
+import { providerTraits } from '../../../model/provider-traits.ts';
 import {
   counted,
   nodeConflict,
@@ -33,7 +34,7 @@ export interface PendingPod {
 /** The pods that stay pending when each, in turn, goes to the emptiest node that can take it. */
 export function pendingPods(pods: readonly PlannedPod[], cluster: PlannedCluster): PendingPod[] {
   // The embedded scheduler applies no rule to a single node.
-  if (cluster.provider === 'embedded' && cluster.nodes === 1) return [];
+  if (providerTraits[cluster.provider].imitatesKubernetes && cluster.nodes === 1) return [];
   // kind's nodes have the same labels and taints.
   const nodes = plannedNodes(cluster.nodes, cluster.zones, cluster.labels);
   const placed = new Map(nodes.map(({ metadata }): [string, PlannedPod[]] => [metadata.name, []]));
@@ -71,9 +72,9 @@ function conflict(
     nodeConflict(pod, node) ??
     (isTaken ? "node(s) didn't have free ports for the requested pod ports" : null) ??
     podConflict(pod, node, nodes, placed) ??
-    (provider === 'kind'
-      ? kubeSpreadConflict(pod, node, nodes, placed)
-      : spreadConflict(pod, node, openNodes(pod, nodes), placed))
+    (providerTraits[provider].imitatesKubernetes
+      ? spreadConflict(pod, node, openNodes(pod, nodes), placed)
+      : kubeSpreadConflict(pod, node, nodes, placed))
   );
 }
 

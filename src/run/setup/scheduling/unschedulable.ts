@@ -4,6 +4,7 @@ import { UsageError } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { maxZones, zoneLabel } from '../../../model/placement.ts';
 import type { Plan } from '../../../model/plan.ts';
+import { isUsersCluster, providerTraits } from '../../../model/provider-traits.ts';
 import { chooseProvider } from '../open-provider.ts';
 import { markedPart } from '../servers/redis-service.ts';
 import type { Setup } from '../setup.ts';
@@ -67,7 +68,7 @@ export async function checkScheduling(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const { name, nodes, zones, reuseCluster } = plan.provider;
-  if (name === 'kubeconfig') return [];
+  if (isUsersCluster(name)) return [];
   const pods = plannedPods(setup.objects);
   const on = (provider: PlannedCluster['provider']): PlannedCluster => ({
     provider,
@@ -80,8 +81,9 @@ export async function checkScheduling(
   const describe = (some: readonly PendingPod[], where: PlannedCluster, verb: 'may' | 'will') =>
     `${pendingText(some, where, verb)}; ${remedy(setup.objects, where, plan.setup.onlyRedis === true)}`;
   const chosen = name === 'auto' ? await chooseProvider(plan, signal, setup.imageChanges) : name;
-  const cluster = on(chosen === 'kind' ? 'kind' : 'embedded');
-  const pending = chosen === 'kind' ? onKind : onEmbedded;
+  const [cluster, pending] = providerTraits[chosen].imitatesKubernetes
+    ? [on('embedded'), onEmbedded]
+    : [on('kind'), onKind];
   if (pending.length === 0) {
     return name === 'auto' && onKind.length > 0
       ? [

@@ -1,4 +1,5 @@
 /** `--only-redis` for a plan's source: what else the plan needs, and what to tell the user. */
+
 import { findFault } from '../../../fault/catalogue.ts';
 import { objectName, withSourceOf } from '../../../kube/manifest-source.ts';
 import type { RenderedChart } from '../../../kube/render/chart.ts';
@@ -10,6 +11,7 @@ import { stepsOf } from '../../../model/fault-step.ts';
 import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
+import { isUsersCluster } from '../../../model/provider-traits.ts';
 import { closestName } from '../../../model/suggestion.ts';
 import { isCalled } from './closure.ts';
 import { podReferences } from './named-objects.ts';
@@ -147,7 +149,7 @@ function optionsOf(
     ],
     evicts: stepsOf(faults).some(({ fault }) => findFault(fault).evictsPods),
     isServed: (resource) =>
-      provider.name === 'kubeconfig' ||
+      isUsersCluster(provider.name) ||
       served.includes(groupOf(resource)) ||
       inSteps(resource.provisioner),
   };

@@ -1,6 +1,8 @@
 /** Stand-ins for what production supplies and the source lacks. Touches nothing. */
+
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { isShipped, type Plan } from '../../../model/plan.ts';
+import { isUsersCluster } from '../../../model/provider-traits.ts';
 import type { StandIn } from '../../../model/report.ts';
 import { serverWorkloads } from '../servers/workloads.ts';
 import type { Setup } from '../setup.ts';
@@ -20,7 +22,7 @@ export interface Completed {
 
 /** Nothing is made up on the user's cluster, where the real things may exist. */
 function hasStandIns({ setup, provider }: Plan): boolean {
-  return setup.onlyRedis === true && provider.name !== 'kubeconfig' && !isShipped(setup);
+  return setup.onlyRedis === true && !isUsersCluster(provider.name) && !isShipped(setup);
 }
 
 /**

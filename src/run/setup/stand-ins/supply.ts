@@ -18,8 +18,7 @@ export async function supplyStandIns({
   signal,
 }: Pick<RunContext, 'setup' | 'provider' | 'progress' | 'signal'>): Promise<Setup> {
   if (setup.standIns === undefined) return setup;
-  // The embedded provider has one kind of storage, whatever a claim calls it.
-  const hasClasses = provider.name !== 'embedded';
+  const hasClasses = provider.traits.hasStorageClasses;
   const classes = hasClasses ? await provider.list('StorageClass', null, signal) : [];
   const existing = [
     ...classes.map((object) => ({ ...object, kind: 'StorageClass' })),

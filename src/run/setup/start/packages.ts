@@ -1,4 +1,5 @@
 import type { ProviderName } from '../../../model/plan.ts';
+import { providerTraits } from '../../../model/provider-traits.ts';
 
 /** Package registries. A crash that mentions one is a network problem. */
 const registries =
@@ -19,7 +20,7 @@ export function missingPackage(lines: readonly string[], provider: ProviderName)
   if (offline !== undefined) {
     return `it installs packages when it starts, and cannot download them: ${offline.trim()}; use an image that has them, or give the pods access to the network`;
   }
-  if (provider !== 'embedded') return null;
+  if (providerTraits[provider].runsImages) return null;
   const line = lines.findLast((text) => missingPackageErrors.some((pattern) => pattern.test(text)));
   return line === undefined
     ? null

@@ -7,7 +7,7 @@ import type { RunContext } from '../../context.ts';
 const listTimeoutMs = 10_000;
 
 type LayoutContext = Pick<RunContext, 'plan' | 'signal'> & {
-  readonly provider: Pick<RunContext['provider'], 'name' | 'list'>;
+  readonly provider: Pick<RunContext['provider'], 'list' | 'traits'>;
   readonly recorder: Pick<RunContext['recorder'], 'world' | 'record'>;
 };
 
@@ -18,7 +18,7 @@ type LayoutContext = Pick<RunContext, 'plan' | 'signal'> & {
  */
 export async function readLayout(context: LayoutContext): Promise<NodeLayout | null> {
   const { provider, plan, recorder, signal } = context;
-  const isOurs = provider.name !== 'kubeconfig';
+  const isOurs = !provider.traits.isUsersCluster;
   if (isOurs && plan.provider.nodes === 1) return null;
   const until = AbortSignal.any([signal, AbortSignal.timeout(listTimeoutMs)]);
   const listed = await provider

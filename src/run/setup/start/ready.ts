@@ -18,11 +18,6 @@ import { crashedSince, type StartFailure, startFailureOf } from './start-failure
 type Part = 'redis' | 'others' | 'observer';
 const partNames = { redis: 'Redis', others: 'app', observer: 'observer' } as const;
 
-/** Start-up time granted beyond what the probes allow; a real cluster may have to pull images. */
-function startupMarginMs(context: RunContext): number {
-  return context.provider.name === 'embedded' ? 90_000 : 300_000;
-}
-
 /**
  * Waits until as many Redis pods exist as the manifests ask for and each runs its server. They need
  * not be ready, because a readiness probe may wait for the cluster that is still to be formed.
@@ -143,7 +138,7 @@ export function watchStarts(context: RunContext, part: Part): StartWatch {
   const workloads = workloadsIn(context, part);
   const throwRefused = watchRefusedPods(context, workloads);
   const loadMs = Math.min(loadAllowanceMs(workloads), maxLoadMs);
-  const timeoutMs = startupMarginMs(context) + startAllowance(workloads).podMs + loadMs;
+  const timeoutMs = context.provider.traits.podStartMs + startAllowance(workloads).podMs + loadMs;
   const startMs = context.recorder.nowUs() / 1000;
   const stalledMs = stallExtension(context, timeoutMs);
   const stuckSinceMs = new Map<string, number>();

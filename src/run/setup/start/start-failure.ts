@@ -1,6 +1,7 @@
 import type { ProviderName } from '../../../model/plan.ts';
 import type { ContainerState, PodState } from '../../../model/pod.ts';
-import { kubeletRetryMs, pullFailure, unschedulableMs } from '../../../rules/start-timeouts.ts';
+import { providerTraits } from '../../../model/provider-traits.ts';
+import { kubeletRetryMs, pullFailure } from '../../../rules/start-timeouts.ts';
 
 /** Why a pod does not start. */
 export interface StartFailure {
@@ -44,13 +45,13 @@ export function startFailureOf(pod: PodState, provider: ProviderName): StartFail
         kind: 'infrastructure',
         text: pod.reason,
         next: '; check that its claim exists and that its storage class has a provisioner',
-        lastsMs: Math.max(claimTimeoutMs, unschedulableMs(provider)),
+        lastsMs: Math.max(claimTimeoutMs, providerTraits[provider].unschedulableMs),
       }
     : {
         kind: 'infrastructure',
         text: pod.reason,
         next: '; add capacity to the cluster',
-        lastsMs: unschedulableMs(provider),
+        lastsMs: providerTraits[provider].unschedulableMs,
       };
 }
 

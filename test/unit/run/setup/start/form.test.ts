@@ -3,6 +3,7 @@ import { evaluate } from '../../../../../src/checker/evaluate.ts';
 import type { KubeObject } from '../../../../../src/model/kube-object.ts';
 import type { SetupPlan } from '../../../../../src/model/plan.ts';
 import type { PodState } from '../../../../../src/model/pod.ts';
+import { providerTraits } from '../../../../../src/model/provider-traits.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
 import type { TopologyContext } from '../../../../../src/run/context.ts';
 import { form } from '../../../../../src/run/setup/start/form.ts';
@@ -63,6 +64,7 @@ function unformed(
     recorder.record(viewEvent(index, 0, now, alone));
   }
   const provider = {
+    traits: providerTraits.kind,
     list: async () => [],
     exec: async (_pod: string, _container: string, argv: readonly string[]) => {
       commands.push(argv.join(' '));

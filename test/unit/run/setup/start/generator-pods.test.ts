@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { providerTraits } from '../../../../../src/model/provider-traits.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
 import { startGeneratorPods } from '../../../../../src/run/setup/start/generator-pods.ts';
 import { plan } from '../../../checker/script-plan.ts';
@@ -42,6 +43,7 @@ function clusterWith(pods: readonly object[], events: readonly object[] = []) {
     folder: { write: (name: string) => seen.files.push(name) },
     provider: {
       name: 'kind',
+      traits: providerTraits.kind,
       environment: () => ({ kubernetes: 'v1.34.0' }),
       apply: async () => {},
       remove: async () => {

@@ -20,7 +20,7 @@ function asked(change: Partial<PodState>, seconds = 60, list = async () => []) {
   });
   nowUs = seconds * 1e6;
   const { signal } = new AbortController();
-  const context = { recorder, provider: { list }, signal, setup: { objects: [] } };
+  const context = { recorder, provider: { name: 'kind', list }, signal, setup: { objects: [] } };
   return throwIfInfrastructureFailed(context as unknown as RunContext);
 }
 const unplaced = { nodeName: null, phase: 'Pending', containers: [] } as const;

@@ -3,6 +3,7 @@ import { InfrastructureError } from '../../../../../src/model/errors.ts';
 import type { KubeObject } from '../../../../../src/model/kube-object.ts';
 import { zoneLabel } from '../../../../../src/model/placement.ts';
 import type { Plan, ProviderName } from '../../../../../src/model/plan.ts';
+import { providerTraits } from '../../../../../src/model/provider-traits.ts';
 import { readLayout } from '../../../../../src/run/setup/start/placement.ts';
 import { podOf, worldOf } from '../../../topology/replication-world.ts';
 
@@ -29,7 +30,7 @@ function layoutOf(name: ProviderName, nodes: number, pods: string, list: typeof 
   return readLayout({
     plan: { provider: { nodes } } as Plan,
     signal: new AbortController().signal,
-    provider: { name, list },
+    provider: { traits: providerTraits[name], list },
     recorder: { world, record: () => {} },
   });
 }

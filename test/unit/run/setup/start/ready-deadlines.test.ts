@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { InfrastructureError } from '../../../../../src/model/errors.ts';
 import type { KubeObject } from '../../../../../src/model/kube-object.ts';
 import type { PodState } from '../../../../../src/model/pod.ts';
+import { providerTraits } from '../../../../../src/model/provider-traits.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
 import { type RunContext, SetupBroken } from '../../../../../src/run/context.ts';
 import { recoveryTimeoutMs } from '../../../../../src/run/fault/fault-timing.ts';
@@ -50,7 +51,7 @@ describe('the first start: 90 s for the program and 25 s for the probe', () => {
       recorder,
       clock,
       signal: new AbortController().signal,
-      provider: { name: 'embedded', list: async () => [] },
+      provider: { name: 'embedded', traits: providerTraits.embedded, list: async () => [] },
       progress: { status: () => {} },
     };
     const error = await awaitRedisPods(context as unknown as RunContext).catch(

@@ -34,7 +34,10 @@ async function told(
   const clock = { nowUs: () => 0, wallMs: () => 0, sleep: () => Promise.resolve() };
   const recorder = openRecorder(clock, 0, { write: () => {} } as unknown as NdjsonWriter);
   recorder.record({ kind: 'pod', part, pod: podOf(0, { ready: false, containers }) });
-  const provider = { logs: (_: string, name: string) => Promise.resolve(`last word of ${name}\n`) };
+  const provider = {
+    name: 'kind',
+    logs: (_: string, name: string) => Promise.resolve(`last word of ${name}\n`),
+  };
   const context = { recorder, provider, signal: new AbortController().signal };
   const error = await throwIfSentinelFailed(context as unknown as RunContext).then(
     () => undefined,

@@ -3,6 +3,7 @@ import type { PodEvent } from '../../../../../src/model/event/kube.ts';
 import type { KubeObject } from '../../../../../src/model/kube-object.ts';
 import type { ProviderName } from '../../../../../src/model/plan.ts';
 import type { ContainerState, PodState } from '../../../../../src/model/pod.ts';
+import { providerTraits } from '../../../../../src/model/provider-traits.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
 import type { RunContext } from '../../../../../src/run/context.ts';
 import { partLabel } from '../../../../../src/run/setup/servers/part.ts';
@@ -58,7 +59,7 @@ async function outcome(wait: (context: RunContext) => Promise<void>, scenario: S
     signal: new AbortController().signal,
     progress: { status: () => {} },
     setup: { objects: [workload], applied: [workload], selector: null, redisPorts: new Map() },
-    provider: { name, list, logs: async () => '' },
+    provider: { name, traits: providerTraits[name], list, logs: async () => '' },
   };
   const end = await wait(context as unknown as RunContext).then(() => 'started', String);
   return { second, end };

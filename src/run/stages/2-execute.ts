@@ -1,29 +1,29 @@
-import type { KubeObject } from '../model/kube-object.ts';
-import type { Plan, ProviderName } from '../model/plan.ts';
-import type { Provider } from '../provider/provider.ts';
-import { clientObjects, type PackedClient } from './clients/client-objects.ts';
-import { builtImages } from './clients/prepare-clients.ts';
-import { InsufficientLoad, type KeyCleanup, type RunContext } from './context.ts';
-import { isRunOutcome, recordEnd, rootCauseOfEnd } from './early-end.ts';
-import { collectLogs } from './evidence/collect-logs.ts';
-import type { Records } from './evidence/records.ts';
-import { phase } from './phase.ts';
-import type { PreparedRun } from './prepare-run.ts';
-import type { ProviderContext, RunOptions } from './run-options.ts';
-import { runScenario } from './scenario.ts';
-import { installChart, needsInstallation } from './setup/chart/install-chart.ts';
-import { helmObjects } from './setup/chart/release-steps.ts';
-import { generatorJob } from './setup/harness/generator-job.ts';
-import { partOfPod } from './setup/servers/part.ts';
-import type { Setup } from './setup/setup.ts';
-import { supplyStandIns } from './setup/stand-ins/supply.ts';
-import { afterSteps } from './setup/steps/after-steps.ts';
-import { unwatchedPods } from './setup/steps/operator-logs.ts';
-import { type Journal, openJournal } from './undo/journal.ts';
-import { openKeyCleanup } from './undo/key-cleanup.ts';
+import type { KubeObject } from '../../model/kube-object.ts';
+import type { Plan, ProviderName } from '../../model/plan.ts';
+import type { Provider } from '../../provider/provider.ts';
+import { clientObjects, type PackedClient } from '../clients/client-objects.ts';
+import { builtImages } from '../clients/prepare-clients.ts';
+import { InsufficientLoad, type KeyCleanup, type RunContext } from '../context.ts';
+import { isRunOutcome, recordEnd, rootCauseOfEnd } from '../early-end.ts';
+import { collectLogs } from '../evidence/collect-logs.ts';
+import type { Records } from '../evidence/records.ts';
+import { phase } from '../phase.ts';
+import type { ProviderContext, RunOptions } from '../run-options.ts';
+import { runScenario } from '../scenario.ts';
+import { installChart, needsInstallation } from '../setup/chart/install-chart.ts';
+import { helmObjects } from '../setup/chart/release-steps.ts';
+import { generatorJob } from '../setup/harness/generator-job.ts';
+import { partOfPod } from '../setup/servers/part.ts';
+import type { Setup } from '../setup/setup.ts';
+import { supplyStandIns } from '../setup/stand-ins/supply.ts';
+import { afterSteps } from '../setup/steps/after-steps.ts';
+import { unwatchedPods } from '../setup/steps/operator-logs.ts';
+import { type Journal, openJournal } from '../undo/journal.ts';
+import { openKeyCleanup } from '../undo/key-cleanup.ts';
+import type { PreparedRun } from './1-prepare.ts';
 
 /** How far a run got, whatever ended it. */
-export interface Attempt {
+export interface Execution {
   /** The plan and the set-up as they were in the end, because steps may change them. */
   plan: Plan;
   setup: Setup;
@@ -37,24 +37,33 @@ export interface Attempt {
   failure: unknown;
 }
 
-/** Opens the provider and runs the scenario. Never throws: any failure is in the result. */
-export async function attemptScenario(
+/**
+ * Opens the provider, installs what the set-up needs, runs the scenario and saves the logs. Never
+ * throws: any failure is in the result.
+ */
+export async function executeRun(
   options: RunOptions,
   { plan, setup, steps, clients }: PreparedRun,
   records: Records,
   signal: AbortSignal,
-): Promise<Attempt> {
+): Promise<Execution> {
   const { runId, clock, where } = options;
   const { recorder, progress, folder, history, redact, onWriteFailure } = records;
-  const nothing = { journal: null, provider: null, chosen: null, failure: null };
-  const attempt: Attempt = { plan, setup, ...nothing };
+  const execution: Execution = {
+    plan,
+    setup,
+    journal: null,
+    provider: null,
+    chosen: null,
+    failure: null,
+  };
   try {
     const undo = openJournal(options.journalDir, runId, onWriteFailure);
-    attempt.journal = undo;
+    execution.journal = undo;
     const keyCleanup = openKeyCleanup(undo, runId);
-    attempt.keyCleanup = keyCleanup;
+    execution.keyCleanup = keyCleanup;
     const chose = (name: ProviderName) => {
-      attempt.chosen = name;
+      execution.chosen = name;
     };
     const providerContext = {
       ...contextOf(plan, setup, clients, runId),
@@ -66,10 +75,10 @@ export async function attemptScenario(
       log: (line: string) => progress.status(line),
     };
     const provider = await phase(records, 'provision', () => options.openProvider(providerContext));
-    attempt.provider = provider;
+    execution.provider = provider;
     const services = { recorder, progress, folder, history, redact, onWriteFailure, clock, signal };
     const onSetupChange = (now: Pick<RunContext, 'plan' | 'setup'>) => {
-      Object.assign(attempt, { plan: now.plan, setup: now.setup });
+      Object.assign(execution, { plan: now.plan, setup: now.setup });
       records.hideSecretsOf(now.setup);
     };
     let context: RunContext = {
@@ -102,10 +111,10 @@ export async function attemptScenario(
       if (!records.disk.aborted) await collectLogs(context);
     }
   } catch (error) {
-    attempt.failure = isRunOutcome(error) ? null : error;
+    execution.failure = isRunOutcome(error) ? null : error;
     if (!records.disk.aborted || error instanceof InsufficientLoad) recordEnd(error, records);
   }
-  return attempt;
+  return execution;
 }
 
 /** What a provider must know of the set-up before it is opened. */

@@ -1,10 +1,16 @@
-import { type Evaluation, type JoinedEvidence, joinEvidence, judge } from '../checker/evaluate.ts';
-import type { History, HistoryBuilder } from '../checker/history.ts';
-import { describeError } from '../model/errors.ts';
-import type { EventBody } from '../model/event.ts';
-import type { RunContext } from './context.ts';
-import { topologyNow } from './setup/start/detect-topology.ts';
-import { readClients } from './stored/stored-evidence.ts';
+import {
+  type Evaluation,
+  type JoinedEvidence,
+  joinEvidence,
+  judge,
+} from '../../checker/evaluate.ts';
+import type { History } from '../../checker/history.ts';
+import { describeError } from '../../model/errors.ts';
+import type { EventBody } from '../../model/event.ts';
+import type { Records } from '../evidence/records.ts';
+import { topologyNow } from '../setup/start/detect-topology.ts';
+import { readClients } from '../stored/stored-evidence.ts';
+import type { Execution } from './2-execute.ts';
 
 /** The verdict on everything recorded so far. */
 export interface Judgement {
@@ -17,14 +23,16 @@ export interface Judgement {
 }
 
 /**
- * `disk` is aborted, with the reason, when a file of the run could not be written; that counts for
- * the verdict too.
+ * Ends the recording and hands the evidence to the checker. A file of the run that could not be
+ * written counts for the verdict too.
  */
-export function openJudgement(
-  { plan, setup, recorder, folder }: Pick<RunContext, 'plan' | 'setup' | 'recorder' | 'folder'>,
-  history: HistoryBuilder,
-  disk: AbortSignal,
-): Judgement {
+export function judgeRun({ plan, setup }: Execution, records: Records): Judgement {
+  const { recorder, folder, history, disk } = records;
+  // A sample that arrives after the verdict would describe the time before it, and `check` would
+  // then judge by more than the run did.
+  records.stopHostSampling();
+  // The verdict counts everything recorded up to here and nothing after it.
+  recorder.record({ kind: 'phase', name: 'report', edge: 'begin' });
   let finished: History | null = null;
   let clients: ReturnType<typeof readClients> | null = null;
   let joined: JoinedEvidence | null = null;

@@ -1,40 +1,33 @@
-import { describeError, UsageError } from '../model/errors.ts';
-import type { Finding } from '../model/finding.ts';
-import { compareWithPrevious } from '../report/compare/previous-run.ts';
-import type { Attempt } from './attempt.ts';
-import { endProvider, isKept } from './end-provider.ts';
-import { hideChartSecrets } from './evidence/chart-secrets.ts';
-import { publish, writeReport } from './evidence/publish.ts';
-import type { Records } from './evidence/records.ts';
-import { redactError } from './evidence/redact.ts';
-import { openJudgement } from './judgement.ts';
-import { type Patch, patchFor } from './patch/patch.ts';
-import { verifyPatch } from './patch/verify.ts';
-import type { RunOptions, RunResult } from './run-options.ts';
+import { describeError, UsageError } from '../../model/errors.ts';
+import type { Finding } from '../../model/finding.ts';
+import type { ProviderEnvironment } from '../../provider/provider.ts';
+import { compareWithPrevious } from '../../report/compare/previous-run.ts';
+import { hideChartSecrets } from '../evidence/chart-secrets.ts';
+import { publish, writeReport } from '../evidence/publish.ts';
+import type { Records } from '../evidence/records.ts';
+import { redactError } from '../evidence/redact.ts';
+import { type Patch, patchFor } from '../patch/patch.ts';
+import { verifyPatch } from '../patch/verify.ts';
+import type { RunOptions, RunResult } from '../run-options.ts';
+import type { Execution } from './2-execute.ts';
+import type { Judgement } from './3-judge.ts';
 
-/** Judges the evidence, cleans up, and writes the report. */
-export async function conclude(
+/** What the earlier stages left for the report. */
+export interface EndedRun extends Execution {
+  /** Read before the clean-up; null when no provider came up. */
+  readonly environment: ProviderEnvironment | null;
+  readonly judgement: Judgement;
+  readonly leftovers: readonly string[];
+}
+
+/** Writes the report and the patch, and verifies the patch where that was asked for. */
+export async function reportRun(
   options: RunOptions,
-  { plan, setup, journal, keyCleanup, provider, chosen, failure: ended }: Attempt,
+  { plan, setup, chosen, failure: ended, environment, judgement, leftovers }: EndedRun,
   records: Records,
   signal: AbortSignal,
 ): Promise<RunResult> {
   const { recorder, progress, folder, eventsFile, earlier, startedAt, wallMs } = records;
-  const environment = provider?.environment() ?? null;
-  const judgement = openJudgement({ plan, setup, recorder, folder }, records.history, records.disk);
-  // A sample that arrives after the verdict would describe the time before it, and `check` would
-  // then judge by more than the run did.
-  records.stopHostSampling();
-  // The verdict counts everything recorded up to here and nothing after it.
-  recorder.record({ kind: 'phase', name: 'report', edge: 'begin' });
-  const { verdict } = judgement.now();
-  const ending = { plan, signal: options.signal, recorder, progress };
-  const kept = provider !== null && isKept(provider, verdict, ending);
-  const keysLeft = await keyCleanup?.finish({ kept, say: (line) => progress.say(line) });
-  const objectsLeft = await endProvider(provider, verdict, ending);
-  const leftovers = [keysLeft, objectsLeft].filter((message) => typeof message === 'string');
-  for (const message of leftovers) judgement.record({ kind: 'leftover', message });
-  journal?.close();
   const failure = signal.aborted ? signal.reason : ended;
   redactError(failure, records.redact);
   if (failure instanceof UsageError) {
@@ -80,7 +73,7 @@ export async function conclude(
 
 /** The report does not depend on the patch, and must be written whatever the user's files are. */
 function patchOrNone(
-  tested: Pick<Attempt, 'plan' | 'setup'>,
+  tested: Pick<Execution, 'plan' | 'setup'>,
   findings: readonly Finding[],
   { redact, progress }: Records,
 ): Patch | null {

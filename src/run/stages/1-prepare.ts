@@ -1,18 +1,18 @@
-import type { Plan } from '../model/plan.ts';
+import type { Plan } from '../../model/plan.ts';
 import {
   type PreparedClients,
   packingNeedsProvider,
   prepareClients,
-} from './clients/prepare-clients.ts';
-import { withoutUnsupportedHolds } from './fault/fault-needs.ts';
-import type { RunOptions } from './run-options.ts';
-import { requireReferences } from './setup/login/secret-references.ts';
-import { chooseProvider } from './setup/open-provider.ts';
-import { prepareSetup } from './setup/prepare.ts';
-import { serversIn } from './setup/servers/redis-service.ts';
-import type { Setup } from './setup/setup.ts';
-import { withStepStandIns } from './setup/stand-ins/steps.ts';
-import { type PreparedStep, prepareSteps } from './setup/steps/prepare-steps.ts';
+} from '../clients/prepare-clients.ts';
+import { withoutUnsupportedHolds } from '../fault/fault-needs.ts';
+import type { RunOptions } from '../run-options.ts';
+import { requireReferences } from '../setup/login/secret-references.ts';
+import { chooseProvider } from '../setup/open-provider.ts';
+import { prepareSetup } from '../setup/prepare.ts';
+import { serversIn } from '../setup/servers/redis-service.ts';
+import type { Setup } from '../setup/setup.ts';
+import { withStepStandIns } from '../setup/stand-ins/steps.ts';
+import { type PreparedStep, prepareSteps } from '../setup/steps/prepare-steps.ts';
 
 /** What a run is about, read from its manifests; nothing has been touched yet. */
 export interface PreparedRun extends PreparedClients {

@@ -6,10 +6,11 @@ import { knownBadFolder } from '../../../../scripts/known-bad/manifests.ts';
 import { recordingsFolder } from '../../../../scripts/known-bad/recordings.ts';
 import { judgeStored } from '../../../../src/cli/check-command.ts';
 import { systemClock } from '../../../../src/platform/clock.ts';
-import { conclude } from '../../../../src/run/conclude.ts';
 import { openRecords } from '../../../../src/run/evidence/records.ts';
 import { launch } from '../../../../src/run/launch.ts';
 import type { RunOptions } from '../../../../src/run/run-options.ts';
+import { judgeRun } from '../../../../src/run/stages/3-judge.ts';
+import { reportRun } from '../../../../src/run/stages/5-report.ts';
 import { patchedRepository } from './repository.ts';
 
 const name = 'masterauth-missing';
@@ -58,8 +59,10 @@ test('a failed run writes its patch and the result of the second run, and keeps 
         },
       }),
   };
-  const attempt = { plan, setup, journal: null, provider: null, chosen: null, failure: null };
-  const { report, failure } = await conclude(options, attempt, records, signal);
+  const execution = { plan, setup, journal: null, provider: null, chosen: null, failure: null };
+  const judgement = judgeRun(execution, records);
+  const ended = { ...execution, environment: null, judgement, leftovers: [] };
+  const { report, failure } = await reportRun(options, ended, records, signal);
 
   expect([report.verdict, failure]).toEqual(['fail', null]);
   expect(deployed).toContain('"--masterauth","$(REDIS_PASSWORD)"');

@@ -1,0 +1,75 @@
+import type { ProviderName } from './plan.ts';
+
+/** How a provider differs from the others. Known before it is opened, and then on its port. */
+export interface ProviderTraits {
+  /**
+   * The cluster and its nodes are the user's. Things may exist there that no manifest has, a
+   * LoadBalancer may be public and cost money, and an image built on this machine is out of reach.
+   */
+  readonly isUsersCluster: boolean;
+  /** Kubernetes is imitated: its version is ours, and its scheduler has fewer rules. */
+  readonly imitatesKubernetes: boolean;
+  /** Otherwise this machine's programs and packages stand in for the images. */
+  readonly runsImages: boolean;
+  /** The kernel holds a container to its CPU and memory limits. */
+  readonly enforcesLimits: boolean;
+  /** Otherwise there is one kind of storage, whatever a claim calls it. */
+  readonly hasStorageClasses: boolean;
+  /** What was deployed can stay when the tool ends. */
+  readonly outlivesTool: boolean;
+  /** We create a cluster for it, which is slow enough for a suite's rows to share one. */
+  readonly createsCluster: boolean;
+  /** How long a pod may take to start, beyond what its probes allow; an image may be pulled. */
+  readonly podStartMs: number;
+  /** The same for a pod that may need a node of its own, which an autoscaler has to add. */
+  readonly podStartOnNewNodeMs: number;
+  /**
+   * How long a pod may be unschedulable. Our own nodes only keep their not-ready taint for some
+   * seconds; a cluster autoscaler needs three to four minutes to add a node.
+   */
+  readonly unschedulableMs: number;
+}
+
+export const providerTraits: Readonly<Record<ProviderName, ProviderTraits>> = {
+  embedded: {
+    isUsersCluster: false,
+    imitatesKubernetes: true,
+    runsImages: false,
+    enforcesLimits: false,
+    hasStorageClasses: false,
+    outlivesTool: false,
+    createsCluster: false,
+    podStartMs: 90_000,
+    podStartOnNewNodeMs: 90_000,
+    unschedulableMs: 20_000,
+  },
+  kind: {
+    isUsersCluster: false,
+    imitatesKubernetes: false,
+    runsImages: true,
+    enforcesLimits: true,
+    hasStorageClasses: true,
+    outlivesTool: true,
+    createsCluster: true,
+    podStartMs: 300_000,
+    podStartOnNewNodeMs: 600_000,
+    unschedulableMs: 20_000,
+  },
+  kubeconfig: {
+    isUsersCluster: true,
+    imitatesKubernetes: false,
+    runsImages: true,
+    enforcesLimits: true,
+    hasStorageClasses: true,
+    outlivesTool: true,
+    createsCluster: false,
+    podStartMs: 300_000,
+    podStartOnNewNodeMs: 600_000,
+    unschedulableMs: 300_000,
+  },
+};
+
+/** For a plan, whose provider may still be `auto`. That never chooses the user's cluster. */
+export function isUsersCluster(name: ProviderName | 'auto'): name is 'kubeconfig' {
+  return name !== 'auto' && providerTraits[name].isUsersCluster;
+}
