@@ -26,7 +26,10 @@ export function presenceViolations(
   }
   for (const pod of presence.live) {
     if (pod.phase === 'Running' && pod.ready) continue;
-    const waiting = pod.containers.find((container) => container.state !== 'running');
+    // An init container that has completed keeps no pod from being ready.
+    const waiting = pod.containers.find(({ state, exitCode }) =>
+      state === 'terminated' ? exitCode !== 0 : state !== 'running',
+    );
     const reason = pod.reason ?? waiting?.reason ?? null;
     const violation = { kind: 'pod-not-ready', pod: pod.name, phase: pod.phase, reason } as const;
     const answers = pod.phase === 'Running' && presence.seen.some((seen) => seen.pod === pod);

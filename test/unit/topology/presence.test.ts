@@ -55,6 +55,22 @@ describe('a live pod', () => {
     const codes = presenceViolations(presence, { ids: new Map() }).map(({ code }) => code);
     expect(codes).toEqual(['pod-down']);
   });
+  test('does not report an init container that completed, but one that failed', () => {
+    const init = {
+      ...container('waiting', 'Completed'),
+      state: 'terminated',
+      exitCode: 0,
+    } as const;
+    const reasonOf = (...containers: PodState['containers']) =>
+      found({ ...ready, ready: false, containers }, false)[0]?.[1];
+    expect(reasonOf(init, container('running', null))).toEqual(notReady('Running', null));
+    expect(reasonOf(init, container('waiting', 'CrashLoopBackOff'))).toEqual(
+      notReady('Running', 'CrashLoopBackOff'),
+    );
+    expect(reasonOf({ ...init, reason: 'Error', exitCode: 1 })).toEqual(
+      notReady('Running', 'Error'),
+    );
+  });
   test('reports its own reason, else that of the first container that is not running', () => {
     const containers = [
       container('running', 'none of it'),
