@@ -1,5 +1,6 @@
 import type { Finding } from '../model/finding.ts';
-import type { Fix, PatchReport, Place, Verification } from '../model/fix.ts';
+import type { Fix, PatchReport, Place, Snippet, Verification } from '../model/fix.ts';
+import { escapeControls } from '../model/printable.ts';
 import { escapedCell } from './markdown.ts';
 
 /** Said in place of a snippet, so that nobody looks for one. */
@@ -43,8 +44,17 @@ export function fixLines(fix: Fix | undefined, indent = ''): string[] {
   ].map((line) => `${indent}${line}`);
 }
 
-/** The names by which GitHub highlights a code block. */
-const fenceNames = { yaml: 'yaml', shell: 'sh', 'redis.conf': 'text', 'sentinel.conf': 'text' };
+/** A snippet as a code block. GitHub has no highlighting for Redis's own formats. */
+export function snippetMarkdown({ language, text }: Snippet): string[] {
+  return codeBlock(language.endsWith('.conf') ? 'text' : language.replace('shell', 'sh'), text);
+}
+
+/** The fence is longer than any run of backticks in the text, which therefore cannot end it. */
+function codeBlock(language: string, text: string): string[] {
+  const runs = text.match(/`{3,}/g) ?? [];
+  const fence = '`'.repeat(runs.reduce((longest, run) => Math.max(longest, run.length + 1), 3));
+  return [`${fence}${language}`, ...text.split('\n').map(escapeControls), fence];
+}
 
 /** A fix as an item below that of its cause or warning. */
 export function fixMarkdown(fix: Fix | undefined): string[] {
@@ -53,8 +63,7 @@ export function fixMarkdown(fix: Fix | undefined): string[] {
   const where = place ? ` At ${escapedCell(placeText(place))}.` : '';
   const item = `  - **Fix:** ${escapedCell(summary)}.${where}`;
   if (!snippet) return [`${item} ${noSnippet}`];
-  const block = [`\`\`\`${fenceNames[snippet.language]}`, ...snippet.text.split('\n'), '```'];
-  return [item, ...block.map((line) => `    ${line}`)];
+  return [item, ...snippetMarkdown(snippet).map((line) => `    ${line}`)];
 }
 
 const outcomes = {
