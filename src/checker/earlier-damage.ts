@@ -1,14 +1,7 @@
-import type { CheckId, Finding } from '../model/finding.ts';
+import { checkTraits } from '../model/checks.ts';
+import type { Finding } from '../model/finding.ts';
 import type { IndexedFault } from './run-index.ts';
 import type { Recovery } from './structure/convergence.ts';
-
-/** Checks that fail in a set-up that is broken already, whatever is broken. */
-const consequences: ReadonlySet<CheckId> = new Set([
-  'promotion',
-  'one-owner',
-  'outage-within-budget',
-  'consumers-resume',
-]);
 
 /**
  * A fault that the plan does not claim to survive may leave the set-up broken, and the run goes on
@@ -28,13 +21,18 @@ export function withEarlierDamage(
     const { id, verdict, faultId, expectedRed, contradiction } = finding;
     if (verdict !== 'fail' || expectedRed || contradiction === 'sure') return finding;
     const place = faultId === undefined ? faults.length : placeOf(faultId);
-    const whole = faults
+    const lastRecovered = faults
       .slice(0, place)
       .findLastIndex(({ recovery }) => recovery.recoveredUs !== null);
     const damage = findings.find((earlier) => {
       const at = placeOf(earlier.faultId);
       const isExcused = earlier.verdict === 'fail' && earlier.expectedRed === true;
-      return isExcused && at > whole && at < place && (earlier.id === id || consequences.has(id));
+      return (
+        isExcused &&
+        at > lastRecovered &&
+        at < place &&
+        (earlier.id === id || checkTraits[id].followsDamage)
+      );
     });
     if (!damage) return finding;
     const observed = `${finding.observed}; but the set-up had not recovered from ${damage.faultId}, which the plan does not claim to survive`;

@@ -98,14 +98,14 @@ export function judge({ run, clients = [], ...analysis }: JoinedEvidence): Evalu
   );
   const allWindows = [...windows, ...stallWindows(run)];
   const workload = analysis.check(allWindows, dataKept);
-  const whole = dataKept
+  const ofData = dataKept
     ? [
         oneOwnerFinding(run),
         ...workload.findings,
         withAllowedLoss(withDataSet(withUserKeys(dataKept, run), run, allWindows), run),
       ]
     : [];
-  const reference = { run, perFault, windows: allWindows, dataKept, findings: whole };
+  const reference = { run, perFault, windows: allWindows, dataKept, findings: ofData };
   const judged = clients.map((client) => judgeClient(reference, client));
   const existing = isExisting(run);
   const wasObserved = existing
@@ -120,7 +120,7 @@ export function judge({ run, clients = [], ...analysis }: JoinedEvidence): Evalu
     ...(noLoad ? [noLoad] : []),
     ...perFault.flatMap((account) => account.findings),
     ...standing,
-    ...whole,
+    ...ofData,
     ...(auth && (run.faults.length > 0 || existing) ? [auth] : []),
     ...(metrics ? [metrics] : []),
     ...(injected.length > 0 ? judged.flatMap(({ finding }) => finding ?? []) : []),

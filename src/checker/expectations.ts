@@ -1,33 +1,14 @@
 import { traitsOf } from '../fault/catalogue.ts';
+import { checkTraits } from '../model/checks.ts';
 import type { FaultClass, FaultName } from '../model/fault.ts';
 import type { CheckId, Finding } from '../model/finding.ts';
-
-/**
- * Checks that are not asked for after faults of a class, whatever the plan claims. Without a
- * majority, a whole shard or all pods, no replica can be promoted, and the outage lasts as long as the
- * hold. (The loss of one shard should not stop the others; outage.ts checks that.)
- */
-const suspended: Readonly<Record<FaultClass, readonly CheckId[]>> = {
-  'one-pod': [],
-  majority: ['promotion', 'outage-within-budget'],
-  shard: ['promotion'],
-  all: ['promotion', 'outage-within-budget'],
-};
-
-/** Guards, and checks of the time before the fault. No claim excuses them. */
-const unconditional: readonly CheckId[] = [
-  'topology-formed',
-  'fault-landed',
-  'load-sufficient',
-  'auth-enforced',
-  'upgrade-accepted',
-  'client-survives', // applies the claims itself, to each fault
-];
 
 /** Whether a check is asked for after this fault. */
 export function applies(check: CheckId, name: FaultName): boolean {
   const { class: of, takeover } = traitsOf(name);
-  return !suspended[of].includes(check) && !(check === 'promotion' && takeover === 'none');
+  return (
+    !checkTraits[check].suspendedBy.includes(of) && !(check === 'promotion' && takeover === 'none')
+  );
 }
 
 /** Whether the plan claims that the set-up survives this fault. */
@@ -46,7 +27,7 @@ export function withClaims(
   name: FaultName,
   claims: readonly FaultClass[],
 ): Finding {
-  if (finding.verdict === 'pass' || unconditional.includes(finding.id)) return finding;
+  if (finding.verdict === 'pass' || !checkTraits[finding.id].excusedByClaims) return finding;
   const excused = !isClaimed(name, claims) || isByDesign(finding.id, name);
   if (!excused || finding.contradiction === 'sure') return finding;
   if (finding.verdict === 'inconclusive' && !finding.unanswered) return finding;

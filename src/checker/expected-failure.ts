@@ -1,3 +1,4 @@
+import { checkTraits } from '../model/checks.ts';
 import { areTogether, faultId, stepOfFault, stepsOf } from '../model/fault-step.ts';
 import type { CheckId, Finding } from '../model/finding.ts';
 import type { Plan } from '../model/plan.ts';
@@ -9,23 +10,6 @@ interface Wanted {
   /** The fault after which the check must fail; null for anywhere in the run. */
   readonly faultId: string | null;
 }
-
-/** Checks of the whole run that a loss fails; the evidence tells which fault it came with. */
-const ofLosses: ReadonlySet<CheckId> = new Set([
-  'counter-continuity',
-  'jobs-processed',
-  'data-kept',
-]);
-
-/**
- * Failures that prove nothing about the expected one: whether the fault hit, and the state before
- * it.
- */
-const neverExcused: ReadonlySet<CheckId> = new Set([
-  'fault-landed',
-  'topology-formed',
-  'auth-enforced',
-]);
 
 /**
  * A plan may expect that a set-up fails certain checks. If they fail, the run passes; if not, it
@@ -43,23 +27,26 @@ export function withExpectedFailure(
   if (wanted.length === 0) return [...findings];
   // A check of the whole run counts for each fault that may have failed it, and one of faults that
   // overlap for all of them.
-  const speaksOf = ({ check, faultId: wantedId }: Wanted, { id, faultId: about }: Finding) => {
+  const isAbout = ({ check, faultId: wantedId }: Wanted, { id, faultId: about }: Finding) => {
     if (id !== check) return false;
     if (wantedId === null) return true;
-    const suspects = ofLosses.has(id) && lossyFaultIds.length > 0 ? lossyFaultIds : injected;
+    const isLoss = checkTraits[id].aboutData === 'loss';
+    const suspects = isLoss && lossyFaultIds.length > 0 ? lossyFaultIds : injected;
     const faults = about === undefined ? suspects : [about];
     return faults.some((one) => areTogether(plan.faults, one, wantedId));
   };
   const met = wanted.map((want) => {
-    const found = findings.filter((finding) => speaksOf(want, finding));
+    const found = findings.filter((finding) => isAbout(want, finding));
     return { want, verdict: metBy(found, findings) };
   });
   const verdict = worst(met.map((one) => one.verdict));
   const named = (finding: Finding) =>
-    finding.verdict === 'fail' && wanted.some((want) => speaksOf(want, finding));
+    finding.verdict === 'fail' && wanted.some((want) => isAbout(want, finding));
   const excused = (finding: Finding) =>
     named(finding) ||
-    (finding.contradiction !== 'sure' && !neverExcused.has(finding.id) && hasNotPassed(finding));
+    (finding.contradiction !== 'sure' &&
+      checkTraits[finding.id].excusedByPlan &&
+      hasNotPassed(finding));
   const others =
     verdict === 'pass'
       ? findings.map((finding) =>

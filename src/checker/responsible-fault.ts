@@ -1,16 +1,8 @@
-import type { CheckId, Finding } from '../model/finding.ts';
+import { checkTraits } from '../model/checks.ts';
+import type { Finding } from '../model/finding.ts';
 import type { FaultAccount } from './availability/fault-account.ts';
 import { isClaimed } from './expectations.ts';
 import type { IndexedFault, RunIndex } from './run-index.ts';
-
-/** Checks of the whole run that tell what is gone or too much. */
-const ofData: ReadonlySet<CheckId> = new Set([
-  'counter-continuity',
-  'no-duplicates',
-  'linearizable',
-  'jobs-processed',
-  'data-kept',
-]);
 
 /**
  * Finds the fault that answers for a finding, which decides what the plan's claims excuse. For one
@@ -26,12 +18,12 @@ export function responsibleFault(
   const { claims } = run.plan.faults;
   const mustHold = ({ fault }: FaultAccount) => isClaimed(fault.name, claims);
   const last = perFault.at(-1);
-  const takers = perFault.filter(({ fault }) => rollbacks.has(fault));
-  const taker = takers.find(mustHold) ?? takers.at(-1) ?? last;
+  const lossy = perFault.filter(({ fault }) => rollbacks.has(fault));
+  const blamed = lossy.find(mustHold) ?? lossy.at(-1) ?? last;
   const claimed = perFault.find(mustHold) ?? last;
   return ({ id, verdict, faultId }) => {
     const own = perFault.find(({ fault }) => fault.id === faultId);
-    if (own || !ofData.has(id)) return own ?? last;
-    return verdict === 'fail' ? taker : claimed;
+    if (own || checkTraits[id].aboutData === null) return own ?? last;
+    return verdict === 'fail' ? blamed : claimed;
   };
 }

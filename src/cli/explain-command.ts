@@ -1,10 +1,9 @@
 import { causes } from '../checker/causes/catalogue.ts';
-import { passesWhen } from '../checker/check-summaries.ts';
 import { type Advice, variants } from '../checker/fixes/advice.ts';
 import { warningCatalogue } from '../checker/warnings/catalogue.ts';
 import { lintRules } from '../lint/catalogue.ts';
+import { checkIds, checkTraits } from '../model/checks.ts';
 import { UsageError } from '../model/errors.ts';
-import { checkIds } from '../model/finding.ts';
 import { closestName } from '../model/suggestion.ts';
 import { fixLines } from '../report/fix-text.ts';
 
@@ -36,7 +35,11 @@ function topics(): readonly Topic[] {
         own.length === 0
           ? ['It has no causes in the catalogue: its result in the report says what was seen.']
           : ['Its causes; explain CAUSE has the snippet of each:', ...lines];
-      return { id, kind: 'check', lines: [`Passes when ${passesWhen[id]}.`, '', ...fixes] };
+      return {
+        id,
+        kind: 'check',
+        lines: [`Passes when ${checkTraits[id].passesWhen}.`, '', ...fixes],
+      };
     }),
     ...causes.map(({ id, explanation, evidence, checks, fix }): Topic => {
       const about = [`${explanation}.`, `Evidence: ${evidence}.`, `Checks: ${checks.join(', ')}`];

@@ -1,14 +1,13 @@
 import type { HostDependency } from './host-dependency.ts';
 import type { finding } from './schema/finding.ts';
-import type { checkIds, verdictStepIds } from './schema/names.ts';
+import type { verdictStepIds } from './schema/names.ts';
 import type { TypeOf } from './schema/nodes.ts';
 import type { Symptom } from './symptom.ts';
 import type { Risk } from './warning.ts';
 
 // biome-ignore lint/performance/noBarrelFile: the names belong to these types, which are derived from them
-export { checkIds, verdictStepIds } from './schema/names.ts';
-
-export type CheckId = (typeof checkIds)[number];
+export { type CheckId, checkIds } from './checks.ts';
+export { verdictStepIds } from './schema/names.ts';
 
 /**
  * Something worse than unavailability, which no claim excuses: two owners or two values for a key,

@@ -26,17 +26,19 @@ export function failoverTrials(
   const of = (id: string) => findings.filter(({ faultId }) => faultId === id);
   const landed = run.faults.filter(({ id }) => has(of(id), 'fault-landed', 'pass'));
   const deciding = findings.filter(({ expectedRed }) => expectedRed !== true);
-  const whole = deciding.filter(({ faultId }) => faultId === undefined);
+  const ofRun = deciding.filter(({ faultId }) => faultId === undefined);
   const own = ({ id }: IndexedFault) =>
     deciding.filter(
       ({ faultId }) => faultId !== undefined && areTogether(run.plan.faults, faultId, id),
     );
-  const blamed = blame(run, workload, whole);
-  const red = landed.filter((fault) => blamed.faults.has(fault.id) || own(fault).some(isRed));
-  const good = whole.some(isUndecided)
+  const blamed = blame(run, workload, ofRun);
+  const failed = landed.filter(
+    (fault) => blamed.faults.has(fault.id) || own(fault).some(isFailure),
+  );
+  const passed = ofRun.some(isInconclusive)
     ? []
-    : landed.filter((fault) => !red.includes(fault) && !own(fault).some(isUndecided));
-  const reds = Math.min(landed.length, red.length + (blamed.nobody ? 1 : 0));
+    : landed.filter((fault) => !failed.includes(fault) && !own(fault).some(isInconclusive));
+  const failedCount = Math.min(landed.length, failed.length + (blamed.hasUnattributed ? 1 : 0));
   const lossy = faultsOf(run, workload.lost);
   const counted = workload.knowsAllLosses(findings);
   const lossyCount = landed.filter(({ id }) => lossy.has(id)).length;
@@ -48,7 +50,7 @@ export function failoverTrials(
   );
   return {
     failovers: landed.length,
-    red: { count: reds, of: Math.max(reds, red.length + good.length) },
+    red: { count: failedCount, of: Math.max(failedCount, failed.length + passed.length) },
     lossy: { count: lossyCount, of: counted ? landed.length : lossyCount },
     outagesMs,
     ...(gapsMs.some((ms, at) => ms !== outagesMs[at]) && { survivingGapsMs: gapsMs }),
@@ -56,8 +58,8 @@ export function failoverTrials(
   };
 }
 
-const isRed = ({ verdict }: Finding) => verdict === 'fail';
-const isUndecided = ({ verdict }: Finding) => verdict === 'inconclusive';
+const isFailure = ({ verdict }: Finding) => verdict === 'fail';
+const isInconclusive = ({ verdict }: Finding) => verdict === 'inconclusive';
 
 function has(
   findings: readonly Finding[],
@@ -68,18 +70,20 @@ function has(
 }
 
 /**
- * The faults during which the failures of the whole run happened; `nobody` is set when one of them
+ * The faults during which the failures of the whole run happened; `hasUnattributed` is set when one of them
  * shows no time.
  */
 function blame(
   run: RunIndex,
   workload: Attribution,
-  whole: readonly Finding[],
-): { readonly faults: ReadonlySet<string>; readonly nobody: boolean } {
-  const shown = whole.filter(isRed).map((finding) => faultsOf(run, workload.witnesses(finding.id)));
+  ofRun: readonly Finding[],
+): { readonly faults: ReadonlySet<string>; readonly hasUnattributed: boolean } {
+  const shown = ofRun
+    .filter(isFailure)
+    .map((finding) => faultsOf(run, workload.witnesses(finding.id)));
   return {
     faults: new Set(shown.flatMap((ids) => [...ids])),
-    nobody: shown.some((ids) => ids.size === 0),
+    hasUnattributed: shown.some((ids) => ids.size === 0),
   };
 }
 

@@ -43,7 +43,7 @@ export function dataKeptFinding(run: RunIndex): Finding {
     .sort((a, b) => Number(a.value === null) - Number(b.value === null));
   if (lost.length > 0) {
     const storage = storageOf(run);
-    const graves = lost.map(({ key, value }) => (value === null ? storage.ofKey(key) : 'sure'));
+    const severities = lost.map(({ key, value }) => (value === null ? storage.ofKey(key) : 'sure'));
     const symptoms = lost.flatMap(({ key, value, owner }): Symptom[] => {
       if (value !== null) return [];
       const node = nodeOf(owner);
@@ -54,7 +54,7 @@ export function dataKeptFinding(run: RunIndex): Finding {
     return {
       ...result('fail', readText(lost[0]), lost.map(readText)),
       symptoms,
-      ...mostSevere(graves),
+      ...mostSevere(severities),
     };
   }
   const unread = keys.filter((key) => !answered.some((read) => read.key === key));

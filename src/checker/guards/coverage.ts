@@ -29,24 +29,24 @@ export const noCoverage =
  * How long after one poll the next may end, µs. A poll may take 2 s before the server counts as
  * unreachable, and the next begins 0.1 s later; the rest allows for a busy machine.
  */
-const lookPatienceUs = 2_500_000;
+const maxPollGapUs = 2_500_000;
 /**
  * Kubernetes is listed five times a second, but an API server on a busy machine may be slow, µs.
  */
-const listPatienceUs = 5_000_000;
+const maxListGapUs = 5_000_000;
 
 /**
  * The periods without proof up to `endUs`; null for evidence of an old version without such lines.
  * The events must be sorted by time.
  */
 export function coverageOf(events: readonly RunEvent[], endUs: number): Coverage | null {
-  const keeps = events.some(
+  const hasProof = events.some(
     (event) =>
       event.kind === 'looks' ||
       event.kind === 'listed' ||
       (event.kind === 'view' && event.turn !== undefined),
   );
-  if (!keeps) return null;
+  if (!hasProof) return null;
   return {
     servers: unseenServers(events, endUs),
     pods: unlisted(events, endUs),
@@ -98,32 +98,31 @@ function unseenServers(
   for (const event of events) {
     if (event.kind === 'view' && !sightings.has(event.view.uid)) sightings.set(event.view.uid, []);
   }
-  const left = leavings(events);
+  const terminated = terminationTimes(events);
   return new Map(
     [...sightings].map(([uid, of]) => {
-      const leftUs = Math.min(left.get(podUidOf(uid)) ?? endUs, endUs);
-      return [uid, betweenSightings(sorted(of), leftUs, endUs)] as const;
+      const requiredUntilUs = Math.min(terminated.get(podUidOf(uid)) ?? endUs, endUs);
+      return [uid, betweenSightings(sorted(of), requiredUntilUs, endUs)] as const;
     }),
   );
 }
 
 /** When each pod began to terminate or was gone, by uid. From then on it need not be polled. */
-function leavings(events: readonly RunEvent[]): ReadonlyMap<string, number> {
-  const left = new Map<string, number>();
+function terminationTimes(events: readonly RunEvent[]): ReadonlyMap<string, number> {
+  const times = new Map<string, number>();
   for (const event of events) {
-    if (event.kind === 'pod-gone') left.set(event.uid, left.get(event.uid) ?? event.atUs);
+    if (event.kind === 'pod-gone') times.set(event.uid, times.get(event.uid) ?? event.atUs);
     if (event.kind !== 'pod') continue;
     const { uid } = event.pod;
-    if (isLasting(event.pod)) left.delete(uid);
-    else if (!left.has(uid)) left.set(uid, event.atUs);
+    if (isLasting(event.pod)) times.delete(uid);
+    else if (!times.has(uid)) times.set(uid, event.atUs);
   }
-  return left;
+  return times;
 }
 
-/** `leftUs` is the time until which polls are required. */
 function betweenSightings(
   sightings: readonly Sighting[],
-  leftUs: number,
+  requiredUntilUs: number,
   endUs: number,
 ): readonly Span[] {
   const [first] = sightings;
@@ -132,12 +131,13 @@ function betweenSightings(
   let last = first;
   for (const next of sightings) {
     const missing = next.turn > last.turn + 1;
-    if (missing || next.atUs - last.atUs > lookPatienceUs) {
+    if (missing || next.atUs - last.atUs > maxPollGapUs) {
       spans.push({ fromUs: last.atUs, toUs: next.atUs });
     }
     last = next;
   }
-  if (leftUs - last.atUs > lookPatienceUs) spans.push({ fromUs: last.atUs, toUs: endUs + 1 });
+  if (requiredUntilUs - last.atUs > maxPollGapUs)
+    spans.push({ fromUs: last.atUs, toUs: endUs + 1 });
   return spans;
 }
 
@@ -159,21 +159,21 @@ function unlisted(events: readonly RunEvent[], endUs: number): readonly Span[] {
     } else if (event.kind === 'pod-gone') {
       turns.delete(event.uid);
     } else if (event.kind === 'listed') {
-      const asTold =
+      const matchesEvents =
         event.pods.length === turns.size &&
         event.pods.every(({ uid, turn }) => turns.get(uid) === turn);
-      if (!asTold) {
+      if (!matchesEvents) {
         missing = true;
         continue;
       }
-      if (missing || event.atUs - provenUs > listPatienceUs) {
+      if (missing || event.atUs - provenUs > maxListGapUs) {
         spans.push({ fromUs: provenUs, toUs: event.atUs });
       }
       provenUs = event.atUs;
       missing = false;
     }
   }
-  if (missing || endUs - provenUs > listPatienceUs) {
+  if (missing || endUs - provenUs > maxListGapUs) {
     spans.push({ fromUs: provenUs, toUs: endUs + 1 });
   }
   return spans;
@@ -181,9 +181,9 @@ function unlisted(events: readonly RunEvent[], endUs: number): readonly Span[] {
 
 function unobserved(events: readonly RunEvent[], endUs: number): readonly Span[] {
   const spans: Span[] = [];
-  const deserted = desertedTimes(events, endUs);
+  const withoutServers = periodsWithoutServers(events, endUs);
   const watchedUs = (fromUs: number, toUs: number) =>
-    spansWithin(deserted, fromUs, toUs).reduce(
+    spansWithin(withoutServers, fromUs, toUs).reduce(
       (us, span) => us - Math.min(span.toUs, toUs) + Math.max(span.fromUs, fromUs),
       toUs - fromUs,
     );
@@ -194,15 +194,15 @@ function unobserved(events: readonly RunEvent[], endUs: number): readonly Span[]
     atOnce = Math.max(atOnce, event.looks.length);
     // A poll of a server that is gone takes 2 s. If there is only one server left, the next poll
     // may therefore come twice as late.
-    const patienceUs = atOnce === 1 ? 2 * lookPatienceUs : lookPatienceUs;
+    const maxGapUs = atOnce === 1 ? 2 * maxPollGapUs : maxPollGapUs;
     const newestUs = event.atUs - Math.min(...event.looks.map(({ agoUs }) => agoUs));
-    if (lastUs !== null && watchedUs(lastUs, newestUs) > patienceUs) {
+    if (lastUs !== null && watchedUs(lastUs, newestUs) > maxGapUs) {
       spans.push({ fromUs: lastUs, toUs: newestUs });
     }
     lastUs = Math.max(lastUs ?? newestUs, newestUs);
   }
   const sinceUs = lastUs ?? 0;
-  if (watchedUs(sinceUs, endUs) > lookPatienceUs) {
+  if (watchedUs(sinceUs, endUs) > maxPollGapUs) {
     spans.push({ fromUs: sinceUs, toUs: endUs + 1 });
   }
   return spans;
@@ -212,28 +212,28 @@ function unobserved(events: readonly RunEvent[], endUs: number): readonly Span[]
  * The times in which there was no server to poll: all Redis pods were terminating or gone, and no
  * new one was ready or seen yet.
  */
-function desertedTimes(events: readonly RunEvent[], endUs: number): readonly Span[] {
+function periodsWithoutServers(events: readonly RunEvent[], endUs: number): readonly Span[] {
   const spans: Span[] = [];
   const lasting = new Set<string>();
-  const there = new Set<string>();
+  const pollable = new Set<string>();
   let emptyUs: number | null = null;
   for (const event of events) {
-    const before = there.size;
+    const before = pollable.size;
     if (event.kind === 'pod' && event.part === 'redis') {
       const { uid, ready } = event.pod;
       if (isLasting(event.pod)) lasting.add(uid);
       else lasting.delete(uid);
-      if (!lasting.has(uid)) there.delete(uid);
-      else if (ready) there.add(uid);
+      if (!lasting.has(uid)) pollable.delete(uid);
+      else if (ready) pollable.add(uid);
     } else if (event.kind === 'pod-gone') {
       lasting.delete(event.uid);
-      there.delete(event.uid);
+      pollable.delete(event.uid);
     } else if (event.kind === 'view') {
       const uid = podUidOf(event.view.uid);
-      if (lasting.has(uid)) there.add(uid);
+      if (lasting.has(uid)) pollable.add(uid);
     }
-    if (before > 0 && there.size === 0) emptyUs = event.atUs;
-    if (emptyUs === null || there.size === 0) continue;
+    if (before > 0 && pollable.size === 0) emptyUs = event.atUs;
+    if (emptyUs === null || pollable.size === 0) continue;
     spans.push({ fromUs: emptyUs, toUs: event.atUs });
     emptyUs = null;
   }

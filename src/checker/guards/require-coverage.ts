@@ -1,7 +1,8 @@
 import { traitsOf } from '../../fault/catalogue.ts';
+import { checkTraits, type Observation } from '../../model/checks.ts';
 import { momentText } from '../../model/duration.ts';
 import { changesReplicaCount } from '../../model/event/fault.ts';
-import type { CheckId, Finding } from '../../model/finding.ts';
+import type { Finding } from '../../model/finding.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
 import { unloadedKeys } from '../generators.ts';
@@ -16,46 +17,24 @@ import { spanAt } from './coverage.ts';
  */
 type Missing = (run: RunIndex, fault: IndexedFault | null) => readonly string[];
 
-/** For checks whose pass already proves the observation. */
-const nothing: Missing = () => [];
-const before: Missing = (run, fault) => (fault ? unknownBefore(run, fault) : []);
-
-/** One line for each check, so that a new check has to say what it depends on. */
-const missing: Readonly<Record<CheckId, Missing>> = {
-  'topology-formed': nothing, // judged over every live pod and every slot
-  'fault-landed': (run, fault) => (fault ? unconfirmed(run, fault) : []),
-  'load-sufficient': shardsWithoutLoad,
-  promotion: nothing, // a server reported it
-  'ip-rewrite': (run, fault) =>
+const missing: Readonly<Record<Observation, Missing>> = {
+  nothing: () => [],
+  'fault-targets': (run, fault) => (fault ? unconfirmed(run, fault) : []),
+  'servers-before': (run, fault) => (fault ? unknownBefore(run, fault) : []),
+  addresses: (run, fault) =>
     fault
       ? [
           ...unknownBefore(run, fault),
           ...run.topology.missingEvidence('ip-rewrite', fault, ofKind(run.events, 'snapshot')),
         ]
       : [],
-  'identity-kept': before,
-  'topology-converged': before,
-  'slots-covered': before,
-  'replication-restored': before,
-  'one-owner': unreadKeys,
-  'counter-continuity': uncounted,
-  'no-duplicates': uncounted,
-  linearizable: uncounted,
-  'outage-within-budget': unloaded, // load-sufficient counts the load of each shard
-  'data-kept': unplanted,
-  'auth-enforced': missingRefusals,
-  'single-master': nothing,
-  'sentinels-agree': nothing,
-  'no-ghosts': nothing,
-  'endpoint-follows-master': nothing,
-  'app-consumers-resume': unloaded, // a server showed each one at work
-  'subscribers-resume': unloaded, // judged by the load, like the outage
-  'jobs-processed': unloaded, // each job was seen to be processed
-  'consumers-resume': unloaded, // an unobserved delivery only makes a pause longer
-  metrics: missingMetrics,
-  'upgrade-accepted': nothing, // the API server answered
-  'client-survives': nothing, // each of its parts was asked
-  'expected-failure': nothing, // judged by the other findings
+  load: unloaded,
+  'load-on-each-shard': shardsWithoutLoad,
+  'reads-through-each-pod': unreadKeys,
+  'counter-values': uncounted,
+  canaries: unplanted,
+  refusals: missingRefusals,
+  scrapes: missingMetrics,
 };
 
 /**
@@ -65,7 +44,7 @@ const missing: Readonly<Record<CheckId, Missing>> = {
 export function requireCoverage(run: RunIndex, finding: Finding): Finding {
   if (finding.verdict !== 'pass') return finding;
   const fault = run.faults.find(({ id }) => id === finding.faultId) ?? null;
-  const gaps = missing[finding.id](run, fault);
+  const gaps = missing[checkTraits[finding.id].passNeeds](run, fault);
   const { note: _, ...rest } = finding;
   if (run.eventsIncomplete !== null) {
     return { ...rest, verdict: 'inconclusive', observed: run.eventsIncomplete };

@@ -1,5 +1,6 @@
+import { checkIds } from '../checks.ts';
 import { fix } from './fix.ts';
-import { checkIds, verdictStepIds } from './names.ts';
+import { verdictStepIds } from './names.ts';
 import { closedSet, flag, list, object, oneOf, optional, text } from './nodes.ts';
 
 const standings = ['pass', 'fail', 'inconclusive', 'excused'] as const;

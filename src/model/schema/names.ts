@@ -53,38 +53,6 @@ export const faultNames = [
 
 export const faultClasses = ['one-pod', 'majority', 'shard', 'all'] as const;
 
-/** The checks of docs/checks.md, in the order of the report. */
-export const checkIds = [
-  'topology-formed',
-  'fault-landed',
-  'load-sufficient',
-  'promotion',
-  'ip-rewrite',
-  'identity-kept',
-  'topology-converged',
-  'slots-covered',
-  'replication-restored',
-  'one-owner',
-  'counter-continuity',
-  'no-duplicates',
-  'linearizable',
-  'outage-within-budget',
-  'data-kept',
-  'auth-enforced',
-  'single-master',
-  'sentinels-agree',
-  'no-ghosts',
-  'endpoint-follows-master',
-  'app-consumers-resume',
-  'subscribers-resume',
-  'jobs-processed',
-  'consumers-resume',
-  'metrics',
-  'upgrade-accepted',
-  'client-survives',
-  'expected-failure',
-] as const;
-
 /** The steps that may change what a check returned, in the order in which they apply. */
 export const verdictStepIds = [
   'host-stall',

@@ -1,12 +1,6 @@
+import { checkIds } from '../checks.ts';
 import type { TargetSpec } from '../target.ts';
-import {
-  checkIds,
-  exposables,
-  faultClasses,
-  faultNames,
-  providerNames,
-  topologyNames,
-} from './names.ts';
+import { exposables, faultClasses, faultNames, providerNames, topologyNames } from './names.ts';
 import {
   count,
   dictionary,

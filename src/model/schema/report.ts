@@ -1,9 +1,10 @@
+import { checkIds } from '../checks.ts';
 import { client } from './clients.ts';
 import { statistics, stopModeComparison, trials } from './failovers.ts';
 import { fault, survivingGap } from './fault.ts';
 import { finding, warning } from './finding.ts';
 import { patch } from './fix.ts';
-import { checkIds, providerNames, topologyNames } from './names.ts';
+import { providerNames, topologyNames } from './names.ts';
 import {
   closedSet,
   constant,

@@ -1,7 +1,7 @@
+import { checkIds, checkTraits } from '../../model/checks.ts';
 import type { FaultName, HoldMode } from '../../model/fault.ts';
 import { faultNames } from '../../model/fault.ts';
 import type { CheckId } from '../../model/finding.ts';
-import { checkIds } from '../../model/finding.ts';
 import type { TargetSpec } from '../../model/target.ts';
 import { type Codec, choice, duration, flag, integer, listOf } from './codec.ts';
 import { stepList } from './maps.ts';
@@ -21,9 +21,9 @@ export interface StepValues {
   readonly mustFail?: readonly CheckId[];
 }
 
-/** The checks that can fail in this version. */
+/** The checks that a plan may expect to fail; `expected-failure` judges that expectation. */
 export const checksThatFail = checkIds.filter(
-  (id) => !['expected-failure', 'fault-landed', 'load-sufficient'].includes(id),
+  (id) => checkTraits[id].canFail && id !== 'expected-failure',
 );
 
 /** `faults.steps`; settings that `faults` has too are named as there. */

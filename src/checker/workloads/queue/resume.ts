@@ -157,8 +157,7 @@ function followedToTheEnd(pause: Pause, deliveries: Deliveries): Pause {
 /** The budget of the write outage; null after a fault that leaves no replica to take over. */
 function consumerBudgetMs(run: RunIndex, fault: IndexedFault): number | null {
   const [target] = fault.targets;
-  if (!target || !applies('outage-within-budget', fault.name))
-    return run.plan.assert.outageBudgetMs;
+  if (!target || !applies('consumers-resume', fault.name)) return run.plan.assert.outageBudgetMs;
   return budgetOf(run, fault, momentsOf(run, fault, recoveryOf(run, fault).parts, target));
 }
 

@@ -1,0 +1,362 @@
+import type { faultClasses } from './schema/names.ts';
+
+/** What a pass depends on. checker/guards/require-coverage.ts looks for each in the evidence. */
+export type Observation =
+  | 'nothing' // the pass itself proves the observation
+  | 'fault-targets'
+  | 'servers-before'
+  | 'addresses'
+  | 'load'
+  | 'load-on-each-shard'
+  | 'reads-through-each-pod'
+  | 'counter-values'
+  | 'canaries'
+  | 'refusals'
+  | 'scrapes';
+
+/** How the verdict treats a check. No trait is optional, so that a new check has to decide each. */
+export interface CheckTraits {
+  /** Completes "Passes when …". */
+  readonly passesWhen: string;
+  /** For the manual; null when it applies to every set-up, or to the topologies that list it. */
+  readonly appliesTo: string | null;
+  /** Without it, a pass becomes inconclusive. */
+  readonly passNeeds: Observation;
+  /** False for a guard, which is inconclusive at worst. */
+  readonly canFail: boolean;
+  /**
+   * For a check of the whole run's data, whose failure is attributed to the fault that rolled data
+   * back. `loss` says that data is gone, `consistency` that it is wrong.
+   */
+  readonly aboutData: 'loss' | 'consistency' | null;
+  /**
+   * The classes of fault after which its deadline is not asked for, whatever the plan claims: no
+   * replica can be promoted, so the outage lasts as long as the hold. The check asks `applies`.
+   */
+  readonly suspendedBy: readonly (typeof faultClasses)[number][];
+  /** Whether it fails in a set-up that an earlier fault left broken, whatever is broken. */
+  readonly followsDamage: boolean;
+  /** Whether its failure decides nothing after a fault that the plan does not claim to survive. */
+  readonly excusedByClaims: boolean;
+  /** Whether its failure decides nothing once the checks of `--must-fail` have failed. */
+  readonly excusedByPlan: boolean;
+}
+
+const entries = {
+  'topology-formed': {
+    passesWhen: 'the set-up starts, forms and replicates before any fault',
+    appliesTo: null,
+    passNeeds: 'nothing', // judged over every live pod and every slot
+    canFail: true,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: false,
+    excusedByPlan: false,
+  },
+  'fault-landed': {
+    passesWhen: 'the fault hit its intended target',
+    appliesTo: null,
+    passNeeds: 'fault-targets',
+    canFail: false,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: false,
+    excusedByPlan: false,
+  },
+  'load-sufficient': {
+    passesWhen: 'there was enough load and observation to judge',
+    appliesTo: null,
+    passNeeds: 'load-on-each-shard',
+    canFail: false,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: false,
+    excusedByPlan: true,
+  },
+  promotion: {
+    passesWhen: 'a replica took over while the master was held down',
+    appliesTo: 'set-ups with automatic failover',
+    passNeeds: 'nothing', // a server reported it
+    canFail: true,
+    aboutData: null,
+    suspendedBy: ['majority', 'shard', 'all'],
+    followsDamage: true,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'ip-rewrite': {
+    passesWhen: 'servers and clients get current pod addresses',
+    appliesTo: null,
+    passNeeds: 'addresses',
+    canFail: true,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'identity-kept': {
+    passesWhen: 'the node ids are unchanged',
+    appliesTo: null,
+    passNeeds: 'servers-before',
+    canFail: true,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'topology-converged': {
+    passesWhen: 'all servers agree and stay stable',
+    appliesTo: null,
+    passNeeds: 'servers-before',
+    canFail: true,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'slots-covered': {
+    passesWhen: 'each of the 16,384 slots has one master',
+    appliesTo: null,
+    passNeeds: 'servers-before',
+    canFail: true,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'replication-restored': {
+    passesWhen: 'as many replicas are in sync as before',
+    appliesTo: null,
+    passNeeds: 'servers-before',
+    canFail: true,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'one-owner': {
+    passesWhen: 'each key has one owner and one value',
+    appliesTo: null,
+    passNeeds: 'reads-through-each-pod',
+    canFail: true,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: true,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'counter-continuity': {
+    passesWhen: 'no acknowledged write is lost outside a loss window',
+    appliesTo: 'without a queue workload',
+    passNeeds: 'counter-values',
+    canFail: true,
+    aboutData: 'loss',
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'no-duplicates': {
+    passesWhen: 'no write was applied twice',
+    appliesTo: 'without a queue workload',
+    passNeeds: 'counter-values',
+    canFail: true,
+    aboutData: 'consistency',
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  linearizable: {
+    passesWhen: 'each key behaves like one counter',
+    appliesTo: 'without a queue workload',
+    passNeeds: 'counter-values',
+    canFail: true,
+    aboutData: 'consistency',
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'outage-within-budget': {
+    passesWhen: 'the write outage fits its budget',
+    appliesTo: null,
+    passNeeds: 'load', // load-sufficient counts the load of each shard
+    canFail: true,
+    aboutData: null,
+    suspendedBy: ['majority', 'all'],
+    followsDamage: true,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'data-kept': {
+    passesWhen: 'untouched keys survive',
+    appliesTo: null,
+    passNeeds: 'canaries',
+    canFail: true,
+    aboutData: 'loss',
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'auth-enforced': {
+    passesWhen: 'unauthenticated clients are refused',
+    appliesTo: 'set-ups with a password or TLS',
+    passNeeds: 'refusals',
+    canFail: true,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: false,
+    excusedByPlan: false,
+  },
+  'single-master': {
+    passesWhen: 'there are as many masters as before',
+    appliesTo: null,
+    passNeeds: 'nothing',
+    canFail: true,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'sentinels-agree': {
+    passesWhen: 'every Sentinel names the same master',
+    appliesTo: null,
+    passNeeds: 'nothing',
+    canFail: true,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'no-ghosts': {
+    passesWhen: 'no Sentinel has stale or duplicate entries',
+    appliesTo: null,
+    passNeeds: 'nothing',
+    canFail: true,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'endpoint-follows-master': {
+    passesWhen: "the master's Service leads only to the current master",
+    appliesTo: null,
+    passNeeds: 'nothing',
+    canFail: true,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'app-consumers-resume': {
+    passesWhen: "the app's consumer groups and subscribers work again",
+    appliesTo: 'your own set-up, if it has any',
+    passNeeds: 'load', // a server showed each one at work
+    canFail: true,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'subscribers-resume': {
+    passesWhen: 'subscribers hear again within the budget',
+    appliesTo: 'with `--workload pubsub`',
+    passNeeds: 'load', // judged by the load, like the outage
+    canFail: true,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'jobs-processed': {
+    passesWhen: 'every acknowledged job is kept and processed, or lost within a loss window',
+    appliesTo: 'with `--workload queue` or `bullmq`',
+    passNeeds: 'load', // each job was seen to be processed
+    canFail: true,
+    aboutData: 'loss',
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'consumers-resume': {
+    passesWhen: 'jobs are processed again within the budget',
+    appliesTo: 'with `--workload queue` or `bullmq`',
+    passNeeds: 'load', // an unobserved delivery only makes a pause longer
+    canFail: true,
+    aboutData: null,
+    suspendedBy: ['majority', 'all'],
+    followsDamage: true,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  metrics: {
+    passesWhen: 'the exporter agrees with its server',
+    appliesTo: 'servers with an exporter sidecar',
+    passNeeds: 'scrapes',
+    canFail: true,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+  'upgrade-accepted': {
+    passesWhen:
+      'the API server accepts the new set-up, every server its password, and its Services still reach Redis',
+    appliesTo: 'with the fault `upgrade`',
+    passNeeds: 'nothing', // the API server answered
+    canFail: true,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: false,
+    excusedByPlan: true,
+  },
+  'client-survives': {
+    passesWhen: 'a client library resumes in time and applies each write once',
+    appliesTo: 'with `--client`',
+    passNeeds: 'nothing', // each of its parts was asked
+    canFail: true,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: false, // it applies the claims itself, to each fault
+    excusedByPlan: true,
+  },
+  'expected-failure': {
+    passesWhen: 'the named checks failed',
+    appliesTo: 'with `--must-fail`',
+    passNeeds: 'nothing', // judged by the other findings
+    canFail: true,
+    aboutData: null,
+    suspendedBy: [],
+    followsDamage: false,
+    excusedByClaims: true,
+    excusedByPlan: true,
+  },
+} satisfies Record<string, CheckTraits>;
+
+export type CheckId = keyof typeof entries;
+
+export const checkTraits: Readonly<Record<CheckId, CheckTraits>> = entries;
+
+/** The checks of docs/checks.md, in the order of the report. */
+export const checkIds = Object.keys(entries) as readonly CheckId[];
