@@ -185,6 +185,7 @@ function failureText(
     ...(failed('outage-within-budget') ? [away] : []),
     ...(lost && failed('counter-continuity') ? [`lost ${writes(lost)}`] : []),
     ...(failed('consumers-resume') ? ['stopped consuming beyond the budget'] : []),
+    ...(failed('subscribers-resume') ? ['stopped receiving messages beyond the budget'] : []),
     ...(failed('jobs-processed') ? [jobs] : []),
     ...(duplicates ? [`applied ${writes(duplicates)} twice`] : []),
   ];

@@ -3,6 +3,7 @@ import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { ClientEvidence } from '../../../../src/checker/run-index.ts';
 import { clientLibraries, tunedOptions } from '../../../../src/model/client/catalogue.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
+import { notHeard } from '../../../../src/model/operation.ts';
 import { check, failedChecks, judge } from '../judging.ts';
 import { type ScriptOptions, scriptRun } from '../script.ts';
 import { idOf } from '../script-plan.ts';
@@ -50,6 +51,14 @@ describe('fails a client', () => {
     const { result } = run({ backMs: never });
     expect(result).toMatchObject({ verdict: 'fail', recovered: false });
     expect(result.reason).toContain('had not recovered after');
+  });
+
+  test('whose subscriber hears nothing after the failover', () => {
+    const { evaluation } = run(
+      { backMs: never, error: notHeard },
+      { plan: (plan) => ({ ...plan, load: { ...plan.load, workload: 'pubsub' } }) },
+    );
+    expect(check(evaluation, 'client-survives').why).toContain('stopped receiving messages');
   });
 
   test('that only a restart brought back', () => {

@@ -21,3 +21,27 @@ describe('where the set-up never recovers', () => {
     expect(withEarlierDamage([damage('f1'), other], faults)[1]).toEqual(other);
   });
 });
+
+describe.each([
+  'outage-within-budget',
+  'consumers-resume',
+  'subscribers-resume',
+  'app-consumers-resume',
+] as const)('a failure of %s in a second fault', (id) => {
+  const findings = [
+    finding('replication-restored', { faultId: 'f1', expectedRed: true }),
+    finding(id, { faultId: 'f2' }),
+  ];
+  const verdictAfter = (recoveredUs: number | null) =>
+    withEarlierDamage(findings, [
+      { fault: { id: 'f1' }, recovery: { recoveredUs } },
+      { fault: { id: 'f2' }, recovery: { recoveredUs: 90e6 } },
+    ])[1]?.verdict;
+
+  test('is inconclusive when the set-up had not recovered from the first', () => {
+    expect(verdictAfter(null)).toBe('inconclusive');
+  });
+  test('stands when it had recovered', () => {
+    expect(verdictAfter(40e6)).toBe('fail');
+  });
+});
