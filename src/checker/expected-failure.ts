@@ -30,7 +30,7 @@ export function withExpectedFailure(
   const isAbout = ({ check, faultId: wantedId }: Wanted, { id, faultId: about }: Finding) => {
     if (id !== check) return false;
     if (wantedId === null) return true;
-    const isLoss = checkTraits[id].aboutData === 'loss';
+    const isLoss = checkTraits[id].aboutData === 'missing';
     const suspects = isLoss && lossyFaultIds.length > 0 ? lossyFaultIds : injected;
     const faults = about === undefined ? suspects : [about];
     return faults.some((one) => areTogether(plan.faults, one, wantedId));

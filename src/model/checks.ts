@@ -26,9 +26,9 @@ export interface CheckTraits {
   readonly canFail: boolean;
   /**
    * For a check of the whole run's data, whose failure is attributed to the fault that rolled data
-   * back. `loss` says that data is gone, `consistency` that it is wrong.
+   * back: whether it fails for data that is missing, or for data that is wrong.
    */
-  readonly aboutData: 'loss' | 'consistency' | null;
+  readonly aboutData: 'missing' | 'wrong' | null;
   /**
    * The classes of fault after which its deadline is not asked for, whatever the plan claims: no
    * replica can be promoted, so the outage lasts as long as the hold. The check asks `applies`.
@@ -158,7 +158,7 @@ const entries = {
     appliesTo: 'without a queue workload',
     passNeeds: 'counter-values',
     canFail: true,
-    aboutData: 'loss',
+    aboutData: 'missing',
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -169,7 +169,7 @@ const entries = {
     appliesTo: 'without a queue workload',
     passNeeds: 'counter-values',
     canFail: true,
-    aboutData: 'consistency',
+    aboutData: 'wrong',
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -180,7 +180,7 @@ const entries = {
     appliesTo: 'without a queue workload',
     passNeeds: 'counter-values',
     canFail: true,
-    aboutData: 'consistency',
+    aboutData: 'wrong',
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -202,7 +202,7 @@ const entries = {
     appliesTo: null,
     passNeeds: 'canaries',
     canFail: true,
-    aboutData: 'loss',
+    aboutData: 'missing',
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -290,7 +290,7 @@ const entries = {
     appliesTo: 'with `--workload queue` or `bullmq`',
     passNeeds: 'load', // each job was seen to be processed
     canFail: true,
-    aboutData: 'loss',
+    aboutData: 'missing',
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
