@@ -1,6 +1,7 @@
 import type { ClientLibraryEvents } from './event/client.ts';
 import type { CounterEvent } from './event/counter.ts';
 import type { DataEvent } from './event/data.ts';
+import type { DiagnosticEvent } from './event/diagnostics.ts';
 import type { AroundFaultEvent } from './event/fault.ts';
 import type { HarnessEvent } from './event/harness.ts';
 import type { KubeEvent } from './event/kube.ts';
@@ -35,4 +36,5 @@ export type EventBody =
   | ClientLibraryEvents
   | DeliveriesEvent
   | DataEvent
+  | DiagnosticEvent
   | HarnessEvent;

@@ -165,7 +165,7 @@ async function failover(
   if (number === 1) await awaitSteadyPods(context); // a probe may have had a server killed meanwhile
   const numbers = [number, ...overlapping(context.plan.faults, number)];
   const awaitConsumers = await watchConsumers(context, faultId);
-  using _logs = await keepLogsBeforeFault(context, faultId);
+  using logs = await keepLogsBeforeFault(context, faultId);
   await record('before', numbers);
   using _transfers = watchTransfers(context);
   const { faults, refused } = await followFault(context, { keys, load, expectation }, number);
@@ -195,6 +195,7 @@ async function failover(
     await clients.afterFault({ injectedUs, healedUs });
   }
   await record('after', numbers.slice(0, faults.length));
+  await logs.recordTrouble(recovered);
   await verify(faultId, recovered);
   if (refused) throw refused;
 }

@@ -22,6 +22,8 @@ export interface ServerProfileEvent {
   readonly rejectedUsers: readonly string[];
   /** Commands that it rejected with OOM since its start. */
   readonly oomErrors: number;
+  /** INFO errorstats by error prefix. Left out when it has none, and by old versions. */
+  readonly errorCounts?: Readonly<Record<string, number>>;
   readonly memory: ServerMemory;
   /** Null when the pod could not be read. */
   readonly container: ContainerLimits | null;

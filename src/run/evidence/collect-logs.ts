@@ -1,6 +1,14 @@
 import { describeError } from '../../model/errors.ts';
 import { type PodState, restartedContainer } from '../../model/pod.ts';
 import type { PlacedPod, RunContext } from '../context.ts';
+import {
+  type ContainerLog,
+  type ExcerptContext,
+  exitExcerpts,
+  kubeWarnings,
+  syncExcerpts,
+  troubledPods,
+} from './log-excerpts.ts';
 
 /** A cancelled job is killed 10 s after its SIGINT, and must still clean up and write its report. */
 export const afterInterruptionMs = 2000;
@@ -8,22 +16,16 @@ export const afterInterruptionMs = 2000;
 export const beforeFaultMs = 5000;
 
 export interface LogContext extends Pick<RunContext, 'redact' | 'signal' | 'unwatchedPods'> {
-  readonly provider: Pick<RunContext['provider'], 'logs'>;
-  readonly recorder: Pick<RunContext['recorder'], 'world' | 'record'>;
+  readonly provider: Pick<RunContext['provider'], 'logs' | 'list'>;
+  readonly setup: ExcerptContext['setup'];
+  readonly recorder: Pick<RunContext['recorder'], 'world' | 'record' | 'events'>;
   readonly folder: Pick<RunContext['folder'], 'write'>;
   readonly clock: Pick<RunContext['clock'], 'sleep'>;
 }
 
-/** The log of one instance of a container, not yet redacted, or why it could not be read. */
-type ContainerLog = {
-  readonly pod: PodState;
-  readonly container: string;
-  readonly previous: boolean;
-} & ({ readonly text: string } | { readonly error: unknown });
-
 /**
  * Saves every container's log as logs/POD.CONTAINER.log, also when the run is interrupted.
- * A log that cannot be read is only a note.
+ * Their decisive lines go into the events. A log that cannot be read is only a note.
  * @throws WriteError
  */
 export async function collectLogs(context: LogContext): Promise<void> {
@@ -31,7 +33,22 @@ export async function collectLogs(context: LogContext): Promise<void> {
   const start = () => deadline.start(afterInterruptionMs);
   if (context.signal.aborted) start();
   else context.signal.addEventListener('abort', start, { once: true, signal: deadline.signal });
-  for (const log of await readLogs(context, deadline.signal)) save(context, log, null);
+  const { events } = context.recorder;
+  // The observation has ended, and a later event would make it seem to have a gap.
+  const endUs = events.reduce((latest, { atUs }) => Math.max(latest, atUs), 0);
+  const [logs, warnings] = await readTrouble(context, deadline.signal);
+  for (const log of logs) save(context, log, null);
+  const hasFault = events.some(({ kind }) => kind === 'fault');
+  const syncs = hasFault ? [] : syncExcerpts(context, logs, []);
+  for (const event of [...exitExcerpts(context, logs), ...syncs, ...warnings]) {
+    context.recorder.record(event, endUs);
+  }
+}
+
+/** The logs around one fault. */
+export interface FaultLogs extends Disposable {
+  /** Records what the logs and Kubernetes say now, unless all has gone well. */
+  recordTrouble(recovered: boolean): Promise<void>;
 }
 
 /**
@@ -43,18 +60,35 @@ export async function collectLogs(context: LogContext): Promise<void> {
 export async function keepLogsBeforeFault(
   context: LogContext,
   faultId: string,
-): Promise<Disposable> {
-  using deadline = openDeadline(context);
-  deadline.start(beforeFaultMs);
-  const logs = await readLogs(context, AbortSignal.any([context.signal, deadline.signal]));
-  context.signal.throwIfAborted();
+): Promise<FaultLogs> {
+  const { recorder } = context;
+  const [logs, warnings] = await readUnderLoad(context);
+  for (const event of [...exitExcerpts(context, logs), ...warnings]) recorder.record(event);
   return {
+    async recordTrouble(recovered) {
+      if (recovered && troubledPods(recorder.world).length === 0) return;
+      const [now, warned] = await readUnderLoad(context);
+      const excerpts = [...exitExcerpts(context, now), ...syncExcerpts(context, now, logs)];
+      for (const event of [...excerpts, ...warned]) recorder.record(event);
+    },
     [Symbol.dispose]() {
       for (const log of logs) {
         if (context.signal.aborted || isReplaced(context, log.pod)) save(context, log, faultId);
       }
     },
   };
+}
+
+async function readUnderLoad(context: LogContext) {
+  using deadline = openDeadline(context);
+  deadline.start(beforeFaultMs);
+  const read = await readTrouble(context, AbortSignal.any([context.signal, deadline.signal]));
+  context.signal.throwIfAborted();
+  return read;
+}
+
+function readTrouble(context: LogContext, signal: AbortSignal) {
+  return Promise.all([readLogs(context, signal), kubeWarnings(context, signal)]);
 }
 
 function isReplaced({ recorder }: LogContext, before: PodState): boolean {

@@ -23,6 +23,8 @@ const patterns: readonly RegExp[] = [
     String.raw`(\b(?:requirepass|masterauth|primaryauth|sentinel-pass|tls-key-file-pass|tls-client-key-file-pass)\b["']?(?:[ \t]*[:=,][ \t]*|[ \t]+))${prose}${notReference}${value}`,
     'gi',
   ),
+  // Redis quotes the line that it refuses, which may be a misspelling of one of those.
+  /(>>> '(?:req\w*|\w*(?:pas|auth)\w*)[ \t]+)(?!"?\*{3})(.+)(?=')/gi,
   // `sentinel auth-pass NAME VALUE`
   new RegExp(
     String.raw`(\bauth-pass["']?[ \t,]+["']?[\w.-]+["']?[ \t,]+)${notReference}${value}`,

@@ -39,6 +39,7 @@ export async function readProfile(
   const info = parseInfo(String(infoReply.reply));
   const fields = new Map([...info.values()].flatMap((section) => [...section]));
   const { runId, version } = serverInfo(info);
+  const errorCounts = errorCountsOf(fields);
   return {
     runId,
     version,
@@ -47,12 +48,23 @@ export async function readProfile(
     modules: namesIn(modules, 'name'),
     functionLibraries: namesIn(libraries, 'library_name'),
     rejectedUsers: namesIn(aclLog, 'username') ?? [],
-    oomErrors: Number(/count=(\d+)/.exec(fields.get('errorstat_OOM') ?? '')?.[1] ?? 0),
+    oomErrors: errorCounts.OOM ?? 0,
+    ...(Object.keys(errorCounts).length > 0 && { errorCounts }),
     memory: memoryOf(fields),
   };
 }
 
 type InfoFields = ReadonlyMap<string, string>;
+
+/** A script may reply with any text as its error, even data, so only names in capitals are kept. */
+function errorCountsOf(info: InfoFields): Readonly<Record<string, number>> {
+  return Object.fromEntries(
+    [...info].flatMap(([field, value]) => {
+      const name = /^errorstat_([A-Z][A-Z_-]{1,31})$/.exec(field)?.[1];
+      return name === undefined ? [] : [[name, Number(/count=(\d+)/.exec(value)?.[1] ?? 0)]];
+    }),
+  );
+}
 
 /** Where CONFIG is renamed or denied, INFO still tells some settings. */
 function settingsOf(configs: readonly AskReply[], info: InfoFields): ServerAnswers['settings'] {

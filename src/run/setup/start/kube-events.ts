@@ -7,6 +7,9 @@ import type { RunContext } from '../../context.ts';
 export interface KubeEvent {
   /** The uid of the object that it is about. */
   readonly uid: string;
+  readonly kind: string;
+  readonly name: string;
+  readonly isWarning: boolean;
   /** `spec.containers{NAME}`; empty when it is about the whole object. */
   readonly fieldPath: string;
   readonly reason: string;
@@ -18,7 +21,10 @@ export interface KubeEvent {
 export async function listEvents({
   provider,
   signal,
-}: Pick<RunContext, 'provider' | 'signal'>): Promise<readonly KubeEvent[] | null> {
+}: {
+  readonly provider: Pick<RunContext['provider'], 'list'>;
+  readonly signal: AbortSignal;
+}): Promise<readonly KubeEvent[] | null> {
   const found = await provider.list('Event', null, signal).catch(() => null);
   signal.throwIfAborted();
   const time = (event: KubeObject) => asText(event.lastTimestamp) ?? '';
@@ -29,6 +35,9 @@ function kubeEvent(event: KubeObject): KubeEvent {
   const about = asMap(event.involvedObject);
   return {
     uid: asText(about.uid) ?? '',
+    kind: asText(about.kind) ?? '',
+    name: asText(about.name) ?? '',
+    isWarning: event.type === 'Warning',
     fieldPath: asText(about.fieldPath) ?? '',
     reason: asText(event.reason) ?? '',
     message: asText(event.message) ?? '',

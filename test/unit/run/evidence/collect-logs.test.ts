@@ -62,13 +62,16 @@ function cluster(...pods: PodState[]) {
         files[name] = String(content);
       },
     },
+    setup: { objects: [], selector: null, redisPorts: new Map() },
     recorder: {
       record,
+      events: [],
       get world() {
         return world;
       },
     },
     provider: {
+      list: async () => [],
       async logs(name, _container, { previous }, signal) {
         signal.throwIfAborted();
         if (name === 'forbidden') throw new Error('403');

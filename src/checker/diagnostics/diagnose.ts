@@ -1,0 +1,31 @@
+import type { Diagnosis } from '../../model/diagnosis.ts';
+import type { RunEvent } from '../../model/event.ts';
+import type { WorldState } from '../../topology/state.ts';
+import { during, type IndexedFault, type RunIndex, worldAt } from '../run-index.ts';
+import { blockedStarts, containerExits } from './pods.ts';
+import { countedErrors, failedSyncs, foreignAddresses } from './servers.ts';
+
+const known = new WeakMap<IndexedFault | RunIndex, Diagnosis>();
+
+/** What Redis and Kubernetes said after a fault, or with null during the start. */
+export function diagnose(run: RunIndex, fault: IndexedFault | null): Diagnosis {
+  const diagnosis = known.get(fault ?? run) ?? diagnosisOf(run, fault);
+  known.set(fault ?? run, diagnosis);
+  return diagnosis;
+}
+
+function diagnosisOf(run: RunIndex, fault: IndexedFault | null): Diagnosis {
+  const world: WorldState = fault?.after ?? run.faults[0]?.before ?? worldAt(run.events, run.endUs);
+  const spanEndUs = fault?.endUs ?? run.faults[0]?.beginUs ?? run.endUs;
+  // The last logs may be read after the run has stopped observing.
+  const endUs = spanEndUs < run.endUs ? spanEndUs : Number.POSITIVE_INFINITY;
+  const events: readonly RunEvent[] = during(run.events, { beginUs: fault?.beginUs ?? 0, endUs });
+  const period = { fault, world, events, isExisting: run.plan.setup.existing === true };
+  return {
+    exits: containerExits(period),
+    blocked: blockedStarts(period),
+    syncs: failedSyncs(world, events),
+    errors: fault ? countedErrors(run.events, fault) : [],
+    addresses: foreignAddresses(world),
+  };
+}

@@ -1,0 +1,99 @@
+/** Chooses the few lines of a log that say why a container ended or a sync failed. */
+
+const maxLineChars = 400;
+const maxTailLines = 5;
+const maxEarlierLines = 3;
+const maxSyncLines = 4;
+
+/** `1:M 27 Dec 2026 00:54:35.367 # text`, where `#` is the level of warnings and errors. */
+const redisLine = /^\d+:[A-Z] \d+ \w{3} (?:\d{4} )?[\d:.]+ ([-.*#]) (.*)$/;
+/** What Redis logs as a warning at every start, before 7.2 or on any untuned host. */
+const startUpText =
+  /^(?:oO0Oo|(?:Redis|Valkey) version=|Configuration loaded|Server initialized|Sentinel ID is|\+monitor |Warning: no config file|WARNING:? (?:Memory overcommit|overcommit_memory|The TCP backlog|you have Transparent|Your system is configured|supervised))/;
+const errorText =
+  /error|exception|fatal|panic|\balert\b|\bemerg\b|fail|unable|can't|cannot|could not|couldn't|denied|refused|invalid|no such|not found|timeout|timed out/i;
+/** These blocks begin with the reason, which a long report or a script's output may follow. */
+const blockStart = /\*\*\* FATAL CONFIG FILE ERROR|=== \w+ BUG REPORT START/;
+const blockLines = 4;
+
+/** The lines that tell why a container ended or does not get ready, the oldest first. */
+export function exitLines(log: string): readonly string[] {
+  const lines = linesOf(log);
+  const blockAt = lines.findLastIndex((line) => blockStart.test(line));
+  if (blockAt >= 0) return shortened(lines.slice(blockAt, blockAt + blockLines));
+  const lastRoutineAt = lines.findLastIndex(isRoutine);
+  const last = lines.slice(lastRoutineAt + 1);
+  // A server that was killed has only routine lines, of which the last show what it was doing.
+  const tail = last.length > 0 ? distinct(last).slice(-maxTailLines) : lines.slice(-2);
+  const inTail = new Set(tail.map(gistOf));
+  const errors = lines.filter(
+    (line) => !isRoutine(line) && errorText.test(line) && !inTail.has(gistOf(line)),
+  );
+  return shortened([...distinct(errors).slice(-maxEarlierLines), ...tail]);
+}
+
+const syncText =
+  /sync|replica|slave|master|primary|rdb|bgsave|background|fork|handshake|accepting/i;
+/** Failures that have none of the usual words (replication.c, networking.c). */
+const syncFailureText =
+  /output buffer limits|timedout|unexpected reply|does not understand|aborted|terminated by signal|bad protocol|wrong signature|connection with (?:replica|slave) .* lost|-(?:NOAUTH|WRONGPASS|NOPERM|DENIED)/i;
+/** An election or a failure report is no part of a sync. */
+const electionText = /failover|election|FAIL (?:message|state)|as failing/i;
+
+/** The lines in which a master or a replica says why a sync failed, the oldest first. */
+export function syncLines(log: string): readonly string[] {
+  const failures = linesOf(log).filter(
+    (line) =>
+      !electionText.test(line) &&
+      !startUpText.test(withoutPrefix(line)) &&
+      (syncFailureText.test(line) || (syncText.test(line) && errorText.test(line))),
+  );
+  return shortened(distinct(failures).slice(-maxSyncLines));
+}
+
+/** A line of Redis without its process id, time and level; any other line as it is. */
+export function withoutPrefix(line: string): string {
+  return redisLine.exec(line)?.[2] ?? line;
+}
+
+/** What stays the same when a message is repeated, by one container or by its siblings. */
+export function gistOf(line: string): string {
+  return withoutPrefix(line).replaceAll(/\d+/g, '0');
+}
+
+function isRoutine(line: string): boolean {
+  const [, level, text = ''] = redisLine.exec(line) ?? [];
+  return level !== undefined && (level !== '#' || startUpText.test(text));
+}
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with the escape character
+const colours = /\u001b\[[\d;]*m/g;
+
+/** A log without colours, which could also split a secret so that it is not recognised. */
+export function withoutColours(log: string): string {
+  return log.replaceAll(colours, '');
+}
+
+function linesOf(log: string): readonly string[] {
+  return log
+    .split(/\r\n?|\n/)
+    .map((line) => line.trimEnd())
+    .filter((line) => line !== '');
+}
+
+/** The last occurrence of each message. */
+function distinct(lines: readonly string[]): readonly string[] {
+  const byGist = new Map<string, string>();
+  for (const line of lines) {
+    const gist = gistOf(line);
+    byGist.delete(gist);
+    byGist.set(gist, line);
+  }
+  return [...byGist.values()];
+}
+
+function shortened(lines: readonly string[]): readonly string[] {
+  return lines.map((line) =>
+    line.length > maxLineChars ? `${line.slice(0, maxLineChars).toWellFormed()}…` : line,
+  );
+}

@@ -1,0 +1,147 @@
+import type { DiagnosticEvent } from '../../model/event/diagnostics.ts';
+import { asMap } from '../../model/json-value.ts';
+import { type ContainerState, type PodState, workloadOf } from '../../model/pod.ts';
+import { exitLines, syncLines, withoutColours } from '../../rules/log-lines.ts';
+import type { WorldState } from '../../topology/state.ts';
+import type { RunContext } from '../context.ts';
+import { workloadsOf } from '../setup/servers/wanted-pods.ts';
+import { type KubeEvent, listEvents } from '../setup/start/kube-events.ts';
+import { serverOf } from '../watch/world.ts';
+
+/** The log of one instance of a container, not yet redacted, or why it could not be read. */
+export type ContainerLog = {
+  readonly pod: PodState;
+  readonly container: string;
+  readonly previous: boolean;
+} & ({ readonly text: string } | { readonly error: unknown });
+
+export interface ExcerptContext extends Pick<RunContext, 'redact'> {
+  readonly provider: Pick<RunContext['provider'], 'list'>;
+  readonly recorder: Pick<RunContext['recorder'], 'world'>;
+  readonly setup: Pick<RunContext['setup'], 'objects' | 'selector' | 'redisPorts'>;
+}
+
+/** Whether a container has exited or does not serve. An init container that is done is ready. */
+function isTroubled(world: WorldState, pod: PodState, container: ContainerState): boolean {
+  if (pod.terminating || pod.phase === 'Succeeded') return false;
+  const isSilent = world.views.get(pod.uid)?.status === 'unreachable';
+  return !container.ready || container.restarts > 0 || isSilent;
+}
+
+export function troubledPods(world: WorldState): readonly PodState[] {
+  return [...world.pods.values()]
+    .map(({ pod }) => pod)
+    .filter(
+      (pod) =>
+        (pod.phase === 'Pending' && !pod.terminating) ||
+        pod.containers.some((container) => isTroubled(world, pod, container)),
+    );
+}
+
+/** What the kubelet answers instead of a log when it has removed the container. */
+const removedInstance = /^unable to retrieve container logs/;
+
+/** Of each container in trouble, the decisive lines of the instance that ended last. */
+export function exitExcerpts(
+  { recorder: { world }, redact }: ExcerptContext,
+  logs: readonly ContainerLog[],
+): readonly DiagnosticEvent[] {
+  const pods = new Map(logs.map(({ pod }) => [pod.uid, pod]));
+  return [...pods.values()].flatMap((pod) =>
+    pod.containers.flatMap((container) => {
+      if (!world.pods.has(pod.uid) || !isTroubled(world, pod, container)) return [];
+      const wasRestarted = container.state === 'running' && container.restarts > 0;
+      const text = [wasRestarted, !wasRestarted]
+        .map((previous) => textOf(logs, pod.uid, container.name, previous) ?? '')
+        .find((one) => one.trim() !== '' && !removedInstance.test(one));
+      if (text === undefined) return [];
+      return excerpt('exit', pod, container.name, exitLines(redact(withoutColours(text))));
+    }),
+  );
+}
+
+/** What the data servers have logged about failed syncs since the logs `before` were read. */
+export function syncExcerpts(
+  { recorder: { world }, setup, redact }: ExcerptContext,
+  logs: readonly ContainerLog[],
+  before: readonly ContainerLog[],
+): readonly DiagnosticEvent[] {
+  return [...world.pods.values()].flatMap(({ pod, part }) => {
+    const container = part === 'redis' ? serverOf(pod, setup.redisPorts)?.container : undefined;
+    const text = container && textOf(logs, pod.uid, container, false);
+    if (!container || !text) return [];
+    const earlier = textOf(before, pod.uid, container, false) ?? '';
+    const since = text.startsWith(earlier) ? text.slice(earlier.length) : text;
+    const lines = syncLines(redact(withoutColours(since)));
+    return lines.length === 0 ? [] : excerpt('sync', pod, container, lines);
+  });
+}
+
+function excerpt(
+  about: 'exit' | 'sync',
+  { name, uid }: PodState,
+  container: string,
+  lines: readonly string[],
+): DiagnosticEvent {
+  return { kind: 'log-excerpt', about, pod: name, uid, container, lines };
+}
+
+function textOf(
+  logs: readonly ContainerLog[],
+  uid: string,
+  container: string,
+  previous: boolean,
+): string | undefined {
+  const log = logs.find(
+    (one) => one.pod.uid === uid && one.container === container && one.previous === previous,
+  );
+  return log && 'text' in log ? log.text : undefined;
+}
+
+/**
+ * The latest Warning of each reason about the pods in trouble and the workloads that lack pods.
+ * Nothing when Events may not be read, or not before the signal.
+ */
+export async function kubeWarnings(
+  context: ExcerptContext,
+  signal: AbortSignal,
+): Promise<readonly DiagnosticEvent[]> {
+  const pods = troubledPods(context.recorder.world);
+  const workloads = workloadsLackingPods(context);
+  if (pods.length + workloads.length === 0) return [];
+  const events = await listEvents({ provider: context.provider, signal }).catch(() => null);
+  const latest = new Map<string, DiagnosticEvent>();
+  for (const event of events ?? []) {
+    const { isWarning, fieldPath, reason, message } = event;
+    // A back-off only repeats that the container has exited.
+    if (!isWarning || reason === 'BackOff') continue;
+    const pod = pods.find(({ uid }) => uid === event.uid);
+    const object = pod?.name ?? workloads.find((name) => isRefusalOf(name, event));
+    if (object === undefined) continue;
+    // Of course a container that exits is not ready, and saying so would hide a liveness probe.
+    const hasExited = pod?.containers.some(({ ready, lastExit }) => !ready && lastExit !== null);
+    const runsAgain = pod?.ready === true;
+    if ((hasExited || runsAgain) && message.startsWith('Readiness probe')) continue;
+    const container = /\{(.+)\}$/.exec(fieldPath)?.[1] ?? null;
+    const uid = pod?.uid ?? null;
+    const warning = { kind: 'kube-warning', object, uid, container, reason, message } as const;
+    latest.set(JSON.stringify([object, container, reason]), warning);
+  }
+  return [...latest.values()];
+}
+
+function workloadsLackingPods({ setup, recorder }: ExcerptContext): readonly string[] {
+  const present = [...recorder.world.pods.values()].map(({ pod }) => workloadOf(pod));
+  return [...workloadsOf(setup, 'redis'), ...workloadsOf(setup, 'others')]
+    .filter(
+      ({ metadata, spec }) =>
+        present.filter((name) => name === metadata.name).length < Number(asMap(spec).replicas ?? 1),
+    )
+    .map(({ metadata }) => metadata.name);
+}
+
+/** A Deployment's pods are created by a ReplicaSet, whose name ends in the template's hash. */
+function isRefusalOf(workload: string, { reason, kind, name }: KubeEvent): boolean {
+  const owner = kind === 'ReplicaSet' ? name.replace(/-[^-]+$/, '') : name;
+  return reason === 'FailedCreate' && (name === workload || owner === workload);
+}
