@@ -1,5 +1,8 @@
 import type { Fix, Place } from '../model/fix.ts';
 
+/** `error`: the set-up cannot start, or fails a default run. */
+export type Severity = 'error' | 'warning';
+
 export interface LintFinding {
   /** The id of the rule. */
   readonly id: string;
