@@ -109,7 +109,11 @@ export const addressCauses = [
     explanation:
       'All pods got new addresses at once, so every stored peer address is stale and no node can tell the others',
     matches: (_, { violations, fault }) => {
-      const pods = new Set(symptomsOfKind(violations, 'peer-address').map(({ pod }) => pod));
+      // A peer that no longer exists has no new address.
+      const moved = symptomsOfKind(violations, 'peer-address').filter(
+        ({ right }) => right !== null,
+      );
+      const pods = new Set(moved.map(({ pod }) => pod));
       const nodes = fault?.expectation.ids.size ?? 0;
       return nodes > 1 && pods.size >= nodes && !has(violations, 'other-node');
     },

@@ -8,10 +8,12 @@ import { dataLossCauses } from './data-loss.ts';
 import { duplicateCauses } from './duplicates.ts';
 import { formingCauses } from './forming.ts';
 import { membershipCauses } from './membership.ts';
+import { orderedStartCauses } from './ordered-start.ts';
 import { outageCauses } from './outage.ts';
 import { placementCauses } from './placement.ts';
 import { promotionCauses } from './promotion.ts';
 import { replicationCauses } from './replication.ts';
+import { scaleInCauses } from './scale-in.ts';
 import { securityAndMetricsCauses } from './security-and-metrics.ts';
 import { sentinelCauses } from './sentinels.ts';
 import { startCauses } from './start.ts';
@@ -21,6 +23,8 @@ import { writeLossCauses } from './write-loss.ts';
 /** The first match wins, so a root cause comes before its consequences. */
 const entries = [
   ...startCauses,
+  ...orderedStartCauses,
+  ...scaleInCauses,
   ...addressCauses,
   ...membershipCauses,
   ...placementCauses,
@@ -49,9 +53,10 @@ export const unknownCause = 'The cause is unknown';
 export function withCause(finding: Finding, context: CauseContext): Finding {
   const candidates = causes.filter(({ checks }) => checks.includes(finding.id));
   if (finding.verdict !== 'fail' || candidates.length === 0) return finding;
-  for (const { id, explanation, matches, fix: advice } of candidates) {
+  for (const { id, explanation, matches, fix: general, narrow } of candidates) {
     const match = matches(finding.symptoms ?? [], context);
     if (match === false) continue;
+    const advice = narrow?.(context, general) ?? general;
     const { blocking } = context;
     const fix = { ...fixOf(advice, context), ...(blocking && { place: blocking.place }) };
     const text = match === true ? explanation : `${explanation}. ${match}`;

@@ -15,7 +15,10 @@ export interface Cause {
   readonly explanation: string;
   /** Whether the evidence is there. A string is a match too: a sentence with this run's details. */
   matches(symptoms: readonly Symptom[], context: CauseContext): boolean | string;
+  /** What to change, whatever else the evidence says. The docs and `explain` show it. */
   readonly fix: Advice;
+  /** The fix without the remedies that this run's evidence rules out; null when it rules out none. */
+  narrow?(context: CauseContext, fix: Advice): Advice | null;
 }
 
 export function symptomsOfKind<T extends Symptom, K extends T['kind']>(

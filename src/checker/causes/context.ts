@@ -16,6 +16,7 @@ import {
   type RunIndex,
   worldAt,
 } from '../run-index.ts';
+import { type Persistence, persistenceOf, restartedFromDisk } from './persistence.ts';
 import {
   type AppDisruption,
   appDisruption,
@@ -66,6 +67,15 @@ export interface CauseContext extends FixContext {
   readonly unfenced: boolean;
   /** How the replicas that this fault promoted differed from their masters. */
   readonly promotedDifferences: readonly PromotedDifference[];
+  /** The data after the fault comes from a server's files, and not from a replica that kept running. */
+  readonly restartedFromDisk: boolean;
+  readonly persistence: Persistence | null;
+  /** The fault rolled out a new set-up. */
+  readonly isUpgrade: boolean;
+  /** The pods that the new set-up no longer has. */
+  readonly removedPods: readonly string[];
+  /** A StatefulSet of the servers has podManagementPolicy OrderedReady. */
+  readonly startsInOrder: boolean;
   /** The workload without a server that ended the start; null for any other finding. */
   readonly blocking: BlockingWorkload | null;
   /** The clients that a server should have rejected and did not. */
@@ -97,6 +107,9 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
   const replaced = finding.faultId === undefined ? (wiped ?? own) : own;
   const snapshots = ofKind(run.events, 'snapshot');
   const { stoppedUs = null, suspectedUs = null } = own[0]?.moments ?? {};
+  const rollout = ofKind(run.events, 'rollout').find(
+    ({ faultId, refusal }) => faultId === fault?.id && refusal === null,
+  );
   return {
     check: finding.id,
     fault,
@@ -128,7 +141,12 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     writableReplica:
       ofKind(run.events, 'ledger').length === 0 && snapshots.some((one) => one.writableReplica),
     unfenced: snapshots.some(({ fencedAfterMs }) => fencedAfterMs === null),
-    ...fixContext(run, fault),
+    restartedFromDisk: account !== undefined && restartedFromDisk(account),
+    persistence: account ? persistenceOf(run, account) : null,
+    isUpgrade: rollout !== undefined,
+    removedPods: rollout?.resize.removed ?? [],
+    startsInOrder: ofKind(run.events, 'allowance').some(({ ordered }) => ordered),
+    ...fixContext(run, fault, finding.id === 'topology-formed' ? 0 : undefined),
     promotedDifferences: fault ? promotedDifferences(run, fault) : [],
     blocking:
       finding.id === 'topology-formed' && run.faults.length === 0

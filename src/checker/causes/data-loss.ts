@@ -15,6 +15,7 @@ import {
 } from './cause.ts';
 import { affectedShards, type CauseContext } from './context.ts';
 import { lostBeforeMasterEnded } from './loss-timing.ts';
+import { missingPersistence } from './persistence.ts';
 import { differenceText } from './promoted-replica.ts';
 
 export const writeChecks = ['counter-continuity', 'linearizable', 'jobs-processed'] as const;
@@ -176,8 +177,8 @@ export const dataLossCauses = [
         'redis-cli config set appendonly yes',
         "redis-cli info persistence | grep -E 'aof_rewrite_(in_progress|scheduled)' # roll out once both are 0",
       ),
-      // The recorded places are those of the set-up before the upgrade.
-      at: [],
+      at: inWorkload,
+      inVictim: true,
     },
   },
   {
@@ -187,6 +188,7 @@ export const dataLossCauses = [
     explanation: 'The server came back empty, and there is no other copy',
     matches: (_, context) => context.wiped && isOnlyCopy(context),
     fix: persist,
+    narrow: missingPersistence,
   },
   {
     id: 'empty-replica-promoted',
@@ -225,6 +227,8 @@ export const dataLossCauses = [
         inVictim: true,
       },
     },
+    narrow: (context) =>
+      context.topologyVariant === 'withSentinels' ? null : missingPersistence(context),
   },
   {
     id: 'incomplete-replica-promoted',

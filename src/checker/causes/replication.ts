@@ -129,7 +129,7 @@ export const replicationCauses = [
       (!hasPassword || 'The servers require a password'),
     fix: {
       summary: "Correct what the replica's log names as the reason why the sync fails",
-      snippet: shell("kubectl logs POD | grep -iE 'master|sync'"),
+      snippet: shell('# in the report folder', "grep -riE 'master|sync' logs"),
       at: inWorkload,
       withPassword: {
         summary:

@@ -81,8 +81,8 @@ export const securityAndMetricsCauses = [
     matches: exporterReports(null),
     fix: {
       summary:
-        "Correct what the exporter's log names, and check that it listens on its declared port",
-      snippet: shell('kubectl logs POD --container EXPORTER'),
+        "Correct what the exporter's log names (logs/ in the report folder), and check that it listens on its declared port",
+      snippet: null,
       at: ['exporter', ...inWorkload],
     },
   },

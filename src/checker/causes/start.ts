@@ -196,8 +196,9 @@ export const startCauses = [
     explanation: 'A container keeps failing to start',
     matches: crashLoop('failed'),
     fix: {
-      summary: 'Correct what its exit reason and last log lines name',
-      snippet: shell('kubectl describe pod POD', snippets.previousLog.text),
+      summary:
+        'Correct what its exit reason and log lines name; logs/ in the report folder has the whole log',
+      snippet: null,
       at: inWorkload,
     },
   },

@@ -16,7 +16,7 @@ export const upgradeCauses = [
         'kubectl delete statefulset redis --cascade=orphan # its pods keep running',
         'kubectl apply -f new.yaml',
       ),
-      // The recorded places are those of the set-up before the upgrade.
+      // The message names the object.
       at: [],
     },
   },
@@ -28,8 +28,8 @@ export const upgradeCauses = [
     matches: anySymptom('upgrade-hook-failed'),
     fix: {
       summary:
-        "Correct what the hook's log names; a pre-upgrade hook runs against the old release, before any new object exists",
-      snippet: shell('helm get hooks RELEASE', 'kubectl logs job/HOOK'),
+        "Correct what Helm's message and the hook's last log line name; a pre-upgrade hook runs against the old release, before any new object exists",
+      snippet: null,
       at: [],
     },
   },
@@ -73,10 +73,7 @@ export const upgradeCauses = [
     fix: {
       summary:
         "In the new set-up, make the Service's selector match the pods' labels, and its targetPort the number or name of the server's container port; if it leads to a proxy, check the proxy too",
-      snippet: shell(
-        'kubectl describe service redis # compare Selector, TargetPort and Endpoints',
-        'kubectl get pods --show-labels',
-      ),
+      snippet: null,
       at: [],
     },
   },

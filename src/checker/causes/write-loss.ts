@@ -5,12 +5,19 @@ import * as snippets from '../fixes/snippets.ts';
 import { type Cause, has, relatedSymptoms, symptomsOfKind } from './cause.ts';
 import { isOnlyCopy, writeChecks } from './data-loss.ts';
 import { acknowledgedWithin, lostBeforeMasterEnded, rolledBackAtMasterEnd } from './loss-timing.ts';
+import { missingPersistence } from './persistence.ts';
 
 const waitForReplica: Advice = {
   summary:
     'Where a write must survive, send WAIT after it on the same connection and treat a reply of 0 as unknown; that narrows the loss and does not rule it out',
   snippet: shell("printf 'INCR hits\\nWAIT 1 1000\\n' | redis-cli"),
   at: ['app-workload'],
+  withJobs: {
+    summary:
+      'Where a job must survive, send WAIT after adding it, on the same connection, and add it again after a reply of 0; a worker may then get it twice, and that narrows the loss and does not rule it out',
+    snippet: null,
+    at: ['app-workload'],
+  },
 };
 
 const pauseWrites =
@@ -66,7 +73,7 @@ export const writeLossCauses = [
     fix: {
       summary:
         'The logs of the servers and Sentinels say whether it was requested or followed a timeout: remove the request, or raise the timeout',
-      snippet: shell("kubectl logs POD --all-containers | grep -iE 'failover|sdown|failing'"),
+      snippet: shell('# in the report folder', "grep -riE 'failover|sdown|failing' logs"),
       at: [],
     },
   },
@@ -108,6 +115,9 @@ export const writeLossCauses = [
       'The counter lost its last increments: the server that became master had older data',
     matches: (_, context) => rolledBackAtMasterEnd(relatedSymptoms(context), context),
     fix: waitForReplica,
+    // WAIT cannot help where no running replica took over.
+    narrow: (context) =>
+      context.restartedFromDisk ? (missingPersistence(context) ?? persist) : null,
   },
   {
     id: 'app-returns-duplicate-values',
@@ -142,6 +152,7 @@ export const writeLossCauses = [
       summary:
         'Turn on appendonly and keep its file on a volume, and check the lag of the other replicas',
     },
+    narrow: (context) => (context.restartedFromDisk ? missingPersistence(context) : null),
   },
   {
     id: 'write-lost-without-failover',
@@ -165,6 +176,19 @@ export const writeLossCauses = [
     explanation: 'The server restarted without its last writes, and there is no other copy',
     matches: (symptoms, context) => isOnlyCopy(context) && lostBeforeMasterEnded(symptoms, context),
     fix: persist,
+    narrow: missingPersistence,
+  },
+  {
+    id: 'restarted-from-older-files',
+    checks: writeChecks,
+    evidence:
+      'A lost write was acknowledged before its master stopped, and no replica that kept running took over',
+    explanation:
+      'The shard restarted from files that lacked its last writes. Replicas do not prevent that: they restart too, or sync from the restarted master',
+    matches: (symptoms, context) =>
+      context.restartedFromDisk && lostBeforeMasterEnded(symptoms, context),
+    fix: persist,
+    narrow: missingPersistence,
   },
   {
     id: 'asynchronous-replication',

@@ -6,6 +6,7 @@ export const variants = {
   inCluster: 'In a Redis Cluster',
   withSentinels: 'With Sentinels',
   withPassword: 'With a password',
+  withJobs: 'With a queue',
 } as const;
 
 export type Variant = keyof typeof variants;
@@ -20,6 +21,8 @@ export interface Advice extends Readonly<Partial<Record<Variant, Advice>>> {
   readonly at: readonly Anchor[];
   /** The defect shows in the fault's victim, so of several workloads its own is meant. */
   readonly inVictim?: true;
+  /** The workload that the evidence points at. No other one's place is named. */
+  readonly workload?: string | undefined;
 }
 
 export const inConfig = ['server-config', 'server-workload'] as const;

@@ -1,6 +1,7 @@
 import type { AnchoredPlace } from '../../model/event/places.ts';
 import type { Fix, Place } from '../../model/fix.ts';
 import { workloadOf } from '../../model/pod.ts';
+import { hasJobs } from '../../model/schema/workloads.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { podUidOf } from '../../topology/state.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
@@ -11,13 +12,20 @@ import type { Advice, Variant } from './advice.ts';
 export interface FixContext {
   readonly hasPassword: boolean;
   /** Null for plain replication, a single server, and a topology that is not known. */
-  readonly topologyVariant: Exclude<Variant, 'withPassword'> | null;
+  readonly topologyVariant: Exclude<Variant, 'withPassword' | 'withJobs'> | null;
+  /** The load adds jobs to a queue. */
+  readonly hasJobs: boolean;
   readonly places: readonly AnchoredPlace[];
   /** The workloads of the fault's victims. */
   readonly victimWorkloads: readonly string[];
 }
 
-export function fixContext(run: RunIndex, fault: IndexedFault | null): FixContext {
+/** @param atUs the moment whose set-up is to be changed: after an upgrade, the new one */
+export function fixContext(
+  run: RunIndex,
+  fault: IndexedFault | null,
+  atUs = fault?.endUs ?? Infinity,
+): FixContext {
   const topology = run.topologyName === 'unknown' ? null : run.topology;
   return {
     hasPassword: hasPassword(run),
@@ -27,7 +35,8 @@ export function fixContext(run: RunIndex, fault: IndexedFault | null): FixContex
         : topology === topologyOf('sentinel')
           ? 'withSentinels'
           : null,
-    places: ofKind(run.events, 'places').at(-1)?.places ?? [],
+    hasJobs: hasJobs(run.plan.load.workload),
+    places: placesAt(run, atUs),
     victimWorkloads: (fault?.targets ?? []).flatMap(({ uid }) => {
       const pod = fault?.before.pods.get(podUidOf(uid))?.pod;
       return pod ? workloadOf(pod) : [];
@@ -35,18 +44,34 @@ export function fixContext(run: RunIndex, fault: IndexedFault | null): FixContex
   };
 }
 
+function placesAt({ events }: RunIndex, atUs: number): readonly AnchoredPlace[] {
+  const isUpgraded = ofKind(events, 'rollout').some(
+    (rollout) => rollout.refusal === null && rollout.atUs <= atUs,
+  );
+  // Old versions recorded only the first set-up, whose lines would be the wrong ones to change.
+  return (
+    ofKind(events, 'places').findLast(({ upgraded = false }) => upgraded === isUpgraded)?.places ??
+    []
+  );
+}
+
 /** The variant of the advice that fits the set-up, with its place. */
 export function fixOf(general: Advice, context: FixContext): Fix {
-  const variant = context.hasPassword && general.withPassword ? 'withPassword' : null;
-  const name = variant ?? context.topologyVariant;
-  const advice = (name && general[name]) ?? general;
+  const { hasPassword, hasJobs, topologyVariant } = context;
+  const advice =
+    (hasPassword && general.withPassword) ||
+    (hasJobs && general.withJobs) ||
+    (topologyVariant && general[topologyVariant]) ||
+    general;
   const { summary, snippet } = advice;
   const place = placeOf(advice, context);
   return { summary, ...(snippet && { snippet }), ...(place && { place }) };
 }
 
 /** The first anchor that the set-up has in exactly one place: of several, any might be wrong. */
-function placeOf({ at, inVictim }: Advice, { places, victimWorkloads }: FixContext): Place | null {
+function placeOf({ at, inVictim, workload: only }: Advice, context: FixContext): Place | null {
+  const { victimWorkloads } = context;
+  const places = context.places.filter(({ workload }) => workload === (only ?? workload));
   const ofVictims = places.filter(({ workload }) => victimWorkloads.includes(workload));
   const candidates = inVictim && ofVictims.length > 0 ? ofVictims : places;
   for (const wanted of at) {

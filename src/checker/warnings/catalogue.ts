@@ -49,7 +49,7 @@ const entries = {
     fix: {
       summary:
         "Correct what the hook's output names; running it by hand in a test pod shows all of it",
-      snippet: shell('kubectl get events --field-selector reason=FailedPreStopHook'),
+      snippet: null,
       // It may be the hook of any container of the pod.
       at: inWorkload,
     },
@@ -121,8 +121,8 @@ const entries = {
       'a sidecar or Sentinel restarted, or a master failed over, that the fault did not target',
     fix: {
       summary:
-        "Find the reason in that pod's log and events, and check its probes, its limits and the failure timeout",
-      snippet: snippets.previousLog,
+        "Find the reason in that pod's log (logs/ in the report folder), and check its probes, its limits and the failure timeout",
+      snippet: null,
       at: [],
     },
   },
@@ -203,11 +203,8 @@ const entries = {
     summary: 'a generator pod stopped reporting, so its remaining requests are indeterminate',
     detect: generatorLosses,
     fix: {
-      summary:
-        'Find out from the events what ended the pod or cut it off, and run again where nothing evicts it, or without --generators',
-      snippet: shell(
-        'kubectl get events --all-namespaces --field-selector involvedObject.kind=Pod',
-      ),
+      summary: 'Run again where nothing evicts the pod or cuts it off, or without --generators',
+      snippet: null,
       at: [],
     },
   },

@@ -6,6 +6,8 @@ export type Anchor =
   | `setting ${string}`
   /** The same for `sentinel NAME`. */
   | `sentinel ${string}`
+  /** Every line or argument with this directive, also one that a later one overrides. */
+  | `directive ${string}`
   | `${'server' | 'sentinel'}-${'config' | 'script' | 'workload'}`
   | `server-${'startup' | 'liveness'}-probe`
   | `app-${'liveness' | 'readiness'}-probe`
@@ -39,5 +41,7 @@ export interface AnchoredPlace {
  */
 export interface PlacesEvent {
   readonly kind: 'places';
+  /** These are the places in the new set-up of an upgrade. */
+  readonly upgraded?: true;
   readonly places: readonly AnchoredPlace[];
 }

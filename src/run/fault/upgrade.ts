@@ -36,6 +36,7 @@ export async function injectAndRecordUpgrade(
       rollOut ? { ...injection, rollout: { ...upgrade, rollOut } } : injection,
     );
     recorder.record({ ...event, notRestarted, refusal: null });
+    recorder.record({ kind: 'places', upgraded: true, places: upgrade.places });
     if (restarted.length > 0) {
       progress.say(`restarting ${restarted.join(', ')}, whose pod template did not change`);
     }

@@ -1,5 +1,6 @@
 import type { Release } from '../../kube/render/chart.ts';
 import type { PodEvent } from '../../model/event/kube.ts';
+import type { AnchoredPlace } from '../../model/event/places.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import type { SetupPlan, TopologyName } from '../../model/plan.ts';
 import type { StandIn } from '../../model/report.ts';
@@ -74,6 +75,8 @@ export interface Setup {
   /** What the fault `upgrade` rolls out, with its passwords; left out without that fault. */
   readonly upgrade?: DescribedRollout &
     Pick<Setup, 'password' | 'sentinelPassword'> & {
+      /** Where its parts are in the user's files. */
+      readonly places: readonly AnchoredPlace[];
       /** Our policies for the load that only the new set-up needs, and those that only the old one does. */
       readonly loadPolicies: {
         readonly added: readonly KubeObject[];

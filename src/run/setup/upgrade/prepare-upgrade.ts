@@ -9,6 +9,7 @@ import { isReleaseFile } from '../../../model/release-file.ts';
 import type { Credentials } from '../harness/credentials.ts';
 import { loadPolicies, ownPodsPolicies } from '../harness/network-policies.ts';
 import { withNextPassword } from '../harness/password.ts';
+import { placesOf } from '../places.ts';
 import type { Setup } from '../setup.ts';
 import { changesBetween, type ServerImage } from './image-changes.ts';
 import { nameOf, objectsAfter, rolloutBetween } from './rollout.ts';
@@ -130,6 +131,7 @@ export function withUpgrade(
       ...rollout,
       password,
       sentinelPassword,
+      places: placesOf(next.setup),
       loadPolicies: {
         added: without(loadAfter, loadBefore),
         removed: without(loadBefore, loadAfter),

@@ -40,6 +40,12 @@ export function explained(finding: Finding, change: Partial<CauseContext> = {}):
     promotedDifferences: [],
     blocking: null,
     accepted: [],
+    hasJobs: false,
+    restartedFromDisk: false,
+    persistence: null,
+    isUpgrade: false,
+    removedPods: [],
+    startsInOrder: false,
     ...change,
   });
 }

@@ -97,3 +97,8 @@ test('the snippet that waits for the first AOF rewrite shows only figures that r
   const { stdout } = spawnSync('sh', ['-c', command], { input, encoding: 'utf8' });
   expect(stdout).toBe('aof_rewrite_in_progress:0\naof_rewrite_scheduled:0\n');
 });
+
+test('no fix reads the logs or events of a cluster that is gone after the run', () => {
+  const texts = everyAdvice.map(({ summary, snippet }) => `${summary} ${snippet?.text}`);
+  expect(texts.filter((text) => /kubectl (logs|describe|get)|helm get/.test(text))).toEqual([]);
+});

@@ -6,6 +6,7 @@ import { adviceOf } from '../causes/build-context.ts';
 
 const plain: FixContext = {
   hasPassword: false,
+  hasJobs: false,
   topologyVariant: null,
   places: [],
   victimWorkloads: [],

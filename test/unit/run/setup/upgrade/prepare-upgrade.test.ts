@@ -53,6 +53,12 @@ test('a changed setting restarts the pods, and none of our objects is applied ag
   );
 });
 
+test('the places of an upgrade are in the file of the new set-up', async () => {
+  const { upgrade } = await prepare(standalone, standalone.replace(':7.0', ':8.0'));
+  const workload = upgrade?.places.find(({ anchor }) => anchor === 'server-workload');
+  expect(workload?.place.file).toMatch(/after\.yaml$/);
+});
+
 const other = `---\n${standalone.split('---\n')[2]?.replace('{name: store}', '{name: other}')}`;
 
 test('a workload whose configuration changed is restarted although another one rolls', async () => {
