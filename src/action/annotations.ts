@@ -5,6 +5,7 @@ import type { Finding } from '../model/finding.ts';
 import type { Fix } from '../model/fix.ts';
 import type { Report } from '../model/report.ts';
 import type { Warning } from '../model/warning.ts';
+import { diagnosticLines } from '../report/diagnostics-text.ts';
 import { fixLines } from '../report/fix-text.ts';
 import { lossOfPass } from '../report/losses.ts';
 import { writesLost } from '../report/rpo-answer.ts';
@@ -101,6 +102,7 @@ function annotationOf(check: Finding): Annotation {
     `expected: ${check.expected}`,
     `observed: ${check.observed}`,
     ...(check.why === undefined ? [] : [`why: ${check.explanation ?? check.why}`]),
+    ...diagnosticLines(check.diagnostics),
     ...fixLines(check.fix),
     ...adjustmentLines(check),
     ...check.evidence.map((line) => `- ${line}`),

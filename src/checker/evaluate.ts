@@ -25,6 +25,8 @@ import { withDataSet } from './data/data-set.ts';
 import { lossWindow, stallWindows } from './data/loss-window.ts';
 import { oneOwnerFinding } from './data/one-owner.ts';
 import { withUserKeys } from './data/user-keys.ts';
+import { withDiagnostics } from './diagnostics/describe.ts';
+import { diagnose } from './diagnostics/diagnose.ts';
 import { withGeneratorTotals } from './generators.ts';
 import { loadWithoutFault } from './guards/load.ts';
 import { indexEvidence } from './index-evidence.ts';
@@ -189,7 +191,7 @@ function forReport(finding: Finding): Finding {
   return reported;
 }
 
-/** Adds to each failure its known cause. */
+/** Adds to each failure its known cause, and what Redis and Kubernetes said. */
 function explained(
   run: RunIndex,
   findings: readonly Finding[],
@@ -200,6 +202,7 @@ function explained(
   return findings.map((finding) => {
     if (finding.verdict !== 'fail') return finding;
     const account = accountOf(finding);
-    return withCause(finding, causeContext(finding, { run, account, perFault, findings }));
+    const context = causeContext(finding, { run, account, perFault, findings });
+    return withDiagnostics(withCause(finding, context), diagnose(run, context.fault));
   });
 }

@@ -29,6 +29,8 @@ export interface CheckTraits {
    * back: whether it fails for data that is missing, or for data that is wrong.
    */
   readonly aboutData: 'missing' | 'wrong' | null;
+  /** Whether it fails for clients that are not served; Redis's error counts are then shown. */
+  readonly aboutService: boolean;
   /**
    * The classes of fault after which its deadline is not asked for, whatever the plan claims: no
    * replica can be promoted, so the outage lasts as long as the hold. The check asks `applies`.
@@ -49,6 +51,7 @@ const entries = {
     passNeeds: 'nothing', // judged over every live pod and every slot
     canFail: true,
     aboutData: null,
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: false,
@@ -60,6 +63,7 @@ const entries = {
     passNeeds: 'fault-targets',
     canFail: false,
     aboutData: null,
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: false,
@@ -71,6 +75,7 @@ const entries = {
     passNeeds: 'load-on-each-shard',
     canFail: false,
     aboutData: null,
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: false,
@@ -82,6 +87,7 @@ const entries = {
     passNeeds: 'nothing', // a server reported it
     canFail: true,
     aboutData: null,
+    aboutService: false,
     suspendedBy: ['majority', 'shard', 'all'],
     followsDamage: true,
     excusedByClaims: true,
@@ -93,6 +99,7 @@ const entries = {
     passNeeds: 'addresses',
     canFail: true,
     aboutData: null,
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -104,6 +111,7 @@ const entries = {
     passNeeds: 'servers-before',
     canFail: true,
     aboutData: null,
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -115,6 +123,7 @@ const entries = {
     passNeeds: 'servers-before',
     canFail: true,
     aboutData: null,
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -126,6 +135,7 @@ const entries = {
     passNeeds: 'servers-before',
     canFail: true,
     aboutData: null,
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -137,6 +147,7 @@ const entries = {
     passNeeds: 'servers-before',
     canFail: true,
     aboutData: null,
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -148,6 +159,7 @@ const entries = {
     passNeeds: 'reads-through-each-pod',
     canFail: true,
     aboutData: null,
+    aboutService: false,
     suspendedBy: [],
     followsDamage: true,
     excusedByClaims: true,
@@ -159,6 +171,7 @@ const entries = {
     passNeeds: 'counter-values',
     canFail: true,
     aboutData: 'missing',
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -170,6 +183,7 @@ const entries = {
     passNeeds: 'counter-values',
     canFail: true,
     aboutData: 'wrong',
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -181,6 +195,7 @@ const entries = {
     passNeeds: 'counter-values',
     canFail: true,
     aboutData: 'wrong',
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -192,6 +207,7 @@ const entries = {
     passNeeds: 'load', // load-sufficient counts the load of each shard
     canFail: true,
     aboutData: null,
+    aboutService: true,
     suspendedBy: ['majority', 'all'],
     followsDamage: true,
     excusedByClaims: true,
@@ -203,6 +219,7 @@ const entries = {
     passNeeds: 'canaries',
     canFail: true,
     aboutData: 'missing',
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -214,6 +231,7 @@ const entries = {
     passNeeds: 'refusals',
     canFail: true,
     aboutData: null,
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: false,
@@ -225,6 +243,7 @@ const entries = {
     passNeeds: 'nothing',
     canFail: true,
     aboutData: null,
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -236,6 +255,7 @@ const entries = {
     passNeeds: 'nothing',
     canFail: true,
     aboutData: null,
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -247,6 +267,7 @@ const entries = {
     passNeeds: 'nothing',
     canFail: true,
     aboutData: null,
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -258,6 +279,7 @@ const entries = {
     passNeeds: 'nothing',
     canFail: true,
     aboutData: null,
+    aboutService: true,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -269,6 +291,7 @@ const entries = {
     passNeeds: 'load', // a server showed each one at work
     canFail: true,
     aboutData: null,
+    aboutService: true,
     suspendedBy: [],
     followsDamage: true,
     excusedByClaims: true,
@@ -280,6 +303,7 @@ const entries = {
     passNeeds: 'load', // judged by the load, like the outage
     canFail: true,
     aboutData: null,
+    aboutService: true,
     suspendedBy: [],
     followsDamage: true,
     excusedByClaims: true,
@@ -291,6 +315,7 @@ const entries = {
     passNeeds: 'load', // each job was seen to be processed
     canFail: true,
     aboutData: 'missing',
+    aboutService: true,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -302,6 +327,7 @@ const entries = {
     passNeeds: 'load', // an unobserved delivery only makes a pause longer
     canFail: true,
     aboutData: null,
+    aboutService: true,
     suspendedBy: ['majority', 'all'],
     followsDamage: true,
     excusedByClaims: true,
@@ -313,6 +339,7 @@ const entries = {
     passNeeds: 'scrapes',
     canFail: true,
     aboutData: null,
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,
@@ -325,6 +352,7 @@ const entries = {
     passNeeds: 'nothing', // the API server answered
     canFail: true,
     aboutData: null,
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: false,
@@ -336,6 +364,7 @@ const entries = {
     passNeeds: 'nothing', // each of its parts was asked
     canFail: true,
     aboutData: null,
+    aboutService: true,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: false, // it applies the claims itself, to each fault
@@ -347,6 +376,7 @@ const entries = {
     passNeeds: 'nothing', // judged by the other findings
     canFail: true,
     aboutData: null,
+    aboutService: false,
     suspendedBy: [],
     followsDamage: false,
     excusedByClaims: true,

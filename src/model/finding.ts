@@ -17,6 +17,9 @@ export { verdictStepIds } from './schema/names.ts';
  */
 export type Contradiction = NonNullable<Finding['contradiction']>;
 
+/** Something that Redis or Kubernetes said, shown beside a failure. */
+export type Diagnostic = NonNullable<Finding['diagnostics']>[number];
+
 export type VerdictStepId = (typeof verdictStepIds)[number];
 
 /** A change that a verdict step made. An `excused` finding keeps its verdict but decides nothing. */

@@ -8,6 +8,7 @@ import { answers, answersMarkdown } from './answers.ts';
 import { causesOf } from './causes.ts';
 import { clientsMarkdown } from './client-table.ts';
 import type { Comparison } from './compare/compare.ts';
+import { diagnosticsMarkdown, withDiagnostics } from './diagnostics-text.ts';
 import { environmentText } from './environment-text.ts';
 import { headline, modeName, outcomeName, shownPrediction } from './fault-text.ts';
 import { fixMarkdown, patchMarkdown, withFixes } from './fix-text.ts';
@@ -69,15 +70,15 @@ export function summaryMarkdown(
 }
 
 function causes(report: Report): string {
-  const lines = withFixes(causesOf(report));
+  const lines = withDiagnostics(withFixes(causesOf(report)));
   if (lines.length === 0) return '';
   const listed = lines.filter(({ leftover }, at) => at < maxLines || leftover);
-  const shown = listed.flatMap(({ text, checks, fix }) => {
+  const shown = listed.flatMap(({ text, checks, diagnostics, fix }) => {
     const ids = [...new Set(checks.map(({ id }) => id))];
     const cause = checks[0]?.cause?.id;
     const about = cause ? `; cause [${cell(cause)}](${manualLink('cause', cause)})` : '';
     const source = ids.length > 0 ? ` (${ids.join(', ')}${about})` : '';
-    return [`- ${cell(text)}${source}`, ...fixMarkdown(fix)];
+    return [`- ${cell(text)}${source}`, ...diagnosticsMarkdown(diagnostics), ...fixMarkdown(fix)];
   });
   const more = lines.length > listed.length ? [`- and ${lines.length - listed.length} more`] : [];
   return [report.verdict === 'pass' ? '### Notes' : '### Why', '', ...shown, ...more].join('\n');

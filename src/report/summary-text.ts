@@ -9,6 +9,7 @@ import { answers } from './answers.ts';
 import { causesOf } from './causes.ts';
 import { clientLines, clientsTitle } from './client-table.ts';
 import type { Comparison } from './compare/compare.ts';
+import { diagnosticLines, withDiagnostics } from './diagnostics-text.ts';
 import { environmentText } from './environment-text.ts';
 import { headline, modeName, shownPrediction } from './fault-text.ts';
 import { fixLines, patchLines, withFixes } from './fix-text.ts';
@@ -158,13 +159,17 @@ export function pastedText(report: Report, lastTime: Comparison | null): string 
 const maxCauses = 5;
 
 function causeLines(report: Report): string[] {
-  const causes = withFixes(causesOf(report));
+  const causes = withDiagnostics(withFixes(causesOf(report)));
   const later = new Set(causes.filter(({ checks }) => checks.length > 0).slice(maxCauses));
   const shown = causes
     .filter((cause) => !later.has(cause))
-    .flatMap(({ text, checks, fix }) => {
+    .flatMap(({ text, checks, diagnostics, fix }) => {
       const ids = [...new Set(checks.map(({ id }) => id))].join(', ');
-      return [`  ${text}${ids === '' ? '' : ` (${ids})`}`, ...fixLines(fix, '    ')];
+      return [
+        `  ${text}${ids === '' ? '' : ` (${ids})`}`,
+        ...diagnosticLines(diagnostics, '    '),
+        ...fixLines(fix, '    '),
+      ];
     });
   return later.size === 0 ? shown : [...shown, `  and ${later.size} more, above`];
 }

@@ -167,7 +167,7 @@ const beforeStartReasons = ['FailedMount', 'FailedAttachVolume', 'FailedCreatePo
 
 /** A status and an Event often give one message under two reasons. */
 function withoutRepeats(texts: readonly string[]): readonly string[] {
-  const messageOf = (text: string) => text.replace(/^\w+: (?:Error: )?/, '');
+  const messageOf = (text: string) => text.slice(text.indexOf(':') + 1).replace(' Error:', '');
   return texts.filter(
     (text, index) => texts.findIndex((other) => messageOf(other) === messageOf(text)) === index,
   );

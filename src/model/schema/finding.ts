@@ -18,12 +18,24 @@ export const warning = object('A risk that the run saw but did not provoke', {
   fix: optional(fix),
 });
 
+const diagnostic = object('Something that Redis or Kubernetes said', {
+  kind: oneOf(
+    ['exit', 'blocked', 'sync', 'errors', 'address'],
+    'A container exited, or does not start; a sync failed; Redis counted errors; an announced address belongs to no pod',
+  ),
+  summary: text('What happened to whom'),
+  lines: list(text('A line without secrets'), 'Log lines, Kubernetes Events or counts'),
+});
+
 export const finding = object('What one check found', {
   id: oneOf(checkIds, 'Check'),
   verdict: closedSet(['pass', 'fail', 'inconclusive'], 'Result of the check'),
   expected: text('What must hold'),
   observed: text('What was seen'),
   evidence: list(text('A line that a person can verify'), 'Evidence, the newest or worst first'),
+  diagnostics: optional(
+    list(diagnostic, 'For a failed check: what was said during the start or after its fault'),
+  ),
   faultId: optional(text('The fault that the check is about; left out for the whole run')),
   client: optional(text('The id of the client library that the check is about')),
   cause: optional(

@@ -1,4 +1,5 @@
 import type { Finding } from '../../model/finding.ts';
+import { diagnosticLines } from '../diagnostics-text.ts';
 import { adjustmentLines } from '../warning-text.ts';
 import { html, type Markup, nothing } from './markup.ts';
 
@@ -106,7 +107,9 @@ function row(finding: Finding, anchor: string, fault: string | null): Markup {
   const mark = expectedRed
     ? `expected failure (${asPlanned ? 'planned' : 'not claimed'})`
     : marks[verdict];
-  const lines = evidence.map((line) => html`${line}\n`);
+  const lines = [...evidence, ...diagnosticLines(finding.diagnostics)].map(
+    (line) => html`${line}\n`,
+  );
   const open = verdict === 'fail' && !expectedRed ? ' open' : '';
   const changes = adjustmentLines(finding).map(
     (line) => html`<br><span class="dim">${line}</span>`,

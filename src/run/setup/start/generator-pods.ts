@@ -70,8 +70,7 @@ async function startJob(context: PodsContext, count: number): Promise<readonly P
   await provider.apply([job], signal);
   const throwIfRefused = watchRefusedPods(context, [job]);
   const failingSinceUs = new Map<string, number>();
-  // A real cluster may have to add a node and pull the image there.
-  const timeoutMs = provider.name === 'embedded' ? 90_000 : 600_000;
+  const timeoutMs = provider.traits.podStartOnNewNodeMs;
   const what = `${count} generator ${count === 1 ? 'pod' : 'pods'} to be ready`;
   const created = new Map<string, string>();
   return waitFor({ what, timeoutMs, everyMs, signal, clock }, async () => {

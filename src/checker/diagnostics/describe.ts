@@ -1,0 +1,119 @@
+import { checkTraits } from '../../model/checks.ts';
+import type {
+  BlockedStart,
+  ContainerExit,
+  CountedError,
+  Diagnosis,
+  FailedSync,
+  ForeignAddress,
+} from '../../model/diagnosis.ts';
+import type { Diagnostic, Finding } from '../../model/finding.ts';
+import { gistOf, withoutPrefix } from '../../rules/log-lines.ts';
+
+/** Of each kind; the folder has every log. */
+const maxEntries = 4;
+const maxNames = 3;
+const maxErrors = 6;
+
+/** Adds to a failure what Redis and Kubernetes said in its period. */
+export function withDiagnostics(finding: Finding, diagnosis: Diagnosis): Finding {
+  const { exits, blocked, syncs, errors, addresses } = diagnosis;
+  const isUnserved = checkTraits[finding.id].aboutService;
+  const diagnostics = [
+    ...alike(exits, (one) => [one.workload, one.container, one.exitCode, one.reason]).map(ofExits),
+    ...alike(blocked, (one) => [one.workload, one.container, one.state]).map(ofBlocked),
+    ...alike(syncs, ({ role }) => [role]).map(ofSyncs),
+    ...(isUnserved && errors.length > 0 ? [ofErrors(errors)] : []),
+    ...addresses.slice(0, maxEntries).map(ofAddress),
+  ];
+  return diagnostics.length === 0 ? finding : { ...finding, diagnostics };
+}
+
+type Group<T> = readonly [T, ...T[]];
+
+/** Groups the pods that say the same, apart from times, addresses and ordinals. */
+function alike<T extends { readonly lines: readonly string[] }>(
+  all: readonly T[],
+  keyOf: (one: T) => readonly unknown[],
+): readonly Group<T>[] {
+  const groups = Map.groupBy(all, (one) => JSON.stringify([keyOf(one), one.lines.map(gistOf)]));
+  return [...groups.values()]
+    .flatMap(([first, ...others]) => (first ? [[first, ...others] as const] : []))
+    .slice(0, maxEntries);
+}
+
+function namesText(names: readonly string[]): string {
+  const more = names.length - maxNames;
+  return more > 1 ? `${names.slice(0, maxNames).join(', ')} and ${more} more` : names.join(', ');
+}
+
+function likewise(names: readonly string[]): string {
+  return names.length === 0 ? '' : `; likewise ${namesText(names)}`;
+}
+
+function linesOf(log: readonly string[], ofKubernetes: readonly string[] = []): readonly string[] {
+  const oneLine = (text: string) => text.replaceAll('\r', '').replaceAll('\n', ' ').trim();
+  return [...log.map(withoutPrefix), ...ofKubernetes.map((text) => `Kubernetes: ${oneLine(text)}`)];
+}
+
+function ofExits([first, ...others]: Group<ContainerExit>): Diagnostic {
+  const { pod, container, exitCode, reason, restarts, runsAgain, lines, warnings } = first;
+  const details = [
+    // These two only say whether the code is 0.
+    ...(reason === 'Error' || reason === 'Completed' ? [] : [reason]),
+    ...(restarts > 0 ? [`${restarts} ${restarts === 1 ? 'restart' : 'restarts'}`] : []),
+    ...(runsAgain ? ['running again'] : []),
+  ];
+  const how = details.length > 0 ? ` (${details.join(', ')})` : '';
+  const verb = exitCode === 0 ? 'ended' : 'crashed';
+  return {
+    kind: 'exit',
+    summary: `${pod}/${container} ${verb} with exit code ${exitCode}${how}${likewise(others.map((one) => one.pod))}`,
+    lines: linesOf(lines, warnings),
+  };
+}
+
+const stateTexts: Readonly<Record<BlockedStart['state'], string>> = {
+  'no-pod': 'cannot create its pods',
+  'not-started': 'does not start',
+  'not-ready': 'runs but is not ready',
+  'no-answer': 'runs, but the server in its pod does not answer',
+};
+
+function ofBlocked([first, ...others]: Group<BlockedStart>): Diagnostic {
+  const { object, container, state, reasons, lines } = first;
+  const name = container === null ? object : `${object}/${container}`;
+  return {
+    kind: 'blocked',
+    summary: `${name} ${stateTexts[state]}${likewise(others.map((one) => one.object))}`,
+    lines: linesOf(lines, reasons),
+  };
+}
+
+function ofSyncs([{ pod, role, lines }, ...others]: Group<FailedSync>): Diagnostic {
+  const what = role === 'replica' ? `${pod} is not in sync, and logged` : `master ${pod} logged`;
+  return {
+    kind: 'sync',
+    summary: `${what} this${likewise(others.map((one) => one.pod))}`,
+    lines: linesOf(lines),
+  };
+}
+
+function ofErrors(errors: readonly CountedError[]): Diagnostic {
+  const lines = errors.map(({ name, count, pods }) => `${count} ${name} on ${namesText(pods)}`);
+  const more = lines.length - maxErrors;
+  return {
+    kind: 'errors',
+    summary:
+      "Redis counted these errors since the fault (INFO errorstats, with this tool's probes)",
+    lines: more > 0 ? [...lines.slice(0, maxErrors), `and ${more} rarer`] : lines,
+  };
+}
+
+function ofAddress({ address, by, error }: ForeignAddress): Diagnostic {
+  return {
+    kind: 'address',
+    summary: `${address} is no pod's address, but is announced by ${namesText(by)}`,
+    lines: error === null ? [] : [error],
+  };
+}
