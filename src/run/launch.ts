@@ -6,7 +6,7 @@ import { keepYoungGenerationSmall } from '../platform/memory.ts';
 import { refuseUnsupportedFault } from './fault/fault-needs.ts';
 import { type RunPatched, requireVerifiable } from './patch/verify.ts';
 import { runPlan } from './run.ts';
-import type { RunResult } from './run-options.ts';
+import type { RunOptions, RunResult } from './run-options.ts';
 import { chooseProvider, openProvider, whereOf } from './setup/open-provider.ts';
 import type { Where } from './setup/source.ts';
 import { journalDir } from './undo/journal.ts';
@@ -19,7 +19,7 @@ export function newRunId(): string {
     .padStart(8, '0')}`;
 }
 
-interface LaunchOptions {
+interface LaunchOptions extends Pick<RunOptions, 'lintSettings'> {
   readonly runId: string;
   /** Holds the journal and the kubeconfigs of created clusters; it must outlive the run. */
   readonly stateDir: string;
@@ -62,6 +62,7 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<RunRes
     progress,
     signal,
     baseline: options.baseline ?? null,
+    lintSettings: options.lintSettings,
     where: { ...(await whereOf(plan, runId, signal)), ...(read && { read }) },
     ...(verifyFix && { runPatched }),
     // The provider is chosen only now, so that mistakes in the plan or the manifests are reported

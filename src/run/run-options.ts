@@ -4,6 +4,7 @@ import type { Clock } from '../platform/clock.ts';
 import type { Provider, ProviderOptions } from '../provider/provider.ts';
 import type { Comparison } from '../report/compare/compare.ts';
 import type { RunPatched } from './patch/verify.ts';
+import type { LintSettings } from './profile/lint-settings.ts';
 import type { Where } from './setup/source.ts';
 import type { ImageChange } from './setup/upgrade/image-changes.ts';
 import type { Progress } from './watch/progress.ts';
@@ -24,6 +25,8 @@ export interface RunOptions {
   readonly baseline?: string | null;
   /** Given when a patch is to be verified by a second run. */
   readonly runPatched?: RunPatched;
+  /** Lint's rules for the settings that the servers report; left out: they are not linted. */
+  readonly lintSettings?: LintSettings | undefined;
 }
 
 export interface ProviderContext extends ProviderOptions {

@@ -2,6 +2,7 @@ import { InterruptedError } from '../model/errors.ts';
 import { checkStart } from './check-plan.ts';
 import { openRecords } from './evidence/records.ts';
 import { checkReportFolder } from './evidence/report-folder.ts';
+import { recordSettingFindings } from './profile/lint-settings.ts';
 import type { RunOptions, RunResult } from './run-options.ts';
 import { releaseRemarks } from './setup/chart/render-plan-chart.ts';
 import { selectionRemarks } from './setup/select/plan-selection.ts';
@@ -36,6 +37,7 @@ export async function runPlan(options: RunOptions): Promise<RunResult> {
     records.progress.say(text);
   }
   const execution = await executeRun(options, prepared, records, signal);
+  if (options.lintSettings) recordSettingFindings(options.lintSettings, execution.setup, records);
   const environment = execution.provider?.environment() ?? null;
   const judgement = judgeRun(execution, records);
   const leftovers = await cleanUpRun(execution, judgement, records, options.signal);

@@ -1,3 +1,4 @@
+import type { SettingFinding } from '../setting-rules.ts';
 import type { NodeView } from '../view.ts';
 
 /** What the observer saw of the servers. */
@@ -8,7 +9,14 @@ export type ServerEvent =
   | TargetGoneEvent
   | ProbeEvent
   | ClientEvent
-  | AnnouncedEvent;
+  | AnnouncedEvent
+  | SettingFindingEvent;
+
+/** A lint rule that the reported settings break. Old versions did not record it. */
+interface SettingFindingEvent {
+  readonly kind: 'setting-finding';
+  readonly finding: SettingFinding;
+}
 
 /** The observer's first or changed view of one server. */
 interface ViewEvent {

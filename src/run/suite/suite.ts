@@ -11,6 +11,7 @@ import { topologyOf } from '../../topology/catalogue.ts';
 import { checkPlan } from '../check-plan.ts';
 import { checkReportFolder, openReportFolder } from '../evidence/report-folder.ts';
 import { launch, newRunId } from '../launch.ts';
+import type { RunOptions } from '../run-options.ts';
 import { chooseProvider } from '../setup/open-provider.ts';
 import { serversIn } from '../setup/servers/redis-service.ts';
 import { journalDir, openJournal } from '../undo/journal.ts';
@@ -25,7 +26,7 @@ import {
 import { runRows } from './rows.ts';
 import { shareProvider } from './shared-provider.ts';
 
-interface SuiteOptions extends SuiteSelection {
+interface SuiteOptions extends SuiteSelection, Pick<RunOptions, 'lintSettings'> {
   /** Names the journal of all rows, and the kind cluster. */
   readonly suiteId: string;
   readonly stateDir: string;
@@ -44,7 +45,7 @@ export interface SuiteResult {
  * @throws UsageError for a plan or a set-up that cannot be used
  */
 export async function runSuite(plan: Plan, options: SuiteOptions): Promise<SuiteResult> {
-  const { suiteId, stateDir, progress, signal, budgetMs } = options;
+  const { suiteId, stateDir, progress, signal, budgetMs, lintSettings } = options;
   const startedAt = new Date().toISOString();
   const startUs = systemClock.nowUs();
   const elapsedMs = () => (systemClock.nowUs() - startUs) / 1000;
@@ -60,7 +61,14 @@ export async function runSuite(plan: Plan, options: SuiteOptions): Promise<Suite
   const run = (row: PlannedRow) => {
     progress.say(`suite: ${row.id} (${rows.indexOf(row) + 1} of ${rows.length})`);
     const runId = newRunId();
-    return launch(row.plan, { runId, stateDir, progress, signal, openProvider: shared.open });
+    return launch(row.plan, {
+      runId,
+      stateDir,
+      progress,
+      signal,
+      lintSettings,
+      openProvider: shared.open,
+    });
   };
   const errors: string[] = [];
   let results: readonly RowResult[];

@@ -1,0 +1,56 @@
+import type { Finding } from '../../model/finding.ts';
+import { type SettingRuleId, settingRuleIds } from '../../model/setting-rules.ts';
+import type { Warning } from '../../model/warning.ts';
+import { shortened } from '../evidence.ts';
+import { ofKind, type RunIndex } from '../run-index.ts';
+
+const ofLostData = [
+  'master-without-persistence',
+  'only-copy-not-persisted',
+  'master-restarted-empty',
+  'empty-replica-promoted',
+  'all-copies-stopped',
+];
+const ofMemory = ['memory-limit-exceeded', 'projected-memory', 'container-oom-killed'];
+
+/** The warnings and causes that already say what a rule would. */
+export const saidBy: Readonly<Record<SettingRuleId, readonly string[]>> = {
+  'persistence-off': ofLostData,
+  'data-not-persistent': [...ofLostData, 'nodes-conf-lost'],
+  'aof-never-synced': ['unsaved-writes-lost'],
+  'full-coverage-required': ['full-coverage-required'],
+  'quorum-needs-every-sentinel': ['sentinel-quorum-lost', 'sentinels-below-quorum'],
+  'slow-failure-detection': ['slow-failure-detection'],
+  'no-write-fence': ['old-master-not-fenced', 'writes-to-old-master'],
+  'no-room-for-fork': ofMemory,
+  'limit-without-maxmemory': ofMemory,
+};
+
+/** With `--loss any` the data may go. */
+const aboutLoss: readonly SettingRuleId[] = [
+  'persistence-off',
+  'data-not-persistent',
+  'aof-never-synced',
+  'no-write-fence',
+];
+
+/** The warnings, and then one for each lint rule that the servers' reported settings break. */
+export function withSettingWarnings(
+  { events, plan }: RunIndex,
+  findings: readonly Finding[],
+  warnings: readonly Warning[],
+): readonly Warning[] {
+  const said = new Set([
+    ...warnings.map(({ id }) => id),
+    ...findings.map(({ cause }) => cause?.id),
+  ]);
+  const found = ofKind(events, 'setting-finding').map(({ finding }) => finding);
+  const added = settingRuleIds.flatMap((id): Warning[] => {
+    const all = found.filter((one) => one.id === id);
+    const [first] = all;
+    const isAllowed = plan.assert.loss === 'any' && aboutLoss.includes(id);
+    if (!first || isAllowed || saidBy[id].some((other) => said.has(other))) return [];
+    return [{ ...first, evidence: shortened(all.flatMap(({ evidence }) => evidence)) }];
+  });
+  return [...warnings, ...added];
+}

@@ -1,0 +1,38 @@
+import type { Fix } from './fix.ts';
+
+/** The lint rules that a run also applies to the settings that its servers report. */
+export const settingRuleIds = [
+  'persistence-off',
+  'data-not-persistent',
+  'aof-never-synced',
+  'full-coverage-required',
+  'quorum-needs-every-sentinel',
+  'slow-failure-detection',
+  'no-write-fence',
+  'no-room-for-fork',
+  'limit-without-maxmemory',
+] as const;
+
+export type SettingRuleId = (typeof settingRuleIds)[number];
+
+export function isSettingRule(id: string): id is SettingRuleId {
+  return settingRuleIds.some((one) => one === id);
+}
+
+/** What a server or Sentinel said about itself before the first fault. */
+export interface ReportedSettings {
+  readonly pod: string;
+  readonly workload: string;
+  readonly container: string;
+  readonly role: 'master' | 'replica' | 'sentinel';
+  /** The words of each directive. One that the server does not tell is left out. */
+  readonly settings: Readonly<Record<string, readonly string[]>>;
+}
+
+/** A finding that the manifests alone do not give. */
+export interface SettingFinding {
+  readonly id: SettingRuleId;
+  readonly message: string;
+  readonly evidence: readonly string[];
+  readonly fix: Fix;
+}

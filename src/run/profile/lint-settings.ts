@@ -1,0 +1,89 @@
+import { describeError } from '../../model/errors.ts';
+import type { RunEvent } from '../../model/event.ts';
+import type { KubeObject } from '../../model/kube-object.ts';
+import { type PodState, workloadOf } from '../../model/pod.ts';
+import type { ReportedSettings, SettingFinding } from '../../model/setting-rules.ts';
+import type { NodeView } from '../../model/view.ts';
+import type { Records } from '../evidence/records.ts';
+import type { Redact } from '../evidence/redact.ts';
+import type { Setup } from '../setup/setup.ts';
+import { serverOf } from '../watch/world.ts';
+
+/** Applies lint's rules. Lint is a layer above the run, so the run's caller supplies this. */
+export type LintSettings = (
+  objects: readonly KubeObject[],
+  reports: readonly ReportedSettings[],
+) => readonly SettingFinding[];
+
+/** Records the findings, so that `check` has them without the manifests. Never throws. */
+export function recordSettingFindings(
+  lint: LintSettings,
+  setup: Setup,
+  { recorder, redact }: Pick<Records, 'recorder' | 'redact'>,
+): void {
+  try {
+    const reports = reportedSettings(recorder.events, setup);
+    const findings = reports.length === 0 ? [] : lint(setup.objects, reports);
+    for (const finding of findings) {
+      recorder.record({ kind: 'setting-finding', finding: redacted(finding, redact) });
+    }
+  } catch (error) {
+    const text = `the servers' settings were not linted: ${describeError(error)}`;
+    recorder.record({ kind: 'note', text });
+  }
+}
+
+/** The settings in the first profiles, which no fault has changed, and the Sentinels' at that time. */
+export function reportedSettings(
+  events: readonly RunEvent[],
+  { redisPorts, sentinelPorts }: Pick<Setup, 'redisPorts' | 'sentinelPorts'>,
+): readonly ReportedSettings[] {
+  const first = events.find((event) => event.kind === 'server-profile');
+  if (first?.stage !== 'before') return [];
+  const pods = new Map<string, PodState>();
+  const views = new Map<string, NodeView>();
+  for (const event of events.slice(0, events.indexOf(first))) {
+    if (event.kind === 'pod') pods.set(event.pod.name, event.pod);
+    if (event.kind === 'view' && event.view.sentinel) views.set(event.view.pod, event.view);
+  }
+  const located = (name: string, ports: ReadonlyMap<string, number>) => {
+    const pod = pods.get(name);
+    const server = pod && serverOf(pod, ports);
+    return pod && server
+      ? { pod: name, workload: workloadOf(pod), container: server.container }
+      : null;
+  };
+  const servers = events.flatMap((event): ReportedSettings[] => {
+    if (event.kind !== 'server-profile') return [];
+    const server = located(event.pod, redisPorts);
+    if (event.stage !== 'before' || event.faultId !== first.faultId || !server) return [];
+    const settings = Object.fromEntries(
+      Object.entries(event.settings).map(([name, value]) => [name, [value]]),
+    );
+    return [{ ...server, role: event.master ? 'master' : 'replica', settings }];
+  });
+  const sentinels = [...views.values()].flatMap(({ pod, sentinel }): ReportedSettings[] => {
+    const server = located(pod, sentinelPorts);
+    // With several masters, it is not known here which one is under test.
+    const [master, another] = sentinel?.masters ?? [];
+    if (!server || !master || another) return [];
+    const { name, ip, port, quorum, downAfterMs } = master;
+    const settings = {
+      'sentinel monitor': [name, ip, String(port), String(quorum)],
+      'sentinel down-after-milliseconds': [name, String(downAfterMs)],
+    };
+    return [{ ...server, role: 'sentinel', settings }];
+  });
+  return [...servers, ...sentinels];
+}
+
+/** A snippet may quote the server's command. */
+function redacted({ id, message, evidence, fix }: SettingFinding, redact: Redact): SettingFinding {
+  const snippet = fix.snippet && { ...fix.snippet, text: redact(fix.snippet.text) };
+  return {
+    id,
+    message: redact(message),
+    evidence: evidence.map(redact),
+    fix: { ...fix, ...(snippet && { snippet }) },
+  };
+}
