@@ -7,6 +7,7 @@ import { didYouMean } from '../model/suggestion.ts';
 import { declaredServer } from '../run/find/declared-servers.ts';
 import { serverWorkloads } from '../run/setup/servers/workloads.ts';
 import { lintRules } from './catalogue.ts';
+import { fixWriter } from './own-fix.ts';
 import type { LintFinding, LintResult } from './result.ts';
 import { type Subject, subjectsOf } from './subject.ts';
 
@@ -32,13 +33,14 @@ export function lintObjects(
 ): LintResult {
   const ignored = new Map(objects.map((object) => [object, ignoredRules(object)]));
   const subjects = selector === null ? subjectsOf(objects) : selectedSubjects(objects, selector);
+  const fixFor = fixWriter(subjects);
   const findings: LintFinding[] = [];
   const suppressed: LintFinding[] = [];
   // Servers share pods and ConfigMaps, and one place needs one finding.
   const reported = new Map<KubeObject, Set<string>>();
   for (const server of subjects) {
     for (const rule of lintRules) {
-      const { id, of, check, fix } = rule;
+      const { id, of, check } = rule;
       const problem = of === 'both' || of === server.kind ? check(server) : null;
       if (problem === null) continue;
       const { origin, message, confirm = rule.confirm } = problem;
@@ -49,7 +51,12 @@ export function lintObjects(
       if (keys.has(key)) continue;
       reported.set(object, keys.add(key));
       const place = { ...placeOf(object, path, line), ...locate?.(origin) };
-      const finding = { id, message, fix: { ...fix, place }, confirm: `${runCommand} ${confirm}` };
+      const finding = {
+        id,
+        message,
+        fix: { ...fixFor(rule, problem, server), place },
+        confirm: `${runCommand} ${confirm}`,
+      };
       (isIgnored ? suppressed : findings).push(finding);
     }
   }

@@ -1,6 +1,6 @@
 import type { Origin } from '../kube/server/pod.ts';
 import type { Server } from '../kube/server/server.ts';
-import type { Fix } from '../model/fix.ts';
+import type { Fix, Snippet } from '../model/fix.ts';
 import type { Subject } from './subject.ts';
 
 export interface Problem {
@@ -9,6 +9,8 @@ export interface Problem {
   readonly message: string;
   /** Replaces the rule's `confirm`, where the flags depend on the server. */
   readonly confirm?: string;
+  /** Replaces the rule's snippet, where it depends on what was found; null for none. */
+  readonly snippet?: Snippet | null;
 }
 
 export interface LintRule {

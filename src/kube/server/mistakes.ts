@@ -2,9 +2,11 @@
  * The mistakes that more than one of lint, the place of a fix and fix.patch looks for. Each adds its
  * own guards: lint for whether the mistake does harm, the patch for whether its edit is safe.
  */
+
 import { posix } from 'node:path';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
+import { majorityOf } from '../../model/server-facts.ts';
 import { meantDirective } from './directive-names.ts';
 import { type Container, isPersistent, type MountedFile, type Origin } from './pod.ts';
 import { dataFolderOf, type Server, settingValue } from './server.ts';
@@ -41,6 +43,11 @@ export function unexecutableScripts({
     const file = fileAt(container, String(asList(container.spec.command)[0]));
     return file && (file.mode & 0o111) === 0 ? { container, file } : [];
   });
+}
+
+/** The mode with the execute bit wherever it has the read bit. */
+export function withExecuteBits(mode: number): number {
+  return mode | ((mode & 0o444) >> 2);
 }
 
 /** The data folder, if it is known and outlives the pod. */
@@ -126,10 +133,6 @@ export function lacksMasterauth(server: Server): boolean {
 
 export function lacksWriteFence(server: Server): boolean {
   return settingValue(server, 'min-replicas-to-write', '0') === '0';
-}
-
-export function majorityOf(sentinels: number): number {
-  return Math.floor(sentinels / 2) + 1;
 }
 
 /** Whether the loss of one Sentinel leaves too few for the quorum or for a majority. */

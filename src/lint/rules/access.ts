@@ -6,11 +6,12 @@ import {
   unnamedPods,
 } from '../../kube/server/mistakes.ts';
 import { type Server, settingValue } from '../../kube/server/server.ts';
+import { plainWord } from '../../kube/server/start-facts.ts';
 import { redisConf, sentinelConf, yaml } from '../../model/fix.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { isMasterServiceName } from '../../rules/master-service.ts';
-import { exporterPorts } from '../../run/evidence/exporters.ts';
+import { exporterOf } from '../../run/setup/server-facts.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
 import { hasSeveralPods, isReplicated, type Subject } from '../subject.ts';
 
@@ -91,6 +92,7 @@ export const accessRules: readonly LintRule[] = [
     fix: {
       summary: 'Give the replicas a user of their own',
       snippet: redisConf(
+        '# PASSWORD is that of masterauth',
         'user replica on >PASSWORD +psync +replconf +ping',
         'masteruser replica',
         'masterauth PASSWORD',
@@ -139,12 +141,8 @@ export const accessRules: readonly LintRule[] = [
     of: 'data',
     check(server) {
       if (!hasPassword(server)) return null;
-      const { workload, containers, container } = server;
-      const exporters = exporterPorts([workload]);
-      const exporter = containers.find(({ name }) =>
-        exporters.has(`${workload.metadata.name}/${name}`),
-      );
-      if (!exporter || exporter === container || !getsNoPassword(exporter)) return null;
+      const exporter = exporterOf(server);
+      if (!exporter || !getsNoPassword(exporter)) return null;
       // A mounted script may find the password.
       const { command, args, env, volumeMounts } = exporter.spec;
       const given = JSON.stringify([command, args, env, volumeMounts]);
@@ -222,10 +220,16 @@ export const accessRules: readonly LintRule[] = [
     of: 'data',
     check(server) {
       const rules = writeRules(server, 'pods') ?? [];
-      const [pod] = unnamedPods(server, rules);
+      const missing = unnamedPods(server, rules);
+      const [pod] = missing;
       if (!rules[0] || pod === undefined) return null;
       return {
         origin: rules[0].origin,
+        snippet: yaml(
+          '# in this rule of the Role',
+          'resourceNames: # add to the existing one',
+          ...missing.map((name) => `  - ${plainWord(name) ?? 'POD'}`),
+        ),
         message: `pod ${pod} may not be patched, so its labels cannot follow a failover`,
       };
     },

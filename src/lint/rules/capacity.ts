@@ -1,9 +1,7 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
+import { maxmemoryBytes, memoryLimitBytes } from '../../kube/server/facts.ts';
 import { below } from '../../kube/server/pod.ts';
-import { settingValue } from '../../kube/server/server.ts';
-import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
-import { redisConf, yaml } from '../../model/fix.ts';
-import { asList, asMap, valueAt } from '../../model/json-value.ts';
+import { asList, asMap } from '../../model/json-value.ts';
 import { formatBytes, sizeArgument } from '../../model/size.ts';
 import { largestShareOfEmptyMib } from '../../run/data/capacity.ts';
 import { type LintRule, originOf } from '../rule.ts';
@@ -15,15 +13,7 @@ const maxShareOfLimit = 0.8;
 const limitPath = ['resources', 'limits', 'memory'];
 
 function limitBytes({ container }: Subject): number {
-  return Number((quantityOf(valueAt(container.spec, limitPath)) ?? 0n) / oneUnit);
-}
-
-/** In redis.conf `1k` is 1000 bytes and `1kb` 1024. Null when it is not known. */
-function maxmemoryBytes(server: Subject): number | null {
-  const text = settingValue(server, 'maxmemory', '0')?.toLowerCase() ?? '';
-  const [, digits, unit = '', binary] = /^(\d+)([kmg])?(b)?$/.exec(text) ?? [];
-  const power = unit === '' ? 0 : 'kmg'.indexOf(unit) + 1;
-  return digits === undefined ? null : Number(digits) * (binary ? 1024 : 1000) ** power;
+  return memoryLimitBytes(container);
 }
 
 function shardsOf({ isCluster, replicas }: Subject): number {
@@ -53,8 +43,8 @@ export const capacityRules: readonly LintRule[] = [
     id: 'no-room-for-fork',
     description: 'maxmemory is over 80 % of the memory limit of a server that forks',
     fix: {
-      summary: 'Set the memory limit to 1.5 to 2 times maxmemory',
-      snippet: snippets.inContainer('resources:', '  limits: { memory: 2Gi } # for maxmemory 1gb'),
+      summary: 'Set the memory limit to twice maxmemory, or lower maxmemory',
+      snippet: snippets.memoryForFork,
     },
     confirm: '--data 1Gi --data-churn 5000',
     of: 'data',
@@ -73,8 +63,8 @@ export const capacityRules: readonly LintRule[] = [
     id: 'limit-without-maxmemory',
     description: 'the container has a memory limit, and the server no maxmemory',
     fix: {
-      summary: 'Set maxmemory to between half and two thirds of the memory limit',
-      snippet: redisConf('# for a limit of 2Gi', 'maxmemory 1gb'),
+      summary: 'Set maxmemory to half of the memory limit',
+      snippet: snippets.maxmemoryForLimit,
     },
     confirm: '--data 1Gi --data-churn 5000',
     of: 'data',
@@ -115,14 +105,7 @@ export const capacityRules: readonly LintRule[] = [
     description: 'no PodDisruptionBudget covers replicated servers or Sentinels',
     fix: {
       summary: 'Add a PodDisruptionBudget that lets one pod go at a time',
-      snippet: yaml(
-        'apiVersion: policy/v1',
-        'kind: PodDisruptionBudget',
-        'metadata: {name: redis}',
-        'spec:',
-        '  maxUnavailable: 1',
-        '  selector: {matchLabels: {app: redis}}',
-      ),
+      snippet: snippets.disruptionBudget,
     },
     confirm: '--nodes 3 --fault node-drain',
     of: 'both',

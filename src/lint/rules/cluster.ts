@@ -11,7 +11,8 @@ import {
 import { below, isPersistent, mountAt } from '../../kube/server/pod.ts';
 import { settingValue } from '../../kube/server/server.ts';
 import { podAddress } from '../../kube/server/shell.ts';
-import { redisConf } from '../../model/fix.ts';
+import { plainWord } from '../../kube/server/start-facts.ts';
+import { redisConf, shell } from '../../model/fix.ts';
 import { isDefault, type LintRule, originOf } from '../rule.ts';
 import { sedEdit } from '../sed.ts';
 import { hasSeveralPods, type Subject } from '../subject.ts';
@@ -90,7 +91,7 @@ export const clusterRules: readonly LintRule[] = [
     description: 'nodes.conf is not on a volume that outlives the pod',
     fix: {
       summary: 'Keep cluster-config-file on a volume from volumeClaimTemplates',
-      snippet: redisConf('dir /data', 'cluster-config-file /data/nodes.conf'),
+      snippet: snippets.keepNodesConf,
     },
     confirm: '--fault master-delete',
     of: 'data',
@@ -112,7 +113,7 @@ export const clusterRules: readonly LintRule[] = [
     description: 'a start script with set -e reads nodes.conf, which the first start does not have',
     fix: {
       summary: 'Read nodes.conf only if it exists',
-      snippet: snippets.rewriteOwnAddress,
+      snippet: shell('[ ! -s /data/nodes.conf ] || COMMAND'),
     },
     confirm: '--fault noop',
     of: 'data',
@@ -121,6 +122,10 @@ export const clusterRules: readonly LintRule[] = [
       if (step === null) return null;
       return {
         origin: step.origin,
+        snippet: shell(
+          '# at the start of this command',
+          `[ ! -s ${plainWord(nodesConfOf(server)) ?? 'FILE'} ] ||`,
+        ),
         message: `${step.program} fails while there is no ${nodesConfOf(server)}, and set -e ends the script`,
       };
     },

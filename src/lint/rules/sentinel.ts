@@ -1,7 +1,7 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
-import { lacksWriteFence, majorityOf, needsEverySentinel } from '../../kube/server/mistakes.ts';
+import { lacksWriteFence, needsEverySentinel } from '../../kube/server/mistakes.ts';
 import { isPersistent } from '../../kube/server/pod.ts';
-import { sentinelConf } from '../../model/fix.ts';
+import { majorityOf } from '../../model/server-facts.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
 
 const resets = /\bsentinel\W+reset\b/i;
@@ -62,7 +62,7 @@ export const sentinelRules: readonly LintRule[] = [
     description: 'down-after-milliseconds is 30 s or more',
     fix: {
       summary: 'Lower down-after-milliseconds to what your outage budget allows',
-      snippet: sentinelConf('sentinel down-after-milliseconds mymaster 5000'),
+      snippet: snippets.lowerDownAfter,
     },
     confirm: '--fault master-delete --outage-budget 15s',
     of: 'sentinel',
@@ -82,7 +82,7 @@ export const sentinelRules: readonly LintRule[] = [
     description: 'a server takes its role at the start without asking who the master is',
     fix: {
       summary:
-        'Ask the Sentinels for the master before the start, as the shipped sentinel.yaml does',
+        'Ask the Sentinels for the master before the start, and wait for the failover while that master does not answer',
       snippet: snippets.askSentinelsAtStart,
     },
     confirm: '--fault master-delete --hold none',

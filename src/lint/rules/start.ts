@@ -4,10 +4,26 @@ import {
   misspeltDirectives,
   unexecutableScripts,
   unexpandedDirectives,
+  withExecuteBits,
 } from '../../kube/server/mistakes.ts';
+import type { MountedFile } from '../../kube/server/pod.ts';
 import { settingValue } from '../../kube/server/server.ts';
-import { redisConf, shell } from '../../model/fix.ts';
+import { plainWord } from '../../kube/server/start-facts.ts';
+import { redisConf, type Snippet, shell, yaml } from '../../model/fix.ts';
+import { fieldAt } from '../../model/json-value.ts';
 import { type LintRule, originOf } from '../rule.ts';
+
+/** Adds the execute bit wherever the read bit is, as fix.patch does. */
+function executableMode({ mode, modeOrigin: { object, path } }: MountedFile): Snippet | null {
+  // The file has a mode of its own if the volume's differs.
+  if ((fieldAt(object, path) ?? 0o644) !== mode) return null;
+  const volume = plainWord(fieldAt(object, [...path.slice(0, -2), 'name']));
+  const executable = withExecuteBits(mode);
+  return yaml(
+    `# in the ${path.at(-2)} of the volume ${volume ?? 'with the script'}`,
+    `defaultMode: ${executable} # 0${executable.toString(8)}`,
+  );
+}
 
 export const startRules: readonly LintRule[] = [
   {
@@ -41,6 +57,8 @@ export const startRules: readonly LintRule[] = [
       if (!found) return null;
       return {
         origin: found.origin,
+        // Only here is it known what the variable stands for.
+        ...(found.name !== 'cluster-announce-ip' && { snippet: null }),
         message: `${found.name} gets the variable's name as its value: Redis expands none, and Kubernetes only a defined $(NAME) in command and args`,
       };
     },
@@ -64,6 +82,7 @@ export const startRules: readonly LintRule[] = [
       const { container, file } = found;
       return {
         origin: file.modeOrigin,
+        snippet: executableMode(file),
         message: `${file.key} has mode 0${file.mode.toString(8)}, so container ${container.name} fails with "permission denied"`,
       };
     },
@@ -82,6 +101,7 @@ export const startRules: readonly LintRule[] = [
       if (!file) return null;
       return {
         origin: file.origin,
+        snippet: shell(`sed -i 's/\\r$//' ${plainWord(file.key) ?? 'FILE'}`),
         message: `${file.key} has CRLF line ends, and a shell takes the CR for a part of each line`,
       };
     },

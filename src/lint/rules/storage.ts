@@ -19,7 +19,7 @@ export const storageRules: readonly LintRule[] = [
   {
     id: 'persistence-off',
     description: 'the data folder is on a persistent volume, but neither AOF nor snapshots are on',
-    fix: { summary: 'Turn on the append-only file', snippet: redisConf('appendonly yes') },
+    fix: { summary: 'Turn on the append-only file', snippet: snippets.appendOnly },
     confirm: '--fault master-delete --hold none',
     of: 'data',
     check(server) {

@@ -1,9 +1,15 @@
 import { closedSet, count, list, object, oneOf, optional, text } from './nodes.ts';
 
-const snippet = object('An example to adapt: names and sizes are those of no particular set-up', {
-  language: oneOf(['yaml', 'redis.conf', 'sentinel.conf', 'shell'], 'What the text is written in'),
-  text: text('The lines, without a final line break'),
-});
+const snippet = object(
+  'Written for this set-up where its manifests show enough, and otherwise an example to adapt',
+  {
+    language: oneOf(
+      ['yaml', 'redis.conf', 'sentinel.conf', 'shell'],
+      'What the text is written in',
+    ),
+    text: text('The lines, without a final line break'),
+  },
+);
 
 const place = object('Where to make the change', {
   object: text('Kind and name of the object: StatefulSet redis'),

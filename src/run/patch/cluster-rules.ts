@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { rewriteCommand } from '../../checker/fixes/script-snippets.ts';
 import {
   announcesNoIp,
   ephemeralNodesConf,
@@ -61,7 +62,7 @@ export const correctRewrite: Rule = (server) => {
   const [before = ''] = lineAt(step.origin)?.split(step.text.trim()) ?? [];
   if (/["'`]/.test(before.replaceAll(/"[^"]*"|'[^']*'/g, ''))) return null;
   const { name, edits } = podIpVariable(server.container);
-  const command = String.raw`sed -i -E "/myself/s/^([^ ]+) [^ ,]*:([0-9]+)/\1 $${name}:\2/" ${step.file}`;
+  const command = rewriteCommand(name, step.file);
   return change(
     "Replace the whole address in nodes.conf, and only in the node's own line",
     replaceInLine(step.origin, step.text.trim(), command),

@@ -1,9 +1,10 @@
 /** The edits that the rules are made of. Each is null where the manifests leave a doubt. */
+import { podIpVariableOf } from '../../kube/server/facts.ts';
 import { below, type Container, type Origin } from '../../kube/server/pod.ts';
 import type { Server } from '../../kube/server/server.ts';
-import { podAddress } from '../../kube/server/shell.ts';
+import { takesArguments } from '../../kube/server/start-facts.ts';
 import { environmentOf, fileAt } from '../../kube/server/trace.ts';
-import { asList, asMap, fieldAt } from '../../model/json-value.ts';
+import { asList, fieldAt } from '../../model/json-value.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Setup } from '../setup/setup.ts';
 
@@ -67,12 +68,8 @@ export function argumentsOf({ spec, origin }: Container) {
 
 /** Adds arguments of the container, if they end up as the last ones of the server. */
 export function addArguments(server: Server, ...words: readonly string[]): readonly Edit[] | null {
-  const { launch, start, container } = server;
-  const last = argumentsOf(container).at(-1);
-  if (launch === null || last === undefined) return null;
-  const isPassedOn =
-    launch.text.trimEnd().endsWith('"$@"') && launch.words.at(-1) === start.steps[0]?.words.at(-1);
-  if (launch.wordOrigins === undefined && !isPassedOn) return null;
+  const last = argumentsOf(server.container).at(-1);
+  if (last === undefined || !takesArguments(server)) return null;
   const origin = { ...last.origin, path: last.origin.path.slice(0, -1) };
   return words.map((item) => ({ kind: 'append', origin, item }));
 }
@@ -102,14 +99,11 @@ export function setDirective(server: Server, name: string, value: string): reado
 
 /** The variable with the pod's address, and the edit that defines it if there is none. */
 export function podIpVariable(container: Container) {
-  const env = environmentOf(container);
-  const known = asList(container.spec.env)
-    .map(asMap)
-    .find(({ name, valueFrom }) => valueFrom && env.get(String(name)) === podAddress);
-  if (known) return { name: String(known.name), edits: [] };
+  const known = podIpVariableOf(container);
+  if (known !== null) return { name: known, edits: [] };
   const item = { name: 'POD_IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } };
   const edit: Edit = { kind: 'append', origin: below(container.origin, 'env'), item };
-  return { name: item.name, edits: env.has(item.name) ? null : [edit] };
+  return { name: item.name, edits: environmentOf(container).has(item.name) ? null : [edit] };
 }
 
 function escaped(text: string): string {

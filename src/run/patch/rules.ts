@@ -1,19 +1,20 @@
-import type { CauseId } from '../../checker/fixes/catalogue.ts';
+import type { CauseId } from '../../checker/causes/catalogue.ts';
 import {
   getsNoPassword,
   lacksMasterauth,
   lacksWriteFence,
-  majorityOf,
   misspeltDirectives,
   needsEverySentinel,
   persistentFolder,
   rulesThatWrite,
   unexecutableScripts,
   unnamedPods,
+  withExecuteBits,
 } from '../../kube/server/mistakes.ts';
 import { below } from '../../kube/server/pod.ts';
 import { settingValue } from '../../kube/server/server.ts';
 import { asList, asMap, fieldAt } from '../../model/json-value.ts';
+import { fittingTimeoutMs, hasSpareReplica, majorityOf } from '../../model/server-facts.ts';
 import { exporterPorts } from '../evidence/exporters.ts';
 import { settingOrigins } from '../setup/places.ts';
 import * as cluster from './cluster-rules.ts';
@@ -61,7 +62,7 @@ const makeExecutable: Rule = (server) => {
     const { mode, modeOrigin: origin } = file;
     // The file has a mode of its own if the volume's differs.
     if ((fieldAt(origin.object, origin.path) ?? 0o644) !== mode) return [];
-    return [{ kind: 'set', origin, value: mode | ((mode & 0o444) >> 2) }];
+    return [{ kind: 'set', origin, value: withExecuteBits(mode) }];
   });
   return change('Mount the start script as executable', edits);
 };
@@ -86,17 +87,12 @@ const lowerQuorum: Rule = (server, { servers }) => {
   );
 };
 
-/** What the election and the clients may need after the failure is detected. */
-const afterDetectionMs = 5000;
-/** A shorter timeout takes a slow reply for a failure; a longer one is not needed. */
-const [minTimeoutMs, maxTimeoutMs] = [2000, 5000];
-
 const detectSooner: Rule = (server, { plan }) => {
-  const timeoutMs = Math.min(maxTimeoutMs, (plan.assert.outageBudgetMs ?? 0) - afterDetectionMs);
+  const timeoutMs = fittingTimeoutMs(plan.assert.outageBudgetMs ?? 0);
   const name =
     server.kind === 'sentinel' ? 'sentinel down-after-milliseconds' : 'cluster-node-timeout';
   const [origin, another] = settingOrigins(server, name);
-  if (!origin || another || timeoutMs < minTimeoutMs) return null;
+  if (!origin || another || timeoutMs === null) return null;
   const [, oldMs] = new RegExp(String.raw`^\s*${name} (?:\S+ )?(\d+)\s*$`).exec(
     lineAt(origin) ?? '',
   ) ?? ['', '0'];
@@ -107,11 +103,14 @@ const detectSooner: Rule = (server, { plan }) => {
   );
 };
 
-/** With a single replica the new master would refuse writes after every failover. */
-const fenceMaster: Rule = (server) => {
+const fenceMaster: Rule = (server, { servers }) => {
   const name = 'min-replicas-to-write';
   if (server.kind !== 'data' || settingValue(server, 'cluster-enabled', 'no') !== 'no') return null;
-  if (Number(server.replicas) < 3 || !lacksWriteFence(server)) return null;
+  const pods = servers.reduce(
+    (sum, one) => sum + (one.kind === 'data' ? Number(one.replicas) : 0),
+    0,
+  );
+  if (!hasSpareReplica(pods) || !lacksWriteFence(server)) return null;
   return change(`Set ${name} 1`, setDirective(server, name, '1'));
 };
 

@@ -1,0 +1,103 @@
+/** Writes a fix for the user's own set-up. Lint and the checker both do it here. */
+import type { Fix, Snippet } from '../../model/fix.ts';
+import type { ServerFacts } from '../../model/server-facts.ts';
+import type { Advice } from './advice.ts';
+import { aboveOwn, directiveName, directives } from './directive-snippets.ts';
+import {
+  dataServerOf,
+  labelMap,
+  type OwnSetup,
+  sentinelOf,
+  type Template,
+  type Written,
+} from './forms.ts';
+
+interface General {
+  readonly summary: string;
+  readonly snippet?: Snippet | Template | null;
+}
+
+/** Without a set-up, the snippet stays the example. */
+export function tailored(
+  { summary, snippet }: General,
+  setup: OwnSetup | null,
+): Omit<Fix, 'place'> {
+  if (!snippet) return { summary };
+  const own = setup === null ? { snippet } : write(snippet, setup);
+  const text = [own.summary ?? summary, ...(own.caveat ? [own.caveat] : [])].join('; ');
+  if (own.snippet === null) return { summary: text };
+  return { summary: text, snippet: { language: own.snippet.language, text: own.snippet.text } };
+}
+
+/** What a run knows of the set-up; old runs recorded no servers. */
+export interface RecordedSetup extends Partial<Omit<OwnSetup, 'server'>> {
+  readonly victimWorkloads: readonly string[];
+}
+
+/** The same for a run, which does not know which of several servers has the defect. */
+export function tailoredAdvice(advice: Advice, recorded: RecordedSetup): Omit<Fix, 'place'> {
+  const { servers = [], victimWorkloads, outageBudgetMs = null } = recorded;
+  const isForSentinels =
+    advice.at[0]?.startsWith('sentinel') || advice.snippet?.language === 'sentinel.conf';
+  const ofKind = servers.filter(({ kind }) => kind === (isForSentinels ? 'sentinel' : 'data'));
+  const victims = ofKind.filter(({ workload }) => victimWorkloads.includes(workload.name));
+  const candidates = advice.inVictim && victims.length > 0 ? victims : ofKind;
+  const fixes = candidates.map((server) =>
+    tailored(advice, { server, servers, victimWorkloads, outageBudgetMs }),
+  );
+  // One that is right for one server only could be pasted into another.
+  const isAgreed = new Set(fixes.map((fix) => JSON.stringify(fix))).size === 1;
+  return (isAgreed && fixes[0]) || tailored(advice, null);
+}
+
+function write(snippet: Snippet | Template, setup: OwnSetup): Written {
+  const { language } = snippet;
+  const text = replaceEach(snippet.text, ownNames(setup));
+  if ('write' in snippet) return snippet.write(setup) ?? { snippet: { language, text } };
+  const lines = text.split('\n');
+  // A line with `replicaof` is for some of a workload's pods only, and one with a pod's name for one.
+  const isForAllPods = !lines.some((line) =>
+    ['replicaof', 'sentinel announce-ip'].includes(directiveName(line)),
+  );
+  const isForServer =
+    language === 'redis.conf' || (language === 'sentinel.conf' && setup.server.kind === 'sentinel');
+  return isForServer && isForAllPods
+    ? directives(setup.server, ...lines.map((line) => aboveOwn(setup.server, line)))
+    : { snippet: { language, text } };
+}
+
+type Replacement = readonly [example: string, own: string | null | undefined | false];
+
+/** The names of the example set-up, each with that of this one. */
+function ownNames(setup: OwnSetup): readonly Replacement[] {
+  const [data, sentinel] = [dataServerOf(setup), sentinelOf(setup)];
+  const host = (server: ServerFacts | undefined, ordinal: number) =>
+    server?.podDomain && `${server.workload.name}-${ordinal}.${server.podDomain.name}`;
+  const ordinals = [0, 1, 2];
+  return [
+    ['{ app: redis }', labelMap(setup.server)],
+    ['mymaster', sentinel?.masterName],
+    ['-h sentinel ', sentinel?.service && `-h ${sentinel.service} `],
+    ['26379', sentinel && String(sentinel.port)],
+    ['6379', data && String(data.port)],
+    ...ordinals.map((at): Replacement => [`redis-${at}.redis`, host(data, at)]),
+    ...ordinals.map((at): Replacement => [`sentinel-${at}.sentinel`, host(sentinel, at)]),
+    ['redis-server /conf/redis.conf', data?.start?.form === 'script' && data.start.line],
+    ['/conf/redis.conf', data?.configPath],
+    ['/data/nodes.conf', data?.nodesConf?.path],
+    ['dir /data', data?.data?.isPersistent && `dir ${data.data.folder}`],
+    ['statefulset redis', data && `${data.workload.kind.toLowerCase()} ${data.workload.name}`],
+    ['service redis', data?.service && `service ${data.service}`],
+    ['pod/redis-1', data && `pod/${data.workload.name}-1`],
+  ];
+}
+
+/** What one replacement has matched is not seen by the next. */
+function replaceEach(text: string, [first, ...rest]: readonly Replacement[]): string {
+  if (first === undefined) return text;
+  const [example, own] = first;
+  return text
+    .split(example)
+    .map((part) => replaceEach(part, rest))
+    .join(own || example);
+}

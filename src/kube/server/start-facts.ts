@@ -1,0 +1,90 @@
+/** How a server is started and gets its password, in words that a snippet may quote. */
+import { asList, asMap } from '../../model/json-value.ts';
+import type { PasswordFacts, StartFacts } from '../../model/server-facts.ts';
+import { meantDirective } from './directive-names.ts';
+import type { Origin } from './pod.ts';
+import type { Server } from './server.ts';
+import { wordsOf } from './settings.ts';
+
+/** The text, if it needs no quotes in a shell or in YAML. */
+export function plainWord(text: unknown): string | null {
+  return typeof text === 'string' && /^[\w/][\w./-]{0,252}$/.test(text) ? text : null;
+}
+
+/** `start.sh of ConfigMap redis`; null for a text that is no mounted file. */
+export function fileName({ object, path }: Origin): string | null {
+  const [key, name] = [plainWord(path[1]), plainWord(object.metadata.name)];
+  const isFile = ['ConfigMap', 'Secret'].includes(object.kind);
+  return isFile && key && name ? `${key} of ${object.kind} ${name}` : null;
+}
+
+/** Whether further arguments of the container end up as the last ones of the server. */
+export function takesArguments({ launch, start }: Server): boolean {
+  if (launch === null) return false;
+  const isPassedOn =
+    launch.text.trimEnd().endsWith('"$@"') && launch.words.at(-1) === start.steps[0]?.words.at(-1);
+  return launch.wordOrigins !== undefined || isPassedOn;
+}
+
+export function startFacts(server: Server): StartFacts | null {
+  const { launch, container } = server;
+  if (launch === null) return null;
+  if (launch.wordOrigins !== undefined) {
+    const given = asList(container.spec.command).map(String);
+    // Without a command, the official image's entry point adds the program and changes the user.
+    const addsProgram = launch.wordOrigins[0] === container.origin;
+    const command =
+      given.length > 0 ? given : ['docker-entrypoint.sh', ...(addsProgram ? [launch.program] : [])];
+    return { form: 'arguments', command: isQuotable(command) ? command : null };
+  }
+  const line = launch.text
+    .replaceAll(/\s*\\\n\s*/g, ' ')
+    .trim()
+    .replace(/^exec\s+/, '');
+  // A redirection, an assignment or a command in the background cannot be moved elsewhere.
+  const isSimple = !/[<>`]|^\w+=/.test(line) && !['&', '|'].includes(launch.end);
+  return {
+    form: 'script',
+    script: fileName(launch.origin) ?? `the script of the container ${plainWord(container.name)}`,
+    line: isSimple && isQuotable([line]) && isQuotable(wordsOf(line)) ? line : null,
+    staysAsParent: launch.isChild,
+    passesArguments: takesArguments(server),
+  };
+}
+
+const sensitiveFlag = /pas|pw|auth|user|secret|token|sentinel|rename|module/i;
+const onlyVariable = /^\$(\w+|@|\{\w+\}|\(\w+\))$/;
+
+/** Whether no word can be a secret, or break out of the line that it is shown in. */
+function isQuotable(words: readonly string[]): boolean {
+  let isSensitive = false;
+  return words.every((word) => {
+    if (!/^[ -~]{0,400}$/.test(word) || /\$\{\w+[^\w}]/.test(word)) return false;
+    if (!word.startsWith('--')) return !isSensitive || onlyVariable.test(word);
+    isSensitive = sensitiveFlag.test(word) || meantDirective(word.slice(2)) !== undefined;
+    return !isSensitive || /^--[\w-]+$/.test(word);
+  });
+}
+
+/** Null when the manifests show no password. */
+export function passwordFacts(server: Server): PasswordFacts | null {
+  const { container, beforeStart } = server;
+  const setting = server.setting('requirepass');
+  const env = asList(container.spec.env).map(asMap);
+  const given = ['command', 'args'].flatMap((field) => asList(container.spec[field])).join(' ');
+  const [, named] =
+    /requirepass\s+(?:\\?["'])?\$[({]?(\w+)/.exec(`${given}\n${beforeStart.text}`) ?? [];
+  const source = [named, 'REDISCLI_AUTH', 'REDIS_PASSWORD']
+    .map((name) => env.find((one) => one.name === name))
+    .find((one) => one !== undefined);
+  const isAbsent =
+    setting.state === 'default' ||
+    (setting.state === 'set' ? setting.words[0] === '' : setting.origin === null && !source);
+  if (isAbsent) return null;
+  const reference = asMap(asMap(source?.valueFrom).secretKeyRef);
+  const [name, key] = [plainWord(reference.name), plainWord(reference.key)];
+  return {
+    variable: /^\w+$/.exec(String(source?.name ?? ''))?.[0] ?? null,
+    secret: name && key ? { name, key } : null,
+  };
+}

@@ -1,0 +1,39 @@
+import { tailored } from '../checker/fixes/tailor.ts';
+import type { Fix } from '../model/fix.ts';
+import type { ServerFacts } from '../model/server-facts.ts';
+import { serverFacts } from '../run/setup/server-facts.ts';
+import { type LintRule, type Problem, wordsOf } from './rule.ts';
+import type { Subject } from './subject.ts';
+
+/** Returns what writes a rule's fix for one of these servers, as the report of a run does. */
+export function fixWriter(
+  subjects: readonly Subject[],
+): (rule: LintRule, problem: Problem, server: Subject) => Omit<Fix, 'place'> {
+  const known = new Map<Subject, ServerFacts | null>();
+  const factsOf = (server: Subject) => {
+    if (!known.has(server)) known.set(server, serverFacts(server, server.selectedBy));
+    return known.get(server) ?? null;
+  };
+  const followers = Map.groupBy(subjects, followedName);
+  return ({ fix }, { snippet }, subject) => {
+    if (snippet !== undefined) return { summary: fix.summary, ...(snippet && { snippet }) };
+    const server = factsOf(subject);
+    if (server === null) return tailored(fix, null);
+    const names = [subject.workload, ...subject.selectedBy].map(({ metadata }) => metadata.name);
+    const related = new Set([
+      subject,
+      ...subject.sentinels.flatMap((one) => [one, ...one.watched]),
+      ...subject.watched.flatMap((one) => [one, ...one.sentinels]),
+      ...names
+        .flatMap((name) => followers.get(name) ?? [])
+        .filter(({ namespace }) => namespace === subject.namespace),
+    ]);
+    const servers = [...related].flatMap((one) => factsOf(one) ?? []);
+    return tailored(fix, { server, servers, victimWorkloads: [], outageBudgetMs: null });
+  };
+}
+
+/** The workload or Service in a server's `replicaof`. */
+function followedName(server: Subject): string | undefined {
+  return wordsOf(server, 'replicaof')[0]?.split('.')[0]?.replace(/-\d+$/, '');
+}

@@ -1,0 +1,171 @@
+/**
+ * What the manifests say of a server or a Sentinel, as far as a snippet needs it. Lint and a run
+ * write their snippets from the same facts. They hold no secret, and every name and path in them is
+ * safe in a shell and in YAML without quotes.
+ */
+export interface ServerFacts {
+  readonly kind: 'data' | 'sentinel';
+  readonly workload: {
+    readonly kind: string;
+    readonly name: string;
+    readonly namespace: string | null;
+  };
+  /** Null for a DaemonSet. */
+  readonly replicas: number | null;
+  /** Those that select its pods. */
+  readonly labels: Readonly<Record<string, string>>;
+  /** The `serviceName` of a StatefulSet, and whether a headless Service has that name. */
+  readonly podDomain: { readonly name: string; readonly isHeadless: boolean } | null;
+  /** A Service that leads to its port. */
+  readonly service: string | null;
+  readonly container: string;
+  /** The fields that exist, such as `container.env` and `pod.securityContext`. */
+  readonly fields: readonly string[];
+  readonly port: number;
+  /** The client that its image has, with the options for TLS. */
+  readonly cli: string;
+  /** Null when it asks for none. */
+  readonly password: PasswordFacts | null;
+  /** The variable with status.podIP. */
+  readonly podIpVariable: string | null;
+  readonly announcesPodIp: boolean;
+  /** Null when the image or several commands start it. */
+  readonly start: StartFacts | null;
+  /** The path of the configuration that it is started with. */
+  readonly configPath: string | null;
+  /** The mounted file to add a directive to: `redis.conf of ConfigMap redis`. */
+  readonly configFile: string | null;
+  /** Those of `recordedSettings` that do not have their default. */
+  readonly settings: Readonly<Record<string, SettingFacts>>;
+  /** The name by which a Sentinel knows its master. */
+  readonly masterName: string | null;
+  readonly data: DataFacts | null;
+  readonly nodesConf: {
+    readonly path: string;
+    readonly isPersistent: boolean;
+    readonly isRewritten: boolean;
+  } | null;
+  readonly memoryLimitBytes: number | null;
+  /** Null when it is not set or not known. */
+  readonly maxmemoryBytes: number | null;
+  readonly runAs: { readonly user: number | null; readonly group: number | null };
+  /** The topology keys of its spread constraints. */
+  readonly spreadKeys: readonly string[];
+  readonly probes: {
+    readonly readinessWaitsForSync: boolean;
+    readonly livenessAcceptsLoading: boolean;
+    readonly startupSeconds: number;
+  };
+  readonly exporter: {
+    readonly container: string;
+    readonly hasEnv: boolean;
+    readonly hasPassword: boolean;
+  } | null;
+}
+
+export interface PasswordFacts {
+  /** The container's variable that has it. */
+  readonly variable: string | null;
+  readonly secret: { readonly name: string; readonly key: string } | null;
+}
+
+export type StartFacts =
+  /** The container's command is the server. `command` is null when it may hold a secret. */
+  | { readonly form: 'arguments'; readonly command: readonly string[] | null }
+  | {
+      readonly form: 'script';
+      /** `start.sh of ConfigMap redis` */
+      readonly script: string;
+      /** The command that starts the server, without `exec`; null when it may hold a secret. */
+      readonly line: string | null;
+      /** The shell does not replace itself with the server. */
+      readonly staysAsParent: boolean;
+      /** Further arguments of the container reach the server. */
+      readonly passesArguments: boolean;
+    };
+
+export interface SettingFacts {
+  /** Null for a password, and for what is only known at run time. */
+  readonly value: string | null;
+  /** A line of the mounted file decides it: no argument and no script overrides that. */
+  readonly isInFile: boolean;
+}
+
+export interface DataFacts {
+  readonly folder: string;
+  readonly isPersistent: boolean;
+  /** The volume that the folder is on, and the sizeLimit of an emptyDir. */
+  readonly volume: { readonly name: string; readonly size: string | null } | null;
+}
+
+/** Only whether these are set is recorded. */
+export const secretSettings: readonly string[] = [
+  'requirepass',
+  'masterauth',
+  'sentinel auth-pass',
+];
+
+/** The settings that snippets propose, with their defaults; null where no snippet has the default. */
+export const recordedSettings: Readonly<Record<string, string | null>> = {
+  appendfsync: 'everysec',
+  appendonly: 'no',
+  bind: null,
+  'cluster-announce-ip': null,
+  'cluster-config-file': 'nodes.conf',
+  'cluster-node-timeout': '15000',
+  'cluster-preferred-endpoint-type': 'ip',
+  'cluster-replica-no-failover': 'no',
+  'cluster-require-full-coverage': 'yes',
+  daemonize: 'no',
+  dir: null,
+  masterauth: null,
+  masteruser: null,
+  maxclients: '10000',
+  maxmemory: '0',
+  'maxmemory-policy': 'noeviction',
+  'min-replicas-to-write': '0',
+  port: '6379',
+  'repl-backlog-size': '1mb',
+  'repl-timeout': '60',
+  'replica-announce-ip': null,
+  'replica-ignore-maxmemory': 'yes',
+  'replica-priority': '100',
+  'replica-read-only': 'yes',
+  replicaof: null,
+  requirepass: null,
+  'sentinel announce-hostnames': 'no',
+  'sentinel announce-ip': null,
+  'sentinel auth-pass': null,
+  'sentinel down-after-milliseconds': null,
+  'sentinel monitor': null,
+  'sentinel resolve-hostnames': 'no',
+  'tls-port': '0',
+};
+
+/** In redis.conf `1k` is 1000 bytes and `1kb` 1024. Null for what is no number or size. */
+export function configBytes(text: string): number | null {
+  const [, digits, unit = '', binary] = /^(\d+)([kmg])?(b)?$/.exec(text.toLowerCase()) ?? [];
+  const power = unit === '' ? 0 : 'kmg'.indexOf(unit) + 1;
+  return digits === undefined ? null : Number(digits) * (binary ? 1024 : 1000) ** power;
+}
+
+/** With a single replica, min-replicas-to-write stops all writes after every failover. */
+export function hasSpareReplica(podsOfShard: number): boolean {
+  return podsOfShard >= 3;
+}
+
+export function majorityOf(sentinels: number): number {
+  return Math.floor(sentinels / 2) + 1;
+}
+
+/** A shorter timeout takes a slow reply for a failure; a longer one is not needed. */
+const [minTimeoutMs, maxTimeoutMs] = [2000, 5000];
+/** What the election and the clients may need after the failure is detected. */
+const afterDetectionMs = 5000;
+
+/** The failure timeout to propose; null when no sound one fits the outage budget. */
+export function fittingTimeoutMs(outageBudgetMs: number | null): number | null {
+  if (outageBudgetMs === null) return maxTimeoutMs;
+  const timeoutMs = Math.min(maxTimeoutMs, outageBudgetMs - afterDetectionMs);
+  return timeoutMs < minTimeoutMs ? null : timeoutMs;
+}

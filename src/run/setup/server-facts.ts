@@ -1,0 +1,35 @@
+import { factsOf } from '../../kube/server/facts.ts';
+import type { Server } from '../../kube/server/server.ts';
+import type { KubeObject } from '../../model/kube-object.ts';
+import { serviceSelects } from '../../model/label-selector.ts';
+import type { ServerFacts } from '../../model/server-facts.ts';
+import { exporterPorts } from '../evidence/exporters.ts';
+import { serversUnderTest } from './places.ts';
+import type { Setup } from './setup.ts';
+
+/** The exporter in a server's pod. */
+export function exporterOf({ workload, containers, container }: Server) {
+  const exporters = exporterPorts([workload]);
+  return containers.find(
+    (one) => one !== container && exporters.has(`${workload.metadata.name}/${one.name}`),
+  );
+}
+
+/** The facts of one server; `objects` has at least the Services that select it. */
+export function serverFacts(server: Server, objects: readonly KubeObject[]): ServerFacts | null {
+  const services = objects.filter((one) => serviceSelects(one, server.labels));
+  return factsOf(server, services, exporterOf(server));
+}
+
+/** The evidence from which the checker writes its snippets. */
+export function factsOfServers({
+  objects,
+  selector,
+}: Pick<Setup, 'objects' | 'selector'>): readonly ServerFacts[] {
+  return (
+    serversUnderTest({ objects, selector })
+      // An operator would undo a change to what it made.
+      .filter(({ workload }) => !workload.metadata.ownerReferences?.length)
+      .flatMap((server) => serverFacts(server, objects) ?? [])
+  );
+}
