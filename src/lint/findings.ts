@@ -9,6 +9,7 @@ import { serverWorkloads } from '../run/setup/servers/workloads.ts';
 import { lintRules } from './catalogue.ts';
 import { fixWriter } from './own-fix.ts';
 import type { LintFinding, LintResult } from './result.ts';
+import { severityFor } from './severity.ts';
 import { type Subject, subjectsOf } from './subject.ts';
 
 /** The annotation that lists the ids of rules to suppress. */
@@ -19,6 +20,8 @@ export interface LintContext {
   readonly runCommand?: string;
   /** The labels of the servers' pods; only these servers and their Sentinels are linted. */
   readonly selector?: string | null;
+  /** The objects of the release that these upgrade. */
+  readonly previous?: readonly KubeObject[];
   /** The file for an object that is in none of the user's. */
   readonly locate?: (origin: Origin) => Pick<Place, 'file' | 'line'> | null;
 }
@@ -29,10 +32,15 @@ export interface LintContext {
  */
 export function lintObjects(
   objects: readonly KubeObject[],
-  { runCommand = 'redis-k8s-chaos run', selector = null, locate }: LintContext = {},
+  { runCommand = 'redis-k8s-chaos run', selector = null, previous = [], locate }: LintContext = {},
 ): LintResult {
   const ignored = new Map(objects.map((object) => [object, ignoredRules(object)]));
-  const subjects = selector === null ? subjectsOf(objects) : selectedSubjects(objects, selector);
+  const read = (all: readonly KubeObject[]) =>
+    selector === null ? subjectsOf(all) : selectedSubjects(all, selector);
+  const subjects = read(objects);
+  const keyOf = ({ kind, workload }: Subject) =>
+    `${kind} ${workload.kind} ${workload.metadata.name}`;
+  const before = new Map(read(previous).map((one) => [keyOf(one), one]));
   const fixFor = fixWriter(subjects);
   const findings: LintFinding[] = [];
   const suppressed: LintFinding[] = [];
@@ -41,7 +49,8 @@ export function lintObjects(
   for (const server of subjects) {
     for (const rule of lintRules) {
       const { id, of, check } = rule;
-      const problem = of === 'both' || of === server.kind ? check(server) : null;
+      const problem =
+        of === 'both' || of === server.kind ? check(server, before.get(keyOf(server))) : null;
       if (problem === null) continue;
       const { origin, message, confirm = rule.confirm } = problem;
       const { object, path, line } = origin;
@@ -53,6 +62,7 @@ export function lintObjects(
       const place = { ...placeOf(object, path, line), ...locate?.(origin) };
       const finding = {
         id,
+        severity: severityFor(rule.severity, server),
         message,
         fix: { ...fixFor(rule, problem, server), place },
         confirm: `${runCommand} ${confirm}`,
@@ -67,8 +77,8 @@ export function lintObjects(
       kind,
       settingsHidden: settings.isOpaque,
     })),
-    findings: findings.sort(byPlace),
-    suppressed: suppressed.sort(byPlace),
+    findings: findings.sort(errorsFirst),
+    suppressed: suppressed.sort(errorsFirst),
   };
 }
 
@@ -98,6 +108,10 @@ function ignoredRules(object: KubeObject): readonly string[] {
     ['metadata', 'annotations', ignoreAnnotation],
     `${ignoreAnnotation}: there is no rule ${unknown}${didYouMean(unknown, ruleIds)}`,
   );
+}
+
+function errorsFirst(a: LintFinding, b: LintFinding): number {
+  return Number(b.severity === 'error') - Number(a.severity === 'error') || byPlace(a, b);
 }
 
 function byPlace({ fix: { place: a } }: LintFinding, { fix: { place: b } }: LintFinding): number {

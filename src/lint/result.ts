@@ -6,6 +6,7 @@ export type Severity = 'error' | 'warning';
 export interface LintFinding {
   /** The id of the rule. */
   readonly id: string;
+  readonly severity: Severity;
   readonly message: string;
   readonly fix: Fix & { readonly place: Place };
   /** The command that would show the effect in a running set-up. */
@@ -24,7 +25,7 @@ export interface LintedServer {
 /** What `lint --json` prints. */
 export interface LintResult {
   readonly servers: readonly LintedServer[];
-  /** Ordered by file and line. */
+  /** Errors first, then by file and line. */
   readonly findings: readonly LintFinding[];
   /** The findings that an annotation suppresses. */
   readonly suppressed: readonly LintFinding[];

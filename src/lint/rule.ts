@@ -1,6 +1,8 @@
 import type { Origin } from '../kube/server/pod.ts';
 import type { Server } from '../kube/server/server.ts';
 import type { Fix, Snippet } from '../model/fix.ts';
+import type { Severity } from './result.ts';
+import type { ConditionalSeverity } from './severity.ts';
 import type { Subject } from './subject.ts';
 
 export interface Problem {
@@ -15,6 +17,8 @@ export interface Problem {
 
 export interface LintRule {
   readonly id: string;
+  /** `error` only where the set-up surely cannot start or fails a default run. */
+  readonly severity: Severity | ConditionalSeverity;
   /** What it finds, in one line. */
   readonly description: string;
   readonly fix: Omit<Fix, 'place'>;
@@ -22,8 +26,11 @@ export interface LintRule {
   readonly confirm: string;
   /** Which servers it applies to. */
   readonly of: Server['kind'] | 'both';
-  /** Null when nothing is wrong, and also when the manifests do not decide it. */
-  check(server: Subject): Problem | null;
+  /**
+   * Null when nothing is wrong, and also when the manifests do not decide it. `previous` is the same
+   * server in the release that this one upgrades.
+   */
+  check(server: Subject, previous?: Subject): Problem | null;
 }
 
 /** Where a setting is, or where it would be added. */

@@ -13,6 +13,7 @@ import type { KubeObject } from '../../model/kube-object.ts';
 import { isMasterServiceName } from '../../rules/master-service.ts';
 import { exporterOf } from '../../run/setup/server-facts.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
+import { whenNoReplicaIsNamed } from '../severity.ts';
 import { hasSeveralPods, isReplicated, type Subject } from '../subject.ts';
 
 function hasPassword(server: Server): boolean {
@@ -70,6 +71,7 @@ function writeRules({ container, namespace }: Subject, resource: string) {
 export const accessRules: readonly LintRule[] = [
   {
     id: 'masterauth-missing',
+    severity: 'error',
     description: 'replicated servers have requirepass but no masterauth',
     fix: {
       summary: 'Give masterauth the same password as requirepass',
@@ -88,6 +90,7 @@ export const accessRules: readonly LintRule[] = [
   },
   {
     id: 'acl-denies-replication',
+    severity: 'error',
     description: 'the ACL denies PSYNC and SYNC to the user that replicas log in as',
     fix: {
       summary: 'Give the replicas a user of their own',
@@ -114,6 +117,7 @@ export const accessRules: readonly LintRule[] = [
   },
   {
     id: 'sentinel-without-password',
+    severity: 'error',
     description: 'the servers have a password, and their Sentinels no auth-pass',
     fix: {
       summary: "Give the Sentinels the servers' password",
@@ -132,6 +136,7 @@ export const accessRules: readonly LintRule[] = [
   },
   {
     id: 'exporter-without-password',
+    severity: 'error',
     description: 'the server has a password, and the exporter beside it gets none',
     fix: {
       summary: 'Give the exporter the password from the Secret',
@@ -155,6 +160,7 @@ export const accessRules: readonly LintRule[] = [
   },
   {
     id: 'bound-to-loopback',
+    severity: 'error',
     description: 'a Service leads to a server that listens only on the loopback address',
     fix: {
       summary: "Listen on the pod's address, and set a password",
@@ -182,6 +188,7 @@ export const accessRules: readonly LintRule[] = [
   },
   {
     id: 'master-service-selects-replicas',
+    severity: 'error',
     description: 'a Service that is named after the master selects every pod',
     fix: {
       summary:
@@ -206,6 +213,7 @@ export const accessRules: readonly LintRule[] = [
   },
   {
     id: 'labeller-misses-pods',
+    severity: whenNoReplicaIsNamed,
     description:
       "the Role that lets a pod set its role label names only some of the StatefulSet's pods",
     fix: {

@@ -41,6 +41,7 @@ function isRedundant(server: Subject): boolean {
 export const capacityRules: readonly LintRule[] = [
   {
     id: 'no-room-for-fork',
+    severity: 'warning',
     description: 'maxmemory is over 80 % of the memory limit of a server that forks',
     fix: {
       summary: 'Set the memory limit to twice maxmemory, or lower maxmemory',
@@ -61,6 +62,7 @@ export const capacityRules: readonly LintRule[] = [
   },
   {
     id: 'limit-without-maxmemory',
+    severity: 'warning',
     description: 'the container has a memory limit, and the server no maxmemory',
     fix: {
       summary: 'Set maxmemory to half of the memory limit',
@@ -80,6 +82,7 @@ export const capacityRules: readonly LintRule[] = [
   },
   {
     id: 'pods-not-spread',
+    severity: 'warning',
     description: 'replicated servers or Sentinels have no anti-affinity and no spread constraint',
     fix: {
       summary: 'Spread the pods over the nodes',
@@ -102,6 +105,7 @@ export const capacityRules: readonly LintRule[] = [
   },
   {
     id: 'no-disruption-budget',
+    severity: 'warning',
     description: 'no PodDisruptionBudget covers replicated servers or Sentinels',
     fix: {
       summary: 'Add a PodDisruptionBudget that lets one pod go at a time',

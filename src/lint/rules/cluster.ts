@@ -34,6 +34,7 @@ const addressIn = (line: string) => line.split(' ')[1]?.replace(/:\d+@.*/, '');
 export const clusterRules: readonly LintRule[] = [
   {
     id: 'address-not-announced',
+    severity: 'error',
     description: "a cluster node neither announces its pod's address nor rewrites it in nodes.conf",
     fix: {
       summary: "Announce the pod's IP address at every start",
@@ -59,6 +60,7 @@ export const clusterRules: readonly LintRule[] = [
   },
   {
     id: 'address-rewrite-wrong',
+    severity: 'error',
     description:
       "the sed command for nodes.conf writes a wrong address, or changes other nodes' too",
     fix: {
@@ -88,6 +90,7 @@ export const clusterRules: readonly LintRule[] = [
   },
   {
     id: 'nodes-conf-not-persistent',
+    severity: 'error',
     description: 'nodes.conf is not on a volume that outlives the pod',
     fix: {
       summary: 'Keep cluster-config-file on a volume from volumeClaimTemplates',
@@ -110,6 +113,7 @@ export const clusterRules: readonly LintRule[] = [
   },
   {
     id: 'nodes-conf-required-at-first-start',
+    severity: 'error',
     description: 'a start script with set -e reads nodes.conf, which the first start does not have',
     fix: {
       summary: 'Read nodes.conf only if it exists',
@@ -132,6 +136,7 @@ export const clusterRules: readonly LintRule[] = [
   },
   {
     id: 'cluster-cannot-regroup',
+    severity: 'warning',
     description: 'nothing introduces the nodes to each other when all pods have new addresses',
     fix: {
       summary:
@@ -157,6 +162,7 @@ export const clusterRules: readonly LintRule[] = [
   },
   {
     id: 'cluster-too-small',
+    severity: 'error',
     description:
       'a cluster has fewer than the six pods that three masters with a replica each need',
     fix: {
@@ -177,6 +183,7 @@ export const clusterRules: readonly LintRule[] = [
   },
   {
     id: 'full-coverage-required',
+    severity: 'warning',
     description: 'one shard without a master stops the whole cluster',
     fix: {
       summary: 'Let the other shards go on serving',

@@ -5,6 +5,7 @@ import { type Server, settingValue } from '../../kube/server/server.ts';
 import { type Step, traceHandler } from '../../kube/server/trace.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import type { LintRule } from '../rule.ts';
+import { whenPauseIsLong } from '../severity.ts';
 import { hasSeveralPods, isOnlyReplica, isReplicated } from '../subject.ts';
 import { dataFlag } from './capacity.ts';
 import { persists } from './storage.ts';
@@ -43,6 +44,7 @@ function onlyPings({ container }: Server, name: string): boolean {
 export const lifecycleRules: readonly LintRule[] = [
   {
     id: 'liveness-kills-loading',
+    severity: 'warning',
     description: 'the liveness probe fails on LOADING, and no startup probe covers the load',
     fix: {
       summary:
@@ -75,6 +77,7 @@ export const lifecycleRules: readonly LintRule[] = [
   },
   {
     id: 'ready-before-sync',
+    severity: 'warning',
     description:
       'a replica counts as ready before it has the data, so a rollout moves on too early',
     fix: {
@@ -108,6 +111,7 @@ export const lifecycleRules: readonly LintRule[] = [
   },
   {
     id: 'shell-swallows-sigterm',
+    severity: 'warning',
     description: 'a shell starts the server without exec and does not pass SIGTERM on',
     fix: {
       summary: 'Start the server with exec',
@@ -134,6 +138,7 @@ export const lifecycleRules: readonly LintRule[] = [
   },
   {
     id: 'handover-without-pause',
+    severity: 'warning',
     description: 'a preStop hook runs SENTINEL FAILOVER while the master still takes writes',
     fix: {
       summary: 'Pause writes before the failover, as the shipped sentinel-handover.yaml does',
@@ -158,6 +163,7 @@ export const lifecycleRules: readonly LintRule[] = [
   },
   {
     id: 'pause-without-handover',
+    severity: whenPauseIsLong,
     description: 'a preStop hook stops writes and waits, but starts no failover',
     fix: {
       summary: 'Start a failover right after stopping writes, or remove the hook',

@@ -3,6 +3,7 @@ import { lacksWriteFence, needsEverySentinel } from '../../kube/server/mistakes.
 import { isPersistent } from '../../kube/server/pod.ts';
 import { majorityOf } from '../../model/server-facts.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
+import { whenBesideServer, whenMasterReturnsEmpty, whenQuorumIsLost } from '../severity.ts';
 
 const resets = /\bsentinel\W+reset\b/i;
 /** Sentinel's own default. */
@@ -11,6 +12,7 @@ const slowDetectionMs = 30_000;
 export const sentinelRules: readonly LintRule[] = [
   {
     id: 'quorum-needs-every-sentinel',
+    severity: whenQuorumIsLost,
     description: 'the loss of one Sentinel leaves too few for the quorum or for a majority',
     fix: {
       summary: 'Run at least three Sentinels, with a quorum of a bare majority',
@@ -35,6 +37,7 @@ export const sentinelRules: readonly LintRule[] = [
   },
   {
     id: 'sentinel-identity-changes',
+    severity: whenBesideServer,
     description: 'a Sentinel comes back with a new id and a new address',
     fix: {
       summary: "Derive the Sentinel's id from the pod's name",
@@ -59,6 +62,7 @@ export const sentinelRules: readonly LintRule[] = [
   },
   {
     id: 'slow-failure-detection',
+    severity: 'warning',
     description: 'down-after-milliseconds is 30 s or more',
     fix: {
       summary: 'Lower down-after-milliseconds to what your outage budget allows',
@@ -79,6 +83,7 @@ export const sentinelRules: readonly LintRule[] = [
   },
   {
     id: 'start-ignores-sentinels',
+    severity: whenMasterReturnsEmpty,
     description: 'a server takes its role at the start without asking who the master is',
     fix: {
       summary:
@@ -106,6 +111,7 @@ export const sentinelRules: readonly LintRule[] = [
   },
   {
     id: 'no-write-fence',
+    severity: 'warning',
     description: 'a master that Sentinels can replace takes writes without any replica',
     fix: {
       summary: 'Let a master refuse writes once no replica follows it',

@@ -12,6 +12,7 @@ import { plainWord } from '../../kube/server/start-facts.ts';
 import { redisConf, type Snippet, shell, yaml } from '../../model/fix.ts';
 import { fieldAt } from '../../model/json-value.ts';
 import { type LintRule, originOf } from '../rule.ts';
+import { whenValueIsUnusable } from '../severity.ts';
 
 /** Adds the execute bit wherever the read bit is, as fix.patch does. */
 function executableMode({ mode, modeOrigin: { object, path } }: MountedFile): Snippet | null {
@@ -28,6 +29,7 @@ function executableMode({ mode, modeOrigin: { object, path } }: MountedFile): Sn
 export const startRules: readonly LintRule[] = [
   {
     id: 'misspelt-directive',
+    severity: 'error',
     description: 'a directive is one letter away from a common one',
     fix: {
       summary: 'Correct the name of the directive',
@@ -45,6 +47,7 @@ export const startRules: readonly LintRule[] = [
   },
   {
     id: 'variable-not-expanded',
+    severity: whenValueIsUnusable,
     description: 'a directive has a variable that nothing replaces',
     fix: {
       summary: "Pass the setting in the container's args as $(NAME), with NAME defined in env",
@@ -65,6 +68,7 @@ export const startRules: readonly LintRule[] = [
   },
   {
     id: 'script-not-executable',
+    severity: 'error',
     description: "a container's command is a mounted file without the execute bit",
     fix: {
       summary: 'Mount the script with an executable mode',
@@ -89,6 +93,7 @@ export const startRules: readonly LintRule[] = [
   },
   {
     id: 'script-has-crlf',
+    severity: 'error',
     description: 'a script that the pod runs has CRLF line ends',
     fix: {
       summary: 'Save the script with LF line ends',
@@ -108,6 +113,7 @@ export const startRules: readonly LintRule[] = [
   },
   {
     id: 'server-daemonizes',
+    severity: 'error',
     description: "daemonize yes ends the container's main process",
     fix: { summary: 'Keep the server in the foreground', snippet: redisConf('daemonize no') },
     confirm: '--fault noop',

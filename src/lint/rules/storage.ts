@@ -5,6 +5,7 @@ import { dataFolderOf, type Server, settingValue } from '../../kube/server/serve
 import { redisConf } from '../../model/fix.ts';
 import { asMap } from '../../model/json-value.ts';
 import { isDefault, type LintRule, originOf } from '../rule.ts';
+import { whenOnlyCopy } from '../severity.ts';
 import { isOnlyReplica } from '../subject.ts';
 
 /** Whether the server writes its data to disk; null when that is not known. */
@@ -18,6 +19,7 @@ export function persists(server: Server): boolean | null {
 export const storageRules: readonly LintRule[] = [
   {
     id: 'persistence-off',
+    severity: whenOnlyCopy,
     description: 'the data folder is on a persistent volume, but neither AOF nor snapshots are on',
     fix: { summary: 'Turn on the append-only file', snippet: snippets.appendOnly },
     confirm: '--fault master-delete --hold none',
@@ -35,6 +37,7 @@ export const storageRules: readonly LintRule[] = [
   },
   {
     id: 'data-not-persistent',
+    severity: whenOnlyCopy,
     description: 'persistence is configured, but the data folder is lost with the pod',
     fix: {
       summary: 'Mount a volume from volumeClaimTemplates at the data folder',
@@ -57,6 +60,7 @@ export const storageRules: readonly LintRule[] = [
   },
   {
     id: 'aof-never-synced',
+    severity: 'warning',
     description:
       'appendfsync no leaves it to the kernel when the append-only file reaches the disk',
     fix: {
@@ -77,6 +81,7 @@ export const storageRules: readonly LintRule[] = [
   },
   {
     id: 'claim-not-writable',
+    severity: 'warning',
     description: 'runAsUser without fsGroup on a claim',
     fix: {
       summary: "Set the pod's fsGroup, so that the kubelet makes the volume writable",
