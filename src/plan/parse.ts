@@ -16,12 +16,14 @@ const sections: ReadonlySet<string> = new Set(
 /**
  * Reads a plan file: YAML of the shape that `planSchema` describes. This checks each value on its
  * own; resolvePlan checks that they fit together. A null is the same as leaving the key out.
- * @throws UsageError with file, line and column for an empty file, a syntax error, an unknown key
+ * @throws UsageError with file, line and column for a blank file, a syntax error, an unknown key
  * or an invalid value
  */
 export function parsePlan(text: string, file: string): PlanSource {
   const [document, second] = parseYaml(text, file, 'core');
   if (!document) {
+    // Comments show that someone wrote it; a blank file is more likely a command that failed.
+    if (/^\s*#/m.test(text)) return { values: {}, origins: {} };
     throw new UsageError('the plan is empty; write settings into it, or run without a plan file', {
       position: { file, line: 1, column: 1 },
     });

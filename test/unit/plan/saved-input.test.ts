@@ -30,9 +30,13 @@ it.each([
   });
 });
 
+it('takes a plan of comments alone for the defaults', async () => {
+  expect((await read('# All defaults.\n---\n')).faults.name).toBe('master-delete');
+});
+
 it.each([
   ['an empty file', '', /plan\.yaml:1:1: the plan is empty/],
-  ['comments alone', '# nightly\n---\n', /the plan is empty/],
+  ['blank lines alone', '\n  \n', /the plan is empty/],
   ['one manifest', configMap('a'), /manifests and not a plan; use --manifests \S+plan\.yaml/],
   ['several manifests', `${configMap('a')}---\n${configMap('b')}`, /use --manifests/],
   ['an empty list of manifests', 'setup: {manifests: []}', /expected a path, or a list of paths/],
