@@ -1,3 +1,4 @@
+import { isSuiteFolder, judgeSuiteAgain } from '../run/stored/judge-suite.ts';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { printableJson } from '../model/printable.ts';
@@ -8,12 +9,12 @@ import { keepYoungGenerationSmall } from '../platform/memory.ts';
 import { reportFiles } from '../report/summary-text.ts';
 import { readStoredReport } from '../run/evidence/stored-reports.ts';
 import { judgeAgain } from '../run/stored/judge-stored.ts';
-import { printSummary } from './print-summary.ts';
+import { printSuite, printSummary } from './print-summary.ts';
 
 /**
  * `check REPORT_DIR`: judges the stored evidence again with the code that judged the run, so
  * verdict and exit code are the same. Evidence that was changed since is judged as it stands, and
- * the output says so.
+ * the output says so. A suite's folder is judged row by row.
  * @throws UsageError when the folder holds no report that this version can read.
  */
 export function checkCommand(invocation: {
@@ -23,6 +24,12 @@ export function checkCommand(invocation: {
 }): number {
   const { reportDir } = invocation;
   keepYoungGenerationSmall();
+  if (isSuiteFolder(reportDir)) {
+    const suite = judgeSuiteAgain(reportDir, judgeStored);
+    if (invocation.json) process.stdout.write(printableJson(suite));
+    else printSuite(suite, reportDir);
+    return exitCodeFor(suite, invocation.failOn);
+  }
   const report = judgeStored(reportDir);
   const files = reportFiles(report).filter((file) => existsSync(join(reportDir, file)));
   if (invocation.json) process.stdout.write(printableJson(report));

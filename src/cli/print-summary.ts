@@ -1,3 +1,5 @@
+import type { SuiteReport } from '../model/suite.ts';
+import { suiteLines } from '../report/suite/suite-table.ts';
 import { printable } from '../model/printable.ts';
 import { summaryLines } from '../report/summary-text.ts';
 import { paint } from './colour.ts';
@@ -11,4 +13,10 @@ export function printSummary(...args: Parameters<typeof summaryLines>): void {
       : `${paint(stdout, line.tone, printable(line.mark))}${printable(line.rest)}`,
   );
   stdout.write(`${lines.join('\n')}\n`);
+}
+
+/** A suite's verdict in colour, and its table. */
+export function printSuite(report: SuiteReport, reportDir: string): void {
+  const [{ mark, tone, rest }, ...lines] = suiteLines(report, reportDir);
+  process.stdout.write(paint(process.stdout, tone, mark) + printable(`${[rest, ...lines].join('\n')}\n`));
 }

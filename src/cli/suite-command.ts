@@ -1,13 +1,12 @@
 import type { Plan } from '../model/plan.ts';
-import { printable, printableJson } from '../model/printable.ts';
+import { printableJson } from '../model/printable.ts';
 import type { SuiteSelection } from '../model/suite.ts';
 import { exitCodeFor, exitCodes } from '../model/verdict.ts';
 import { systemClock } from '../platform/clock.ts';
 import { stateDir } from '../platform/state-dir.ts';
-import { suiteLines } from '../report/suite/suite-table.ts';
 import { newRunId } from '../run/launch.ts';
 import { runSuite } from '../run/suite/suite.ts';
-import { paint } from './colour.ts';
+import { printSuite } from './print-summary.ts';
 import { openProgress } from './progress.ts';
 import type { RunOutput } from './run-command.ts';
 
@@ -29,8 +28,7 @@ export async function suiteCommand(
     progress,
     signal,
   });
-  const [{ mark, tone, rest }, ...lines] = suiteLines(report, plan.reportDir);
-  const text = paint(process.stdout, tone, mark) + printable(`${[rest, ...lines].join('\n')}\n`);
-  process.stdout.write(json ? printableJson(report) : text);
+  if (json) process.stdout.write(printableJson(report));
+  else printSuite(report, plan.reportDir);
   return report.suite.interrupted ? exitCodes.interrupted : exitCodeFor(report, failOn);
 }

@@ -10,10 +10,16 @@ import {
 } from '../../report/compare/side-by-side.ts';
 import { readWholeReport, reportsBelow } from './stored-reports.ts';
 
-interface Folders {
+export interface Folders {
   readonly base: string;
   readonly head: string;
   readonly thresholdPercent: number;
+  readonly sideBySide?: boolean;
+}
+
+export interface Compared {
+  readonly comparison: Comparison | null;
+  readonly sides: SideBySide | null;
 }
 
 /**
@@ -30,13 +36,13 @@ export function compareFolders(folders: Folders): Comparison {
  * verdict with `sideBySide`, or where such set-ups did not ask the same question.
  * @throws UsageError also for set-ups under different faults, and for a base of several set-ups
  */
-export function compareSetups(folders: Folders & { readonly sideBySide?: boolean }): {
-  readonly comparison: Comparison | null;
-  readonly sides: SideBySide | null;
-} {
+export function compareSetups(folders: Folders): Compared {
+  return compareRuns(folders, reportsBelow(folders.base), readWholeReport(folders.head));
+}
+
+/** As `compareSetups`, for reports that were read already. */
+export function compareRuns(folders: Folders, bases: readonly [Report, ...Report[]], report: Report): Compared {
   const { base, head } = folders;
-  const bases = reportsBelow(base);
-  const report = readWholeReport(head);
   const names = [...new Set(bases.map(setupName))];
   if (!folders.sideBySide) {
     const areOthers = names.length === 1 && areOtherProducts(bases[0], report);

@@ -8,6 +8,14 @@ import { openDigests } from './stored-digests.ts';
 import { withStoredDisk } from './stored-disk.ts';
 import { readEvidence } from './stored-evidence.ts';
 
+const remarkPrefixes = { changed: 'the evidence was changed: ', disk: 'nodes/: ' };
+
+/** What `judgeAgain` found wrong with the stored files. */
+export function evidenceRemarks({ reasons }: Report): readonly string[] {
+  const prefixes = Object.values(remarkPrefixes);
+  return reasons.filter((reason) => prefixes.some((prefix) => reason.startsWith(prefix)));
+}
+
 /**
  * The report with everything that follows from the evidence computed again. `stored` is report.json
  * as it was written, which is what the digests cover.
@@ -28,8 +36,8 @@ export function judgeAgain(reportDir: string, stored: Report): Report {
         ? changedEvidence(reportDir, { ...stored, evidence: digests }, current.of)
         : ['report.json has no digests, so changes cannot be detected'];
     const remarks = [
-      ...changes.map((line) => `the evidence was changed: ${line}`),
-      ...mismatches.map((line) => `nodes/: ${line}`),
+      ...changes.map((line) => `${remarkPrefixes.changed}${line}`),
+      ...mismatches.map((line) => `${remarkPrefixes.disk}${line}`),
     ];
     return { ...report, ...decided, checks: findings, reasons: [...decided.reasons, ...remarks] };
   } catch (cause) {
