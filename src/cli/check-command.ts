@@ -1,4 +1,3 @@
-import { isSuiteFolder, judgeSuiteAgain } from '../run/stored/judge-suite.ts';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { printableJson } from '../model/printable.ts';
@@ -9,6 +8,7 @@ import { keepYoungGenerationSmall } from '../platform/memory.ts';
 import { reportFiles } from '../report/summary-text.ts';
 import { readStoredReport } from '../run/evidence/stored-reports.ts';
 import { judgeAgain } from '../run/stored/judge-stored.ts';
+import { isSuiteFolder, judgeSuiteAgain } from '../run/stored/judge-suite.ts';
 import { printSuite, printSummary } from './print-summary.ts';
 
 /**

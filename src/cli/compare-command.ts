@@ -28,7 +28,9 @@ export function compareCommand(invocation: Invocation): number {
   if (involvesSuite(invocation)) return compareRows(invocation);
   const { json, markdown } = invocation;
   const compared = compareSetups(invocation);
-  process.stdout.write(json ? printableJson(jsonOf(compared)) : printable(textOf(compared, markdown)));
+  process.stdout.write(
+    json ? printableJson(jsonOf(compared)) : printable(textOf(compared, markdown)),
+  );
   return exitCodeOf([compared]);
 }
 

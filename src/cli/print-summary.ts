@@ -1,6 +1,6 @@
+import { printable } from '../model/printable.ts';
 import type { SuiteReport } from '../model/suite.ts';
 import { suiteLines } from '../report/suite/suite-table.ts';
-import { printable } from '../model/printable.ts';
 import { summaryLines } from '../report/summary-text.ts';
 import { paint } from './colour.ts';
 
@@ -18,5 +18,7 @@ export function printSummary(...args: Parameters<typeof summaryLines>): void {
 /** A suite's verdict in colour, and its table. */
 export function printSuite(report: SuiteReport, reportDir: string): void {
   const [{ mark, tone, rest }, ...lines] = suiteLines(report, reportDir);
-  process.stdout.write(paint(process.stdout, tone, mark) + printable(`${[rest, ...lines].join('\n')}\n`));
+  process.stdout.write(
+    paint(process.stdout, tone, mark) + printable(`${[rest, ...lines].join('\n')}\n`),
+  );
 }

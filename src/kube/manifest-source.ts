@@ -1,4 +1,5 @@
 import { type Position, UsageError } from '../model/errors.ts';
+import type { Place } from '../model/fix.ts';
 import type { KubeObject } from '../model/kube-object.ts';
 import type { YamlDocument, YamlPath } from '../model/yaml/document.ts';
 
@@ -9,11 +10,23 @@ interface Source {
   readonly chart?: ChartOrigin;
 }
 
+/** Other contents for some of a chart's values, by the names that `--set` takes. Null removes one. */
+export type ValueChanges = Readonly<Record<string, string | number | boolean | null>>;
+
+type FileAndLine = Pick<Place, 'file' | 'line'>;
+
 /** What rendered an object of a chart. */
-interface ChartOrigin {
+export interface ChartOrigin {
+  /** As Helm names it: `redis/templates/config.yaml`. */
   readonly template: string;
+  /** Its path, unless it is in an archive or was downloaded. */
+  readonly templateFile: string | null;
   /** The chart's values, by the names that `--set` takes. */
   readonly values: ReadonlyMap<string, unknown>;
+  /** The user's file that sets a value, or else the one in which to set it; null without any. */
+  valuesFile(name: string | null): FileAndLine | null;
+  /** The chart's objects with other values; null when Helm refuses those. */
+  renderWith(changes: ValueChanges): Promise<readonly KubeObject[] | null>;
 }
 
 /** Stored next to the objects and not in them, because nothing of ours must be applied. */

@@ -11,10 +11,8 @@ import {
 import { UsageError } from '../model/errors.ts';
 import type { KubeObject } from '../model/kube-object.ts';
 import { isShipped, type Plan } from '../model/plan.ts';
-import { planField } from '../plan/fields.ts';
 import { emptySource, type PlanSource } from '../plan/plan-source.ts';
 import { sourceFieldIds } from '../plan/source-fields.ts';
-import { shellWord } from '../report/replay.ts';
 import { hideChartSecrets } from '../run/evidence/chart-secrets.ts';
 import { redactor } from '../run/evidence/redact.ts';
 import { secretsOf } from '../run/evidence/secrets.ts';
@@ -25,8 +23,11 @@ import { selectionRemarks } from '../run/setup/select/plan-selection.ts';
 import { serverWorkloads } from '../run/setup/servers/workloads.ts';
 import { objectsOf, type Source } from '../run/setup/source.ts';
 import { prepareSteps } from '../run/setup/steps/prepare-steps.ts';
-import { type LintContext, lintObjects } from './findings.ts';
-import type { LintResult } from './result.ts';
+import { capabilitiesFor } from './capabilities.ts';
+import { lintWithChartValues } from './chart-values.ts';
+import { confirmCommand, type LintInput } from './confirm-command.ts';
+import type { LintContext } from './findings.ts';
+import type { LintFinding, LintResult } from './result.ts';
 
 /**
  * Lints what `run` would deploy with this plan file and these flags. It asks no cluster, runs no
@@ -38,19 +39,42 @@ export async function lint(
   planPath: string | null,
   flags: PlanSource,
   signal: AbortSignal = new AbortController().signal,
+  defaultProvider: 'auto' | 'kind' = 'auto',
 ): Promise<LintResult> {
-  const plan = await sourcePlan(planPath, flags, signal);
+  const file = planPath === null ? emptySource : await readPlan(planPath, signal);
+  const plan = await sourcePlan(file, flags);
   const { setup } = plan;
-  const where = { namespace: 'default', clusterScoped: 'allow' } as const;
+  const known = await capabilitiesFor(
+    plan,
+    { ...file.values, ...flags.values },
+    defaultProvider,
+    signal,
+  );
+  const where = { namespace: 'default', clusterScoped: 'allow', ...known } as const;
   const read: Source = setup.steps
     ? (await prepareSteps(plan, 'r0', where, { signal })).setup
     : await objectsOf(plan, where, { signal });
   const { objects, remarks, leftOut = [] } = read;
-  const result = lintObjects(objects, {
-    runCommand: runCommandOf(plan, planPath, flags, objects),
+  const input = {
+    planPath,
+    ofPlan: file.values,
+    ofFlags: flags.values,
+    shown: shownValues(plan, objects),
+  };
+  const linted = await lintWithChartValues(objects, {
+    runCommand: '',
     locate: locatorOf(plan),
     selector: setup.selector,
   });
+  const withCommand = (finding: LintFinding) => ({
+    ...finding,
+    confirm: confirmCommand(input, finding.confirm.trim()),
+  });
+  const result = {
+    ...linted,
+    findings: linted.findings.map(withCommand),
+    suppressed: linted.suppressed.map(withCommand),
+  };
   // After a plan's steps an operator may create the servers.
   if (
     result.servers.length === 0 &&
@@ -94,8 +118,7 @@ function missingConfigMapNotes({ setup }: Plan, objects: readonly KubeObject[]):
 }
 
 /** The plan without its provider and faults, whose demands do not apply where nothing runs. */
-async function sourcePlan(planPath: string | null, flags: PlanSource, signal: AbortSignal) {
-  const file = planPath === null ? emptySource : await readPlan(planPath, signal);
+async function sourcePlan(file: PlanSource, flags: PlanSource) {
   const given = { ...file.values, ...flags.values };
   const isOwn = given.manifests !== undefined || given.chart !== undefined;
   if (given.existing ?? (given.assertOnly && given.provider === 'kubeconfig' && !isOwn)) {
@@ -108,24 +131,11 @@ async function sourcePlan(planPath: string | null, flags: PlanSource, signal: Ab
   return planFrom(null, { values, origins: { ...file.origins, ...flags.origins } }, 'kind');
 }
 
-function runCommandOf(
-  plan: Plan,
-  planPath: string | null,
-  { values }: PlanSource,
-  objects: readonly KubeObject[],
-): string {
-  const hasValues = plan.setup.set?.length || plan.setup.setString?.length;
-  const { setup } = hasValues ? hideChartSecrets(plan, redactor(secretsOf(objects, []))) : plan;
-  const words = sourceFieldIds.flatMap((id) => {
-    if (values[id] === undefined) return [];
-    const value = id === 'set' || id === 'setString' ? setup[id] : values[id];
-    if (typeof value === 'boolean') return value ? [`--${planField(id).flag}`] : [];
-    const texts = id === 'manifests' ? String(value).split('\n') : [value].flat();
-    return texts.flatMap((text) => [`--${planField(id).flag}`, String(text)]);
-  });
-  return ['redis-k8s-chaos', 'run', ...(planPath === null ? [] : [planPath]), ...words]
-    .map(shellWord)
-    .join(' ');
+function shownValues(plan: Plan, objects: readonly KubeObject[]): LintInput['shown'] {
+  const { set = [], setString = [] } = plan.setup;
+  if ([set, setString, plan.faults.toSet ?? []].flat().length === 0) return {};
+  const { setup, faults } = hideChartSecrets(plan, redactor(secretsOf(objects, [])));
+  return { set: setup.set ?? [], setString: setup.setString ?? [], toSet: faults.toSet ?? [] };
 }
 
 /** A shipped manifest is named by its path in the package, and what kustomize built by its kustomization. */

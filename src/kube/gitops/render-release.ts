@@ -5,6 +5,7 @@ import type { KubeObject } from '../../model/kube-object.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { checkValues, isPasswordKey } from '../helm/chart-values.ts';
+import { chartOriginOf, rememberChartOrigin } from '../manifest-source.ts';
 import { type Chart, type RenderedChart, renderChart } from '../render/chart.ts';
 import type { ProgramSearch } from '../render/kustomize-program.ts';
 import { chooseRelease } from './choose-release.ts';
@@ -85,7 +86,14 @@ export async function renderRelease(
   const { values, passwordKeys } = withPasswords(release, isOverridden, options);
   const gaps = gapsIn(values, release.unknowns).filter(({ path }) => !isOverridden(path));
   const rendered = await render(await withoutGaps(values, gaps, render, options));
-  const place = `${chosen.repository.shown(release.file)}:${release.line}`;
+  const declaration = { file: chosen.repository.shown(release.file), line: release.line };
+  for (const object of rendered.objects) {
+    const origin = chartOriginOf(object);
+    // The release's values override the chart's, and only the run's own values files override them.
+    if (!origin || chart.values?.length) continue;
+    rememberChartOrigin(object, { ...origin, valuesFile: () => declaration });
+  }
+  const place = `${declaration.file}:${declaration.line}`;
   const kept = options.keep?.(rendered.objects) ?? rendered.objects;
   const remarks = [
     `${place}: read as ${release.kind === 'Helmfile' ? 'Helmfile release' : release.kind} ${release.name}`,

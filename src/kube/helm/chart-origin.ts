@@ -1,15 +1,25 @@
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { isMap } from '../../model/json-value.ts';
+import { UsageError } from '../../model/errors.ts';
+import { fieldAt, isMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
+import { parseYaml } from '../../model/yaml/document.ts';
 import { pathKind, readTextOrNull } from '../../platform/files.ts';
-import { positionOf, rememberChartOrigin } from '../manifest-source.ts';
+import {
+  type ChartOrigin,
+  positionOf,
+  rememberChartOrigin,
+  type ValueChanges,
+} from '../manifest-source.ts';
+import { parseManifests } from '../manifest-text.ts';
+import { byHooks } from '../render/chart-hooks.ts';
 import { chartPath, type FetchedChart } from './chart-source.ts';
-import { assignments, type ChartValues, unescaped } from './chart-values.ts';
+import { assignments, type ChartValues, unescaped, valueArguments } from './chart-values.ts';
 import { type Helm, privateFolder, runHelm } from './helm-program.ts';
 import type { ValuesByName } from './value-match.ts';
 
 interface Rendered {
+  readonly name: string;
   /** The chart as the user named it. */
   readonly given: string;
   readonly chart: FetchedChart;
@@ -18,14 +28,18 @@ interface Rendered {
 
 /**
  * Remembers for each object that was parsed from `text` its template, which Helm names in a comment
- * before it, and the chart's values. A template of a local chart gets its path from here.
+ * before it, and the chart's values. A template of a local chart gets its path from here. `flags` are
+ * those with which `helm template` renders the same objects.
  */
 export async function rememberChartOrigins(
   helm: Helm,
   release: Rendered,
   text: string,
   objects: readonly KubeObject[],
+  flags: readonly string[] = [],
 ): Promise<void> {
+  const valuesFile = await valuesFileFinder(release);
+  const renderWith = cachedRenderer(helm, release, flags);
   const values = await valuesOf(helm, release);
   const lines = text.split(/\r\n?|\n/);
   const documents = lines.flatMap((line, index) =>
@@ -37,7 +51,69 @@ export async function rememberChartOrigins(
     if (name === undefined || line > lines.length) continue;
     const local = join(release.given, ...name.split('/').slice(1));
     const isLocal = (await pathKind(local).catch(() => null)) === 'file';
-    rememberChartOrigin(object, { template: isLocal ? local : name, values });
+    const templateFile = isLocal ? local : null;
+    rememberChartOrigin(object, { template: name, templateFile, values, valuesFile, renderWith });
+  }
+}
+
+/** The last of the user's files wins. A local chart's own values.yaml also sets its subcharts'. */
+async function valuesFileFinder({ given, values }: Rendered): Promise<ChartOrigin['valuesFile']> {
+  const files: { readonly file: string; readonly text: string }[] = [];
+  for (const file of [join(given, 'values.yaml'), ...(values.values ?? [])]) {
+    if ((await pathKind(file).catch(() => null)) !== 'file') continue;
+    files.unshift({ file, text: (await readTextOrNull(file)) ?? '' });
+  }
+  return (name) => {
+    const path = name?.split(/(?<!\\)\./).map((key) => key.replaceAll('\\.', '.')) ?? [];
+    for (const { file, text } of name === null ? [] : files) {
+      const [document] = unlessRefused(() => parseYaml(text, file, 'core')) ?? [];
+      if (!document || fieldAt(document.value, path) === undefined) continue;
+      return { file, line: document.positionOfKey(path).line };
+    }
+    return files[0] ? { file: files[0].file } : null;
+  };
+}
+
+function cachedRenderer(
+  helm: Helm,
+  release: Rendered,
+  flags: readonly string[],
+): ChartOrigin['renderWith'] {
+  const cache = new Map<string, Promise<readonly KubeObject[] | null>>();
+  return (changes) => {
+    const key = JSON.stringify(changes);
+    const objects = cache.get(key) ?? renderChanged(helm, release, flags, changes);
+    cache.set(key, objects);
+    return objects;
+  };
+}
+
+async function renderChanged(
+  helm: Helm,
+  { name, chart, values }: Rendered,
+  flags: readonly string[],
+  changes: ValueChanges,
+): Promise<readonly KubeObject[] | null> {
+  const pairs = (areTexts: boolean) =>
+    Object.entries(changes).flatMap(([key, value]) =>
+      (typeof value === 'string') === areTexts ? `${key}=${value}` : [],
+    );
+  const set = [...(values.set ?? []), ...pairs(false)];
+  const setString = [...(values.setString ?? []), ...pairs(true)];
+  await using folder = await privateFolder();
+  const path = await chartPath(chart, folder.path);
+  const valueFlags = await valueArguments({ ...values, set, setString }, folder.path);
+  const { stdout, error } = await runHelm(helm, ['template', name, path, ...flags, ...valueFlags]);
+  if (error !== null) return null;
+  return unlessRefused(() => byHooks(parseManifests(stdout, name, 'lenient')).objects);
+}
+
+function unlessRefused<T>(read: () => T): T | null {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof UsageError) return null;
+    throw error;
   }
 }
 

@@ -138,7 +138,7 @@ export async function renderChart(
   }
   if (result.error !== null) throw chartError('template', release, result.error);
   const rendered = renderedChart(release, result.stdout);
-  await rememberChartOrigins(helm, release, result.stdout, rendered.objects);
+  await rememberChartOrigins(helm, release, result.stdout, rendered.objects, flags);
   const assumed = `chart ${given} is rendered for helm's default Kubernetes version: ${unknown}`;
   return unknown === undefined
     ? rendered

@@ -41,7 +41,11 @@ export function compareSetups(folders: Folders): Compared {
 }
 
 /** As `compareSetups`, for reports that were read already. */
-export function compareRuns(folders: Folders, bases: readonly [Report, ...Report[]], report: Report): Compared {
+export function compareRuns(
+  folders: Folders,
+  bases: readonly [Report, ...Report[]],
+  report: Report,
+): Compared {
   const { base, head } = folders;
   const names = [...new Set(bases.map(setupName))];
   if (!folders.sideBySide) {

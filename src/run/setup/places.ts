@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import { anchorsInUse } from '../../checker/fixes/catalogue.ts';
 import { crlfFiles } from '../../kube/crlf-scripts.ts';
-import { objectName } from '../../kube/manifest-source.ts';
-import { placeOf } from '../../kube/place.ts';
+import { chartOriginOf, objectName } from '../../kube/manifest-source.ts';
+import { placeInChart, placeOf } from '../../kube/place.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { spelledOut } from '../../kube/server/likely.ts';
 import {
@@ -37,8 +37,11 @@ export interface AnchoredOrigin {
 }
 
 /** The evidence from which the checker gives each fix its place. */
-export function placesOf(setup: Deployed): readonly AnchoredPlace[] {
-  const placeAt = ({ object, path, line }: Origin): Place => {
+export function placesOf(
+  setup: Deployed,
+  chartValueOf: (anchored: AnchoredOrigin) => string | null = () => null,
+): readonly AnchoredPlace[] {
+  const placeAt = ({ object, path, line }: Origin, value: string | null): Place => {
     // The shipped manifests are no files of the user's.
     if (setup.shipped) return { object: objectName(object) };
     // An operator would undo a change to what it made, so the place is its custom resource.
@@ -47,9 +50,14 @@ export function placesOf(setup: Deployed): readonly AnchoredPlace[] {
         (one) => one.kind === kind && one.name === metadata.name,
       ),
     );
-    return owner ? placeOf(owner) : placeOf(object, path, line);
+    if (owner) return placeOf(owner);
+    const chart = chartOriginOf(object);
+    return chart ? placeInChart(object, chart, value) : placeOf(object, path, line);
   };
-  const all = originsOf(setup).map(({ origin, ...rest }) => ({ ...rest, place: placeAt(origin) }));
+  const all = originsOf(setup).map((anchored) => {
+    const { origin, ...rest } = anchored;
+    return { ...rest, place: placeAt(origin, chartValueOf(anchored)) };
+  });
   return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
 }
 
@@ -73,7 +81,9 @@ export function originsOf(setup: Deployed): readonly AnchoredOrigin[] {
   const ofRole = roleServices(objects, setup.selector);
   const named = ({ metadata }: KubeObject, found: readonly Found[]) =>
     found.flatMap(([anchor, origin]) =>
-      origin && anchorsInUse.has(anchor) ? { anchor, workload: metadata.name, origin } : [],
+      origin && (anchorsInUse.has(anchor) || anchor.startsWith('directive '))
+        ? { anchor, workload: metadata.name, origin }
+        : [],
     );
   return [
     ...workloads.flatMap((object) =>
@@ -88,6 +98,10 @@ export function originsOf(setup: Deployed): readonly AnchoredOrigin[] {
     ...servers.flatMap((server) =>
       named(server.workload, [
         ...settings(server),
+        // Redis may refuse any of them at its start.
+        ...server.settings.directives.map(
+          (one): Found => [`directive ${one.name}`, spelledOut(one, server)],
+        ),
         ...(server.kind === 'data' ? ofDataServer(server) : ofSentinel(server)),
       ]),
     ),

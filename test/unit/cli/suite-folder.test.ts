@@ -15,7 +15,8 @@ import { type RunName, storedRun } from '../checker/stored/stored-run.ts';
 const dir = mkdtempSync(join(tmpdir(), 'rkc-suite-folder-'));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
-const headOf = (id: string) => ({ id, fault: 'master-delete', hold: 'auto', claimed: true }) as const;
+const headOf = (id: string) =>
+  ({ id, fault: 'master-delete', hold: 'auto', claimed: true }) as const;
 const overBudget = { row: emptyRow(headOf('partition'), 'over-budget', 'no time'), report: null };
 
 let suites = 0;
@@ -51,7 +52,8 @@ function printed(command: () => number) {
 }
 
 describe('check', () => {
-  const check = (reportDir: string, json = true) => printed(() => checkCommand({ reportDir, json }));
+  const check = (reportDir: string, json = true) =>
+    printed(() => checkCommand({ reportDir, json }));
 
   test('judges every row again, and keeps those that did not run', () => {
     const folder = suiteOf({ 'held-delete': 'cluster' }, { others: [overBudget] });
@@ -94,7 +96,7 @@ describe('compare', () => {
     printed(() =>
       compareCommand({ base, head, thresholdPercent: 20, markdown: false, json: false }),
     );
-  const rows = { 'held-delete': 'cluster', partition: 'partition' } as const;
+  const rows = { 'held-delete': 'cluster', partition: 'two-masters' } as const;
   const base = suiteOf(rows);
 
   test('compares each row with the same row of the base', () => {
@@ -127,7 +129,7 @@ describe('compare', () => {
   });
 
   test('compares a single run with the row of its fault', () => {
-    expect(compare(base, join(base, 'partition')).text).toMatch(/^partition:\nNot worse/);
+    expect(compare(base, join(base, 'partition')).text).toMatch(/^two-masters:\nNot worse/);
   });
 
   test('refuses suites without a row in common', () => {

@@ -3,8 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { valueThatSets } from '../../../src/kube/helm/value-match.ts';
+import { type ChartOrigin, chartOriginOf } from '../../../src/kube/manifest-source.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
-import { placeOf } from '../../../src/kube/place.ts';
+import { placeInChart, placeOf } from '../../../src/kube/place.ts';
 import { renderChart } from '../../../src/kube/render/chart.ts';
 import type { KubeObject } from '../../../src/model/kube-object.ts';
 
@@ -34,7 +35,7 @@ test('a manifest has file and line, and a text that is in no file only the objec
   expect(placeIn('kustomize build k8s')).toEqual([{ object: 'ConfigMap redis' }]);
 });
 
-test("a chart has the template and the value after the user's overrides, and no line", async () => {
+test("a chart's place is its template, or the user's values file where the template is no file", async () => {
   const path = join(folder, 'chart');
   mkdirSync(join(path, 'templates'), { recursive: true });
   writeFileSync(join(path, 'Chart.yaml'), 'apiVersion: v2\nname: cache\nversion: 1.0.0\n');
@@ -58,12 +59,20 @@ test("a chart has the template and the value after the user's overrides, and no 
   );
   const [inSubchart, own] = objects as [KubeObject, KubeObject];
   const template = { object: 'ConfigMap redis', file: join(path, 'templates/config.yaml') };
-  expect([0, 1, 2].map((line) => placeOf(own, conf, line))).toEqual([
-    { ...template, value: 'redis.extra' },
-    { ...template, value: 'redis.clusterNodeTimeout' },
-    template,
+  expect(placeOf(own, conf, 0)).toEqual(template);
+  expect(placeOf(inSubchart)).toEqual({
+    object: 'ConfigMap other',
+    file: join(folder, 'mine.yaml'),
+    template: 'cache/charts/sub/templates/a.yaml',
+  });
+  const chart = chartOriginOf(inSubchart) as ChartOrigin;
+  expect(placeInChart(inSubchart, chart, 'redis.extra')).toMatchObject({ line: 2 });
+  // The candidates are the values after the user's overrides.
+  expect([0, 1, 2].map((line) => valueThatSets(chart.values, own, conf, line))).toEqual([
+    'redis.extra',
+    'redis.clusterNodeTimeout',
+    null,
   ]);
-  expect(placeOf(inSubchart).file).toBe('cache/charts/sub/templates/a.yaml');
 });
 
 test('a value is named only if it alone has the name and the content', () => {

@@ -1,0 +1,111 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { renderChart } from '../../../src/kube/render/chart.ts';
+import { lintWithChartValues } from '../../../src/lint/chart-values.ts';
+import { findOnPath } from '../../../src/platform/find-on-path.ts';
+import { placesWithChartValues } from '../../../src/run/setup/chart/proven-values.ts';
+
+/** Goal: lint and a run name a chart's value only where changing it changes what they found. */
+
+const hasHelm = (await findOnPath('helm', process.env)) !== null;
+const dir = mkdtempSync(join(tmpdir(), 'rkc-chart-values-'));
+afterAll(() => rmSync(dir, { recursive: true, force: true }));
+
+const values = `appendonly: "no"
+persistence: {enabled: true}
+pdb: {create: false}
+`;
+
+const template = (appendonly: string) => `apiVersion: v1
+kind: ConfigMap
+metadata: {name: redis}
+data:
+  redis.conf: |
+    dir /data
+    save ""
+    appendonly ${appendonly}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: redis}
+spec:
+  serviceName: redis
+  selector: {matchLabels: {app: redis}}
+  template:
+    metadata: {labels: {app: redis}}
+    spec:
+      containers:
+      - name: redis
+        image: redis:8.0
+        command: [redis-server, /conf/redis.conf]
+        volumeMounts: [{name: conf, mountPath: /conf}, {name: data, mountPath: /data}]
+      volumes:
+      - {name: conf, configMap: {name: redis}}
+{{- if .Values.persistence.enabled }}
+  volumeClaimTemplates:
+  - metadata: {name: data}
+    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 64Mi}}}
+{{- else }}
+      - {name: data, emptyDir: {}}
+{{- end }}
+`;
+
+function chartWith(name: string, appendonly: string): string {
+  const path = join(dir, name);
+  mkdirSync(join(path, 'templates'), { recursive: true });
+  writeFileSync(join(path, 'Chart.yaml'), `apiVersion: v2\nname: ${name}\nversion: 1.0.0\n`);
+  writeFileSync(join(path, 'values.yaml'), values);
+  writeFileSync(join(path, 'templates/redis.yaml'), template(appendonly));
+  return path;
+}
+
+async function placesIn(path: string, anchor: string, files: readonly string[] = []) {
+  const { objects } = await renderChart({ path, namespace: 'default', values: files });
+  const { findings } = await lintWithChartValues(objects, {});
+  const app = { own: true, service: 'app' };
+  const setup = { objects, selector: null, app, shipped: false };
+  const places = await placesWithChartValues(setup as Parameters<typeof placesWithChartValues>[0]);
+  return {
+    lint: findings.map(({ fix }) => fix.place),
+    run: places.find((one) => one.anchor === anchor)?.place,
+  };
+}
+
+describe.skipIf(!hasHelm)('a value of a chart', () => {
+  test('is named where the template uses it', async () => {
+    const path = chartWith('used', '{{ .Values.appendonly }}');
+    const file = join(path, 'templates/redis.yaml');
+    const place = { object: 'ConfigMap redis', file, value: 'appendonly' };
+    const { lint, run } = await placesIn(path, 'appendonly-off');
+    expect(lint).toContainEqual(place);
+    expect(run).toEqual(place);
+  });
+
+  test('is not named where the template ignores it, although name and content match', async () => {
+    const path = chartWith('ignored', 'no');
+    const place = { object: 'ConfigMap redis', file: join(path, 'templates/redis.yaml') };
+    const { lint, run } = await placesIn(path, 'appendonly-off');
+    expect(lint).toContainEqual(place);
+    expect(run).toEqual(place);
+  });
+
+  test("that turns a feature off is named at its line in the user's file, for a packed chart", async () => {
+    chartWith('packed', 'yes');
+    execFileSync('tar', ['-czf', 'packed.tgz', 'packed'], { cwd: dir });
+    const file = join(dir, 'mine.yaml');
+    writeFileSync(file, '# ours\npersistence:\n  enabled: false\n');
+    const place = {
+      object: 'StatefulSet redis',
+      file,
+      line: 3,
+      template: 'packed/templates/redis.yaml',
+      value: 'persistence.enabled',
+    };
+    const { lint, run } = await placesIn(join(dir, 'packed.tgz'), 'ephemeral-data-volume', [file]);
+    expect(lint.filter(({ value }) => value !== undefined)).toEqual([place]);
+    expect(run).toEqual(place);
+  });
+});
