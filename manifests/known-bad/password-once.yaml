@@ -59,18 +59,24 @@ data:
     [ -n "$REDISCLI_AUTH" ] || { echo "start.sh: the password of the Secret is empty" >&2; exit 1; }
     password=$(printf %s "$REDISCLI_AUTH" | sed 's/[\"]/\\&/g')
 
+    # From Redis 7 on, a user has no pub/sub channels by default. Redis 6.0 has no rules for them.
+    channels='&*'
+    if "$1" --version 2>&1 | grep -q ' v=6\.0\.'; then channels=; fi
+
     # By printf, which is the shell's own: an argument of another program could be seen in the process list.
-    {
+    # In a subshell: form.sh opens this shell's output meanwhile, and must not get the file.
+    (
       [ -s /data/nodes.conf ] || printf 'requirepass "%s"\n' "$password"
       # What a replica says to its master: with another one it never copies anything.
       printf 'masterauth "%s"\n' "$password"
       if [ "$REDIS_USER" != default ]; then
-        printf 'user %s on ">%s" ~* +@all\nmasteruser %s\n' "$REDIS_USER" "$password" "$REDIS_USER"
+        printf 'user %s on ">%s" ~* %s +@all\n' "$REDIS_USER" "$password" "$channels"
+        printf 'masteruser %s\n' "$REDIS_USER"
         # Nobody can log in as it. It keeps its rights: the append-only file is replayed with them.
         printf 'user default off ~* +@all\n'
       fi
       printf 'cluster-announce-ip %s\n' "$POD_IP"
-    } > /run/redis/own.conf
+    ) > /run/redis/own.conf
 
     # Newer Redis 8 does not start with a cluster bus that has no TLS, unless it is told to. Restrict that
     # port with a NetworkPolicy, or use cluster-tls.yaml. Other servers reject the option, so ask:
@@ -86,7 +92,7 @@ data:
     # there is, so it does no harm when it runs again, after any restart.
     set -u
     # Nobody sees what a hook writes; what the server writes is the pod's log.
-    if [ -w /proc/1/fd/1 ]; then exec > /proc/1/fd/1 2>&1; fi
+    if [ -w /proc/1/fd/1 ]; then exec >> /proc/1/fd/1 2>&1; fi
 
     tries=300
     # DNS has this pod only once the hook is over.
