@@ -37,6 +37,8 @@ export type Disturbance =
        * of the victim.
        */
       readonly witness: { readonly pod: PodRef; readonly ip: string; readonly port: number };
+      /** What the proof calls that connection; left out for "a peer". */
+      readonly witnessName?: string;
     };
 
 export type Cut = Extract<Disturbance, { how: 'cut' }>;
@@ -163,15 +165,16 @@ export function cutProof(
   dropped: number | null,
   dialled: 'connected' | 'refused' | 'silent',
   answer?: 'reset',
+  witness = 'a peer',
 ) {
   if (dropped === null) return { hit: false, detail: 'its rules are not there' };
   const packets = `${dropped} packets ${answer === 'reset' ? 'reset' : 'dropped'}`;
   if (answer === 'reset' && dialled === 'refused' && dropped > 0) {
-    return { hit: true, detail: `${packets}, a peer gets no other answer` };
+    return { hit: true, detail: `${packets}, ${witness} gets no other answer` };
   }
   if (answer === undefined && dialled === 'silent' && dropped > 0) {
-    return { hit: true, detail: `${packets}, a peer gets no answer` };
+    return { hit: true, detail: `${packets}, ${witness} gets no answer` };
   }
-  const peer = dialled === 'silent' ? 'a peer gets no answer' : `a peer is ${dialled}`;
+  const peer = dialled === 'silent' ? `${witness} gets no answer` : `${witness} is ${dialled}`;
   return { hit: false, detail: `${packets}, ${peer}` };
 }

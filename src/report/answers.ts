@@ -93,6 +93,11 @@ function result(report: Report): Answered {
   }
 }
 
+/** Lowers the first letter of each clause, so that an acronym such as DNS stays. */
+function inLowerCase(clauses: string): string {
+  return clauses.replace(/(?<=^|; )[A-Z]/g, (letter) => letter.toLowerCase());
+}
+
 function faultTargets(report: Report): Answered {
   const { faults } = report;
   const [first, ...others] = faults;
@@ -103,7 +108,7 @@ function faultTargets(report: Report): Answered {
     const done = [...Map.groupBy(faults, ({ id }) => id).values()];
     return {
       answer,
-      more: done.length === 1 ? traitsOf(first.name).victimWas : faultsText(done).toLowerCase(),
+      more: done.length === 1 ? traitsOf(first.name).victimWas : inLowerCase(faultsText(done)),
     };
   }
   return {

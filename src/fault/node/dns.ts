@@ -5,6 +5,7 @@ import { everyServer } from '../targets.ts';
 import { disturbAll, halfTimeoutMs } from './disturb.ts';
 
 const port = 53;
+const witnessName = 'its connection to the DNS server';
 const readTimeoutMs = 10_000;
 
 /**
@@ -30,7 +31,7 @@ export const dns: Fault = {
     const ip = await nameserver(injection, first); // all pods share the cluster's DNS server
     return disturbAll(injection, (target) => {
       const witness = { pod: { name: target.pod, uid: target.uid }, ip, port };
-      return { how: 'cut', from: null, ports: [port], witness };
+      return { how: 'cut', from: null, ports: [port], witness, witnessName };
     });
   },
   lastsMs: halfTimeoutMs,

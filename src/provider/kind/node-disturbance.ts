@@ -92,7 +92,7 @@ export function createNodeDisturbances(
       const listed = await on(pod.node, countScript(pod.uid, name), during);
       const listing = listed.stdout.toString('utf8');
       return disturbance.percent === undefined
-        ? cutProof(droppedPackets(listing), peer, disturbance.answer)
+        ? cutProof(droppedPackets(listing), peer, disturbance.answer, disturbance.witnessName)
         : lossProof(listing);
     };
     return { proof, heal };

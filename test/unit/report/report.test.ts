@@ -314,6 +314,14 @@ describe('summary.md', () => {
     );
   });
 
+  test('keeps an acronym in the list of several faults', () => {
+    const report = reportOf();
+    const second = report.faults.map((fault) => ({ ...fault, id: 'f2', name: 'dns' as const }));
+    expect(summaryMarkdown({ ...report, faults: [...report.faults, ...second] })).toContain(
+      'master redis-0 deleted; master redis-0 left without DNS',
+    );
+  });
+
   test('answers first what a reader asks first', () => {
     const text = summaryMarkdown(reportOf());
     const head = text.split('\n').slice(0, 7).join('\n');

@@ -116,7 +116,8 @@ export class Disturbances {
         const dialled = disturbance.percent === undefined ? await dial() : 'silent';
         const listing = await inside(['list', 'counters', 'table', 'inet', table]).catch(() => '');
         if (disturbance.percent !== undefined) return lossProof(listing);
-        return cutProof(droppedPackets(listing), dialled, disturbance.answer);
+        const { answer, witnessName } = disturbance;
+        return cutProof(droppedPackets(listing), dialled, answer, witnessName);
       },
       // If the namespace is gone, so is the disturbance. `ip netns delete` unmounts its file before it
       // removes it, and in between the file is no namespace (setns(2), EINVAL).
