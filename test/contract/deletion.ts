@@ -42,17 +42,20 @@ export function deletionContract(bench: Workbench): void {
     const stubborn = 'trap "" TERM; while :; do sleep 1; done';
     await bench.apply(claimed('stubborn', stubborn, { terminationGracePeriodSeconds: 4 }));
     const first = await bench.ready('stubborn-0');
-    const startMs = performance.now();
     await bench.deletePod(first, null);
     const dying = await bench.find('stubborn-0');
     expect(dying?.metadata.uid).toBe(first.metadata.uid);
     expect(dying?.metadata.deletionTimestamp).toBeDefined();
-    await bench.pod(
+    const successor = await bench.pod(
       'stubborn-0',
       'its successor',
       (pod) => pod.metadata.uid !== first.metadata.uid,
     );
-    expect(performance.now() - startMs).toBeGreaterThan(3500);
+    // The deletion timestamp is the end of the grace period.
+    expect(dying?.metadata).toMatchObject({ deletionGracePeriodSeconds: 4 });
+    expect(Date.parse(String(successor.metadata.creationTimestamp))).toBeGreaterThanOrEqual(
+      Date.parse(String(dying?.metadata.deletionTimestamp)),
+    );
   });
 
   test('forced: gone from the API at once, and SIGTERM still comes first', async () => {

@@ -59,11 +59,10 @@ describe.skipIf(lab.missing !== null)('a step on kind', () => {
     const main = step.startMain();
     await until(() => /master-delete: redis-cluster-\d/.test(main.output()), 400_000);
     const cluster = `rkc-${runIdIn(main.output())}`;
-    const cancelledAt = performance.now();
     main.signal('SIGINT');
-    const { exitCode, output } = await main.ended;
-    expect(performance.now() - cancelledAt).toBeLessThan(cancelMs);
-    expect(exitCode).toBe(1);
+    const kill = setTimeout(() => main.signal('SIGKILL'), cancelMs);
+    const { exitCode, output } = await main.ended.finally(() => clearTimeout(kill));
+    expect(exitCode, output).toBe(1);
     expect(output).toMatch(/^::error title=redis-k8s-chaos%3A interrupted::stopped by SIGINT/m);
     expect(containersOf(cluster)).toEqual([]);
     expect(step.outputs()).toMatchObject({ verdict: 'error' });

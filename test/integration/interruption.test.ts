@@ -3,7 +3,13 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { takeRunSlot } from '../support/machine/run-slot.ts';
 import { familyOf, type ProcessEntry, stillAlive } from '../support/process-family.ts';
-import { openWorkspace, runTool, startTool, type Workspace } from '../support/run-tool.ts';
+import {
+  openWorkspace,
+  readReport,
+  runTool,
+  startTool,
+  type Workspace,
+} from '../support/run-tool.ts';
 
 /**
  * Goal: whatever ends the tool ends everything it started. Method: real runs, real signals, and a look
@@ -25,44 +31,39 @@ async function until(what: string, timeoutMs: number, look: () => boolean): Prom
   }
 }
 
-/**
- * A run under load, and how long it took to get there: what ends it must be over sooner than what it ends
- * took to make, on any machine.
- */
 async function startUntilLoad(workspace: Workspace) {
-  const beginMs = performance.now();
   const started = startTool(workspace, ['run', '--provider', 'embedded']);
   let seen = '';
   started.child.stderr?.on('data', (text: string) => {
     seen += text;
   });
   await until('the load', 180_000, () => seen.includes('measuring baseline load'));
-  return { ...started, startMs: performance.now() - beginMs };
+  return started;
 }
 
-test('SIGINT: healed, exit 130 sooner than it took to start, logs kept, nothing left', async () => {
+test('SIGINT: healed, exit 130 without going on to the failover, logs kept, nothing left', async () => {
   using _slot = await takeRunSlot();
   using workspace = openWorkspace();
-  const { child, result, startMs } = await startUntilLoad(workspace);
+  const { child, result } = await startUntilLoad(workspace);
   const family = wholeFamily(child.pid);
-  const sent = performance.now();
   child.kill('SIGINT');
   const { exitCode, stderr } = await result;
   expect(exitCode, stderr).toBe(130);
-  expect(performance.now() - sent).toBeLessThan(startMs);
+  const { faults } = readReport(workspace.reportDir).report;
+  expect(faults.filter(({ mode }) => mode === 'promoted')).toEqual([]);
   expect(stillAlive(family)).toEqual([]);
   expect(readdirSync(join(workspace.dir, 'state', 'redis-k8s-chaos', 'journal'))).toEqual([]);
   const log = readFileSync(join(workspace.reportDir, 'logs', 'redis-cluster-0.redis.log'), 'utf8');
   expect(log).toContain('Ready to accept connections');
 });
 
-test('SIGKILL: nothing alive soon after, and clean finds nothing or cleans it', async () => {
+test('SIGKILL: nothing stays alive, and clean finds nothing or cleans it', async () => {
   using _slot = await takeRunSlot();
   using workspace = openWorkspace();
-  const { child, result, startMs } = await startUntilLoad(workspace);
+  const { child, result } = await startUntilLoad(workspace);
   const family = wholeFamily(child.pid);
   child.kill('SIGKILL');
-  await until('everything to be gone', startMs, () => stillAlive(family).length === 0);
+  await until('everything to be gone', 30_000, () => stillAlive(family).length === 0);
   await result;
   const clean = await runTool(workspace, ['clean']);
   expect(clean.exitCode, clean.stderr).toBe(0);

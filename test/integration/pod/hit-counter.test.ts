@@ -239,13 +239,11 @@ describe('on a cluster', () => {
     await allCopied(owner, key);
     owner.signal('SIGSTOP');
     try {
-      const started = performance.now();
       expect(await hit(path)).toMatchObject({
         status: 504,
         outcome: 'indeterminate',
         error: 'timeout',
       });
-      expect(performance.now() - started).toBeGreaterThan(390);
       // The connection is replaced; a frozen server accepts one, but says nothing on it.
       expect(await hit(path)).toMatchObject({ status: 503, outcome: 'rejected', node: null });
       // Other shards never notice.

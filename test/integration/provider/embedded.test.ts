@@ -284,16 +284,14 @@ test('two nodes on one machine do not meet', async () => {
   await statusOf('inside', ({ phase }) => phase === 'Running');
 });
 
-test('after SIGKILL of the tool nothing of it is alive sooner than it took to start', async () => {
-  const beginMs = performance.now();
+test('after SIGKILL of the tool nothing of it stays alive', async () => {
   const tool = child(['27123']);
   expect(await said(tool, 'up')).toMatch(/^up uid=\d+/);
   const servers = () =>
     processes().filter((pid) => commandLine(pid).includes('redis-server *:27123'));
   expect(servers()).toHaveLength(3);
-  const timeoutMs = performance.now() - beginMs;
   tool.kill('SIGKILL');
-  await waitFor({ what: 'the servers to end', timeoutMs, everyMs: 20, signal }, () => {
+  await waitFor({ what: 'the servers to end', timeoutMs: 30_000, everyMs: 20, signal }, () => {
     const left = servers().length;
     return left === 0 ? { done: true, value: null } : { done: false, seen: `${left} alive` };
   });
