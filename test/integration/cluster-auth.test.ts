@@ -35,7 +35,7 @@ describe('cluster-auth', () => {
     const rest = ['--auth', 'env:RKC_TEST_PASSWORD', '--rate', '40', '--away', '1s'];
     result = await runForVerdict(
       workspace,
-      ['run', ...args, ...rest, '--auth-user', 'app'],
+      ['run', ...args, ...rest, '--auth-user', 'app', '--workload', 'pubsub'],
       lines.begin,
     );
     stored = readReport(workspace.reportDir);
@@ -52,6 +52,16 @@ describe('cluster-auth', () => {
     const formed = stored.events.find((event) => event.kind === 'formed');
     expect(['self', 'already']).toContain(formed?.kind === 'formed' ? formed.by : null);
     expect(finding(stored.report, 'auth-enforced').verdict).toBe('pass');
+  });
+
+  test('its user may publish, and the subscriber hears the promoted replica', () => {
+    expect(finding(stored.report, 'subscribers-resume').verdict).toBe('pass');
+    expect(stored.report.operations.missedMessages).toEqual(expect.any(Number));
+    // With this workload, a request is acknowledged only when its message was heard.
+    const heard = stored.history.filter(({ key, outcome }) => key === 'hits' && outcome === 'ok');
+    const victim = stored.report.faults[0]?.target.nodeId ?? 'no victim';
+    expect(heard.some(({ node }) => node?.startsWith(victim))).toBe(true);
+    expect(heard.at(-1)?.node).not.toContain(victim);
   });
 
   test('its timeline is whole, and the promotion came as predicted', () => {

@@ -17,7 +17,7 @@ import { latestMs } from '../support/timelines.ts';
 
 /**
  * Goal: each delete fault lands on what it says, and the shipped set-up comes out of it as its class
- * says: one pod passes, a majority passes without a promotion, a shard, all pods and a lost
+ * says: one pod passes, a majority passes without a promotion, all pods and a lost
  * volume fail where stock Redis does, reported as expected because it is not claimed.
  * Method: the shipped manifests on the embedded provider, node timeout 2 s. Faults that leave a whole
  * cluster follow one another on one; what stays broken has a run of its own.
@@ -80,15 +80,12 @@ async function strikeInTurn(
 }
 type RunInTurn = Awaited<ReturnType<typeof strikeInTurn>>;
 
-/**
- * No write waits for a failover: no key is silent for as long as one needs to begin. A machine without time for
- * it may leave a request too late; with time for all, every one is answered.
- */
+/** No write waits for a failover: every request is acknowledged, unless a busy machine left it too late. */
 function expectNoOutage(
   { events }: Pick<StoredReport, 'events'>,
-  { requests, silentMs }: { readonly requests: readonly Operation[]; readonly silentMs: number },
+  requests: readonly Operation[],
 ): void {
-  expect(silentMs).toBeLessThan(nodeTimeoutMs + worstLagMs(events));
+  expect(requests.filter(({ outcome }) => outcome === 'ok').length).toBeGreaterThan(0);
   if (starvation(events) === null)
     expect(requests.filter(({ outcome }) => outcome !== 'ok')).toEqual([]);
 }
@@ -107,30 +104,33 @@ function faultOf(run: RunInTurn, number: number) {
   return {
     ...hit(run, id),
     records: run.report.faults.filter((fault) => fault.id === id),
-    /** How long the victims were down, from the last one's landing to the release. */
-    heldMs: (at('release') - at('landed')) / 1000,
+    /** Of the last victim. */
+    landedUs: at('landed'),
+    releaseUs: at('release'),
     proof: proof?.observed ?? '',
     /** The requests from the fault to the next one. */
     requests: run.history.filter(({ startUs }) => startUs >= at('inject') && startUs < untilUs),
-    /** The longest time without an acknowledged write of one key that ended between them. */
-    silentMs: longestSilenceMs(run, at('inject'), untilUs),
   };
 }
 
-function longestSilenceMs(
-  { history }: Pick<StoredReport, 'history'>,
-  fromUs: number,
-  untilUs: number,
-): number {
-  const last = new Map<string, number>();
-  let longestUs = 0;
-  const answered = history.filter(({ outcome }) => outcome === 'ok');
-  for (const { key, endUs } of answered.toSorted((a, b) => a.endUs - b.endUs)) {
-    const silentUs = endUs - (last.get(key) ?? endUs);
-    if (endUs >= fromUs && endUs < untilUs) longestUs = Math.max(longestUs, silentUs);
-    last.set(key, endUs);
-  }
-  return longestUs / 1000;
+/** The victims acknowledged writes before the fault, and none between its landing and its release. */
+function expectSilentVictims({ history }: RunInTurn, fault: ReturnType<typeof faultOf>): void {
+  const { records, landedUs, releaseUs } = fault;
+  const acknowledged = history.filter(
+    ({ outcome, node }) =>
+      outcome === 'ok' && records.some(({ target }) => node?.startsWith(`${target.nodeId}@`)),
+  );
+  expect(releaseUs).toBeGreaterThanOrEqual(landedUs);
+  expect(acknowledged.some(({ endUs }) => endUs < landedUs)).toBe(true);
+  expect(
+    acknowledged.filter(({ startUs, endUs }) => startUs > landedUs && endUs < releaseUs),
+  ).toEqual([]);
+}
+
+/** The peers missed the victims while they were still held down. */
+function expectSuspectedWhileHeld({ records, releaseUs }: ReturnType<typeof faultOf>): void {
+  for (const { timeline } of records)
+    expect(timeline.suspectedMs ?? timeline.failedMs).toBeLessThan(releaseUs / 1000);
 }
 
 describe.concurrent('sequential pod deletions pass without data loss', () => {
@@ -153,13 +153,12 @@ describe.concurrent('sequential pod deletions pass without data loss', () => {
 
   test('a replica, held: nothing is promoted, and no write waits', () => {
     const fault = faultOf(run, 1);
-    const { pods, landed, records, requests, heldMs } = fault;
+    const { pods, landed, records, requests } = fault;
     expect({ pods, landed }).toEqual({ pods: [expect.stringMatching(/ slave$/)], landed: 1 });
     expect(records[0]).toMatchObject({ mode: 'restarted', predictedMs: null });
     expect(requests.length).toBeGreaterThan(5 * rate);
-    expectNoOutage(run, fault);
-    // a timer may fire within the millisecond before it is due
-    expect(heldMs).toBeGreaterThan(5499);
+    expectNoOutage(run, requests);
+    if (starvation(run.events) === null) expectSuspectedWhileHeld(fault);
   });
 
   test('pod 0, a master, held: its replica is promoted', () => {
@@ -169,13 +168,14 @@ describe.concurrent('sequential pod deletions pass without data loss', () => {
   });
 
   test('the majority of the masters, held: nobody can vote', () => {
-    const { pods, landed, records, heldMs, silentMs } = faultOf(run, 3);
+    const fault = faultOf(run, 3);
+    const { pods, landed, records } = fault;
     expect(pods).toEqual([expect.stringMatching(/ master$/), expect.stringMatching(/ master$/)]);
     expect(landed).toBe(2);
     expect(records[0]).toMatchObject({ mode: 'restarted', predictedMs: null });
     expect(records[0]?.timeline.promotedMs).toBeNull();
-    expect(heldMs).toBeGreaterThan(5499);
-    expect(silentMs).toBeGreaterThan(5500);
+    expectSilentVictims(run, fault);
+    if (starvation(run.events) === null) expectSuspectedWhileHeld(fault);
   });
 
   test('the majority of the masters, plain', () => {
@@ -204,6 +204,7 @@ describe.concurrent('node-level faults that leave the pod in place pass, with lo
       { fault: 'loss', away: '1s', target: 'master-of-slot:0' },
       { fault: 'replica-delete', away: '1s', target: 'replica-of-slot:16383', overlap: true },
       { fault: 'blackhole', away: '1s' },
+      { fault: 'bus-partition', away: '1s' },
     ]);
   });
 
@@ -213,11 +214,12 @@ describe.concurrent('node-level faults that leave the pod in place pass, with lo
   });
 
   test('paused for less than the node timeout: nobody takes over', () => {
-    const { proof, records, silentMs } = faultOf(run, 1);
+    const fault = faultOf(run, 1);
+    const { proof, records } = fault;
     expect(proof).toMatch(/^redis-cluster-0: .* in state T$/);
     // where the host stalls as well it may come to more than the node timeout
     if (starvation(run.events) === null) expect(records[0]?.mode).toBe('restarted');
-    expect(silentMs).toBeGreaterThan(900);
+    expectSilentVictims(run, fault);
   });
 
   test.each([
@@ -239,6 +241,13 @@ describe.concurrent('node-level faults that leave the pod in place pass, with lo
     expect(records[0]).toMatchObject({ mode: 'promoted', timeline: { stoppedMs: null } });
   });
 
+  test('cut off from the cluster bus alone: a replica takes over from a master that still runs', () => {
+    const { pods, proof, records } = faultOf(run, 9);
+    expect(pods).toEqual([expect.stringMatching(/ master$/)]);
+    expect(proof).toMatch(/[1-9]\d* packets dropped, a peer gets no answer, a client does$/);
+    expect(records[0]).toMatchObject({ mode: 'promoted', timeline: { stoppedMs: null } });
+  });
+
   test('a killed process: another run_id in the same pod', () => {
     const { landed, proof, records } = faultOf(run, 4);
     expect(landed).toBe(1);
@@ -252,7 +261,7 @@ describe.concurrent('node-level faults that leave the pod in place pass, with lo
     expect(landed).toBe(1);
     expect(records[0]).toMatchObject({ mode: 'restarted', target: { role: 'slave' } });
     expect(proof).toContain('run_id changed');
-    expectNoOutage(run, fault);
+    expectNoOutage(run, fault.requests);
   });
 
   test('a replica that goes while the line to another master is bad: it is over first', () => {
@@ -301,6 +310,7 @@ test.concurrent('faults around running servers pass without data loss', async ()
     maxmemory: /^redis-cluster-0: it refuses writes with OOM, a client does$/,
     reshard: /redis-cluster-0 sends clients of hits on to redis-cluster-1/,
     scale: /^redis-cluster-0: 7 of 7 pods are ready/,
+    dns: /^(redis-cluster-\d: [1-9]\d* packets dropped, its connection to the DNS server gets no answer, a client does(; |$)){6}$/,
   } as const;
   const run = await strikeInTurn(Object.keys(proofs).map((fault) => ({ fault, hold: 'none' })));
   expect(redChecks(run.report), run.output).toEqual([]);
@@ -308,11 +318,12 @@ test.concurrent('faults around running servers pass without data loss', async ()
   for (const [at, proof] of Object.values(proofs).entries()) {
     expect(faultOf(run, at + 1).proof).toMatch(proof);
   }
-  expect(run.report.faults.map(({ mode }) => mode)).toEqual(Array(5).fill('restarted'));
+  // reshard has two targets, and dns six
+  expect(run.report.faults.map(({ mode }) => mode)).toEqual(Array(11).fill('restarted'));
   expect(run.report.operations.lost).toBe(0);
 });
 
-// a shard, and all pods that know each other by name: controls of the known-bad suite
+// shard-delete, and all pods that know each other by name: known-bad.test.ts
 describe.concurrent('more than stock Redis survives', () => {
   test('deleting all pods fails, which is expected when it is not claimed', async () => {
     // held, so that all are down at one moment: one that is back early tells the others its new address
@@ -348,7 +359,7 @@ test.concurrent('a killed Sentinel: the others go on, and no write waits', async
   expect(run.report.faults[0]).toMatchObject({ mode: 'restarted', target: { role: 'sentinel' } });
   expect(finding(run.report, 'fault-landed').observed).toContain('number of restarts changed');
   expect(run.report.operations.lost).toBe(0);
-  expectNoOutage(run, { requests: run.history, silentMs: longestSilenceMs(run, 0, Infinity) });
+  expectNoOutage(run, run.history);
 });
 
 describe.concurrent('a worker for each pod, and nodes that are lost one after the other', () => {

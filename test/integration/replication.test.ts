@@ -90,19 +90,31 @@ describe.concurrent('a master and its replicas without Sentinels', () => {
     expect(report.faults.map(({ mode }) => mode)).toEqual(['restarted']);
     expect(finding(report, 'replication-restored').verdict).toBe('pass');
   });
-  test('fails when a master restarts empty and its replicas copy that', async () => {
+  test('fails when a master restarts empty and its replicas copy that, and passes with its patch', async () => {
     using workspace = openWorkspace();
     const file = join(workspace.dir, 'all.yaml');
     const text = readFileSync(join(folder, 'all.yaml'), 'utf8');
-    writeFileSync(file, text.replaceAll('--appendonly yes', '--appendonly no --save ""'));
+    const broken = text.replaceAll('--appendonly yes', '--appendonly no --save ""');
+    writeFileSync(file, broken);
     const ended = await runForVerdict(workspace, [
-      ...[...given, '--manifests', file, '--hold', 'none'],
+      ...[...given, '--manifests', file, '--hold', 'none', '--verify-fix'],
     ]);
     const { report } = readReport(workspace.reportDir);
     expect(finding(report, 'data-kept').verdict, ended.stderr + ended.stdout).toBe('fail');
     expect(finding(report, 'data-kept').cause?.id).toBe('master-restarted-empty');
     expect(report.faults.map(({ mode }) => mode)).toEqual(['wiped']);
     expect(ended.exitCode).toBe(1);
+
+    expect(report.patch?.verification, ended.stderr + ended.stdout).toMatchObject({
+      verdict: 'pass',
+      reportDir: 'verify-fix',
+    });
+    const patched = readReport(join(workspace.reportDir, 'verify-fix'));
+    expect(patched.file('manifests.yaml')).toMatch(/--appendonly\s+yes/);
+    expect(patched.report.run.seed).toBe(report.run.seed);
+    expect(patched.report.faults.map(({ mode }) => mode)).toEqual(['restarted']);
+    expect(finding(patched.report, 'data-kept').verdict).toBe('pass');
+    expect(readFileSync(file, 'utf8')).toBe(broken);
   });
 });
 

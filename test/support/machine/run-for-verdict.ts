@@ -1,7 +1,14 @@
 import type { ChildProcess } from 'node:child_process';
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import type { RunEvent } from '../../../src/model/event.ts';
-import { readReport, runTool, type ToolResult, type Workspace } from '../run-tool.ts';
+import {
+  readReport,
+  runTool,
+  type StoredReport,
+  type ToolResult,
+  type Workspace,
+} from '../run-tool.ts';
 
 /**
  * Runs the product where a test needs a verdict. What it promises on any machine is that starvation
@@ -15,8 +22,9 @@ export async function runForVerdict(
   onStart: (child: ChildProcess) => void = () => {},
 ): Promise<ToolResult> {
   const first = await runTool(workspace, args, 'many', onStart);
-  if (first.exitCode !== 2) return first;
-  const { report, events } = readReport(workspace.reportDir);
+  const undecided = undecidedRun(first, workspace.reportDir);
+  if (undecided === null) return first;
+  const { report, events } = undecided;
   const starved = starvation(events);
   if (starved === null) return first;
   const roomy = withMoreRoom(args);
@@ -26,6 +34,15 @@ export async function runForVerdict(
   );
   rmSync(workspace.reportDir, { recursive: true, force: true });
   return runTool(workspace, roomy, 'few', onStart);
+}
+
+/** The run if it is inconclusive, or else its run for `--verify-fix`, which has no exit code of its own. */
+function undecidedRun({ exitCode }: ToolResult, reportDir: string): StoredReport | null {
+  if (exitCode === 2) return readReport(reportDir);
+  const patchedDir = join(reportDir, 'verify-fix');
+  if (!existsSync(join(patchedDir, 'history.ndjson'))) return null;
+  const patched = readReport(patchedDir);
+  return patched.report.verdict === 'inconclusive' ? patched : null;
 }
 
 const busyPressure = 0.4;
@@ -61,7 +78,8 @@ export function withMoreRoom(args: readonly string[]): readonly string[] {
     const flag = arg.startsWith('--') ? arg : args[at - 1];
     return flag !== '--rate' && !(ours && flag === '--node-timeout');
   });
-  const rate = Math.max(40, Math.round(Number(given('--rate') ?? 200) / 2));
+  const firstRate = Number(given('--rate') ?? 200);
+  const rate = Math.min(firstRate, Math.max(40, Math.round(firstRate / 2)));
   const timeoutS = Number.parseFloat(given('--node-timeout') ?? '5') * 2;
   return [...kept, '--rate', String(rate), ...(ours ? ['--node-timeout', `${timeoutS}s`] : [])];
 }
