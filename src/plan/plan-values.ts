@@ -1,9 +1,6 @@
 import type { PlanField } from './field.ts';
 import type { planFields } from './fields.ts';
 
-// biome-ignore lint/performance/noBarrelFile: the format's name goes with the values
-export { apiVersion } from './fields.ts';
-
 type PlanFields = typeof planFields;
 
 export type PlanFieldId = keyof PlanFields;

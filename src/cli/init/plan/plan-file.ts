@@ -1,6 +1,6 @@
 import { Document, isMap, isScalar } from 'yaml';
-import { planField, planFieldIds } from '../../../plan/fields.ts';
-import { apiVersion, type PlanFieldId, type PlanValues } from '../../../plan/plan-values.ts';
+import { apiVersion, planField, planFieldIds } from '../../../plan/fields.ts';
+import type { PlanFieldId, PlanValues } from '../../../plan/plan-values.ts';
 
 /** Not in the root, which may be the folder of the manifests or the chart. */
 export const planPath = '.github/redis-chaos.yaml';
