@@ -17,6 +17,20 @@ const notReference = String.raw`(?!["']?(?:\$|<|\{|\[|\||\*{3})|""|'')`;
 /** `automountServiceAccountToken: false`. */
 const notSwitch = String.raw`(?!(?:true|false|null)\b)`;
 
+/** A pattern for a name with one letter added, dropped, changed or swapped with the next. */
+function misspelt(name: string): string {
+  return [...name, '']
+    .flatMap((letter, at) => {
+      const [head, tail] = [name.slice(0, at), name.slice(at + 1)];
+      return [
+        String.raw`${head}[\w-]?${tail}`,
+        String.raw`${head}[\w-]${letter}${tail}`,
+        `${head}${tail.slice(0, 1)}${letter}${tail.slice(1)}`,
+      ];
+    })
+    .join('|');
+}
+
 const patterns: readonly RegExp[] = [
   // Directives of redis.conf and sentinel.conf, also as options or in CONFIG SET, plain or as JSON.
   new RegExp(
@@ -25,6 +39,11 @@ const patterns: readonly RegExp[] = [
   ),
   // Redis quotes the line that it refuses, which may be a misspelling of one of those.
   /(>>> '(?:req\w*|\w*(?:pas|auth)\w*)[ \t]+)(?!"?\*{3})(.+)(?=')/gi,
+  // Redis refuses a misspelt directive and logs its line, and the password is real all the same.
+  new RegExp(
+    String.raw`((?<![\w./-])(?:--)?(?:${['requirepass', 'masterauth', 'primaryauth'].map(misspelt).join('|')})[ \t]+)${prose}${notReference}${value}`,
+    'gi',
+  ),
   // `sentinel auth-pass NAME VALUE`
   new RegExp(
     String.raw`(\bauth-pass["']?[ \t,]+["']?[\w.-]+["']?[ \t,]+)${notReference}${value}`,
