@@ -14,7 +14,7 @@ import type { Report } from './model/report.ts';
 import { didYouMean } from './model/suggestion.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from './plan/plan-source.ts';
 
-export type { LintFinding } from './lint/result.ts';
+export type { LintFinding, Severity } from './lint/result.ts';
 export type { Position } from './model/errors.ts';
 export type { CheckId } from './model/finding.ts';
 export type { Verdict } from './model/verdict.ts';
@@ -81,6 +81,7 @@ export async function run(options: RunOptions = {}): Promise<Report> {
   return abortable(setup, async (given) => {
     const signal = AbortSignal.any([given, stop.signal]);
     const { launch, newRunId } = await import('./run/launch.ts');
+    const { lintSettings } = await import('./lint/reported.ts');
     const { stateDir } = await import('./platform/state-dir.ts');
     const { planFrom } = await import('./run/setup/plan-from.ts');
     const plan = await planFrom(setup.plan ?? null, flagsOf(setup), 'auto', signal);
@@ -90,6 +91,7 @@ export async function run(options: RunOptions = {}): Promise<Report> {
       progress: { phase: say, say, status() {}, end() {} },
       signal,
       keepsV8Flags: true,
+      lintSettings,
     });
     if (failure instanceof InterruptedError) throw failure;
     return report;

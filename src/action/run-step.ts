@@ -1,5 +1,6 @@
 import { join, resolve } from 'node:path';
 import * as core from '@actions/core';
+import { lintSettings } from '../lint/reported.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
 import type { Verdict } from '../model/verdict.ts';
@@ -55,14 +56,27 @@ export async function runStep(
   const progress = openStepLog(() => (systemClock.nowUs() - startUs) / 1000);
   try {
     if (suite !== null) {
-      const options = { ...suite, suiteId: runId, stateDir: keptIn, progress, signal };
+      const options = {
+        ...suite,
+        suiteId: runId,
+        stateDir: keptIn,
+        progress,
+        signal,
+        lintSettings,
+      };
       const report = await suiteStep(plan, options);
       const concluded = conclude({ ...report, run: report.suite }, failOnInconclusive);
       const tolerated = failOn !== 'warning' || hasNoWarnings(report);
       return { outcome: tolerated ? concluded : 'failure', verdict: report.verdict };
     }
     const { report, lastTime, failure } = await launch(plan, {
-      ...{ runId, stateDir: keptIn, progress, signal, baseline, verifyFix },
+      runId,
+      stateDir: keptIn,
+      progress,
+      signal,
+      baseline,
+      verifyFix,
+      lintSettings,
       // The first run has cleaned up by then, so `post` looks after the second.
       onSecondRun: (id) => saveRun({ runId: id, journalDir: journalDir(keptIn), keep: 'never' }),
     });

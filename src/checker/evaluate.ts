@@ -41,6 +41,7 @@ import { formedFinding } from './structure/formed.ts';
 import { metricsFinding } from './structure/metrics.ts';
 import { leftovers, runVerdict } from './verdict/run-verdict.ts';
 import { applyVerdictSteps } from './verdict/steps.ts';
+import { withSettingWarnings } from './warnings/settings.ts';
 import { warningsOf } from './warnings/warnings.ts';
 import { workloadOf } from './workloads/catalogue.ts';
 import type { Analysis } from './workloads/workload.ts';
@@ -157,7 +158,7 @@ export function judge({ run, clients = [], ...analysis }: JoinedEvidence): Evalu
   const left = leftovers(run);
   return {
     findings,
-    warnings: warningsOf(run, weighed),
+    warnings: withSettingWarnings(run, findings, warningsOf(run, weighed)),
     ...runVerdict(run, findings, injected.length),
     faults: records.map((record) => ({
       ...record,

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { lintSettings } from '../lint/reported.ts';
 import { InterruptedError, WriteError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
 import { printableJson } from '../model/printable.ts';
@@ -36,6 +37,7 @@ export async function runCommand(
     progress,
     signal,
     verifyFix: output.verifyFix ?? false,
+    lintSettings,
   });
   if (output.json) {
     const { report, failure } = result;

@@ -42,6 +42,9 @@ export const settingNames = [
   'repl-diskless-sync-delay',
   'client-output-buffer-limit',
   'dir',
+  'cluster-enabled',
+  'cluster-require-full-coverage',
+  'min-replicas-to-write',
 ] as const;
 
 export type SettingName = (typeof settingNames)[number];

@@ -1,0 +1,120 @@
+/** The rules about settings, applied to what the running servers report. */
+import { placeOf } from '../kube/place.ts';
+import type { Setting } from '../kube/server/settings.ts';
+import type { KubeObject } from '../model/kube-object.ts';
+import {
+  isSettingRule,
+  type ReportedSettings,
+  type SettingFinding,
+} from '../model/setting-rules.ts';
+import { lintRules } from './catalogue.ts';
+import { ignoreAnnotation } from './findings.ts';
+import { fixWriter } from './own-fix.ts';
+import { originOf } from './rule.ts';
+import { type Subject, subjectsOf } from './subject.ts';
+
+/** CONFIG GET does not tell these from snapshots that somebody asked for. */
+const defaultSaves = ['3600 1 300 100 60 10000', '900 1 300 10 60 10000'];
+
+/** The findings that lint does not give for these objects, and that no annotation suppresses. */
+export function lintSettings(
+  objects: readonly KubeObject[],
+  reports: readonly ReportedSettings[],
+): readonly SettingFinding[] {
+  const subjects = subjectsOf(objects, dataContainers(objects, reports));
+  const fixFor = fixWriter(subjects);
+  const sentinels = subjects.filter(
+    (one) => one.kind === 'sentinel' && reportsOf(one, reports).length > 0,
+  );
+  return subjects.flatMap((declared) => {
+    const own = reportsOf(declared, reports);
+    const report = own.find(({ role }) => role === 'master') ?? own[0];
+    if (!report) return [];
+    const running = asRunning(declared, report, reports, sentinels);
+    return lintRules.flatMap((rule): SettingFinding[] => {
+      const { id, of, check } = rule;
+      const applies = of === 'both' || of === declared.kind;
+      if (!isSettingRule(id) || !applies || check(declared) !== null) return [];
+      const asked = new Set<string>();
+      const problem = check({
+        ...running,
+        setting(name) {
+          asked.add(name);
+          return running.setting(name);
+        },
+      });
+      if (problem === null) return [];
+      const { object, path, line } = problem.origin;
+      if ([object, declared.workload].some((one) => ignores(one, id))) return [];
+      const evidence = [...asked].flatMap((name) => {
+        const words = report.settings[name];
+        return words ? `${report.pod} reports ${name} ${words.join(' ') || '""'}` : [];
+      });
+      const fix = { ...fixFor(rule, problem, declared), place: placeOf(object, path, line) };
+      return [{ id, message: problem.message, evidence, fix }];
+    });
+  });
+}
+
+/** The run knows which containers are servers, also where the manifests do not show it. */
+function dataContainers(
+  objects: readonly KubeObject[],
+  reports: readonly ReportedSettings[],
+): ReadonlyMap<KubeObject, string> {
+  const names = new Map(
+    reports.filter(({ role }) => role !== 'sentinel').map((one) => [one.workload, one.container]),
+  );
+  return new Map(
+    objects.flatMap((object) => {
+      const container = names.get(object.metadata.name);
+      return container === undefined ? [] : [[object, container] as const];
+    }),
+  );
+}
+
+function reportsOf(server: Subject, reports: readonly ReportedSettings[]): ReportedSettings[] {
+  return reports.filter(
+    ({ workload, container, role }) =>
+      workload === server.workload.metadata.name &&
+      container === server.container.name &&
+      (role === 'sentinel') === (server.kind === 'sentinel'),
+  );
+}
+
+/** The server with the reported settings and roles in place of the declared ones. */
+function asRunning(
+  declared: Subject,
+  report: ReportedSettings,
+  reports: readonly ReportedSettings[],
+  sentinels: Subject[],
+): Subject {
+  const isCluster = report.settings['cluster-enabled']?.[0] === 'yes';
+  const hasReplicas = !isCluster && reports.some(({ role }) => role === 'replica');
+  const set = (name: string, words: readonly string[]): Setting => {
+    const known = declared.setting(name);
+    const origin = (known.state === 'hidden' && known.origin) || originOf(declared, name);
+    return { state: 'set', name, words, origin, isVerbatim: false, isPodAddress: false };
+  };
+  return {
+    ...declared,
+    isCluster,
+    sentinels: declared.kind === 'data' ? sentinels : [],
+    setting(name) {
+      if (name === 'replicaof' && hasReplicas) {
+        // The report is a replica's only if the workload has no master.
+        return report.role === 'replica'
+          ? set(name, [])
+          : { state: 'hidden', origin: originOf(declared, name) };
+      }
+      const words = report.settings[name];
+      if (words === undefined) return declared.setting(name);
+      const isDefaultSave = name === 'save' && defaultSaves.includes(words.join(' '));
+      return isDefaultSave ? { state: 'default' } : set(name, words);
+    },
+  };
+}
+
+/** An id that names no rule is for `lint` to refuse; it must not end a run. */
+function ignores({ metadata }: KubeObject, id: string): boolean {
+  return (metadata.annotations?.[ignoreAnnotation] ?? '').split(/[\s,]+/).includes(id);
+}
