@@ -60,7 +60,7 @@ export const actionInputs: readonly ActionInput[] = [
   ),
   own(
     'fail-on',
-    'with warning, the step also fails when the report has warnings: failure, warning',
+    'with warning, the step also fails when the report has warnings; with error, when lint finds an error: failure, error, warning',
     'failure',
   ),
   own(

@@ -68,7 +68,11 @@ export function readInputs(): ActionInputs {
     base: given('base'),
     baseline: given('baseline'),
     source: readPlanOptions(options),
-    failOn: parseFailOn('input fail-on', given('fail-on') ?? 'failure'),
+    failOn: parseFailOn(
+      'input fail-on',
+      given('fail-on') ?? 'failure',
+      lint || given('base') !== null,
+    ),
     failOnInconclusive: switchInput('fail-on-inconclusive', given('fail-on-inconclusive'), true),
   };
 }

@@ -1,4 +1,5 @@
 import { relative, resolve } from 'node:path';
+import { failsOn } from '../lint/gate.ts';
 import { lint } from '../lint/lint.ts';
 import type { LintFinding } from '../lint/result.ts';
 import { writeSarif } from '../lint/sarif.ts';
@@ -26,8 +27,8 @@ export async function lintStep(
   annotateFindings(findings);
   const items = findings
     .slice(0, maxInSummary)
-    .flatMap(({ id, message, fix, confirm }) => [
-      `- [\`${id}\`](${manualLink('lint rule', id)}): ${escapedCell(message)}`,
+    .flatMap(({ id, severity, message, fix, confirm }) => [
+      `- [\`${id}\`](${manualLink('lint rule', id)})${severity === 'error' ? ' (**error**)' : ''}: ${escapedCell(message)}`,
       ...fixMarkdown(fix),
       `  - **Confirm:** ${escapedCell(confirm)}`,
     ]);
@@ -36,10 +37,11 @@ export async function lintStep(
     .reverse()
     .map((line) => `${escapedCell(line)}\n`);
   await addToSummary(['### redis-k8s-chaos: lint\n', ...totals, ...items, ...cut, ''].join('\n'));
-  const fails = failOn === 'warning' && findings.length > 0;
+  const fails = failsOn(failOn, result);
   setOutputs({ verdict: fails ? 'fail' : 'pass' });
   if (!fails) return 'success';
-  logAnnotation('error', 'fail-on is warning, and lint has findings', {
+  const found = failOn === 'error' ? 'errors' : 'findings';
+  logAnnotation('error', `fail-on is ${failOn}, and lint has ${found}`, {
     title: 'redis-k8s-chaos: lint',
   });
   return 'failure';
@@ -50,11 +52,15 @@ export function annotateFindings(findings: readonly LintFinding[]): void {
   for (const finding of findings) {
     const { object, file, line, value } = finding.fix.place;
     const what = value === undefined ? object : `${object}, chart value ${value}`;
-    logAnnotation('warning', [`${what}: ${finding.message}`, ...adviceLines(finding)].join('\n'), {
-      title: finding.id,
-      ...(file !== undefined && { file: relative(workspace(), resolve(file)) }),
-      ...(line !== undefined && { startLine: line }),
-    });
+    logAnnotation(
+      finding.severity,
+      [`${what}: ${finding.message}`, ...adviceLines(finding)].join('\n'),
+      {
+        title: finding.id,
+        ...(file !== undefined && { file: relative(workspace(), resolve(file)) }),
+        ...(line !== undefined && { startLine: line }),
+      },
+    );
   }
 }
 

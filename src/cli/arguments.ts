@@ -185,7 +185,7 @@ function checkOperands(command: CommandName, spec: CommandSpec, operands: readon
 function invocation(command: CommandName, { operands, flags }: Words): Invocation {
   const [first = '', second = ''] = operands;
   const output = { json: switchOf(flags, 'json'), quiet: switchOf(flags, 'quiet') };
-  const failOn = parseFailOn('--fail-on', onceOf(flags, 'fail-on', 'failure'));
+  const failOn = parseFailOn('--fail-on', onceOf(flags, 'fail-on', 'failure'), command === 'lint');
   switch (command) {
     case 'run':
     case 'plan':

@@ -1,6 +1,6 @@
 import { topologyNames } from '../model/plan.ts';
 import { batteryIds } from '../model/suite.ts';
-import { failOnLevels } from '../model/warning.ts';
+import { failOnLevels, lintFailOnLevels } from '../model/warning.ts';
 import { planField, planFieldIds } from '../plan/fields.ts';
 import type { PlanFieldId } from '../plan/plan-values.ts';
 import { sourceFieldIds } from '../plan/source-fields.ts';
@@ -172,7 +172,12 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
     operands: [planFile],
     flags: [
       ...planFlags.filter(({ plan }) => sourceFieldIds.some((id) => id === plan)),
-      { ...failOn, description: 'with warning, any finding exits with 1' },
+      ...planFlags.filter(({ name }) => name.startsWith('to-')),
+      {
+        ...failOn,
+        description: 'with error, an error exits with 1; with warning, any finding does',
+        choices: lintFailOnLevels,
+      },
       {
         ...own('sarif', 'also write the findings to this file, as SARIF 2.1.0'),
         placeholder: 'FILE',

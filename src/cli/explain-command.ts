@@ -2,6 +2,7 @@ import { causes } from '../checker/causes/catalogue.ts';
 import { type Advice, variants } from '../checker/fixes/advice.ts';
 import { warningCatalogue } from '../checker/warnings/catalogue.ts';
 import { lintRules } from '../lint/catalogue.ts';
+import { severityText } from '../lint/severity.ts';
 import { checkIds, checkTraits } from '../model/checks.ts';
 import { UsageError } from '../model/errors.ts';
 import { closestName } from '../model/suggestion.ts';
@@ -49,8 +50,9 @@ function topics(): readonly Topic[] {
       const lines = [`Seen: ${summary}.`, ...adviceLines(fix)];
       return { id, kind: 'warning', lines };
     }),
-    ...lintRules.map(({ id, description, fix }): Topic => {
-      return { id, kind: 'lint rule', lines: [`Finds: ${description}.`, '', ...fixLines(fix)] };
+    ...lintRules.map(({ id, severity, description, fix }): Topic => {
+      const lines = [`Finds: ${description}.`, `Severity: ${severityText(severity)}.`];
+      return { id, kind: 'lint rule', lines: [...lines, '', ...fixLines(fix)] };
     }),
   ];
 }

@@ -1,3 +1,4 @@
+import { failsOn } from '../lint/gate.ts';
 import { lint } from '../lint/lint.ts';
 import { writeSarif } from '../lint/sarif.ts';
 import { lintText, totalLines } from '../lint/text.ts';
@@ -16,7 +17,7 @@ interface LintInvocation {
   readonly quiet: boolean;
 }
 
-/** `lint`: findings are warnings, so only `--fail-on warning` makes them fail the command. */
+/** `lint`: findings fail the command only with `--fail-on error` or `--fail-on warning`. */
 export async function lintCommand(
   { planPath, flags, failOn, sarif, annotations, json, quiet }: LintInvocation,
   signal: AbortSignal,
@@ -30,5 +31,5 @@ export async function lintCommand(
   } else {
     process.stdout.write(json ? printableJson(result) : printable(lintText(result, quiet)));
   }
-  return failOn === 'warning' && result.findings.length > 0 ? exitCodes.fail : exitCodes.pass;
+  return failsOn(failOn, result) ? exitCodes.fail : exitCodes.pass;
 }

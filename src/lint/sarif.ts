@@ -11,21 +11,21 @@ import type { LintResult } from './result.ts';
 
 /** The findings as a SARIF 2.1.0 log, with paths relative to `root`. */
 export function sarifOf({ findings }: LintResult, root: string): object {
-  const rules = lintRules.map(({ id, description, fix }) => ({
+  const rules = lintRules.map(({ id, severity, description, fix }) => ({
     id,
     shortDescription: { text: description },
     fullDescription: { text: `${description}. ${fix.summary}.` },
     help: { text: fixLines(fix).join('\n') },
     helpUri: manualLink('lint rule', id),
-    defaultConfiguration: { level: 'warning' },
+    defaultConfiguration: { level: severity === 'error' ? 'error' : 'warning' },
   }));
-  const results = findings.map(({ id, message, fix, confirm }) => {
+  const results = findings.map(({ id, severity, message, fix, confirm }) => {
     const value = fix.place.value === undefined ? '' : ` (chart value ${fix.place.value})`;
     const text = `${message}. ${fix.summary}${value}. Confirm with: ${confirm}`;
     return {
       ruleId: id,
       ruleIndex: lintRules.findIndex((rule) => rule.id === id),
-      level: 'warning',
+      level: severity,
       // Brackets would start a link, and braces a placeholder (SARIF 3.11.5 and 3.11.6).
       message: { text: text.replaceAll(/[[\]]/g, '\\$&').replaceAll(/[{}]/g, '$&$&') },
       locations: [locationOf(fix.place, root)],

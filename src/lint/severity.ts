@@ -1,4 +1,5 @@
 /** The severities that depend on the set-up. Where the manifests do not decide, it is a warning. */
+import { crlfFiles } from '../kube/crlf-scripts.ts';
 import {
   ephemeralFolder,
   rulesThatWrite,
@@ -21,6 +22,12 @@ export function severityFor(severity: Severity | ConditionalSeverity, server: Su
   return severity.isError(server) ? 'error' : 'warning';
 }
 
+export function severityText(severity: Severity | ConditionalSeverity): string {
+  return typeof severity === 'string'
+    ? severity
+    : `error when ${severity.errorWhen}; otherwise warning`;
+}
+
 /** Any text will do as a password or as the name of a file. */
 const needsRealValue =
   /^(cluster-announce-(ip|.*port)|(tls-)?port|bind|maxmemory|dir|sentinel monitor)$/;
@@ -32,9 +39,11 @@ export const whenValueIsUnusable: ConditionalSeverity = {
 
 /** A replica may take over before the master is back, and a cache may lose its keys. */
 export const whenOnlyCopy: ConditionalSeverity = {
-  errorWhen: 'the server has no replica and evicts no keys',
+  errorWhen: 'nothing can replace the server, and it evicts no keys',
   isError: (server) =>
     !isReplicated(server) &&
+    !server.isCluster &&
+    server.namespace.sentinelPods(null) === 0 &&
     settingValue(server, 'maxmemory-policy', 'noeviction') === 'noeviction',
 };
 
@@ -83,10 +92,28 @@ export const whenQuorumIsLost: ConditionalSeverity = {
 
 const longPauseSeconds = 10;
 
+/** The default outage budget has less slack than this with Sentinel, but may have more in a cluster. */
 export const whenPauseIsLong: ConditionalSeverity = {
-  errorWhen: `the hook sleeps for ${longPauseSeconds} s or more`,
-  isError: ({ container }) =>
-    (traceHandler(container, 'lifecycle', 'preStop')?.steps ?? []).some(
-      ({ program, words }) => program === 'sleep' && Number(words[1]) >= longPauseSeconds,
-    ),
+  errorWhen: `Sentinels watch the server, and writes stop for ${longPauseSeconds} s or more`,
+  isError({ container, sentinels }) {
+    const { steps = [], text = '' } = traceHandler(container, 'lifecycle', 'preStop') ?? {};
+    const sleeps = steps.filter(({ program }) => program === 'sleep');
+    const pause = /\bclient\W+pause\W+(\d*)/i.exec(text);
+    const seconds = Math.min(
+      Math.max(0, ...sleeps.map(({ words }) => Number(words[1]))),
+      pause ? Number(pause[1]) / 1000 : Number.POSITIVE_INFINITY,
+      Number(container.pod.terminationGracePeriodSeconds ?? 30),
+    );
+    return sentinels.length > 0 && seconds >= longPauseSeconds;
+  },
+};
+
+/** A hook that fails stops nothing, and a probe's script may still end with 0. */
+export const whenScriptStartsContainer: ConditionalSeverity = {
+  errorWhen: "the script is in a container's command",
+  isError: ({ containers }) =>
+    containers.some((one) => {
+      const spec = { command: one.spec.command, args: one.spec.args };
+      return crlfFiles({ ...one, spec }).length > 0;
+    }),
 };

@@ -15,6 +15,11 @@ export function totalLines({
   notes = [],
   isDefaultSource,
 }: LintResult): string[] {
+  const errors = findings.filter(({ severity }) => severity === 'error').length;
+  const counts = [
+    ...(errors > 0 ? [plural(errors, 'error')] : []),
+    plural(findings.length - errors, 'warning'),
+  ].join(' and ');
   const ignored = suppressed.length > 0 ? `, ${suppressed.length} suppressed` : '';
   return [
     ...notes.map((note) => `note: ${note}`),
@@ -30,14 +35,22 @@ export function totalLines({
     ...(isDefaultSource
       ? ["note: these are the tool's own manifests; name yours with --manifests or --chart"]
       : []),
-    `${plural(findings.length, 'warning')} in ${plural(servers.length, 'server')}${ignored}`,
+    `${counts} in ${plural(servers.length, 'server')}${ignored}${uncheckedText(servers)}`,
   ];
+}
+
+function uncheckedText(servers: LintResult['servers']): string {
+  if (servers.length === 0) return '; nothing was checked';
+  const hidden = servers.filter(({ settingsHidden }) => settingsHidden).length;
+  if (hidden === 0) return '';
+  return `; the settings of ${plural(hidden, 'server')} were not checked, which takes a run`;
 }
 
 /** The result for a terminal. `brief` gives each finding one line. */
 export function lintText(result: LintResult, brief = false): string {
   const findings = result.findings.flatMap((finding) => {
-    const head = `${placeText(finding.fix.place)}: ${finding.id}`;
+    const mark = finding.severity === 'error' ? ' (error)' : '';
+    const head = `${placeText(finding.fix.place)}: ${finding.id}${mark}`;
     if (brief) return `${head}: ${finding.message}`;
     return [head, ...[finding.message, ...adviceLines(finding)].map((line) => `  ${line}`), ''];
   });

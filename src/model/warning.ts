@@ -25,13 +25,17 @@ export interface Risk {
 /** The values of `--fail-on`: the least severe result that fails the command. */
 export const failOnLevels = ['failure', 'warning'] as const;
 
-export type FailOn = (typeof failOnLevels)[number];
+/** Only lint's findings have the severity `error`. */
+export const lintFailOnLevels = ['failure', 'error', 'warning'] as const;
+
+export type FailOn = (typeof lintFailOnLevels)[number];
 
 /** @throws UsageError naming `label`, the flag or input that had the value */
-export function parseFailOn(label: string, text: string): FailOn {
-  const level = failOnLevels.find((name) => name === text);
+export function parseFailOn(label: string, text: string, isLinted = false): FailOn {
+  const levels: readonly FailOn[] = isLinted ? lintFailOnLevels : failOnLevels;
+  const level = levels.find((name) => name === text);
   if (level) return level;
-  throw new UsageError(
-    `${label}: expected ${failOnLevels.join(' or ')}, got ${JSON.stringify(text)}`,
-  );
+  const expected = `${levels.slice(0, -1).join(', ')} or ${levels.at(-1)}`;
+  const hint = text === 'error' ? '; error is a level of lint' : '';
+  throw new UsageError(`${label}: expected ${expected}, got ${JSON.stringify(text)}${hint}`);
 }

@@ -54,13 +54,15 @@ function standIn(program: string, head = ''): void {
 test('the text has the place, the rule, the fix and the run that confirms it', async () => {
   expect(await lint('--manifests', file)).toBe(0);
   expect(runner.log().split('\n')).toEqual([
-    `${file}:${line} (ConfigMap redis): persistence-off`,
+    `${file}:${line} (ConfigMap redis): persistence-off (error)`,
     expect.stringContaining('writes are not saved to /data'),
     '  fix: Turn on the append-only file',
+    expect.stringContaining('# in redis.conf of ConfigMap redis'),
+    expect.stringContaining('# on running servers'),
     '         appendonly yes',
     `  confirm: redis-k8s-chaos run --manifests '${file}' --fault master-delete --hold none`,
     '',
-    '1 warning in 1 server',
+    '1 error and 0 warnings in 1 server',
     '',
   ]);
 });
@@ -84,7 +86,7 @@ test('a note names a server whose settings are hidden', async () => {
 test('--annotations prints workflow commands, with paths in the workspace', async () => {
   await lint('--manifests', file, '--annotations');
   expect(runner.log()).toContain(
-    `::warning title=persistence-off,file=my redis.yaml,line=${line}::ConfigMap redis: writes`,
+    `::error title=persistence-off,file=my redis.yaml,line=${line}::ConfigMap redis: writes`,
   );
 });
 
@@ -230,10 +232,10 @@ describe('the Action', () => {
     runner.with({ lint: 'true', manifests: file, sarif });
     expect(await mainStep(signal)).toBe('success');
     expect(runner.log()).toContain(
-      `::warning title=persistence-off,file=my redis.yaml,line=${line}::`,
+      `::error title=persistence-off,file=my redis.yaml,line=${line}::`,
     );
     expect(runner.summary()).toMatch(
-      /- \[`persistence-off`\]\(\S+\/lint\.md#persistence-off\): writes are not saved/,
+      /- \[`persistence-off`\]\(\S+\/lint\.md#persistence-off\) \(\*\*error\*\*\): writes are not saved/,
     );
     expect(readFileSync(sarif, 'utf8')).toContain('"uri": "my%20redis.yaml"');
     expect(runner.values('GITHUB_OUTPUT').verdict).toBe('pass');

@@ -11,11 +11,16 @@ const root = join(import.meta.dirname, '../../../manifests');
 const namesIn = (folder: string) =>
   readdirSync(join(root, folder)).flatMap((file) => /^(.*)\.yaml$/.exec(file)?.[1] ?? []);
 
-function idsIn(name: string): readonly string[] {
+function findingsIn(name: string) {
   const file = join(root, `${name}.yaml`);
-  const { findings } = lintObjects(parseManifests(readFileSync(file, 'utf8'), file));
-  return findings.map(({ id }) => id).sort();
+  return lintObjects(parseManifests(readFileSync(file, 'utf8'), file)).findings;
 }
+
+const idsIn = (name: string) =>
+  findingsIn(name)
+    .map(({ id }) => id)
+    .sort();
+const hasError = (name: string) => findingsIn(name).some(({ severity }) => severity === 'error');
 
 /** known-bad/all-pods is this cluster, and fails --fault all-delete: nothing sends CLUSTER MEET. */
 const regroup = 'cluster-cannot-regroup';
@@ -38,6 +43,7 @@ test.each([
     .map((name) => `known-bad/${name}`),
 ])('%s has only its true findings', (name) => {
   expect(idsIn(name)).toEqual(healthy[name] ?? []);
+  expect(hasError(name)).toBe(false);
 });
 
 /** The rule that names the defect, and then any other that the edit makes true. */
@@ -89,6 +95,22 @@ test.each(Object.entries({ ...detected, ...missed }))('known-bad/%s has %j', (na
   expect(idsIn(`known-bad/${name}`).filter((id) => !inherited.includes(id))).toEqual(
     ids.toSorted(),
   );
+});
+
+/** These fail only with a fault or a timing that a default run does not assure. */
+const onlyWarned = [
+  'all-pods',
+  'full-coverage',
+  'no-persistence',
+  'sentinel-no-fence',
+  'sentinel-plain-start',
+];
+
+test('a detected defect is an error if it surely fails a default run', () => {
+  const withoutError = Object.keys({ ...detected, ...missed }).filter(
+    (name) => !hasError(`known-bad/${name}`),
+  );
+  expect(withoutError).toEqual([...onlyWarned, ...Object.keys(missed)]);
 });
 
 test('lint finds two thirds of the known-bad set-ups whose defect is not in the app', () => {

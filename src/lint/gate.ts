@@ -1,0 +1,8 @@
+import type { FailOn } from '../model/warning.ts';
+import type { LintResult } from './result.ts';
+
+/** Whether the findings fail the command. With `failure`, the default, none does. */
+export function failsOn(failOn: FailOn, { findings }: LintResult): boolean {
+  if (failOn === 'error') return findings.some(({ severity }) => severity === 'error');
+  return failOn === 'warning' && findings.length > 0;
+}
