@@ -1,3 +1,4 @@
+import { upgradeWarnings } from '../lint/next-release.ts';
 import type { KubeObject } from '../model/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
 import { printable, printableJson } from '../model/printable.ts';
@@ -42,7 +43,9 @@ export async function planCommand(
   signal: AbortSignal,
 ): Promise<number> {
   const plan: Plan = await planFrom(invocation.planPath, invocation.flags, 'auto', signal);
-  const { setup, steps, warnings } = await checkPlan(plan, signal);
+  const checked = await checkPlan(plan, signal);
+  const { setup, steps } = checked;
+  const warnings = [...checked.warnings, ...upgradeWarnings(plan, setup)];
   const objects = setup.applied.map(nameOf);
   const now = setup.existing === null || steps ? [] : await livePlan(plan, setup, signal);
   const known = [...setup.objects, ...(setup.upgrade?.objects ?? [])];

@@ -17,6 +17,9 @@ export interface Subject extends Server {
 
 /** What a namespace has, each computed once. */
 export interface Namespace {
+  readonly objects: readonly KubeObject[];
+  /** Its servers and Sentinels. */
+  readonly servers: readonly Subject[];
   /** How many workloads run servers in cluster mode, or may do so. */
   readonly clusterWorkloads: number;
   /** The pods of all Sentinels that may watch a master of this name; null when not known. */
@@ -42,13 +45,14 @@ export function subjectsOf(
   return [...servers].flatMap(([name, own]) => {
     const others = members.get(name) ?? [];
     const text = textOf(others);
-    const namespace = namespaceWith(own, others, text, clusterWide);
+    const subjects: Subject[] = [];
+    const namespace = { ...namespaceWith(own, others, text, clusterWide), servers: subjects };
     // A Job or another workload may change a setting of any server in its namespace.
     const changed = new Set(
       text.match(runtimeChange)?.flatMap((line) => line.toLowerCase().split(/[^a-z-]+/)),
     );
-    const subjects = own.map(
-      (server): Subject => ({
+    for (const server of own) {
+      subjects.push({
         ...server,
         setting: (name) =>
           changed.has(name.replace('sentinel ', ''))
@@ -59,8 +63,8 @@ export function subjectsOf(
         watched: [],
         selectedBy: [],
         namespace,
-      }),
-    );
+      });
+    }
     linkSentinels(subjects);
     linkSelectors(subjects, others);
     return subjects;
@@ -86,7 +90,7 @@ function namespaceWith(
   objects: readonly KubeObject[],
   text: string,
   clusterWide: ReadonlySet<string>,
-): Namespace {
+): Omit<Namespace, 'servers'> {
   const pods = new Map<string | null, number>();
   let allPods = 0;
   for (const server of servers.filter(({ kind }) => kind === 'sentinel')) {
@@ -109,6 +113,7 @@ function namespaceWith(
   );
   const matches = new Map<RegExp, boolean>();
   return {
+    objects,
     clusterWorkloads: servers.filter(
       (server) => server.kind === 'data' && settingValue(server, 'cluster-enabled', 'no') !== 'no',
     ).length,

@@ -1,7 +1,14 @@
 import { upgradeFault } from '../model/fault.ts';
 import type { PlanFieldId, PlanValues } from './plan-values.ts';
 
-const targetFields = ['toManifests', 'toChart', 'toChartVersion', 'toValues', 'toSet'] as const;
+/** The fields that name the set-up which an upgrade rolls out. */
+export const targetFieldIds = [
+  'toManifests',
+  'toChart',
+  'toChartVersion',
+  'toValues',
+  'toSet',
+] as const;
 const standardInput = /^(-|\/dev\/stdin)$/m;
 
 /** Refuses an upgrade without a set-up to roll to, and `--to-*` settings that nothing would use. */
@@ -11,7 +18,7 @@ export function checkUpgrade(
 ): void {
   const { fault, beside, steps, manifests, chart, toManifests, toChart } = values;
   const faults = [beside, ...(steps?.map((step) => step.fault ?? fault) ?? [fault])];
-  const given = targetFields.find((id) => values[id] !== undefined);
+  const given = targetFieldIds.find((id) => values[id] !== undefined);
   if (!faults.includes(upgradeFault)) {
     if (given) refuse(given, 'it says what an upgrade rolls out; add --fault upgrade');
     return;

@@ -2,8 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { parseArguments } from '../../../src/cli/arguments.ts';
 import { lintRules } from '../../../src/lint/catalogue.ts';
 import { lintObjects } from '../../../src/lint/findings.ts';
+import { upgradeRules } from '../../../src/lint/rules/upgrade.ts';
 import { planFrom } from '../../../src/run/setup/plan-from.ts';
 import { mounts, objectsWith, type Parts, shell } from './build.ts';
+import { defectCases } from './defect-cases.ts';
 
 /** Goal: each rule fires on a wrong input, and is silent on a right one and where a script decides. */
 
@@ -367,6 +369,7 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
     wrong: [cluster(), { ...cluster(), others: [budget('other')] }],
     right: [{ ...cluster(), others: [budget('redis')] }, {}],
   },
+  ...defectCases,
 };
 
 const found = (parts: Parts, id: string) =>
@@ -374,7 +377,9 @@ const found = (parts: Parts, id: string) =>
 
 test('there are at least 25 rules, each with its own id and its cases', () => {
   expect(lintRules.length).toBeGreaterThanOrEqual(25);
-  expect(lintRules.map(({ id }) => id)).toEqual(Object.keys(cases));
+  // next-release.test.ts has those of the rules about two releases.
+  const own = lintRules.filter((rule) => !upgradeRules.includes(rule));
+  expect(own.map(({ id }) => id)).toEqual(Object.keys(cases));
 });
 
 describe.each(Object.entries(cases))('%s', (id, { wrong, right }) => {
@@ -383,7 +388,8 @@ describe.each(Object.entries(cases))('%s', (id, { wrong, right }) => {
   )('fires once on wrong input $index, and names a run that can be planned', async ({ parts }) => {
     const findings = found(parts, id);
     expect(findings).toHaveLength(1);
-    const invocation = parseArguments(findings[0]?.confirm.split(' ').slice(1) ?? []);
+    const [command = ''] = findings[0]?.confirm.split(' # ') ?? [];
+    const invocation = parseArguments(command.split(' ').slice(1));
     if (invocation.command !== 'run') throw new Error('not a run');
     await expect(planFrom(null, invocation.flags, 'auto')).resolves.toHaveProperty('seed');
   });

@@ -1,0 +1,152 @@
+/** Compares a release with the one that the `--to-…` settings name. */
+import { mapImages, mappedImage } from '../kube/images.ts';
+import { withSourceOf } from '../kube/manifest-source.ts';
+import { withImages } from '../kube/pod-template.ts';
+import { UsageError } from '../model/errors.ts';
+import { upgradeFault } from '../model/fault.ts';
+import type { KubeObject } from '../model/kube-object.ts';
+import type { Plan } from '../model/plan.ts';
+import { planField } from '../plan/fields.ts';
+import type { PlanValues } from '../plan/plan-values.ts';
+import { targetFieldIds } from '../plan/upgrade.ts';
+import { shellWord } from '../report/replay.ts';
+import { hideChartSecrets } from '../run/evidence/chart-secrets.ts';
+import { redactor } from '../run/evidence/redact.ts';
+import { secretsOf } from '../run/evidence/secrets.ts';
+import type { Setup } from '../run/setup/setup.ts';
+import { objectsOf, type Source, type Where } from '../run/setup/source.ts';
+import { hasUpgrade, upgradedPlan } from '../run/setup/upgrade/prepare-upgrade.ts';
+import { objectsAfter } from '../run/setup/upgrade/rollout.ts';
+import { type LintContext, lintObjects } from './findings.ts';
+import type { LintFinding, LintResult } from './result.ts';
+import { upgradeRules } from './rules/upgrade.ts';
+
+const imageFault = 'image-upgrade';
+
+/** The settings that name the next release, with the fault that a plan needs for them. */
+export function targetValues(given: PlanValues): PlanValues {
+  const ids: readonly string[] = targetFieldIds;
+  const named = Object.entries(given).filter(([id]) => ids.includes(id));
+  if (named.length > 0) return { ...Object.fromEntries(named), fault: upgradeFault };
+  // After --image, which lint does not apply, --to-image speaks of other images than the manifests.
+  const { toImages, images } = given;
+  return toImages === undefined || images !== undefined ? {} : { toImages, fault: imageFault };
+}
+
+function isComparison({ id }: LintFinding): boolean {
+  return upgradeRules.some((rule) => rule.id === id);
+}
+
+/** The first release, as lint has read it. */
+export interface FirstRelease {
+  readonly plan: Plan;
+  readonly source: Source;
+  readonly where: Where;
+  /** The command that runs it with further flags. */
+  commandWith(flags: string): string;
+  readonly result: LintResult;
+}
+
+/**
+ * Adds to the first release's findings those of the comparison, and the errors that only the next
+ * release has.
+ * @throws UsageError for a next release that cannot be read
+ */
+export async function withNextRelease(
+  first: FirstRelease,
+  locatorOf: (plan: Plan) => NonNullable<LintContext['locate']>,
+  signal: AbortSignal,
+): Promise<LintResult> {
+  const { plan, source, result } = first;
+  const next = await readNext(first, signal);
+  if (next === null) return result;
+  const compared = lintObjects(next.objects, {
+    previous: source.objects,
+    selector: plan.setup.selector,
+    locate: locatorOf(next.plan),
+  });
+  const names = compared.servers.map(({ workload }) => workload);
+  const gone = result.servers.find(({ workload }) => !names.includes(workload));
+  const known = new Set([...result.findings, ...result.suppressed].map(defectOf));
+  const confirm = upgradeCommand(first, next.objects);
+  const added = (findings: readonly LintFinding[]) =>
+    findings
+      .filter((one) => isComparison(one) || (one.severity === 'error' && !known.has(defectOf(one))))
+      .map((one) => ({ ...one, confirm }));
+  const findings = [...result.findings, ...added(compared.findings)];
+  const note = gone
+    ? `the next release has no ${gone.workload} with a server, so that one was not compared`
+    : 'compared with the next release; lint that one alone for its other warnings';
+  return {
+    ...result,
+    findings: findings.toSorted(
+      (a, b) => Number(b.severity === 'error') - Number(a.severity === 'error'),
+    ),
+    suppressed: [...result.suppressed, ...added(compared.suppressed)],
+    notes: [...(result.notes ?? []), note],
+  };
+}
+
+function defectOf({ id, fix }: LintFinding): string {
+  return `${id} ${fix.place.object}`;
+}
+
+async function readNext(
+  { plan, source, where }: FirstRelease,
+  signal: AbortSignal,
+): Promise<{ plan: Plan; objects: readonly KubeObject[] } | null> {
+  const { toImages = [] } = plan.faults;
+  if (!hasUpgrade(plan)) {
+    return toImages.length === 0
+      ? null
+      : { plan, objects: mapImages(source.objects, toImages).objects };
+  }
+  const release = source.chart?.release;
+  const namespace = plan.provider.namespace ?? release?.namespace ?? where.namespace;
+  const nextPlan = upgradedPlan(plan, namespace, release?.name);
+  try {
+    const { objects } = await objectsOf(nextPlan, { ...where, previous: source }, { signal });
+    return { plan: nextPlan, objects };
+  } catch (error) {
+    if (error instanceof UsageError) error.message += ' (in the set-up to upgrade to)';
+    throw error;
+  }
+}
+
+/** The run that rolls out the next release. */
+function upgradeCommand(
+  { plan, source, commandWith }: FirstRelease,
+  next: readonly KubeObject[],
+): string {
+  const { faults } = hideChartSecrets(plan, redactor(secretsOf([...source.objects, ...next], [])));
+  const texts = {
+    toManifests: faults.toManifests?.split('\n'),
+    toChart: faults.toChart,
+    toChartVersion: faults.toChartVersion,
+    toValues: faults.toValues,
+    toSet: faults.toSet,
+    toImages: faults.toImages?.map(({ from, to }) => `${from}=${to}`),
+  };
+  const words = [...targetFieldIds, 'toImages' as const].flatMap((id) =>
+    [texts[id] ?? []].flat().flatMap((text) => [`--${planField(id).flag}`, text]),
+  );
+  const fault = hasUpgrade(plan) ? upgradeFault : imageFault;
+  return commandWith(['--fault', fault, ...words].map(shellWord).join(' '));
+}
+
+/** What the comparison finds in a prepared set-up, for `plan`; one line each. */
+export function upgradeWarnings({ faults, setup }: Plan, { objects, upgrade }: Setup): string[] {
+  const { toImages = [] } = faults;
+  if (!upgrade && toImages.length === 0) return [];
+  const next = upgrade
+    ? objectsAfter(objects, upgrade)
+    : objects.map((one) =>
+        withSourceOf(
+          withImages(one, (image) => mappedImage(toImages, image)),
+          one,
+        ),
+      );
+  return lintObjects(next, { previous: objects, selector: setup.selector })
+    .findings.filter(isComparison)
+    .map(({ id, message, fix }) => `${fix.place.object}: ${message} (${id}; lint prints the fix)`);
+}

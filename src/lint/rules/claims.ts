@@ -1,0 +1,193 @@
+/** Claims that a server has, but that do not serve it. */
+import { posix } from 'node:path';
+import { stringify } from 'yaml';
+import { inContainer, inNamedContainer, inSpecOf } from '../../checker/fixes/forms.ts';
+import { ephemeralFolder } from '../../kube/server/mistakes.ts';
+import { below, type Container, mountAt } from '../../kube/server/pod.ts';
+import { type Server, settingValue } from '../../kube/server/server.ts';
+import type { Snippet } from '../../model/fix.ts';
+import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube-object.ts';
+import type { LintRule } from '../rule.ts';
+import { whenOnlyCopy } from '../severity.ts';
+import { isOnlyReplica, type Namespace, type Subject } from '../subject.ts';
+
+interface VolumeMount {
+  readonly name: string;
+  readonly path: string;
+  /** In `volumeMounts`. */
+  readonly index: number;
+  readonly spec: JsonMap;
+}
+
+function mountsOf({ spec }: Container): readonly VolumeMount[] {
+  return asList(spec.volumeMounts)
+    .map(asMap)
+    .map((mount, index) => ({
+      name: String(mount.name),
+      path: posix.resolve('/', String(mount.mountPath)),
+      index,
+      spec: mount,
+    }));
+}
+
+/** The mounts of claims that the server may write to. */
+export function claimMounts({ container }: Server): readonly VolumeMount[] {
+  return mountsOf(container).filter(
+    ({ path, spec }) =>
+      !spec.readOnly && mountAt(container, path)?.source === 'persistentVolumeClaim',
+  );
+}
+
+/** The names of the files and folders that a server saves in its data folder. */
+function savedNames(server: Server): readonly (string | null)[] {
+  return [
+    settingValue(server, 'dbfilename', 'dump.rdb'),
+    settingValue(server, 'appendfilename', 'appendonly.aof'),
+    settingValue(server, 'appenddirname', 'appendonlydir'),
+    settingValue(server, 'cluster-config-file', 'nodes.conf'),
+  ];
+}
+
+/** The one claim that nothing in the pod uses, while the server saves to a folder that is lost. */
+export function misplacedClaim(server: Subject): { mount: VolumeMount; folder: string } | null {
+  const { container, containers, settings, inPod } = server;
+  const folder = ephemeralFolder(server);
+  const saves =
+    settingValue(server, 'appendonly', 'no') === 'yes' ||
+    /^\d/.test(settingValue(server, 'save', '3600') ?? '');
+  if (folder === null || !saves || isOnlyReplica(server) || !inPod.isComplete) return null;
+  const text = [
+    inPod.text,
+    JSON.stringify(container.spec.env),
+    ...settings.directives.flatMap(({ words }) => words),
+  ].join(' ');
+  const saved = savedNames(server).map((name) => posix.resolve(folder, name ?? ''));
+  const inSidecars = containers.filter((one) => one !== container && !one.isInit).flatMap(mountsOf);
+  const [mount, another] = claimMounts(server).filter(
+    ({ name, path }) =>
+      !text.includes(path) &&
+      !saved.some((file) => `${file}/`.startsWith(`${path}/`)) &&
+      !inSidecars.some((one) => one.name === name),
+  );
+  return mount && !another ? { mount, folder } : null;
+}
+
+/** Null where the volume that is at the folder now brings files, or shares them with a container. */
+function movedMount(server: Server, mount: VolumeMount, folder: string): Snippet | null {
+  const { container, containers } = server;
+  const mounts = mountsOf(container);
+  const displaced = mounts.find(({ path }) => path === folder);
+  const elsewhere = containers.filter((one) => one !== container).flatMap(mountsOf);
+  const isNeeded =
+    mountAt(container, folder)?.source !== 'emptyDir' ||
+    elsewhere.some(({ name }) => name === displaced?.name);
+  if (displaced && isNeeded) return null;
+  const entries = mounts
+    .filter((one) => one !== displaced)
+    .map(({ index, spec }) => (index === mount.index ? { ...spec, mountPath: folder } : spec))
+    .map((spec) => stringify(spec, { version: '1.1', collectionStyle: 'flow', lineWidth: 0 }));
+  return inNamedContainer(
+    container.name,
+    'volumeMounts: # in place of the existing one',
+    ...entries.map((entry) => `  - ${entry.trim()}`),
+  );
+}
+
+/** Whether a rollout stops the only pod not before the new one is ready. */
+function startsBeforeStop({ workload, replicas }: Server): boolean {
+  if (workload.kind !== 'Deployment' || replicas !== 1) return false;
+  const { type, rollingUpdate } = asMap(asMap(workload.spec).strategy);
+  const { maxSurge, maxUnavailable } = asMap(rollingUpdate);
+  // Of a percentage, maxSurge is rounded up and maxUnavailable down.
+  const pods = (value: unknown) =>
+    String(value).endsWith('%') ? Number.parseInt(String(value), 10) / 100 : Number(value);
+  return type !== 'Recreate' && pods(maxSurge ?? '25%') > 0 && pods(maxUnavailable ?? '25%') < 1;
+}
+
+const claimsByName = new WeakMap<Namespace, ReadonlyMap<string, KubeObject>>();
+
+function claimsIn(namespace: Namespace): ReadonlyMap<string, KubeObject> {
+  const claims =
+    claimsByName.get(namespace) ??
+    new Map(
+      namespace.objects
+        .filter(({ kind }) => kind === 'PersistentVolumeClaim')
+        .map((claim) => [claim.metadata.name, claim]),
+    );
+  claimsByName.set(namespace, claims);
+  return claims;
+}
+
+function accessModesOf({ spec }: KubeObject): readonly string[] {
+  return asList(asMap(spec).accessModes).map(String);
+}
+
+/** A claim of the server that only one node or one pod can have. */
+function exclusiveClaim(server: Subject): KubeObject | undefined {
+  const names = claimMounts(server).map(({ name }) => name);
+  return asList(server.container.pod.volumes)
+    .map(asMap)
+    .filter(({ name }) => names.includes(String(name)))
+    .map(({ persistentVolumeClaim }) => String(asMap(persistentVolumeClaim).claimName))
+    .flatMap((name) => claimsIn(server.namespace).get(name) ?? [])
+    .find((claim) => {
+      const modes = accessModesOf(claim);
+      return modes.length > 0 && modes.every((mode) => mode.startsWith('ReadWriteOnce'));
+    });
+}
+
+export const claimRules: readonly LintRule[] = [
+  {
+    id: 'claim-beside-data',
+    description: 'the server has a claim, but saves its data to another folder',
+    severity: whenOnlyCopy,
+    fix: {
+      summary: 'Mount the claim at the data folder',
+      snippet: inContainer('volumeMounts:', '  - { name: data, mountPath: /data }'),
+    },
+    confirm: '--fault all-delete --claims one-pod,all',
+    of: 'data',
+    check(server) {
+      const found = misplacedClaim(server);
+      if (found === null) return null;
+      const { mount, folder } = found;
+      return {
+        origin: below(server.container.origin, 'volumeMounts', mount.index, 'mountPath'),
+        message: `the claim ${mount.name} is mounted at ${mount.path}, but the server saves its data to ${folder}, which is deleted with the pod`,
+        snippet: movedMount(server, mount, folder),
+      };
+    },
+  },
+  {
+    id: 'rollout-shares-claim',
+    description: 'a Deployment starts its new pod while the old one has the ReadWriteOnce claim',
+    severity: 'warning',
+    fix: {
+      summary: 'Stop the old pod first, with the strategy Recreate',
+      snippet: inSpecOf(
+        'Deployment',
+        'strategy: # in place of the existing one',
+        '  type: Recreate',
+        '  rollingUpdate: null # removes the defaults from a Deployment that exists',
+      ),
+    },
+    // No fault rolls a Deployment.
+    confirm: '--nodes 3 --fault noop --keep always # then kubectl rollout restart deployment/NAME',
+    of: 'data',
+    check(server) {
+      const claim = startsBeforeStop(server) ? exclusiveClaim(server) : undefined;
+      if (claim === undefined) return null;
+      const { workload } = server;
+      const isForOnePod = accessModesOf(claim).includes('ReadWriteOncePod');
+      const effect = isForOnePod
+        ? 'the new pod stays Pending, and the rollout never ends'
+        : 'on another node it cannot attach the volume, and on the same node two servers use the same files';
+      return {
+        origin: { object: workload, path: ['spec', 'strategy'] },
+        confirm: `--nodes 3 --fault noop --keep always # then kubectl rollout restart deployment/${workload.metadata.name}`,
+        message: `a rollout starts the new pod while the old one has the ${isForOnePod ? 'ReadWriteOncePod' : 'ReadWriteOnce'} claim ${claim.metadata.name}: ${effect}`,
+      };
+    },
+  },
+];

@@ -1,0 +1,121 @@
+/** Configurations at which a server exits. Redis 6.2, 7.0 and 8.8 and Valkey 9.1 were asked. */
+import { isIP } from 'node:net';
+import { meantDirective } from '../../kube/server/directive-names.ts';
+import { type Server, settingValue } from '../../kube/server/server.ts';
+import type { Directive } from '../../kube/server/settings.ts';
+import { hasRelease } from '../../kube/server/version.ts';
+import { redisConf, type Snippet, sentinelConf } from '../../model/fix.ts';
+import type { LintRule } from '../rule.ts';
+
+/** Whether the server gets a directive as we read it: no program rewrites the text on its way. */
+function isAsRead({ beforeStart }: Server, { isVerbatim }: Directive): boolean {
+  const edits = beforeStart.steps.some(({ program }) =>
+    /^(sed|awk|perl|grep|cut|tr|python3?)$/.test(program),
+  );
+  return isVerbatim || (beforeStart.isComplete && !edits);
+}
+
+/** How many words a directive takes that may begin with `#`, as a password may. */
+function freeWords(name: string): number {
+  if (name === 'sentinel rename-command') return 3;
+  return /^(rename-command|sentinel auth-(pass|user))$/.test(name) ? 2 : 1;
+}
+
+/** The index of the word that starts a comment at which the server exits; -1 without one. */
+function commentIndex(server: Server, directive: Directive): number {
+  const { name, words } = directive;
+  const index = words.findIndex(
+    (word, at) =>
+      at >= freeWords(name) &&
+      word?.startsWith('#') &&
+      // In an ACL rule this is the hash of a password.
+      !(name === 'user' && /^#[\da-f]{64}$/.test(word)),
+  );
+  // A module gets these words, and decides for itself.
+  if (index < 0 || name === 'loadmodule' || name.includes('.')) return -1;
+  // Before 7.0, a save line with further words is skipped.
+  if (name === 'save' && !hasRelease(server, [7, 0])) return -1;
+  // The words pass for addresses, so only the bind in force fails.
+  if (name === 'bind' && !isInForce(server, directive)) return -1;
+  return isAsRead(server, directive) ? index : -1;
+}
+
+function isInForce(server: Server, { name, origin }: Directive): boolean {
+  const setting = server.setting(name);
+  return setting.state === 'set' && setting.origin === origin;
+}
+
+/** The line without its comment; null when it may hold a secret, or cannot be written as it was. */
+function withoutComment({ name, words }: Directive, index: number): string | null {
+  const kept = words.slice(0, index);
+  const maybeSecret = /pass|auth|user|rename|secret/.test(name) || meantDirective(name);
+  // The name is in its newest form, which an older server may not know.
+  const maybeSynonym = /replica|master/.test(name);
+  if (maybeSecret || maybeSynonym || kept.some((word) => word === null || /["'\\\s#]/.test(word)))
+    return null;
+  return [name, ...kept.map((word) => word || '""')].join(' ');
+}
+
+function correctedLines(server: Server, lines: readonly (string | null)[]): Snippet | null {
+  const known = lines.filter((line) => line !== null);
+  if (known.length < lines.length) return null;
+  const where = `# in place of the ${lines.length === 1 ? 'line' : 'lines'} with a comment`;
+  return (server.kind === 'sentinel' ? sentinelConf : redisConf)(where, ...known);
+}
+
+function isHostName(word: string | null | undefined): boolean {
+  return typeof word === 'string' && /^[a-z\d][a-z\d.-]*$/i.test(word) && isIP(word) === 0;
+}
+
+export const refusedConfigRules: readonly LintRule[] = [
+  {
+    id: 'comment-after-directive',
+    description: 'a comment follows a directive on the same line',
+    severity: 'error',
+    fix: { summary: 'Remove the comment, or move it to a line of its own' },
+    confirm: '--fault noop',
+    of: 'both',
+    check(server) {
+      const found = server.settings.directives
+        .map((directive) => ({ directive, index: commentIndex(server, directive) }))
+        .filter(({ index }) => index >= 0);
+      const [first] = found;
+      if (first === undefined) return null;
+      const names = [...new Set(found.map(({ directive }) => directive.name))].join(', ');
+      return {
+        origin: first.directive.origin,
+        message: `the server exits at its start: it takes the comment after ${names} for arguments, because # starts a comment only at the start of a line`,
+        snippet: correctedLines(
+          server,
+          found.map(({ directive, index }) => withoutComment(directive, index)),
+        ),
+      };
+    },
+  },
+  {
+    id: 'host-name-not-resolved',
+    description: 'a Sentinel of 6.2 or newer monitors a host name without resolve-hostnames',
+    severity: 'error',
+    fix: {
+      summary: 'Let the Sentinel resolve host names',
+      snippet: sentinelConf('sentinel resolve-hostnames yes'),
+    },
+    confirm: '--fault noop',
+    of: 'sentinel',
+    check(server) {
+      // Older Sentinels resolve the name once, and refuse the setting.
+      if (!hasRelease(server, [6, 2])) return null;
+      if (settingValue(server, 'sentinel resolve-hostnames', 'no')?.toLowerCase() !== 'no')
+        return null;
+      const monitor = server.settings.directives.find(
+        (one) =>
+          one.name === 'sentinel monitor' && isHostName(one.words[1]) && isAsRead(server, one),
+      );
+      if (monitor === undefined) return null;
+      return {
+        origin: monitor.origin,
+        message: `the Sentinel exits at its start with "Can't resolve instance hostname": since 6.2, the host name ${monitor.words[1]} needs sentinel resolve-hostnames yes`,
+      };
+    },
+  },
+];
