@@ -7,8 +7,11 @@ import { escapedCell } from './markdown.ts';
 export const noSnippet = 'There is no snippet for this.';
 
 /** `k8s/redis.yaml:12 (ConfigMap redis)` */
-export function placeText({ object, file, line, value }: Place): string {
-  const what = value === undefined ? object : `${object}, chart value ${value}`;
+export function placeText({ object, file, line, template, value }: Place): string {
+  const what = [
+    template === undefined ? object : `${object} of the chart's ${template}`,
+    ...(value === undefined ? [] : [`chart value ${value}`]),
+  ].join(', ');
   return file === undefined ? what : `${file}${line === undefined ? '' : `:${line}`} (${what})`;
 }
 
@@ -100,18 +103,32 @@ export function patchOutlook(patch: PatchReport): string {
     : `It does not address ${left.join(', ')}: the run will still fail, unless that only follows from what the patch corrects. ${tested}`;
 }
 
+const maxDiffLines = { terminal: 60, page: 300 };
+
+/** The patch's lines for reading: without git's header, CRs and the end of a long diff. */
+export function diffLines({ diff, file }: PatchReport, maxLines = maxDiffLines.page): string[] {
+  if (diff === undefined) return [];
+  const lines = diff
+    .split(/\r?\n/)
+    .filter((line) => line !== '' && !line.startsWith('diff --git '));
+  const more = lines.length - maxLines;
+  return more > 0 ? [...lines.slice(0, maxLines), `… ${more} more lines in ${file}`] : lines;
+}
+
 /** The patch for a terminal. */
 export function patchLines(patch: PatchReport | undefined, reportDir: string): string[] {
   if (!patch) return [];
   return [
     `${patchTitle(patch).toLowerCase()}: ${reportDir}/${patch.file}, for git apply in the repository's root`,
     ...patch.changes.map(({ summary }) => `  - ${summary}`),
+    ...diffLines(patch, maxDiffLines.terminal).map((line) => `    ${line}`),
     `  ${patchOutlook(patch)}`,
   ];
 }
 
 export function patchMarkdown(patch: PatchReport | undefined): string {
   if (!patch) return '';
+  const diff = diffLines(patch);
   return [
     `### ${patchTitle(patch)}`,
     '',
@@ -119,6 +136,7 @@ export function patchMarkdown(patch: PatchReport | undefined): string {
     '',
     ...patch.changes.map(({ summary }) => `- ${escapedCell(summary)}`),
     '',
+    ...(diff.length > 0 ? [...codeBlock('diff', diff.join('\n')), ''] : []),
     escapedCell(patchOutlook(patch)),
   ].join('\n');
 }

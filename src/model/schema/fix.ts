@@ -1,10 +1,10 @@
 import { closedSet, count, list, object, oneOf, optional, text } from './nodes.ts';
 
-const snippet = object(
+export const snippet = object(
   'Written for this set-up where its manifests show enough, and otherwise an example to adapt',
   {
     language: oneOf(
-      ['yaml', 'redis.conf', 'sentinel.conf', 'shell'],
+      ['yaml', 'redis.conf', 'sentinel.conf', 'shell', 'javascript', 'python', 'go', 'java'],
       'What the text is written in',
     ),
     text: text('The lines, without a final line break'),
@@ -14,10 +14,15 @@ const snippet = object(
 const place = object('Where to make the change', {
   object: text('Kind and name of the object: StatefulSet redis'),
   file: optional(
-    text('The manifest, or the template of a chart; left out when no file has the object'),
+    text(
+      'The manifest, the template of a local chart, or else the values file; left out when there is none',
+    ),
   ),
-  line: optional(count('Line in the manifest, from 1; left out for a template')),
-  value: optional(text('The value of the chart that sets it, as --set names it')),
+  line: optional(count('Line in that file, from 1; left out when it is not known')),
+  template: optional(
+    text('The template that renders it, where that is in an archive or a download'),
+  ),
+  value: optional(text('The value of the chart whose change alters it, as --set names it')),
 });
 
 export const fix = object('What to change', {
@@ -35,6 +40,7 @@ const verification = object('With --verify-fix: the same run on the patched mani
 export const patch = object('The fixes that are mechanical edits of the manifests', {
   file: text('The patch in the report folder, for git apply'),
   files: list(text('Path from the root of its repository'), 'The files that it changes'),
+  diff: optional(text('The content of the patch')),
   changes: list(
     object('One correction', {
       cause: text('Id of the cause that it removes'),

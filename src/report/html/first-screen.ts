@@ -6,9 +6,10 @@ import type { Report } from '../../model/report.ts';
 import { answers } from '../answers.ts';
 import { causesOf } from '../causes.ts';
 import type { Comparison } from '../compare/compare.ts';
+import { diagnosticBoxes, withDiagnostics } from '../diagnostics-text.ts';
 import { environmentText } from '../environment-text.ts';
 import { headline, outcomeName, shownPrediction } from '../fault-text.ts';
-import { patchOutlook, patchTitle, withFixes } from '../fix-text.ts';
+import { withFixes } from '../fix-text.ts';
 import { lossOfPass, verdictText } from '../losses.ts';
 import { mostRelevant } from '../most-relevant.ts';
 import { beyondTheRun, type NoteSection } from '../projection-text.ts';
@@ -18,7 +19,7 @@ import { pastedText } from '../summary-text.ts';
 import { answerCards } from './answer-cards.ts';
 import { linksToChecks } from './check-list.ts';
 import { anchorOf } from './fault-section.ts';
-import { fixBox } from './fix-box.ts';
+import { fixBox, patchBox } from './fix-box.ts';
 import { html, type Markup, nothing } from './markup.ts';
 import { recoveryBar, recoveryMs } from './recovery-bar.ts';
 import { table } from './table.ts';
@@ -61,14 +62,14 @@ export function wallClockText(iso: string): string {
 }
 
 function causes(report: Report): Markup {
-  const reasons = withFixes(causesOf(report));
+  const reasons = withDiagnostics(withFixes(causesOf(report)));
   if (reasons.length === 0) return nothing;
   const all = reasons.filter(({ leftover }) => !leftover);
   // The reader has to remove these, so they are never folded away.
   const left = reasons.flatMap(({ leftover, text }) => (leftover ? html`<li>${text}</li>` : []));
   const firstFix = all.find(({ fix }) => fix)?.fix;
   const linkTo = linksToChecks(report.checks);
-  const lines = all.slice(0, maxCauses).map(({ text, checks, fix }) => {
+  const lines = all.slice(0, maxCauses).map(({ text, checks, diagnostics, fix }) => {
     const firsts = [...Map.groupBy(checks, ({ id }) => id).values()].flatMap(
       ([first]) => first ?? [],
     );
@@ -79,16 +80,14 @@ function causes(report: Report): Markup {
     const about = cause
       ? html`; cause <a href="${manualLink('cause', cause)}">${cause}</a>`
       : nothing;
-    return html`<li>${text}${firsts.length > 0 ? html` <span class="dim">(${links}${about})</span>` : nothing}${fixBox(fix, fix === firstFix ? 'open' : 'folded')}</li>`;
+    return html`<li>${text}${firsts.length > 0 ? html` <span class="dim">(${links}${about})</span>` : nothing}${diagnosticBoxes(diagnostics)}${fixBox(fix, fix === firstFix ? 'open' : 'folded')}</li>`;
   });
   const more = all.length > maxCauses ? html`<li>and ${all.length - maxCauses} more</li>` : nothing;
   const others =
     lines.length > fewCauses
       ? html`<details><summary>${all.length - fewCauses} more</summary><ul class="plain">${lines.slice(fewCauses)}${more}</ul></details>`
       : nothing;
-  const patch = report.patch
-    ? html`<p><b>${patchTitle(report.patch)}:</b> <code>${report.patch.file}</code> in the report folder, for <code>git apply</code>. ${patchOutlook(report.patch)}</p>`
-    : nothing;
+  const patch = report.patch ? patchBox(report.patch) : nothing;
   const title = report.verdict === 'pass' ? 'Notes' : 'Why';
   return html`<div class="why ${report.verdict}"><h2>${title}</h2><ul class="plain">${lines.slice(0, fewCauses)}${left}</ul>${others}${patch}</div>`;
 }

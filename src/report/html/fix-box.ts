@@ -1,5 +1,5 @@
-import type { Fix } from '../../model/fix.ts';
-import { noSnippet, placeText } from '../fix-text.ts';
+import type { Fix, PatchReport } from '../../model/fix.ts';
+import { diffLines, noSnippet, patchOutlook, patchTitle, placeText } from '../fix-text.ts';
 import { html, type Markup, nothing } from './markup.ts';
 
 /** A fix below its cause or warning. A folded snippet leaves room on the first screen. */
@@ -13,4 +13,17 @@ export function fixBox(fix: Fix | undefined, snippetShown: 'open' | 'folded'): M
   return snippetShown === 'open'
     ? html`<div class="fix">${sentence}${block}</div>`
     : html`<details class="fix"><summary>${sentence}</summary>${block}</details>`;
+}
+
+const diffTones: Readonly<Record<string, string>> = { '+': 'pass', '-': 'fail' };
+
+/** fix.patch: what to expect of it, and its diff. */
+export function patchBox(patch: PatchReport): Markup {
+  const sentence = html`<p><b>${patchTitle(patch)}:</b> <code>${patch.file}</code> in the report folder, for <code>git apply</code> in the repository's root. ${patchOutlook(patch)}</p>`;
+  const lines = diffLines(patch).map((line) => {
+    const tone = /^(\+\+\+|---) "?[ab]\/|^@@/.test(line) ? 'dim' : diffTones[line.charAt(0)];
+    return tone ? html`<span class="${tone}">${line}</span>\n` : html`${line}\n`;
+  });
+  if (lines.length === 0) return sentence;
+  return html`${sentence}<details class="fix"><summary>Diff of ${patch.files.join(', ')}</summary><pre>${lines}</pre></details>`;
 }

@@ -69,7 +69,7 @@ export function patchFor(
     .filter(({ cause }) => !cause || !corrected.has(cause.id) || withheld.has(cause.id))
     .map(({ id, cause }) => ({ check: id, ...(cause && { cause: cause.id }) }));
   const notAddressed = [...new Map(left.map((one) => [canonicalJson(one), one])).values()];
-  const report = { file: 'fix.patch', files: made.files, changes, notAddressed };
+  const report = { file: 'fix.patch', files: made.files, diff: made.diff, changes, notAddressed };
   return { report, diff: made.diff, texts };
 }
 

@@ -1,7 +1,14 @@
 import { expect, test } from 'vitest';
 import type { Fix } from '../../../src/model/fix.ts';
-import { fixLines, fixMarkdown, placeText, withFixes } from '../../../src/report/fix-text.ts';
-import { fixBox } from '../../../src/report/html/fix-box.ts';
+import {
+  fixLines,
+  fixMarkdown,
+  patchLines,
+  patchMarkdown,
+  placeText,
+  withFixes,
+} from '../../../src/report/fix-text.ts';
+import { fixBox, patchBox } from '../../../src/report/html/fix-box.ts';
 import { findingOf } from '../action/report.ts';
 
 const fix: Fix = {
@@ -47,4 +54,23 @@ test('a shared fix is shown once, and not repeated in the reasons', () => {
     ['One', fix],
     ['Two', undefined],
   ]);
+});
+
+const patch = { file: 'fix.patch', files: ['a.yaml'], changes: [] };
+const header = 'diff --git a/a.yaml b/a.yaml\n--- a/a.yaml\n+++ b/a.yaml\n@@ -1,2 +1,2 @@\n';
+
+test("a patch shows its diff, and the user's lines stay text", () => {
+  const shown = { ...patch, diff: `${header} \`\`\`\r\n-appendonly no\r\n+<b>\u001b\r\n` };
+  expect(patchLines(shown, 'report')).toContain('    -appendonly no');
+  expect(patchMarkdown(shown)).toContain(
+    '````diff\n--- a/a.yaml\n+++ b/a.yaml\n@@ -1,2 +1,2 @@\n ```\n-appendonly no\n+<b>\\u001b\n````',
+  );
+  expect(patchBox(shown).markup).toContain('<span class="pass">+&lt;b&gt;');
+});
+
+test('a long diff is cut, and a report of an earlier release has none', () => {
+  const long = { ...patch, diff: `${header}${'+line\n'.repeat(100)}` };
+  expect(patchLines(long, 'report')).toContain('    … 43 more lines in fix.patch');
+  expect(patchMarkdown(patch)).not.toContain('```');
+  expect(patchBox(patch).markup).not.toContain('<pre>');
 });
