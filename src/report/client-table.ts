@@ -1,6 +1,8 @@
 import { clientLabel } from '../model/client/label.ts';
 import { formatMs } from '../model/duration.ts';
+import type { Snippet } from '../model/fix.ts';
 import type { ClientFaultResult, ClientResult } from '../model/report.ts';
+import { snippetMarkdown } from './fix-text.ts';
 import { escapedCell as cell } from './markdown.ts';
 import { plural } from './plural.ts';
 import { markdownTable, terminalTable } from './tables.ts';
@@ -16,10 +18,18 @@ export interface ClientTable {
     readonly cells: readonly string[];
     /** What decided its result, its fix and its most frequent error. */
     readonly notes: readonly string[];
+    readonly code: readonly ClientCode[];
   }[];
 }
 
+interface ClientCode {
+  readonly title: string;
+  readonly snippet: Snippet;
+}
+
 export const clientsTitle = 'Clients';
+export const appliedLateNote =
+  'Applied late: the request failed for the caller and was applied all the same.';
 
 /** With more faults than this, a column shows the worst of all faults of a name. */
 const maxFaultColumns = 4;
@@ -44,6 +54,7 @@ export function clientTable(clients: readonly ClientResult[] = []): ClientTable 
         client.healthyShardsStalled === null ? '–' : client.healthyShardsStalled ? 'stalled' : 'ok',
       ],
       notes: notesOf(client),
+      code: codeOf(client),
     })),
   };
 }
@@ -78,7 +89,7 @@ function longestMs({ outageMs, consumerPauseMs = 0 }: ClientFaultResult): number
 }
 
 function notesOf(client: ClientResult): readonly string[] {
-  const { name, verdict, reason, advice, outageMs, redisOutageMs, options, topError } = client;
+  const { name, verdict, reason, advice, outageMs, redisOutageMs, topError } = client;
   const times =
     outageMs === null || redisOutageMs === null
       ? reason
@@ -87,10 +98,17 @@ function notesOf(client: ClientResult): readonly string[] {
   return [
     verdict === 'pass' ? times : reason,
     ...(advice === undefined ? [] : [advice]),
-    ...(Object.keys(options).length > 0 ? [`Options: ${JSON.stringify(options)}`] : []),
     ...(topError
       ? [`Most frequent error (${plural(topError.count, 'request')}): ${topError.error}${words}`]
       : []),
+  ];
+}
+
+/** The fix of a client that decides the verdict stands at its check. */
+function codeOf({ optionsCode, fixCode, informational }: ClientResult): readonly ClientCode[] {
+  return [
+    ...(optionsCode ? [{ title: 'Options', snippet: optionsCode }] : []),
+    ...(fixCode && informational ? [{ title: 'Fix', snippet: fixCode }] : []),
   ];
 }
 
@@ -101,12 +119,19 @@ export function clientLines(clients: readonly ClientResult[] | undefined): reado
   const rows = table.rows.map(({ label, verdict, cells }) => [label, verdict, ...cells]);
   return [
     ...terminalTable(['client', 'result', ...table.heads], rows),
+    appliedLateNote,
     '',
-    ...table.rows.flatMap(({ label, verdict, notes: [first, ...more] }) => [
+    ...table.rows.flatMap(({ label, verdict, notes: [first, ...more], code }) => [
       `${label}: ${first}`,
-      ...(verdict === 'pass' ? [] : more.map((note) => `  ${note}`)),
+      ...(verdict === 'pass'
+        ? []
+        : [...more, ...code.flatMap(codeLines)].map((line) => `  ${line}`)),
     ]),
   ];
+}
+
+function codeLines({ title, snippet }: ClientCode): readonly string[] {
+  return [`${title}:`, ...snippet.text.split('\n').map((line) => `  ${line}`)];
 }
 
 export function clientsMarkdown(clients: readonly ClientResult[] | undefined): string {
@@ -123,9 +148,15 @@ export function clientsMarkdown(clients: readonly ClientResult[] | undefined): s
     '',
     ...markdownTable(heads.map(cell), rows),
     '',
-    ...table.rows.flatMap(({ label, notes: [first = '', ...more] }) => [
+    appliedLateNote,
+    '',
+    ...table.rows.flatMap(({ label, notes: [first = '', ...more], code }) => [
       `- **${cell(label)}**: ${cell(first)}`,
       ...more.map((note) => `  - ${cell(note)}`),
+      ...code.flatMap(({ title, snippet }) => [
+        `  - ${title}:`,
+        ...snippetMarkdown(snippet).map((line) => `    ${line}`),
+      ]),
     ]),
   ].join('\n');
 }

@@ -1,5 +1,6 @@
 import type { Finding } from '../model/finding.ts';
 import { type Report, standInCaveat } from '../model/report.ts';
+import { diagnosticLines } from './diagnostics-text.ts';
 import { injectedFaults } from './fault-text.ts';
 
 /**
@@ -62,7 +63,10 @@ function casesOf(findings: readonly Finding[], report?: Report): readonly TestCa
       `expected: ${expected}`,
       `observed: ${observed}`,
       ...(why ? [`why: ${why}`] : []),
+      // A client's fix names its options only in the code.
+      ...(finding.client !== undefined && finding.fix?.snippet ? [finding.fix.snippet.text] : []),
       ...(report && result === 'failure' ? standInCaveat(report) : []),
+      ...diagnosticLines(finding.diagnostics),
       ...evidence,
     ];
     const name = finding.client === undefined ? id : `${id} (${finding.client})`;

@@ -1,5 +1,11 @@
 import { clientLibraries, tunedOptions } from '../../model/client/catalogue.ts';
-import { type ClientMode, clientModes, clientNames } from '../../model/client/library.ts';
+import {
+  type ClientMode,
+  type ClientName,
+  clientModes,
+  clientNames,
+} from '../../model/client/library.ts';
+import { optionCode } from '../../model/client/option-code.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { ClientLibraryEvent } from '../../model/event/client.ts';
 import type { Finding } from '../../model/finding.ts';
@@ -185,10 +191,8 @@ export function adviceFor(
   { topologyName }: RunIndex,
   client: ClientLibraryEvent,
   symptoms: readonly ClientSymptom[],
-): Required<Pick<ClientResult, 'fix' | 'advice'>> {
-  const seen = symptoms.map(({ id, evidence }) => `${symptomNames[id]}: ${evidence}`);
-  const advice = (text: string) =>
-    [...(seen.length > 0 ? seen : ['The evidence shows no known symptom']), text].join('. ');
+): Required<Pick<ClientResult, 'fix' | 'advice'>> & Pick<ClientResult, 'fixCode'> {
+  const advice = (text: string) => `${symptomsText(symptoms)}. ${text}`;
   // The tuned options were proven for writes, not for subscriptions.
   if (symptoms.some(({ id }) => id === 'subscriber-not-listening')) {
     return {
@@ -199,15 +203,47 @@ export function adviceFor(
     };
   }
   const name = clientNames.find((known) => known === client.name);
-  const fix = name && tunedOptions(name, client.mode ?? usualMode(topologyName));
+  const mode = client.mode ?? usualMode(topologyName);
+  const fix = name && tunedOptions(name, mode);
   if (!name || !fix) return { fix: null, advice: advice('No known fix') };
   const isSet = ([option, value]: [string, unknown]) =>
     option in client.options && canonicalJson(client.options[option]) === canonicalJson(value);
   if (Object.entries(fix).every(isSet)) {
     return { fix: null, advice: advice('No known fix: it already ran with the tuned options') };
   }
-  const proven = `--client ${name}:tuned, proven with ${clientLibraries[name].version}`;
-  return { fix, advice: advice(`Fix: ${JSON.stringify(fix)} (${proven})`) };
+  const fixCode = optionCode({ name, version: client.version, mode }, fix);
+  return { fix, fixCode, advice: advice(fixSummary(name)) };
+}
+
+function symptomsText(symptoms: readonly ClientSymptom[]): string {
+  const seen = symptoms.map(({ id, evidence }) => `${symptomNames[id]}: ${evidence}`);
+  return seen.join('. ') || 'The evidence shows no known symptom';
+}
+
+function fixSummary(name: ClientName): string {
+  return `Create the client with the options of --client ${name}:tuned, proven with ${clientLibraries[name].version}`;
+}
+
+/** What a failed client's check says. `failure` names the client and how it failed. */
+export function explainedFailure(
+  failure: string,
+  { name, advice, symptoms, fixCode }: ClientResult,
+): Pick<Finding, 'why' | 'explanation' | 'fix'> {
+  const why = `${failure}. ${advice}`;
+  const library = clientNames.find((known) => known === name);
+  if (!library || !fixCode) return { why };
+  const fix = { summary: fixSummary(library), snippet: fixCode };
+  return { why, explanation: `${failure}. ${symptomsText(symptoms)}`, fix };
+}
+
+/** The options that a client ran with, as code; nothing for the library's defaults. */
+export function codeOfOptions(
+  { topologyName }: RunIndex,
+  { name, version, mode = usualMode(topologyName), options }: ClientLibraryEvent,
+): Pick<ClientResult, 'optionsCode'> {
+  const library = clientNames.find((known) => known === name);
+  if (!library || Object.keys(options).length === 0) return {};
+  return { optionsCode: optionCode({ name: library, version, mode }, options) };
 }
 
 function usualMode(topology: RunIndex['topologyName']): ClientMode {

@@ -28,8 +28,10 @@ import { indexClient } from './client-index.ts';
 import { type ClientOutage, clientOutage } from './client-outage.ts';
 import {
   adviceFor,
+  codeOfOptions,
   consumerSymptom,
   errorOf,
+  explainedFailure,
   oneLine,
   outageSymptoms,
   retrySymptom,
@@ -110,6 +112,7 @@ export function judgeClient(reference: Reference, evidence: ClientEvidence): Jud
     version,
     preset,
     options,
+    ...codeOfOptions(run, evidence.client),
     informational,
     verdict,
     reason: unjudged ?? (verdict === 'pass' ? passed : (deciding[0]?.observed ?? '')),
@@ -162,7 +165,7 @@ function findingOf(run: RunIndex, result: ClientResult, parts: readonly Finding[
       : 'the client resumes within the outage budget, loses no acknowledged write outside a loss window, and applies none twice',
     observed: `${label}: ${reason}`,
     evidence: shortened((open.length > 0 ? open : parts).map(({ observed }) => observed)),
-    ...(verdict === 'fail' && { why: `${label} ${failureText(result, parts)}. ${result.advice}` }),
+    ...(verdict === 'fail' && explainedFailure(`${label} ${failureText(result, parts)}`, result)),
     ...(isSure && { contradiction: 'sure' }),
     ...(open.length > 0 && deciding.length === 0 && { expectedRed: true }),
   };

@@ -1,3 +1,4 @@
+import { snippet } from './fix.ts';
 import {
   closedSet,
   count,
@@ -47,6 +48,7 @@ export const client = object('What one client library did in the run', {
   version: text('Version of the library'),
   preset: oneOf(['defaults', 'tuned', 'custom'], 'Where its options come from'),
   options: dictionary('Its options, by the library’s own names'),
+  optionsCode: optional(snippet),
   informational: flag('True when it does not count for the verdict of the run'),
   verdict: closedSet(verdicts, 'Result of the client'),
   reason: text('What decided the result'),
@@ -90,4 +92,5 @@ export const client = object('What one client library did in the run', {
   fix: optional(
     orNull(dictionary('For a failed client: the proven options; null: there is no known fix')),
   ),
+  fixCode: optional(snippet),
 });

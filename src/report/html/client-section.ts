@@ -1,10 +1,9 @@
 import type { Report } from '../../model/report.ts';
-import { clientsTitle, clientTable } from '../client-table.ts';
+import { appliedLateNote, clientsTitle, clientTable } from '../client-table.ts';
 import { html, type Markup, nothing } from './markup.ts';
 import { table } from './table.ts';
 
-const caption =
-  'For each fault, the longest time without an acknowledged write. Applied late: the request failed for the caller and was applied all the same.';
+const caption = `For each fault, the longest time without an acknowledged write. ${appliedLateNote}`;
 
 /** The client libraries side by side, and below them what decided each one's result. */
 export function clientSection({ clients }: Report): Markup {
@@ -16,9 +15,13 @@ export function clientSection({ clients }: Report): Markup {
     ({ label, verdict, cells }) =>
       html`<tr><th scope="row">${label}</th><td class="${verdict}">${verdict}</td>${cells.map(cell)}</tr>`,
   );
-  const notes = content.rows.map(({ label, verdict, notes: [first = '', ...more] }) => {
+  const notes = content.rows.map(({ label, verdict, notes: [first = '', ...more], code }) => {
+    const blocks = code.map(
+      ({ title, snippet }) =>
+        html`<details class="fix"><summary>${title}</summary><pre>${snippet.text}</pre></details>`,
+    );
     const items = more.map((note) => html`<li>${note}</li>`);
-    return html`<div class="why ${verdict}"><b>${label}</b>: ${first}${items.length > 0 ? html`<div class="dim"><ul class="plain">${items}</ul></div>` : nothing}</div>`;
+    return html`<div class="why ${verdict}"><b>${label}</b>: ${first}${items.length > 0 ? html`<div class="dim"><ul class="plain">${items}</ul></div>` : nothing}${blocks}</div>`;
   });
   return html`<section id="clients" tabindex="-1"><h2>${clientsTitle}</h2>
 ${table(caption, ['client', 'result', ...content.heads], rows)}${notes}</section>`;

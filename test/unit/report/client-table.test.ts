@@ -37,6 +37,20 @@ test('a library’s message stays text in the summary and on the page', () => {
   expect(clientSection(report).markup).toContain('&lt;script&gt;a | b&lt;/script&gt;');
 });
 
+test("a failed client's fix is code in its language, in every format", () => {
+  const line = '.disconnectedBehavior(ClientOptions.DisconnectedBehavior.REJECT_COMMANDS)';
+  for (const text of [summaryText(report, 'report'), summaryMarkdown(report), junitXml(report)]) {
+    expect(text).toContain(line);
+    expect(text).not.toContain('"disconnectedBehavior"');
+  }
+  expect(summaryMarkdown(report)).toContain('```java');
+});
+
+test('the options that a client ran with are code too', () => {
+  expect(summaryMarkdown(report)).toMatch(/```javascript\n.*new Redis.*\n +connectTimeout: 1000,/);
+  expect(clientSection(report).markup).toContain('connectTimeout: 1000,');
+});
+
 test('a run without clients has no table', () => {
   const plain = clientsRun([]).report;
   expect(plain).not.toHaveProperty('clients');
