@@ -14,11 +14,8 @@ const builtTool = 'test/support/built-tool.ts';
 const timeoutWithQueueMs = 3_600_000;
 /** Only catches hangs: vitest's default of 1 s is too short on a slow machine. Set per project. */
 const expect = { poll: { timeout: 30_000 } };
-/** These measure speed, so nothing runs in parallel with them. */
-const alone = [
-  'test/integration/provider/speed.test.ts',
-  'test/integration/workload/open-loop-rate.test.ts',
-];
+/** It uses both cores, which would starve the runs beside it. */
+const alone = ['test/integration/workload/open-loop-rate.test.ts'];
 
 /** What `npm test` runs on real Redis and the embedded provider: the contract and eight whole runs. */
 const smoke = [

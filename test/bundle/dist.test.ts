@@ -16,8 +16,6 @@ import { measureCheck } from '../../bench/check.ts';
 import { compressReport, writeScaledReport } from '../../bench/scaled-report.ts';
 import { buildApi, buildEntries, buildPod } from '../../scripts/build.ts';
 import { licenceNotices } from '../../scripts/licence-notices.ts';
-import { ratioOf } from '../support/performance/figure.ts';
-import { helpFigure } from '../support/performance/start-up.ts';
 import { refuse, scriptedApi } from '../unit/kube/client/scripted-api.ts';
 
 /**
@@ -107,13 +105,10 @@ describe('without node_modules', () => {
       encoding: 'utf8',
     });
 
-  test('--help costs little more than a Node that does nothing', () => {
+  test('--help names the tool', () => {
     const { status, stdout } = cli('--help');
     expect(status).toBe(0);
     expect(stdout).toContain('redis-k8s-chaos');
-    const figure = helpFigure(join(place, 'dist', 'cli.cjs'));
-    // measured: 5.4 times; the bundle is one file, which is read and compiled
-    expect(ratioOf(figure), JSON.stringify(figure)).toBeLessThanOrEqual(8);
   });
   test('manifests, schema and plan print what they should', () => {
     expect(cli('manifests', 'cluster').stdout).toContain('kind: StatefulSet');

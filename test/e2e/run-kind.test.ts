@@ -10,11 +10,10 @@ import { removableKinds } from '../../src/kube/client/resource.ts';
 import { loadManifests } from '../../src/kube/manifests.ts';
 import { shippedTextWithApp } from '../../src/kube/shipped.ts';
 import type { KubeObject } from '../../src/model/kube-object.ts';
-import type { Report } from '../../src/model/report.ts';
 import { waitFor } from '../../src/platform/wait.ts';
 import { ensureNamespace } from '../../src/provider/kubeconfig/namespace.ts';
 import { clusterManifest } from '../support/broken-cluster.ts';
-import { runForVerdict, starvation } from '../support/machine/run-for-verdict.ts';
+import { runForVerdict } from '../support/machine/run-for-verdict.ts';
 import {
   finding,
   modeOfPlain,
@@ -65,17 +64,6 @@ async function peakOf(
   return { result, peakMb };
 }
 
-function phaseMs(report: Report, name: string): number {
-  return report.phases
-    .filter((phase) => phase.name === name)
-    .reduce((sum, { beginMs, endMs }) => sum + endMs - beginMs, 0);
-}
-
-/** From the begin of the deployment until all is ready, of the healthy set-up on this machine. */
-let healthyMs = Number.NaN;
-/** So many of those that never get to a fault share the machine, each with its part of it. */
-const sideBySide = 3;
-
 describe.skipIf(lab.missing !== null)('run --provider kind', () => {
   let workspace: Workspace;
   let stored: StoredReport;
@@ -99,9 +87,6 @@ describe.skipIf(lab.missing !== null)('run --provider kind', () => {
     exitCode = ended.exitCode;
     output = ended.stderr + ended.stdout;
     stored = readReport(workspace.reportDir);
-    const { phases } = stored.report;
-    const at = (name: string) => phases.find((phase) => phase.name === name);
-    healthyMs = (at('ready')?.endMs ?? Number.NaN) - (at('deploy')?.beginMs ?? 0);
   });
   afterAll(() => workspace?.[Symbol.dispose]());
 
@@ -125,19 +110,7 @@ describe.skipIf(lab.missing !== null)('run --provider kind', () => {
     expect(containersOf(`rkc-${stored.report.run.id}`)).toEqual([]);
   });
 
-  test('is mostly kind, Redis and the windows: a fifth at most is our own', () => {
-    const { report } = stored;
-    const { redisMs, windowsMs, toolMs } = report.time;
-    const restMs = report.run.wallMs - phaseMs(report, 'provision') - redisMs - windowsMs;
-    const shown = JSON.stringify({ wallMs: report.run.wallMs, ...report.time, restMs });
-    console.log(
-      `time on kind: ${shown}, peak memory ${peakMb.toFixed(0)} MB, of a plan ${planMb.toFixed(0)} MB`,
-    );
-    // what waits for a processor takes as long as the others let it; Redis's time-outs and the windows do not
-    if (starvation(stored.events) === null) {
-      expect(restMs, shown).toBeLessThanOrEqual(report.run.wallMs / 2);
-      expect(toolMs, shown).toBeLessThanOrEqual(report.run.wallMs / 5);
-    }
+  test('needs at most three times the memory of `plan`', () => {
     // what the program's own modules take is a property of the Node version and of the machine
     expect(peakMb).toBeGreaterThan(planMb);
     expect(peakMb).toBeLessThanOrEqual(3 * planMb);
@@ -174,14 +147,6 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     const args = ['run', '--provider', 'kubeconfig', ...where, ...allowed, ...flags];
     const { exitCode, stdout, stderr } = await runForVerdict(workspace, args);
     return { ...readReport(workspace.reportDir), exitCode, output: stderr + stdout };
-  }
-
-  /** Milliseconds from the begin of the deployment to the moment the trouble was named. */
-  function namedAfterMs({ report, events }: StoredReport): number {
-    const named = events.find(({ kind }) => kind === 'infrastructure' || kind === 'broken');
-    const deploy = report.phases.find(({ name }) => name === 'deploy');
-    if (!named || !deploy) throw new Error('no trouble was named');
-    return named.atUs / 1000 - deploy.beginMs;
   }
 
   test('a ServiceAccount with exactly the printed Role finds a missing start script and leaves nothing', async () => {
@@ -380,14 +345,13 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     await redis('kv-1', 'replicaof', 'kv-0.kv', '6379');
   });
 
-  test.concurrent('an image that cannot be pulled: named soon, exit 3', async () => {
+  test.concurrent('an image that cannot be pulled: it is named, exit 3', async () => {
     const stored = await run(
       edited('image: redis:8.0', 'image: redis:no-such-tag\n          imagePullPolicy: Never'),
     );
     expect(stored.exitCode, stored.output).toBe(3);
     expect(stored.report.verdict).toBe('error');
     expect(stored.report.reasons.join()).toContain('redis:no-such-tag cannot be pulled');
-    expect(namedAfterMs(stored)).toBeLessThan(3 * sideBySide * healthyMs);
   });
 
   test.concurrent('a server that crashes: topology-formed, with its reason and last lines, exit 1', async () => {

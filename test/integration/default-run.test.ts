@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { checkIds } from '../../src/model/finding.ts';
 import { formatPlan } from '../../src/plan/format.ts';
-import { runForVerdict, starvation, worstLagMs } from '../support/machine/run-for-verdict.ts';
+import { runForVerdict, worstLagMs } from '../support/machine/run-for-verdict.ts';
 import {
   openWorkspace,
   readReport,
@@ -110,13 +110,10 @@ describe('the default run, of dist/cli.cjs without node_modules', () => {
     );
   });
 
-  test('is mostly Redis and the windows: a third at most is ours and the pods’', () => {
+  test('accounts for all of its time', () => {
     const { run, time } = stored.report;
     const { redisMs, windowsMs, toolMs, clusterMs } = time;
     expect(Math.abs(redisMs + windowsMs + toolMs + clusterMs - run.wallMs)).toBeLessThan(100);
-    // what waits for a processor takes as long as the others let it; Redis's time-outs and the windows do not
-    if (starvation(stored.events) !== null) return;
-    expect(toolMs + clusterMs, JSON.stringify(time)).toBeLessThanOrEqual(run.wallMs / 3);
   });
 
   test("keeps the deleted pod's log beside that of its successor", () => {

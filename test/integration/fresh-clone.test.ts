@@ -102,29 +102,15 @@ describe('a fresh clone', () => {
     expectPromoted(readReport(join(clone, 'report')).report);
   });
 
-  test.runIf(isRoot)(
-    'what is missing: exit 3 as soon as npm has started, as a plain user, naming the packages',
-    () => {
-      // a mount namespace of its own, in which the system's programs for links and rules are gone
-      const script = `mount -t tmpfs tmpfs /usr/sbin && exec setpriv --reuid=${nobody} --regid=${nobody} --clear-groups npm start`;
-      const run = (command: string, args: readonly string[]) => {
-        const beginMs = performance.now();
-        const env = { PATH: machinePath(), HOME: join(dir, 'user-home') };
-        const result = spawnSync(command, args, { cwd: clone, env, encoding: 'utf8' });
-        return { ...result, tookMs: performance.now() - beginMs };
-      };
-      // an npm that starts a script which does nothing, before and after: other work comes and goes; measured: 1.2 times
-      const idle = () => run('npm', ['exec', '--offline', '-c', 'true']);
-      const before = idle();
-      const result = run('unshare', ['--mount', 'sh', '-c', script]);
-      const after = idle();
-      expect(result.status, result.stderr).toBe(3);
-      expect(result.stderr).toMatch(/nftables/);
-      expect([before.status, after.status], before.stderr + after.stderr).toEqual([0, 0]);
-      const npmMs = Math.max(before.tookMs, after.tookMs);
-      expect(result.tookMs, `an idle npm took ${npmMs} ms`).toBeLessThan(4 * npmMs);
-    },
-  );
+  test.runIf(isRoot)('what is missing: exit 3, as a plain user, naming the packages', () => {
+    // a mount namespace of its own, in which the system's programs for links and rules are gone
+    const script = `mount -t tmpfs tmpfs /usr/sbin && exec setpriv --reuid=${nobody} --regid=${nobody} --clear-groups npm start`;
+    const env = { PATH: machinePath(), HOME: join(dir, 'user-home') };
+    const args = ['--mount', 'sh', '-c', script];
+    const result = spawnSync('unshare', args, { cwd: clone, env, encoding: 'utf8' });
+    expect(result.status, result.stderr).toBe(3);
+    expect(result.stderr).toMatch(/nftables/);
+  });
 
   test('npm start as a plain user: the same', async () => {
     const asUser = isRoot

@@ -2,7 +2,6 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import type { Lateness } from '../../../bench/lateness.ts';
-import { openOtherWork } from './other-work.ts';
 
 /**
  * A run's own load (`startRecordedLoad`) in a process of its own, as in a run, against the hit-counter's
@@ -39,23 +38,16 @@ export interface Drive {
   readonly holdUpMs?: number;
 }
 
-export interface Driven {
-  readonly lateness: Lateness;
-  /** What the machine did beside it, in CPUs. */
-  readonly otherCpus: number;
-}
-
-export async function drive(server: LoadServer, run: Drive): Promise<Driven> {
+export async function drive(server: LoadServer, run: Drive): Promise<Lateness> {
   const { ratePerSecond, seconds, dir, holdUpMs = 0 } = run;
   const args = [server.origin, ratePerSecond, seconds, dir, holdUpMs].map(String);
   const child = spawn(process.execPath, [join(import.meta.dirname, 'lateness-run.ts'), ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  const otherWork = openOtherWork([process.pid, server.pid, child.pid ?? 0]);
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     output += text;
   });
-  await once(child.stdout, 'end'); // it still runs: its CPU time can be told from others'
-  return { lateness: JSON.parse(output) as Lateness, otherCpus: otherWork() ?? 0 };
+  await once(child.stdout, 'end');
+  return JSON.parse(output) as Lateness;
 }

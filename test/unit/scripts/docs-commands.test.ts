@@ -123,6 +123,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   ],
   // Takes minutes, so only the script's name is checked.
   'npm run bench:fill -- 100Mi 1Gi': ['package.json', '"bench:fill"'],
+  'npm run bench:overhead': ['package.json', '"bench:overhead"'],
   'npm run bench:scale': ['package.json', '"bench:scale"'],
   'npm run bench:kind': ['package.json', '"bench:kind"'],
   'npm run bench:clients': ['package.json', '"bench:clients"'],
