@@ -1,6 +1,7 @@
 import { causes } from '../../src/checker/causes/catalogue.ts';
 import { warningCatalogue } from '../../src/checker/warnings/catalogue.ts';
 import { lintRules } from '../../src/lint/catalogue.ts';
+import { severityText } from '../../src/lint/severity.ts';
 
 /** Every cause, in the order in which they are tried. */
 export function causeEntries(): string {
@@ -32,8 +33,9 @@ export function warningEntries(): string {
 
 /** Every lint rule of this version. */
 export function lintEntries(): string {
-  const entries = lintRules.map(({ id, description, fix, confirm }) =>
+  const entries = lintRules.map(({ id, severity, description, fix, confirm }) =>
     entry(id, `Finds: ${description}`, {
+      Severity: prose(severityText(severity)),
       Fix: prose(fix.summary),
       'Confirm with': `\`${confirm}\``,
     }),

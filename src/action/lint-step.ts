@@ -7,6 +7,7 @@ import { adviceLines, lintText, totalLines } from '../lint/text.ts';
 import { manualLink } from '../model/manual-link.ts';
 import { fixMarkdown } from '../report/fix-text.ts';
 import { escapedCell } from '../report/markdown.ts';
+import { defaultProvider } from './input-table.ts';
 import type { ActionInputs } from './inputs.ts';
 import { setOutputs } from './outputs.ts';
 import { logAnnotation, logText } from './step-log.ts';
@@ -20,7 +21,7 @@ export async function lintStep(
   { planPath, source, failOn, sarif }: ActionInputs,
   signal: AbortSignal,
 ): Promise<'success' | 'failure'> {
-  const result = await lint(planPath, source, signal);
+  const result = await lint(planPath, source, signal, defaultProvider);
   const { findings } = result;
   if (sarif !== null) await writeSarif(sarif, result, workspace());
   logText(lintText(result));

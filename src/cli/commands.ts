@@ -196,7 +196,7 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
     ],
   },
   check: {
-    summary: 'judge a stored report again, offline; the same verdict and exit code',
+    summary: 'judge a stored report or suite again, offline; the same verdict and exit code',
     operands: [operand('REPORT_DIR')],
     flags: [failOn, json, quiet],
   },
@@ -207,7 +207,7 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
   },
   compare: {
     summary:
-      'compare a report with another one, or with a folder of several; exit 1 when it got worse',
+      'compare a report or suite with another one, or with a folder of several; exit 1 when it got worse',
     operands: [operand('BASE'), operand('HEAD')],
     flags: [threshold, sideBySide, markdown, json, quiet],
   },

@@ -1,3 +1,4 @@
+import { lintSettings } from '../lint/reported.ts';
 import type { Plan } from '../model/plan.ts';
 import { printableJson } from '../model/printable.ts';
 import type { SuiteSelection } from '../model/suite.ts';
@@ -27,6 +28,7 @@ export async function suiteCommand(
     budgetMs,
     progress,
     signal,
+    lintSettings,
   });
   if (json) process.stdout.write(printableJson(report));
   else printSuite(report, plan.reportDir);

@@ -27,8 +27,7 @@ export function lintSettings(
     (one) => one.kind === 'sentinel' && reportsOf(one, reports).length > 0,
   );
   return subjects.flatMap((declared) => {
-    const own = reportsOf(declared, reports);
-    const report = own.find(({ role }) => role === 'master') ?? own[0];
+    const report = decisive(reportsOf(declared, reports));
     if (!report) return [];
     const running = asRunning(declared, report, reports, sentinels);
     return lintRules.flatMap((rule): SettingFinding[] => {
@@ -78,6 +77,16 @@ function reportsOf(server: Subject, reports: readonly ReportedSettings[]): Repor
       workload === server.workload.metadata.name &&
       container === server.container.name &&
       (role === 'sentinel') === (server.kind === 'sentinel'),
+  );
+}
+
+/** Of one workload's pods: a master, or the Sentinel that is the first to notice a failure. */
+function decisive(reports: readonly ReportedSettings[]): ReportedSettings | undefined {
+  const downAfterMs = ({ settings }: ReportedSettings) =>
+    Number(settings['sentinel down-after-milliseconds']?.[1] ?? 0);
+  return (
+    reports.find(({ role }) => role === 'master') ??
+    reports.toSorted((a, b) => downAfterMs(a) - downAfterMs(b))[0]
   );
 }
 

@@ -108,6 +108,14 @@ describe('a chart', () => {
     return join(runner.dir, 'cache');
   }
 
+  test.each([
+    [{ name: 'embedded' }, /--kube-version v1\.\d+\.0/],
+    [{ name: 'kind', nodeImage: 'kindest/node:v1.29.4' }, /--kube-version v1\.29\.4/],
+  ])('is rendered for the Kubernetes version of %j', async (provider, flag) => {
+    await lint(write('plan.yaml', JSON.stringify({ provider, setup: { chart: chartWith([]) } })));
+    expect(readFileSync(join(runner.dir, 'args'), 'utf8')).toMatch(flag);
+  });
+
   test('keeps the password after a misspelt directive hidden', async () => {
     const [line, sarif] = ['requirepas TypoPw9', join(runner.dir, 'lint.sarif')];
     await lint('--chart', chartWith([line]), '--set', `extraConfig=${line}`, '--sarif', sarif);

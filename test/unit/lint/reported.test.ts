@@ -95,6 +95,11 @@ describe('the rules on reported settings', () => {
     expect(found({ dir: '/tmp', appendonly: 'no', save: '60 1' })).toHaveLength(1);
   });
 
+  test('judge Sentinels with different timeouts by the quickest', () => {
+    const reports = ['60000', '5000'].flatMap((downAfterMs) => reportsWith({ downAfterMs }));
+    expect(lintSettings(objectsWith(hidden), reports)).toEqual([]);
+  });
+
   test('leave out what lint finds itself, and what an annotation suppresses', () => {
     const conf = [...unseen, 'appendonly yes', 'appendfsync no'];
     expect(found({ appendfsync: 'no' }, { ...hidden, conf })).toEqual([]);
