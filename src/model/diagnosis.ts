@@ -20,7 +20,7 @@ export interface ContainerExit {
   /** `Error`, `OOMKilled`, `Completed`… */
   readonly reason: string;
   readonly restarts: number;
-  /** It was ready at the end. */
+  /** It was ready at the end, as a crash loop without a probe also is for moments. */
   readonly runsAgain: boolean;
   /** Its decisive log lines. */
   readonly lines: readonly string[];

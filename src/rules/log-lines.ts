@@ -51,6 +51,11 @@ export function syncLines(log: string): readonly string[] {
   return shortened(distinct(failures).slice(-maxSyncLines));
 }
 
+/** Whether Redis wrote the line while it was a replica. */
+export function isOfReplica(line: string): boolean {
+  return /^\d+:S /.test(line);
+}
+
 /** A line of Redis without its process id, time and level; any other line as it is. */
 export function withoutPrefix(line: string): string {
   return redisLine.exec(line)?.[2] ?? line;

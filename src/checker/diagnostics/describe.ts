@@ -9,6 +9,7 @@ import type {
 } from '../../model/diagnosis.ts';
 import type { Diagnostic, Finding } from '../../model/finding.ts';
 import { gistOf, withoutPrefix } from '../../rules/log-lines.ts';
+import { isName } from '../../topology/host.ts';
 
 /** Of each kind; the folder has every log. */
 const maxEntries = 4;
@@ -36,8 +37,17 @@ function alike<T extends { readonly lines: readonly string[] }>(
   all: readonly T[],
   keyOf: (one: T) => readonly unknown[],
 ): readonly Group<T>[] {
-  const groups = Map.groupBy(all, (one) => JSON.stringify([keyOf(one), one.lines.map(gistOf)]));
+  const key = (one: T) => JSON.stringify(keyOf(one));
+  // A pod whose log was not read joins a sibling whose log was.
+  const logged = all.filter(({ lines }) => lines.length > 0);
+  const groups = Map.groupBy(all, (one) => {
+    const { lines } = logged.includes(one)
+      ? one
+      : (logged.find((it) => key(it) === key(one)) ?? one);
+    return [key(one), ...lines.map(gistOf)].join('\n');
+  });
   return [...groups.values()]
+    .map((group) => group.toSorted((a, b) => b.lines.length - a.lines.length))
     .flatMap(([first, ...others]) => (first ? [[first, ...others] as const] : []))
     .slice(0, maxEntries);
 }
@@ -57,12 +67,11 @@ function linesOf(log: readonly string[], ofKubernetes: readonly string[] = []): 
 }
 
 function ofExits([first, ...others]: Group<ContainerExit>): Diagnostic {
-  const { pod, container, exitCode, reason, restarts, runsAgain, lines, warnings } = first;
+  const { pod, container, exitCode, reason, restarts, lines, warnings } = first;
   const details = [
     // These two only say whether the code is 0.
     ...(reason === 'Error' || reason === 'Completed' ? [] : [reason]),
     ...(restarts > 0 ? [`${restarts} ${restarts === 1 ? 'restart' : 'restarts'}`] : []),
-    ...(runsAgain ? ['running again'] : []),
   ];
   const how = details.length > 0 ? ` (${details.join(', ')})` : '';
   const verb = exitCode === 0 ? 'ended' : 'crashed';
@@ -91,10 +100,9 @@ function ofBlocked([first, ...others]: Group<BlockedStart>): Diagnostic {
 }
 
 function ofSyncs([{ pod, role, lines }, ...others]: Group<FailedSync>): Diagnostic {
-  const what = role === 'replica' ? `${pod} is not in sync, and logged` : `master ${pod} logged`;
   return {
     kind: 'sync',
-    summary: `${what} this${likewise(others.map((one) => one.pod))}`,
+    summary: `${role === 'master' ? 'master ' : ''}${pod} logged this about replication${likewise(others.map((one) => one.pod))}`,
     lines: linesOf(lines),
   };
 }
@@ -111,9 +119,12 @@ function ofErrors(errors: readonly CountedError[]): Diagnostic {
 }
 
 function ofAddress({ address, by, error }: ForeignAddress): Diagnostic {
+  // A name may be a pod's, and still not resolve.
+  const isHostName = isName(address.slice(0, address.lastIndexOf(':')));
+  const what = isHostName ? 'leads to no server that answers' : "is no pod's address";
   return {
     kind: 'address',
-    summary: `${address} is no pod's address, but is announced by ${namesText(by)}`,
+    summary: `${address} ${what}, but is announced by ${namesText(by)}`,
     lines: error === null ? [] : [error],
   };
 }

@@ -75,7 +75,8 @@ export function containerExits(period: Period): readonly ContainerExit[] {
       if (exit === null || !hasExited(period, { pod, part }, container)) return [];
       const { name, restarts, ready, message } = container;
       // A program that could not be run has no log, but a message from the runtime.
-      const ofRuntime = exit.reason === 'StartError' && message ? [`StartError: ${message}`] : [];
+      const hasMessage = exit.reason === 'StartError' && message?.startsWith('back-off') === false;
+      const ofRuntime = hasMessage ? [`StartError: ${message}`] : [];
       return {
         pod: pod.name,
         container: name,

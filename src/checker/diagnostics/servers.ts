@@ -1,6 +1,7 @@
 import type { CountedError, FailedSync, ForeignAddress } from '../../model/diagnosis.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { NodeView } from '../../model/view.ts';
+import { isOfReplica } from '../../rules/log-lines.ts';
 import { isName } from '../../topology/host.ts';
 import type { WorldState } from '../../topology/state.ts';
 import { type IndexedFault, ofKind } from '../run-index.ts';
@@ -10,14 +11,16 @@ const byPod = (a: NodeView, b: NodeView) => a.pod.localeCompare(b.pod, 'en', { n
 /** What the replicas that end without a link have logged about it, and their masters. */
 export function failedSyncs(world: WorldState, events: readonly RunEvent[]): readonly FailedSync[] {
   const views = [...world.views.values()].sort(byPod);
-  // A replica whose sync fails again and again is loading for much of the time.
+  // A replica whose sync fails again and again is loading for much of the time, and one with
+  // another password tells nothing but in its log.
   const replicas = views.filter(
-    ({ server, status }) => status === 'loading' || server?.replication.masterLink === 'down',
+    ({ server, status }) =>
+      status === 'loading' || status === 'refused' || server?.replication.masterLink === 'down',
   );
   const isFollowed = ({ uid, pod }: NodeView) =>
-    replicas.some(({ server }) => {
+    replicas.some(({ server, status }) => {
       const host = server?.replication.masterHost ?? null;
-      if (host === null) return true;
+      if (host === null) return status === 'loading';
       if (!isName(host)) return world.pods.get(uid)?.pod.ips.includes(host);
       // A Service's name may lead to any master.
       const [label] = host.split('.');
@@ -28,8 +31,10 @@ export function failedSyncs(world: WorldState, events: readonly RunEvent[]): rea
   );
   const excerpts = ofKind(events, 'log-excerpt').filter(({ about }) => about === 'sync');
   const logged = (role: FailedSync['role']) => (view: NodeView) => {
-    const lines = excerpts.findLast(({ uid }) => uid === view.uid)?.lines;
-    return lines ? [{ pod: view.pod, role, lines }] : [];
+    const all = excerpts.findLast(({ uid }) => uid === view.uid)?.lines ?? [];
+    // A promoted replica has also logged the loss of its own master.
+    const lines = role === 'master' ? all.filter((line) => !isOfReplica(line)) : all;
+    return lines.length > 0 ? [{ pod: view.pod, role, lines }] : [];
   };
   return [...replicas.flatMap(logged('replica')), ...masters.flatMap(logged('master'))];
 }

@@ -101,7 +101,12 @@ describe('announced addresses', () => {
   const cluster = (announcedIp: string) =>
     [0, 1, 2, 3, 4, 5].flatMap((index) => [
       pod(index),
-      viewEvent(index, 0, { promoted: false, back: false, victimIp: announcedIp, flag: null }, undefined),
+      viewEvent(
+        index,
+        0,
+        { promoted: false, back: false, victimIp: announcedIp, flag: null },
+        undefined,
+      ),
     ]);
   const dial = (answeredId: string | null): EventBody => ({
     kind: 'announced',

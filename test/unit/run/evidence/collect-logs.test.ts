@@ -154,6 +154,30 @@ describe('around a fault', () => {
     expect(files['logs/replaced.redis.log']).toBe('successor ***');
   });
 
+  test.each([
+    [false, [['Unable to AUTH to MASTER: ***']]],
+    [true, []],
+  ])('with recovered %s, records of the failed syncs since then: %j', async (recovered, expected) => {
+    const { stage } = cluster({ ...pod('a'), ips: ['10.0.0.1'] });
+    let log = 'Error condition on socket for SYNC: before the fault\n';
+    const lines: (readonly string[])[] = [];
+    using logs = await keepLogsBeforeFault(
+      {
+        ...stage,
+        setup: { ...stage.setup, redisPorts: new Map([['redis', 6379]]) },
+        provider: { ...stage.provider, logs: async () => log },
+        recorder: {
+          ...stage.recorder,
+          record: (event) => event.kind === 'log-excerpt' && lines.push(event.lines),
+        },
+      },
+      'f1',
+    );
+    log += 'Unable to AUTH to MASTER: hunter2\n';
+    await logs.recordTrouble(recovered);
+    expect(lines).toEqual(expected);
+  });
+
   test('keeps every log when the run is interrupted before it saw a deletion', async () => {
     const { stage: context, files, interrupt } = cluster(pod('a'));
     {
