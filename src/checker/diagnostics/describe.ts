@@ -20,10 +20,12 @@ const maxErrors = 6;
 export function withDiagnostics(finding: Finding, diagnosis: Diagnosis): Finding {
   const { exits, blocked, syncs, errors, addresses } = diagnosis;
   const isUnserved = checkTraits[finding.id].aboutService;
+  const quoted = new Set([...exits, ...blocked].flatMap(({ lines }) => lines));
+  const otherSyncs = syncs.filter(({ lines }) => !lines.every((line) => quoted.has(line)));
   const diagnostics = [
     ...alike(exits, (one) => [one.workload, one.container, one.exitCode, one.reason]).map(ofExits),
     ...alike(blocked, (one) => [one.workload, one.container, one.state]).map(ofBlocked),
-    ...alike(syncs, ({ role }) => [role]).map(ofSyncs),
+    ...alike(otherSyncs, ({ role }) => [role]).map(ofSyncs),
     ...(isUnserved && errors.length > 0 ? [ofErrors(errors)] : []),
     ...addresses.slice(0, maxEntries).map(ofAddress),
   ];
