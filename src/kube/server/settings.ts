@@ -68,6 +68,7 @@ const harmless = [
   'awk',
   'cat',
   'mkdir',
+  'set',
 ];
 
 export function settingsOf({ container, launch, traces, later }: SettingSources): Settings {

@@ -13,6 +13,11 @@ const program = ['/usr/bin/redis-server', '/usr/bin/redis-check-rdb'].find((path
   existsSync(path),
 );
 
+export function redisProgram(): string {
+  if (!program) throw new Error('no Redis server here: apt-get install redis-tools');
+  return program;
+}
+
 /** Ended with this process, whatever becomes of the test. */
 const running = new Set<ChildProcess>();
 process.once('exit', () => {
@@ -46,6 +51,10 @@ export class RedisProcess {
     return `127.0.0.1:${this.port}`;
   }
 
+  get folder(): string {
+    return this.#dir;
+  }
+
   /** 0 when it does not run. */
   get pid(): number {
     return this.#child?.pid ?? 0;
@@ -56,9 +65,8 @@ export class RedisProcess {
   }
 
   async launch(): Promise<void> {
-    if (!program) throw new Error('no Redis server here: apt-get install redis-tools');
     const child = spawn(
-      program,
+      redisProgram(),
       [
         ...['--port', String(this.port), '--bind', '127.0.0.1', '--dir', this.#dir],
         ...['--save', '', '--appendonly', 'no', '--protected-mode', 'no', ...this.#args],
