@@ -15,7 +15,11 @@ export interface ServerFacts {
   /** Those that select its pods. */
   readonly labels: Readonly<Record<string, string>>;
   /** The `serviceName` of a StatefulSet, and whether a headless Service has that name. */
-  readonly podDomain: { readonly name: string; readonly isHeadless: boolean } | null;
+  readonly podDomain: {
+    readonly name: string;
+    readonly isHeadless: boolean;
+    readonly publishesUnready: boolean;
+  } | null;
   /** A Service that leads to its port. */
   readonly service: string | null;
   readonly container: string;
@@ -51,6 +55,11 @@ export interface ServerFacts {
   readonly runAs: { readonly user: number | null; readonly group: number | null };
   /** The topology keys of its spread constraints. */
   readonly spreadKeys: readonly string[];
+  readonly gracePeriodSeconds: number;
+  /** Of its dnsConfig. */
+  readonly setsNdots: boolean;
+  /** It has a required anti-affinity term. */
+  readonly mustBeApart: boolean;
   readonly probes: {
     readonly readinessWaitsForSync: boolean;
     readonly livenessAcceptsLoading: boolean;

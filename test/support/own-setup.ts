@@ -49,7 +49,8 @@ export function ownSetup(form: Form, parts: OwnParts): KubeObject[] {
       { name: 'run', mountPath: '/run/cache' },
     ],
   };
-  const watch = 'cat /etc/cache/watch.conf > /run/cache/w.conf; exec redis-server /run/cache/w.conf --sentinel';
+  const watch =
+    'cat /etc/cache/watch.conf > /run/cache/w.conf; exec redis-server /run/cache/w.conf --sentinel';
   const containers = [
     { name: 'server', ...base, ...startOf(form, parts), ...parts.container },
     ...(sentinel ? [{ name: 'watch', ...base, command: ['sh', '-c', watch] }] : []),

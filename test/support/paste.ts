@@ -64,7 +64,8 @@ export function pasted(
   else if (language === 'yaml') merge(yamlTarget(), text);
   else if (language !== 'shell' && key) {
     const { data } = objects.find((one) => one.data && one.metadata.name === configMap) as Tree;
-    const isKept = (line: string) => !names?.split(' and ').some((one) => line.startsWith(`${one} `));
+    const isKept = (line: string) =>
+      !names?.split(' and ').some((one) => line.startsWith(`${one} `));
     data[key] = `${[...data[key].trimEnd().split('\n').filter(isKept), ...lines].join('\n')}\n`;
   } else if (where.endsWith('at the end of the command that starts the server'))
     editScript(server.launch, `\0 ${lines.at(-1)}`);

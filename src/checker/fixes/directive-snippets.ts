@@ -58,7 +58,10 @@ function missingLines(server: ServerFacts, lines: readonly string[]): readonly s
 export function directives(server: ServerFacts, ...wanted: readonly string[]): Written {
   const lines = missingLines(server, wanted);
   const names = lines.filter((line) => !isComment(line)).map(directiveName);
-  if (names.length === 0) return nothingToPaste;
+  if (names.length === 0) {
+    const there = wanted.filter((line) => !isComment(line)).map(directiveName);
+    return { snippet: null, caveat: `the manifests have the right ${there.join(' and ')} already` };
+  }
   const inFile = server.kind === 'data' ? redisConf : sentinelConf;
   const name = lines.some((line) => line.includes('PASSWORD')) && server.password?.variable;
   const isOverridden = names.some((one) => server.settings[one]?.isInFile === false);

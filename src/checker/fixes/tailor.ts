@@ -1,11 +1,13 @@
 /** Writes a fix for the user's own set-up. Lint and the checker both do it here. */
-import type { Fix, Snippet } from '../../model/fix.ts';
+import { type Fix, type Snippet, yaml } from '../../model/fix.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
 import type { Advice } from './advice.ts';
 import { aboveOwn, directiveName, directives } from './directive-snippets.ts';
 import {
   dataServerOf,
+  extended,
   labelMap,
+  nothingToPaste,
   type OwnSetup,
   sentinelOf,
   type Template,
@@ -55,6 +57,7 @@ function write(snippet: Snippet | Template, setup: OwnSetup): Written {
   const text = replaceEach(snippet.text, ownNames(setup));
   if ('write' in snippet) return snippet.write(setup) ?? { snippet: { language, text } };
   const lines = text.split('\n');
+  if (language === 'yaml') return ownField(setup.server, lines);
   // A line with `replicaof` is for some of a workload's pods only, and one with a pod's name for one.
   const isForAllPods = !lines.some((line) =>
     ['replicaof', 'sentinel announce-ip'].includes(directiveName(line)),
@@ -64,6 +67,27 @@ function write(snippet: Snippet | Template, setup: OwnSetup): Written {
   return isForServer && isForAllPods
     ? directives(setup.server, ...lines.map((line) => aboveOwn(setup.server, line)))
     : { snippet: { language, text } };
+}
+
+/** A plain YAML snippet sets one field, which must not lower or repeat the set-up's own. */
+function ownField(
+  server: ServerFacts,
+  [where = '', first = '', ...rest]: readonly string[],
+): Written {
+  const [key = '', value = ''] = first.split(':');
+  const proposed = Number.parseInt(value, 10);
+  const { podDomain, gracePeriodSeconds } = server;
+  const isThere: Readonly<Record<string, boolean | undefined>> = {
+    replicas: Number(server.replicas) >= proposed,
+    dnsConfig: server.setsNdots,
+    affinity: server.mustBeApart,
+    clusterIP: podDomain?.isHeadless && podDomain.publishesUnready,
+  };
+  if (isThere[key]) return nothingToPaste;
+  if (key === 'terminationGracePeriodSeconds' && gracePeriodSeconds >= proposed)
+    return { snippet: yaml(where, `${key}: ${2 * gracePeriodSeconds}`) };
+  const isExtended = rest.length > 0 && server.fields.includes(`pod.${key}`);
+  return { snippet: yaml(where, isExtended ? extended(server, `pod.${key}`) : first, ...rest) };
 }
 
 type Replacement = readonly [example: string, own: string | null | undefined | false];

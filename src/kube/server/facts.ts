@@ -17,6 +17,12 @@ import { podAddress } from './shell.ts';
 import { fileName, passwordFacts, plainWord, startFacts } from './start-facts.ts';
 import { environmentOf, traceHandler } from './trace.ts';
 
+const requiredAntiAffinity = [
+  'affinity',
+  'podAntiAffinity',
+  'requiredDuringSchedulingIgnoredDuringExecution',
+];
+
 /**
  * `services` are those that select the server's pods. Null for a server whose names Kubernetes
  * would refuse.
@@ -72,6 +78,11 @@ export function factsOf(
     spreadKeys: asList(container.pod.topologySpreadConstraints)
       .map(asMap)
       .flatMap(({ topologyKey }) => plainWord(topologyKey) ?? []),
+    gracePeriodSeconds: Number(container.pod.terminationGracePeriodSeconds ?? 30) || 0,
+    setsNdots: asList(asMap(container.pod.dnsConfig).options).some(
+      (one) => asMap(one).name === 'ndots',
+    ),
+    mustBeApart: asList(valueAt(container.pod, requiredAntiAffinity)).length > 0,
     probes: probesOf(container),
     exporter:
       exporter && exporterName
@@ -120,7 +131,14 @@ function selectingLabels({ workload, labels }: Server): Readonly<Record<string, 
 function podDomainOf({ kind, spec }: KubeObject, services: readonly KubeObject[]) {
   const name = kind === 'StatefulSet' ? plainWord(asMap(spec).serviceName) : null;
   const service = services.find(({ metadata }) => metadata.name === name);
-  return name === null ? null : { name, isHeadless: asMap(service?.spec).clusterIP === 'None' };
+  const { clusterIP, publishNotReadyAddresses } = asMap(service?.spec);
+  return name === null
+    ? null
+    : {
+        name,
+        isHeadless: clusterIP === 'None',
+        publishesUnready: publishNotReadyAddresses === true,
+      };
 }
 
 function leadsTo({ spec }: KubeObject, port: number, container: Container): boolean {

@@ -12,7 +12,7 @@ import { plainWord } from '../../kube/server/start-facts.ts';
 import { redisConf, type Snippet, shell, yaml } from '../../model/fix.ts';
 import { fieldAt } from '../../model/json-value.ts';
 import { type LintRule, originOf } from '../rule.ts';
-import { whenValueIsUnusable } from '../severity.ts';
+import { whenScriptStartsContainer, whenValueIsUnusable } from '../severity.ts';
 
 /** Adds the execute bit wherever the read bit is, as fix.patch does. */
 function executableMode({ mode, modeOrigin: { object, path } }: MountedFile): Snippet | null {
@@ -93,7 +93,7 @@ export const startRules: readonly LintRule[] = [
   },
   {
     id: 'script-has-crlf',
-    severity: 'error',
+    severity: whenScriptStartsContainer,
     description: 'a script that the pod runs has CRLF line ends',
     fix: {
       summary: 'Save the script with LF line ends',

@@ -7,6 +7,7 @@ import { asMap } from '../../model/json-value.ts';
 import { isDefault, type LintRule, originOf } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
 import { isOnlyReplica } from '../subject.ts';
+import { misplacedClaim } from './claims.ts';
 
 /** Whether the server writes its data to disk; null when that is not known. */
 export function persists(server: Server): boolean | null {
@@ -50,7 +51,7 @@ export const storageRules: readonly LintRule[] = [
       const isAskedFor =
         settingValue(server, 'appendonly', 'no') === 'yes' ||
         /^\d/.test(settingValue(server, 'save', '') ?? '');
-      if (folder === null || !isAskedFor) return null;
+      if (folder === null || !isAskedFor || misplacedClaim(server)) return null;
       if (server.beforeStart.steps.some(({ program }) => program === 'ln')) return null;
       return {
         origin: mountAt(server.container, folder)?.origin ?? originOf(server, 'dir'),

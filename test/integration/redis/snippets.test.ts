@@ -22,8 +22,15 @@ import { freePorts, RedisProcess } from '../support/redis-process.ts';
 type Kind = 'data' | 'sentinel';
 const [unusedPort] = await freePorts(1);
 const monitor = (quorum = 2) => `sentinel monitor main 127.0.0.1 ${unusedPort} ${quorum}`;
-const cluster = (...conf: string[]): OwnParts => ({ conf: ['cluster-enabled yes', ...conf], replicas: 6 });
-const watched = (more: OwnParts = {}): OwnParts => ({ sentinel: [monitor()], replicas: 3, ...more });
+const cluster = (...conf: string[]): OwnParts => ({
+  conf: ['cluster-enabled yes', ...conf],
+  replicas: 6,
+});
+const watched = (more: OwnParts = {}): OwnParts => ({
+  sentinel: [monitor()],
+  replicas: 3,
+  ...more,
+});
 const limit = { resources: { limits: { memory: '1Gi' } } };
 const pong = { exec: { command: ['sh', '-c', 'redis-cli ping | grep -q PONG'] } };
 const rbac = { apiVersion: 'rbac.authorization.k8s.io/v1', metadata: { name: 'cache' } };
@@ -103,7 +110,11 @@ function snippetOf(objects: readonly KubeObject[], id: string) {
   return snippet;
 }
 
-function containerOf(objects: readonly KubeObject[], kind: Kind = 'data', reachable: number[] = []) {
+function containerOf(
+  objects: readonly KubeObject[],
+  kind: Kind = 'data',
+  reachable: number[] = [],
+) {
   const server = serversOf(objects).find((one) => one.kind === kind);
   if (!server) throw new Error(`no ${kind} server`);
   return localContainer(server, reachable);
@@ -196,7 +207,10 @@ describe('the start that asks Sentinels with a password', () => {
     const master = await startedServer();
     const sentinel = await containerOf(
       ownSetup('command', {
-        sentinel: [`requirepass "${localPassword}"`, `sentinel monitor main 127.0.0.1 ${master.port} 2`],
+        sentinel: [
+          `requirepass "${localPassword}"`,
+          `sentinel monitor main 127.0.0.1 ${master.port} 2`,
+        ],
       }),
       'sentinel',
     );

@@ -16,7 +16,10 @@ export interface Ended {
 }
 
 /** `reachable` are the only ports that the container's client connects to, whatever host it names. */
-export async function localContainer({ kind, container }: Server, reachable: readonly number[] = []) {
+export async function localContainer(
+  { kind, container }: Server,
+  reachable: readonly number[] = [],
+) {
   const root = mkdtempSync(join(tmpdir(), 'rkc-container-'));
   const stops: (() => Promise<unknown>)[] = [];
   onTestFinished(async () => {
@@ -57,10 +60,17 @@ export async function localContainer({ kind, container }: Server, reachable: rea
       name,
       value ?? (asMap(valueFrom).fieldRef ? '127.0.0.1' : localPassword),
     ]);
-  const env = { ...Object.fromEntries(variables), HOSTNAME: 'pod-0', PATH: `${root}/bin:/usr/bin:/bin` };
+  const env = {
+    ...Object.fromEntries(variables),
+    HOSTNAME: 'pod-0',
+    PATH: `${root}/bin:/usr/bin:/bin`,
+  };
 
   /** Resolves once a server serves or the command has ended. */
-  function run(words: readonly unknown[], onOutput = (_: string) => {}): Promise<Ended & { code: number | null }> {
+  function run(
+    words: readonly unknown[],
+    onOutput = (_: string) => {},
+  ): Promise<Ended & { code: number | null }> {
     const [program = '', ...args] = words.map((word) =>
       local(String(word)).replaceAll(/\$\((\w+)\)/g, (whole, name) => env[name] ?? whole),
     );

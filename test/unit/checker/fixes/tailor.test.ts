@@ -1,0 +1,168 @@
+import { describe, expect, test } from 'vitest';
+import { causes } from '../../../../src/checker/causes/catalogue.ts';
+import type { Advice } from '../../../../src/checker/fixes/advice.ts';
+import { everyAdvice } from '../../../../src/checker/fixes/catalogue.ts';
+import * as snippets from '../../../../src/checker/fixes/snippets.ts';
+import { tailoredAdvice } from '../../../../src/checker/fixes/tailor.ts';
+import { parseManifests } from '../../../../src/kube/manifest-text.ts';
+import { serversOf } from '../../../../src/kube/server/server.ts';
+import { lintObjects } from '../../../../src/lint/findings.ts';
+import { redisConf, type Snippet } from '../../../../src/model/fix.ts';
+import type { KubeObject } from '../../../../src/model/kube-object.ts';
+import { factsOfServers } from '../../../../src/run/setup/server-facts.ts';
+import { type Form, type OwnParts, ownSetup } from '../../../support/own-setup.ts';
+import { manifestsOf, pasted } from '../../../support/paste.ts';
+import { failedFor, patchedRepository } from '../../run/patch/repository.ts';
+
+function fixIn(objects: readonly KubeObject[], advice: Advice, ...victimWorkloads: string[]) {
+  const servers = factsOfServers({ objects, selector: null });
+  return tailoredAdvice(advice, { servers, victimWorkloads });
+}
+
+const advising = (snippet: Snippet): Advice => ({ summary: 'Change it', snippet, at: [] });
+const textIn = (parts: OwnParts, snippet: Snippet, form: Form = 'command') =>
+  fixIn(ownSetup(form, parts), advising(snippet)).snippet?.text;
+const lintFix = (objects: readonly KubeObject[], id: string) =>
+  lintObjects(objects).findings.find((one) => one.id === id)?.fix;
+
+const cluster = (...conf: string[]) => ({ conf: ['cluster-enabled yes', ...conf], replicas: 6 });
+const monitor = 'sentinel monitor main cache-0.cache-pods 6379';
+const watched = (replicas: number, quorum = 2) => ({
+  sentinel: [`${monitor} ${quorum}`],
+  replicas,
+});
+
+describe('lint, the report and the patch agree', () => {
+  const badSed = 'sed -i -E "/myself/ s/[0-9]+[.][0-9]+/$POD_IP/" /data/nodes.conf';
+  const env = [{ name: 'POD_IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } }];
+  test.each<[string, string, OwnParts, Form?]>([
+    ['address-not-announced', 'address-not-rewritten', cluster()],
+    ['variable-not-expanded', 'placeholder-address', cluster('cluster-announce-ip $POD_IP')],
+    [
+      'address-rewrite-wrong',
+      'partial-address-rewrite',
+      { ...cluster(), before: [badSed], container: { env } },
+      'script',
+    ],
+    ['nodes-conf-not-persistent', 'nodes-conf-lost', { ...cluster(), isEphemeral: true }],
+    [
+      'nodes-conf-not-persistent',
+      'nodes-conf-lost-data-kept',
+      cluster('cluster-config-file /run/cache/nodes.conf'),
+    ],
+    ['full-coverage-required', 'full-coverage-required', cluster()],
+    ['persistence-off', 'only-copy-not-persisted', { conf: ['save ""'] }],
+    ['quorum-needs-every-sentinel', 'sentinel-quorum-lost', watched(3, 3)],
+    ['no-write-fence', 'old-master-not-fenced', watched(3)],
+  ])('on %s and %s', async (rule, id, parts, form = 'command') => {
+    const objects = ownSetup(form, parts);
+    const snippet = lintFix(objects, rule)?.snippet;
+    const advice = causes.find((cause) => cause.id === id)?.fix;
+    if (!snippet || !advice) throw new Error('no fix');
+    expect(fixIn(objects, advice).snippet).toEqual(snippet);
+
+    const repository = await patchedRepository({ 'a.yaml': manifestsOf(objects) }, failedFor(id));
+    const patched = parseManifests((await repository.applied())['a.yaml'] ?? '', 'a.yaml');
+    const effect = (all: readonly KubeObject[]) =>
+      serversOf(all).map(({ settings, beforeStart, workload }) => ({
+        settings: new Map(settings.directives.map(({ name, words }) => [name, words])),
+        rewrites: beforeStart.steps.flatMap(({ program, words }) =>
+          program === 'sed' ? words : [],
+        ),
+        claims: (workload.spec as Record<string, unknown>).volumeClaimTemplates,
+      }));
+    expect(effect(pasted(objects, snippet))).toEqual(effect(patched));
+  });
+});
+
+test("no snippet has the example's names in a set-up with others", () => {
+  const objects = ownSetup('script', watched(3));
+  const texts = everyAdvice.flatMap((advice) => fixIn(objects, advice).snippet?.text ?? []);
+  expect(texts.length).toBeGreaterThan(50);
+  const example = /app: redis|mymaster|redis-\d\.redis|\/conf\/redis\.conf|statefulset redis/;
+  expect(texts.filter((text) => example.test(text))).toEqual([]);
+});
+
+test('a run that recorded no servers gets the example', () => {
+  const { snippet } = tailoredAdvice(advising(snippets.spreadOver('node')), {
+    victimWorkloads: [],
+  });
+  expect(snippet).toEqual({ language: 'yaml', text: expect.stringContaining('app: redis') });
+});
+
+test("of two workloads, a snippet has the victim's labels only if the defect is the victim's", () => {
+  const objects = [...ownSetup('command', { name: 'a' }), ...ownSetup('command', { name: 'b' })];
+  const advice = advising(snippets.spreadOver('node'));
+  expect(fixIn(objects, { ...advice, inVictim: true }, 'b').snippet?.text).toContain('name: b,');
+  expect(fixIn(objects, advice, 'b').snippet?.text).not.toMatch(/name: [ab],/);
+});
+
+test.each<[string, Snippet, OwnParts]>([
+  ['a directive', redisConf('appendonly yes'), { conf: ['appendonly yes'] }],
+  ['a claim', snippets.dataClaim, {}],
+  ['an fsGroup', snippets.ownVolume, { pod: { securityContext: { fsGroup: 1001 } } }],
+  [
+    'a spread constraint',
+    snippets.spreadOver('node'),
+    { pod: { topologySpreadConstraints: [{ topologyKey: 'kubernetes.io/hostname' }] } },
+  ],
+  ['six pods', snippets.inSpecOf('StatefulSet', 'replicas: 6'), { replicas: 9 }],
+  ['masterauth', snippets.samePassword, { conf: ['requirepass a', 'masterauth a'] }],
+])('%s is proposed only where it is missing', (_, snippet, parts) => {
+  expect(textIn(parts, snippet)).toBeUndefined();
+  expect(textIn({ isEphemeral: true }, snippet)).toBeDefined();
+});
+
+test('a limit that is to be raised is never lowered', () => {
+  expect(textIn({ conf: ['maxmemory 8gb'] }, redisConf('maxmemory 4gb'))).toMatch(/ 16gb$/);
+  expect(textIn({ conf: ['maxmemory 1gb'] }, redisConf('maxmemory 4gb'))).toMatch(/ 4gb$/);
+  const grace = snippets.inPodSpec('terminationGracePeriodSeconds: 60');
+  expect(textIn({ pod: { terminationGracePeriodSeconds: 90 } }, grace)).toMatch(/ 180$/);
+});
+
+test('a directive that an argument overrides is given as an argument', () => {
+  const objects = ownSetup('command', { container: { args: ['--appendonly', 'no'] } });
+  const { snippet } = fixIn(objects, advising(redisConf('appendonly yes')));
+  const [server] = serversOf(pasted(objects, snippet as Snippet));
+  expect(server?.setting('appendonly')).toMatchObject({ words: ['yes'] });
+});
+
+test('with one replica, the write fence waits for a second', () => {
+  const fix = lintFix(ownSetup('command', watched(2)), 'no-write-fence');
+  expect(fix?.snippet?.text).toMatch(/\nreplicas: 3$/);
+  expect(fix?.summary).toContain('two replicas');
+  expect(textIn(cluster(), snippets.fence)).toBeUndefined();
+  expect(textIn(watched(3), snippets.fence)).toMatch(/\nmin-replicas-to-write 1$/);
+});
+
+test("the same maxmemory is the master's, and a cache stays a cache", () => {
+  const server = (name: string, ...conf: string[]) => ownSetup('command', { name, conf });
+  const master = server('main', 'maxmemory 300mb', 'maxmemory-policy allkeys-lru');
+  const proposed = (...conf: string[]) =>
+    fixIn([...master, ...server('copy', ...conf)], advising(snippets.sameMaxmemory), 'main')
+      .snippet?.text.split('\n')
+      .filter((line) => !line.startsWith('#'));
+  expect(proposed('maxmemory 9mb', 'maxmemory-policy allkeys-lru')).toEqual(['maxmemory 300mb']);
+  expect(proposed('maxmemory 300mb')).toEqual(['maxmemory-policy allkeys-lru']);
+  expect(proposed('maxmemory 300mb', 'maxmemory-policy allkeys-lru')).toBeUndefined();
+  expect(snippets.sameMaxmemory.text).not.toContain('noeviction');
+});
+
+test.each([
+  ['--requirepass', 'hunter2'],
+  ['--requirpass', 'hunter2'],
+  ['--masterauth', 'hunter2'],
+  ['--user', 'app', 'on', '#hunter2'],
+  ['--requirepass hunter2'],
+])('the password of %j is in no fact and no snippet', (...flags) => {
+  const commands = [
+    ['redis-server', ...flags],
+    ['sh', '-c', `redis-server ${flags.map((flag) => `'${flag}'`).join(' ')}; sleep 1`],
+  ];
+  for (const command of commands) {
+    const objects = ownSetup('command', { ...watched(3), container: { command } });
+    const facts = factsOfServers({ objects, selector: null });
+    expect(facts.map(({ start }) => start)).not.toContain(null);
+    expect(JSON.stringify([facts, lintObjects(objects)])).not.toContain('hunter2');
+  }
+});
