@@ -1,4 +1,4 @@
-import { defaultFault } from '../model/fault.ts';
+import { defaultFault, upgradeFault } from '../model/fault.ts';
 import { canonicalJson } from '../model/json-value.ts';
 import { faultFields } from '../plan/fault-fields.ts';
 import { planField, planFieldIds } from '../plan/fields.ts';
@@ -68,7 +68,7 @@ const suitsAnyFault: readonly PlanFieldId[] = ['claims', 'failovers', 'jitterMs'
 
 /** Whether the setting names the next release for a rule that an upgrade confirms. */
 function isOfUpgrade(id: PlanFieldId, ruleWords: readonly string[]): boolean {
-  return ruleWords.includes('upgrade') && (planField(id).flag?.startsWith('to-') ?? false);
+  return ruleWords.includes(upgradeFault) && (planField(id).flag?.startsWith('to-') ?? false);
 }
 
 function contradicts(plan: PlanValues, id: PlanFieldId, ruleWords: readonly string[]): boolean {
