@@ -27,6 +27,7 @@ import { capabilitiesFor } from './capabilities.ts';
 import { lintWithChartValues } from './chart-values.ts';
 import { confirmCommand, type LintInput } from './confirm-command.ts';
 import type { LintContext } from './findings.ts';
+import { targetValues, withNextRelease } from './next-release.ts';
 import type { LintFinding, LintResult } from './result.ts';
 
 /**
@@ -99,11 +100,15 @@ export async function lint(
     ...unsupported,
     ...missingConfigMapNotes(plan, objects),
   ];
-  return {
+  const whole: LintResult = {
     ...result,
     ...(notes.length > 0 && { notes }),
     ...(!isNamed && { isDefaultSource: true }),
   };
+  const commandWith = (ruleFlags: string, next: readonly KubeObject[]) =>
+    confirmCommand({ ...input, shown: shownValues(plan, [...objects, ...next]) }, ruleFlags);
+  const first = { plan, source: read, where, result: whole, commandWith };
+  return withNextRelease(first, locatorOf, signal);
 }
 
 /** Only a note, because the namespace that these manifests are meant for may have it already. */
@@ -117,7 +122,7 @@ function missingConfigMapNotes({ setup }: Plan, objects: readonly KubeObject[]):
   }
 }
 
-/** The plan without its provider and faults, whose demands do not apply where nothing runs. */
+/** The sources of both releases. The demands of providers and faults do not apply where nothing runs. */
 async function sourcePlan(file: PlanSource, flags: PlanSource) {
   const given = { ...file.values, ...flags.values };
   const isOwn = given.manifests !== undefined || given.chart !== undefined;
@@ -127,7 +132,8 @@ async function sourcePlan(file: PlanSource, flags: PlanSource) {
     );
   }
   const kept: readonly string[] = [...sourceFieldIds, 'setupSteps'];
-  const values = Object.fromEntries(Object.entries(given).filter(([id]) => kept.includes(id)));
+  const sources = Object.entries(given).filter(([id]) => kept.includes(id));
+  const values = { ...Object.fromEntries(sources), ...targetValues(given) };
   return planFrom(null, { values, origins: { ...file.origins, ...flags.origins } }, 'kind');
 }
 

@@ -6,17 +6,14 @@ import { UsageError } from '../model/errors.ts';
 import { upgradeFault } from '../model/fault.ts';
 import type { KubeObject } from '../model/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
-import { planField } from '../plan/fields.ts';
 import type { PlanValues } from '../plan/plan-values.ts';
 import { targetFieldIds } from '../plan/upgrade.ts';
 import { shellWord } from '../report/replay.ts';
-import { hideChartSecrets } from '../run/evidence/chart-secrets.ts';
-import { redactor } from '../run/evidence/redact.ts';
-import { secretsOf } from '../run/evidence/secrets.ts';
 import type { Setup } from '../run/setup/setup.ts';
 import { objectsOf, type Source, type Where } from '../run/setup/source.ts';
 import { hasUpgrade, upgradedPlan } from '../run/setup/upgrade/prepare-upgrade.ts';
 import { objectsAfter } from '../run/setup/upgrade/rollout.ts';
+import { lintWithChartValues } from './chart-values.ts';
 import { type LintContext, lintObjects } from './findings.ts';
 import type { LintFinding, LintResult } from './result.ts';
 import { upgradeRules } from './rules/upgrade.ts';
@@ -42,8 +39,8 @@ export interface FirstRelease {
   readonly plan: Plan;
   readonly source: Source;
   readonly where: Where;
-  /** The command that runs it with further flags. */
-  commandWith(flags: string): string;
+  /** The command that runs it with further flags, without the secrets of either release. */
+  commandWith(flags: string, next: readonly KubeObject[]): string;
   readonly result: LintResult;
 }
 
@@ -60,7 +57,7 @@ export async function withNextRelease(
   const { plan, source, result } = first;
   const next = await readNext(first, signal);
   if (next === null) return result;
-  const compared = lintObjects(next.objects, {
+  const compared = await lintWithChartValues(next.objects, {
     previous: source.objects,
     selector: plan.setup.selector,
     locate: locatorOf(next.plan),
@@ -68,7 +65,7 @@ export async function withNextRelease(
   const names = compared.servers.map(({ workload }) => workload);
   const gone = result.servers.find(({ workload }) => !names.includes(workload));
   const known = new Set([...result.findings, ...result.suppressed].map(defectOf));
-  const confirm = upgradeCommand(first, next.objects);
+  const confirm = first.commandWith(rolloutFlags(plan), next.objects);
   const added = (findings: readonly LintFinding[]) =>
     findings
       .filter((one) => isComparison(one) || (one.severity === 'error' && !known.has(defectOf(one))))
@@ -113,25 +110,11 @@ async function readNext(
   }
 }
 
-/** The run that rolls out the next release. */
-function upgradeCommand(
-  { plan, source, commandWith }: FirstRelease,
-  next: readonly KubeObject[],
-): string {
-  const { faults } = hideChartSecrets(plan, redactor(secretsOf([...source.objects, ...next], [])));
-  const texts = {
-    toManifests: faults.toManifests?.split('\n'),
-    toChart: faults.toChart,
-    toChartVersion: faults.toChartVersion,
-    toValues: faults.toValues,
-    toSet: faults.toSet,
-    toImages: faults.toImages?.map(({ from, to }) => `${from}=${to}`),
-  };
-  const words = [...targetFieldIds, 'toImages' as const].flatMap((id) =>
-    [texts[id] ?? []].flat().flatMap((text) => [`--${planField(id).flag}`, text]),
-  );
-  const fault = hasUpgrade(plan) ? upgradeFault : imageFault;
-  return commandWith(['--fault', fault, ...words].map(shellWord).join(' '));
+/** The flags of the run that rolls out the next release. `commandWith` adds those of an upgrade. */
+function rolloutFlags(plan: Plan): string {
+  if (hasUpgrade(plan)) return `--fault ${upgradeFault}`;
+  const pairs = (plan.faults.toImages ?? []).map(({ from, to }) => shellWord(`${from}=${to}`));
+  return [`--fault ${imageFault}`, ...pairs].join(' --to-image ');
 }
 
 /** What the comparison finds in a prepared set-up, for `plan`; one line each. */

@@ -52,15 +52,23 @@ test('after the fix, a server that starts with appendonly has its keys; without 
 test('the fix for a scale-in moves every key off the master that goes', async () => {
   const clustered = () => start('--cluster-enabled', 'yes');
   const [leaving, ...staying] = [await clustered(), await clustered(), await clustered()];
-  const addresses = [leaving, ...staying].map(({ address }) => address).join(' ');
-  await sh(`redis-cli --cluster create ${addresses} --cluster-yes`);
+  // Few slots, because each one takes several round trips to move.
+  const ranges = ['0 15', '16 8199', '8200 16383'];
+  for (const [index, server] of [leaving, ...staying].entries()) {
+    await sh(`redis-cli -p ${server.port} cluster addslotsrange ${ranges[index]}`);
+    await server.call('CLUSTER', 'SET-CONFIG-EPOCH', String(index + 1));
+  }
+  for (const { port, busPort } of staying) {
+    await leaving.call('CLUSTER', 'MEET', '127.0.0.1', String(port), String(busPort));
+  }
   for (const server of [leaving, ...staying]) {
     await expect
       .poll(() => server.call('CLUSTER', 'INFO'), { timeout: 60_000 })
       .toContain('cluster_state:ok');
   }
-  await sh(`seq 60 | sed 's/.*/set key& 1/' | redis-cli -c -p ${leaving.port}`);
-  expect(await leaving.call('DBSIZE')).toBeGreaterThan(0);
+  // The tag 06S is in slot 0.
+  await sh(`seq 60 | sed 's/.*/set {06S}& 1/' | redis-cli -c -p ${leaving.port}`);
+  expect(await leaving.call('DBSIZE')).toBe(60);
   const conf = ['cluster-enabled yes', `port ${leaving.port}`];
   await paste('scale-in-drops-slots', { conf, replicas: 3 }, { conf, replicas: 2 });
   const counts = await Promise.all(staying.map((server) => server.call('DBSIZE')));

@@ -1,7 +1,14 @@
-import { describe, expect, test } from 'vitest';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { parseArguments } from '../../../src/cli/arguments.ts';
+import { planCommand } from '../../../src/cli/plan-command.ts';
 import { lintObjects } from '../../../src/lint/findings.ts';
+import { lint } from '../../../src/lint/lint.ts';
 import { upgradeRules } from '../../../src/lint/rules/upgrade.ts';
-import { mounts, objectsWith, type Parts } from './build.ts';
+import { planFrom } from '../../../src/run/setup/plan-from.ts';
+import { type FakeRunner, openRunner } from '../action/runner.ts';
+import { manifestText, mounts, objectsWith, type Parts } from './build.ts';
 
 /** Goal: lint and plan name what breaks between two releases that are each sound. */
 
@@ -100,4 +107,100 @@ test('an older server is an error only where it surely finds the newer files', (
   const severity = (parts: Parts) =>
     found(images('redis:7.4', 'redis:7.0', parts), 'older-server-on-newer-data')[0]?.severity;
   expect([severity({}), severity(hidden)]).toEqual(['error', 'warning']);
+});
+
+describe('the commands', () => {
+  const { signal } = new AbortController();
+  let runner: FakeRunner;
+  beforeEach(() => {
+    runner = openRunner();
+  });
+  afterEach(() => runner[Symbol.dispose]());
+
+  const service = {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name: 'redis' },
+    spec: { selector: { app: 'redis' }, ports: [{ port: 6379 }] },
+  };
+
+  function files(change: Change): readonly string[] {
+    return change.map((parts, index) => {
+      const path = join(runner.dir, `release-${index}.yaml`);
+      writeFileSync(path, manifestText({ ...parts, others: [service] }));
+      return path;
+    });
+  }
+
+  function linted(...args: string[]) {
+    const invocation = parseArguments(['lint', ...args]);
+    if (invocation.command !== 'lint') throw new Error('not lint');
+    return lint(invocation.planPath, invocation.flags, signal);
+  }
+
+  async function plannedFaults(command = '') {
+    const invocation = parseArguments(command.split(' ').slice(1));
+    if (invocation.command !== 'run') throw new Error('not a run');
+    return (await planFrom(invocation.planPath, invocation.flags, 'auto')).faults;
+  }
+
+  test('lint places the finding in the next release, and confirms it with the upgrade', async () => {
+    const [from = '', to = ''] = files(aof({}));
+    const { findings } = await linted('--manifests', from, '--to-manifests', to);
+    expect(findings).toMatchObject([
+      { id: 'appendonly-switched-on', fix: { place: { file: to } } },
+    ]);
+    expect(await plannedFaults(findings[0]?.confirm)).toMatchObject({ toManifests: to });
+  });
+
+  test('lint compares the releases of a plan file', async () => {
+    const [from, to] = files(aof({}));
+    const plan = join(runner.dir, 'plan.yaml');
+    writeFileSync(
+      plan,
+      `setup: {manifests: ${from}}\nfaults: {name: upgrade, toManifests: ${to}}\n`,
+    );
+    const { findings } = await linted(plan);
+    expect(findings.map(({ id }) => id)).toEqual(['appendonly-switched-on']);
+    expect(await plannedFaults(findings[0]?.confirm)).toMatchObject({ toManifests: to });
+  });
+
+  test('lint compares images', async () => {
+    const [from = ''] = files([{}, {}]);
+    const { findings } = await linted('--manifests', from, '--to-image', 'redis:8.0=redis:7.2');
+    expect(findings.map(({ id }) => id)).toEqual(['older-server-on-newer-data']);
+    expect((await plannedFaults(findings[0]?.confirm)).toImages).toHaveLength(1);
+  });
+
+  test('lint names an error of the next release, and one of both releases once', async () => {
+    const comment = 'hz 20 # fast';
+    const [from = '', to = ''] = files([{ conf: [comment] }, { conf: [comment, 'maxclient 9'] }]);
+    const { findings } = await linted('--manifests', from, '--to-manifests', to);
+    expect(findings.map(({ id, fix }) => [id, fix.place.file])).toEqual([
+      ['comment-after-directive', from],
+      ['misspelt-directive', to],
+    ]);
+  });
+
+  test('lint refuses a next release that cannot be read', async () => {
+    const [from = ''] = files([{}, {}]);
+    await expect(linted('--manifests', from, '--to-manifests', `${from}.gone`)).rejects.toThrow(
+      /in the set-up to upgrade to/,
+    );
+  });
+
+  test.each([
+    { change: images('redis:7.4', 'redis:7.0'), count: 1 },
+    { change: images('redis:7.0', 'redis:7.4'), count: 0 },
+  ])('plan has $count warnings about the change of version', async ({ change, count }) => {
+    const [from = '', to = ''] = files(change);
+    const flags = ['--provider', 'kind', '--fault', 'upgrade', '--to-manifests', to];
+    const invocation = parseArguments(['plan', '--json', '--manifests', from, ...flags]);
+    if (invocation.command !== 'plan') throw new Error('not plan');
+    await planCommand(invocation, signal);
+    const { warnings } = JSON.parse(runner.log()) as { warnings: string[] };
+    expect(warnings.filter((one) => one.includes('older-server-on-newer-data'))).toHaveLength(
+      count,
+    );
+  });
 });
