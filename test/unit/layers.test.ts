@@ -223,6 +223,7 @@ test('no code parses a message: causes match on symptoms', () => {
   expect(readers.sort()).toEqual([
     'checker/causes/addresses.ts',
     'checker/causes/context.ts',
+    'checker/causes/server-log.ts',
     'checker/clients/client-symptoms.ts',
     'checker/data/one-owner.ts',
     'checker/data/stalled-read.ts',

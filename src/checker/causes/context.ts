@@ -1,3 +1,4 @@
+import type { CountedError, Diagnosis } from '../../model/diagnosis.ts';
 import type { Span } from '../../model/duration.ts';
 import type { BlockingWorkload } from '../../model/event/lifecycle.ts';
 import { masteredShards } from '../../model/fault.ts';
@@ -6,6 +7,7 @@ import type { Violation } from '../../model/violation.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
 import { hasTakenOver, isHandedOver } from '../availability/timeline.ts';
+import { diagnose } from '../diagnostics/diagnose.ts';
 import { type FixContext, fixContext } from '../fixes/fix.ts';
 import { type PromotedDifference, promotedDifferences } from '../profile/replica-differences.ts';
 import {
@@ -17,6 +19,7 @@ import {
   worldAt,
 } from '../run-index.ts';
 import { type Persistence, persistenceOf, restartedFromDisk } from './persistence.ts';
+import { failuresAfterRecovery, frequentErrors } from './server-errors.ts';
 import {
   type AppDisruption,
   appDisruption,
@@ -70,6 +73,10 @@ export interface CauseContext extends FixContext {
   /** The data after the fault comes from a server's files, and not from a replica that kept running. */
   readonly restartedFromDisk: boolean;
   readonly persistence: Persistence | null;
+  /** What Redis and Kubernetes said during the fault's span, or during the start. */
+  readonly diagnosis: Diagnosis;
+  /** The error replies that were frequent enough to explain the app's failed requests. */
+  readonly frequentErrors: readonly CountedError[];
   /** The fault rolled out a new set-up. */
   readonly isUpgrade: boolean;
   /** The pods that the new set-up no longer has. */
@@ -110,6 +117,8 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
   const rollout = ofKind(run.events, 'rollout').find(
     ({ faultId, refusal }) => faultId === fault?.id && refusal === null,
   );
+  const diagnosis = diagnose(run, fault);
+  const isOutage = finding.id === 'outage-within-budget';
   return {
     check: finding.id,
     fault,
@@ -143,6 +152,11 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     unfenced: snapshots.some(({ fencedAfterMs }) => fencedAfterMs === null),
     restartedFromDisk: account !== undefined && restartedFromDisk(account),
     persistence: account ? persistenceOf(run, account) : null,
+    diagnosis,
+    frequentErrors:
+      account && isOutage
+        ? frequentErrors(diagnosis.errors, failuresAfterRecovery(run, account))
+        : [],
     isUpgrade: rollout !== undefined,
     removedPods: rollout?.resize.removed ?? [],
     startsInOrder: ofKind(run.events, 'allowance').some(({ ordered }) => ordered),

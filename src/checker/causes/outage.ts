@@ -5,7 +5,9 @@ import { type Advice, atSentinelSetting, atSetting, inApp, inWorkload } from '..
 import { inAppCode } from '../fixes/shared-advice.ts';
 import * as snippets from '../fixes/snippets.ts';
 import { anySymptom, type Cause, hasFailed, symptomsOfKind } from './cause.ts';
+import type { CauseContext } from './context.ts';
 import { promotedReplicaCauses } from './promoted-replica.ts';
+import { serverErrorCauses } from './server-errors.ts';
 import { wasSignalled } from './terminations.ts';
 import { tooFewMasters } from './votes.ts';
 
@@ -25,6 +27,10 @@ function appRestarted(bySignal: boolean): Cause['matches'] {
 const discoverMaster =
   "Configure the app's client to discover the current master, and to refresh that after an error";
 
+const reconnectOnReadOnly = inAppCode(
+  'Connect through an address that leads only to the master, and reconnect on READONLY',
+);
+
 const spareReplica: Advice = {
   summary:
     'Keep min-replicas-to-write below the number of replicas (NOREPLICAS): add a replica, or lower it',
@@ -33,6 +39,15 @@ const spareReplica: Advice = {
 };
 
 const lowerTimeout = 'Lower the timeout after which a master counts as down, or raise the budget';
+
+/** Where the servers' own count of errors says what the app meets, only that remedy is left. */
+function byErrors({ frequentErrors }: CauseContext): Advice | null {
+  const names = frequentErrors.map(({ name }) => name);
+  if (names.includes('READONLY')) return reconnectOnReadOnly;
+  return names.includes('MOVED')
+    ? inAppCode('Let the client follow MOVED and refresh its slot map when it gets one')
+    : null;
+}
 
 /** Why the write outage exceeded its budget. */
 export const outageCauses = [
@@ -156,11 +171,10 @@ export const outageCauses = [
     explanation:
       "Redis recovered, but some of the app's connections lead to a replica, which rejects writes (READONLY)",
     matches: persistentErrors('replica'),
-    fix: inAppCode(
-      'Connect through an address that leads only to the master, and reconnect on READONLY',
-    ),
+    fix: reconnectOnReadOnly,
   },
   ...promotedReplicaCauses,
+  ...serverErrorCauses,
   {
     id: 'app-restarted',
     checks,
@@ -201,6 +215,7 @@ export const outageCauses = [
       'A replica took over and accepted writes, but the app served no request until the lost server was back',
     matches: anySymptom('outage-until-return'),
     fix: inAppCode(`${discoverMaster}; if it uses WAIT, the new master needs a replica too`),
+    narrow: byErrors,
   },
   {
     id: 'app-never-recovers',
@@ -208,8 +223,14 @@ export const outageCauses = [
     evidence: 'A master accepted writes again, and the app kept failing until the load ended',
     explanation: 'A master accepted writes again, but the app did not recover',
     matches: anySymptom('outage-after-return'),
-    fix: inAppCode(
-      `${discoverMaster}; it must also keep reconnecting, and reload its scripts on NOSCRIPT`,
-    ),
+    fix: inAppCode(`${discoverMaster}; it must also keep reconnecting`),
+    narrow: (context) =>
+      byErrors(context) ??
+      // A single server has no other master to discover.
+      (context.fault?.expectation.nodeCount === 1
+        ? inAppCode(
+            "Let the app's client keep reconnecting, and look the host name up again each time",
+          )
+        : null),
   },
 ] as const satisfies readonly Cause[];

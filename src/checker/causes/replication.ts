@@ -4,6 +4,8 @@ import { type Advice, atSetting, inScript, inWorkload } from '../fixes/advice.ts
 import { addReplica } from '../fixes/shared-advice.ts';
 import * as snippets from '../fixes/snippets.ts';
 import { anySymptom, type Cause, has, symptomsOfKind } from './cause.ts';
+import type { CauseContext } from './context.ts';
+import { syncRefusal } from './server-log.ts';
 
 const checks = ['replication-restored'] as const;
 
@@ -11,6 +13,15 @@ function replicasIn({ views }: WorldState) {
   return [...views.values()]
     .flatMap(({ server }) => server?.replication ?? [])
     .filter(({ role }) => role === 'slave');
+}
+
+function syncLines({ diagnosis }: CauseContext): readonly string[] {
+  return diagnosis.syncs.flatMap(({ lines }) => lines);
+}
+
+/** A replica logs a refused login at every attempt, so a log with other failures rules that out. */
+function hasReplicaLog({ diagnosis }: CauseContext): boolean {
+  return diagnosis.syncs.some(({ role, lines }) => role === 'replica' && lines.length > 0);
 }
 
 const unreplicated = ['lonely-slots', 'lonely-master', 'no-replicas'] as const;
@@ -122,11 +133,16 @@ export const replicationCauses = [
     checks: [...checks, 'topology-formed'],
     evidence: "A replica's link to its master stays down",
     explanation: 'A replica cannot sync from its master, so it cannot replace it',
-    matches: (symptoms, { world, hasPassword }) =>
-      (has(symptoms, 'link-down') ||
+    matches: (symptoms, context) => {
+      const isDown =
+        has(symptoms, 'link-down') ||
         (has(symptoms, ...unreplicated) &&
-          replicasIn(world).some(({ masterLink }) => masterLink === 'down'))) &&
-      (!hasPassword || 'The servers require a password'),
+          replicasIn(context.world).some(({ masterLink }) => masterLink === 'down'));
+      if (!isDown) return false;
+      const reason = syncRefusal(syncLines(context));
+      if (reason) return `It ${reason.text}`;
+      return !context.hasPassword || hasReplicaLog(context) || 'The servers require a password';
+    },
     fix: {
       summary: "Correct what the replica's log names as the reason why the sync fails",
       snippet: shell('# in the report folder', "grep -riE 'master|sync' logs"),
@@ -138,6 +154,9 @@ export const replicationCauses = [
         at: ['requirepass-without-masterauth', ...inWorkload],
       },
     },
+    narrow: (context, { summary, snippet, at }) =>
+      syncRefusal(syncLines(context))?.advice ??
+      (hasReplicaLog(context) ? { summary, snippet, at } : null),
   },
   {
     id: 'no-replicas',

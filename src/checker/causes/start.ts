@@ -1,33 +1,16 @@
 import { formatMs } from '../../model/duration.ts';
 import type { WritesRefusedEvent } from '../../model/event/counter.ts';
 import { redisConf, shell } from '../../model/fix.ts';
-import type { StartSymptom } from '../../model/symptom.ts';
-import { livePods } from '../../topology/state.ts';
 import { atSetting, inConfig, inWorkload } from '../fixes/advice.ts';
 import { patientProbes } from '../fixes/shared-advice.ts';
 import * as snippets from '../fixes/snippets.ts';
-import { crashed } from '../structure/pod-trouble.ts';
-import { crashSymptom } from '../structure/start-symptoms.ts';
 import { anySymptom, type Cause, has, relatedSymptoms, symptomsOfKind } from './cause.ts';
+import { crashCauses } from './crashes.ts';
 
 const checks = ['topology-formed'] as const;
 
 function writesRefused(error: WritesRefusedEvent['error']): Cause['matches'] {
   return (symptoms) => symptomsOfKind(symptoms, 'writes-refused')[0]?.error === error;
-}
-
-/** Matches a container that keeps exiting in this way, at the start or since the fault. */
-function crashLoop(how: Extract<StartSymptom, { kind: 'crash-loop' }>['how']): Cause['matches'] {
-  return (symptoms, { violations, world }) => {
-    const unready = symptomsOfKind(violations, 'pod-not-ready').map(({ pod }) => pod);
-    const sinceFault = livePods(world)
-      .filter(({ name }) => unready.includes(name))
-      .flatMap((pod) => crashed(pod) ?? [])
-      .map(crashSymptom);
-    return symptomsOfKind([...symptoms, ...sinceFault], 'crash-loop').some(
-      (crash) => crash.how === how,
-    );
-  };
 }
 
 /** Servers that do not start, do not keep running, or reject every write. */
@@ -149,59 +132,7 @@ export const startCauses = [
       at: ['server-liveness-probe', ...inWorkload],
     },
   },
-  {
-    id: 'container-exits-cleanly',
-    checks: [...checks, 'topology-converged'],
-    evidence: 'A container is in a restart loop with exit code 0',
-    explanation: 'A container keeps exiting without an error',
-    matches: crashLoop('ended'),
-    fix: {
-      summary:
-        "Check the pod's events for a failing liveness probe or postStart hook, and make sure that the start script ends with exec of the server",
-      snippet: shell('exec redis-server /conf/redis.conf --daemonize no'),
-      at: inWorkload,
-    },
-  },
-  {
-    id: 'container-oom-killed',
-    checks: [...checks, 'topology-converged'],
-    evidence: 'A container is in a restart loop with the reason OOMKilled',
-    explanation: 'A container needs more memory than its limit, so the kernel kills it',
-    matches: crashLoop('memory'),
-    fix: {
-      summary: 'Raise the memory limit, or set maxmemory well below it',
-      snippet: snippets.memoryForFork,
-      // It may be any container of the pod.
-      at: inWorkload,
-    },
-  },
-  {
-    id: 'container-killed',
-    checks: [...checks, 'topology-converged'],
-    evidence: 'A container is in a restart loop with exit code 137 or 143',
-    explanation:
-      'A container keeps being stopped by a signal (exit code 137 is SIGKILL, 143 is SIGTERM)',
-    matches: crashLoop('stopped'),
-    fix: {
-      summary:
-        "Check the pod's events for a failing liveness probe or postStart hook; both must allow for the time that the server needs to start",
-      snippet: snippets.patientStartup,
-      at: inWorkload,
-    },
-  },
-  {
-    id: 'container-crashes',
-    checks: [...checks, 'topology-converged'],
-    evidence: 'A container keeps exiting with an error, or cannot be created',
-    explanation: 'A container keeps failing to start',
-    matches: crashLoop('failed'),
-    fix: {
-      summary:
-        'Correct what its exit reason and log lines name; logs/ in the report folder has the whole log',
-      snippet: null,
-      at: inWorkload,
-    },
-  },
+  ...crashCauses,
   {
     id: 'operator-did-not-form',
     checks,

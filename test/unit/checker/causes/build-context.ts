@@ -1,10 +1,19 @@
 import { type CauseId, causes, withCause } from '../../../../src/checker/causes/catalogue.ts';
 import type { CauseContext } from '../../../../src/checker/causes/context.ts';
 import type { Advice } from '../../../../src/checker/fixes/advice.ts';
+import type { Diagnosis } from '../../../../src/model/diagnosis.ts';
 import type { CheckId, Finding } from '../../../../src/model/finding.ts';
 import type { Symptom } from '../../../../src/model/symptom.ts';
 import { emptyWorld } from '../../../../src/topology/state.ts';
 import { indexedFault } from '../small-index.ts';
+
+export const noDiagnosis: Diagnosis = {
+  exits: [],
+  blocked: [],
+  syncs: [],
+  errors: [],
+  addresses: [],
+};
 
 export function failed(id: CheckId, ...symptoms: readonly Symptom[]): Finding {
   return { id, verdict: 'fail', expected: '', observed: '', evidence: [], symptoms };
@@ -40,6 +49,8 @@ export function explained(finding: Finding, change: Partial<CauseContext> = {}):
     promotedDifferences: [],
     blocking: null,
     accepted: [],
+    diagnosis: noDiagnosis,
+    frequentErrors: [],
     hasJobs: false,
     restartedFromDisk: false,
     persistence: null,
