@@ -140,7 +140,8 @@ test('availability and structure import nothing about counters', () => {
   expect(wrong.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
 });
 
-const readsMaxmemory = /(keyspace|capacity|read-profile|replica-differences|data-loss)\.ts$/;
+const readsMaxmemory =
+  /(directive-snippets|server\/facts|keyspace|capacity|read-profile|replica-differences|data-loss)\.ts$/;
 
 test('what is true of one fault stays in its file: nobody else asks for its name', () => {
   const wrong = sources()

@@ -1,6 +1,6 @@
 import { redisConf } from '../../model/fix.ts';
 import { atSetting, inScript, inWorkload } from '../fixes/advice.ts';
-import { inRewrite, rewriteAddress } from '../fixes/shared-advice.ts';
+import { rewriteAddress } from '../fixes/shared-advice.ts';
 import * as snippets from '../fixes/snippets.ts';
 import { type Cause, firstSymptom, has, symptomsOfKind } from './cause.ts';
 
@@ -11,6 +11,12 @@ function ownAddress(pattern: RegExp): Cause['matches'] {
       pattern.test(own),
     );
 }
+
+const inRewrite = {
+  snippet: snippets.rewriteOwnAddress,
+  at: ['address-rewrite', ...inScript],
+  inVictim: true,
+} as const;
 
 /** Wrong addresses in a Redis Cluster. */
 export const addressCauses = [

@@ -18,8 +18,8 @@ import {
   type RunIndex,
   worldAt,
 } from '../run-index.ts';
+import { failuresAfterRecovery, frequentErrors } from './frequent-errors.ts';
 import { type Persistence, persistenceOf, restartedFromDisk } from './persistence.ts';
-import { failuresAfterRecovery, frequentErrors } from './server-errors.ts';
 import {
   type AppDisruption,
   appDisruption,
@@ -138,7 +138,6 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     ),
     detectionMs:
       stoppedUs === null || suspectedUs === null ? null : (suspectedUs - stoppedUs) / 1000,
-    outageBudgetMs: run.plan.assert.outageBudgetMs,
     wiped: wiped !== undefined,
     promoted: replaced.some(({ moments }) => hasTakenOver(moments)),
     overlapped: account ? hasOverlapped(run, account.fault, account.victims) : false,
@@ -161,6 +160,7 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     removedPods: rollout?.resize.removed ?? [],
     startsInOrder: ofKind(run.events, 'allowance').some(({ ordered }) => ordered),
     ...fixContext(run, fault, finding.id === 'topology-formed' ? 0 : undefined),
+    outageBudgetMs: run.plan.assert.outageBudgetMs,
     promotedDifferences: fault ? promotedDifferences(run, fault) : [],
     blocking:
       finding.id === 'topology-formed' && run.faults.length === 0

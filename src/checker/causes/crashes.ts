@@ -1,5 +1,4 @@
 import type { ContainerExit } from '../../model/diagnosis.ts';
-import { shell } from '../../model/fix.ts';
 import type { StartSymptom, Symptom } from '../../model/symptom.ts';
 import { liveServerPods } from '../../topology/state.ts';
 import { type Advice, inWorkload } from '../fixes/advice.ts';
@@ -106,8 +105,8 @@ export const crashCauses = [
     matches: crashLoop('ended'),
     fix: {
       summary:
-        'Look for a failing liveness probe or postStart hook, and make sure that the start script ends with exec of the server',
-      snippet: shell('exec redis-server /conf/redis.conf --daemonize no'),
+        'Look for a failing liveness probe or postStart hook, and make sure that the start script ends with exec of the server, with daemonize no',
+      snippet: snippets.execServer,
       at: inWorkload,
     },
     narrow: byEvents,

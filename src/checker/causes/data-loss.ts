@@ -215,14 +215,7 @@ export const dataLossCauses = [
       withSentinels: {
         summary:
           'Let a master that lost its data wait at its start until the Sentinels name another, or keep its data with appendonly on a volume that outlives the pod',
-        snippet: shell(
-          '# SELF is the name under which the Sentinels know this pod; FIRST that of pod 0',
-          'named() { redis-cli -h sentinel -p 26379 --raw sentinel get-master-addr-by-name mymaster | head -n 1; }',
-          '# the wait must outlast down-after-milliseconds and the election',
-          'for _ in $(seq 60); do master=$(named); [ "$master" = "$SELF" ] || break; sleep 1; done',
-          // biome-ignore lint/suspicious/noTemplateCurlyInString: the shell's own syntax
-          '[ "${master:=$FIRST}" = "$SELF" ] || set -- --replicaof "$master" 6379',
-        ),
+        snippet: snippets.askSentinelsAtStart,
         at: inScript,
         inVictim: true,
       },

@@ -59,7 +59,7 @@ export const membershipCauses = [
     fix: {
       summary:
         'Put cluster-config-file on the data volume, under a name that does not change with the pod',
-      snippet: redisConf('dir /data', 'cluster-config-file nodes.conf'),
+      snippet: snippets.keepNodesConf,
       at: ['ephemeral-nodes-conf', ...inWorkload],
       inVictim: true,
     },
@@ -73,7 +73,7 @@ export const membershipCauses = [
     fix: {
       summary:
         'Put cluster-config-file on a volume that outlives the pod, under a name that does not change with the pod, and do not delete it at the start',
-      snippet: snippets.dataClaim,
+      snippet: snippets.keepNodesConf,
       at: ['ephemeral-nodes-conf', 'ephemeral-data-volume', ...inWorkload],
       inVictim: true,
     },

@@ -1,6 +1,6 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
-import { redisConf, sentinelConf, shell } from '../../model/fix.ts';
+import { redisConf } from '../../model/fix.ts';
 import { type Advice, atSentinelSetting, atSetting, inApp, inWorkload } from '../fixes/advice.ts';
 import { inAppCode } from '../fixes/shared-advice.ts';
 import * as snippets from '../fixes/snippets.ts';
@@ -124,11 +124,8 @@ export const outageCauses = [
     matches: anySymptom('outage-before-exit'),
     fix: {
       summary:
-        'Let the preStop hook request a failover instead of only waiting, as in the shipped cluster-handover.yaml and sentinel-handover.yaml, or remove it',
-      snippet: shell(
-        '# compares a stop with the hook and one without',
-        'redis-k8s-chaos run --manifests redis.yaml --beside process-kill',
-      ),
+        'Let the preStop hook request a failover instead of only waiting, as in the shipped cluster-handover.yaml and sentinel-handover.yaml, or remove it; --beside process-kill compares a stop with the hook and one without',
+      snippet: null,
       at: ['server-pre-stop-hook', ...inWorkload],
       inVictim: true,
     },
@@ -145,11 +142,11 @@ export const outageCauses = [
       `Detection took ${formatMs(detectionMs)} (${fault?.expectation.sentinels ? 'down-after-milliseconds' : 'cluster-node-timeout'})`,
     fix: {
       summary: lowerTimeout,
-      snippet: redisConf('cluster-node-timeout 5000'),
+      snippet: snippets.lowerNodeTimeout,
       at: atSetting('cluster-node-timeout'),
       withSentinels: {
         summary: lowerTimeout,
-        snippet: sentinelConf('sentinel down-after-milliseconds mymaster 5000'),
+        snippet: snippets.lowerDownAfter,
         at: atSentinelSetting('down-after-milliseconds'),
       },
     },

@@ -34,7 +34,7 @@ export const sentinelCauses = [
     matches: anySymptom('knows-no-master'),
     fix: {
       summary: 'Use the same name in every sentinel monitor',
-      snippet: snippets.quorumOfTwo,
+      snippet: null,
       at: atSentinelSetting('monitor'),
     },
   },

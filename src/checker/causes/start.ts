@@ -144,7 +144,7 @@ export const startCauses = [
     },
     fix: {
       summary: "If forming the cluster is not the operator's job, --form tool does it",
-      snippet: shell('redis-k8s-chaos run plan.yaml --form tool'),
+      snippet: null,
       at: inWorkload,
     },
   },

@@ -3,8 +3,6 @@ import { causes } from '../causes/catalogue.ts';
 import { warningCatalogue } from '../warnings/catalogue.ts';
 import { type Advice, type Variant, variants } from './advice.ts';
 
-export type { CauseId } from '../causes/catalogue.ts';
-
 /** The advice of every cause and warning, with its variants. */
 export const everyAdvice: readonly Advice[] = [...causes, ...Object.values(warningCatalogue)]
   .map(({ fix }) => fix)

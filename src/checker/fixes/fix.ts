@@ -1,4 +1,4 @@
-import type { AnchoredPlace } from '../../model/event/places.ts';
+import type { AnchoredPlace, PlacesEvent } from '../../model/event/places.ts';
 import type { Fix, Place } from '../../model/fix.ts';
 import { workloadOf } from '../../model/pod.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
@@ -7,9 +7,10 @@ import { podUidOf } from '../../topology/state.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { hasPassword } from '../structure/auth.ts';
 import type { Advice, Variant } from './advice.ts';
+import { type RecordedSetup, tailoredAdvice } from './tailor.ts';
 
 /** What a run adds to the catalogue's advice. */
-export interface FixContext {
+export interface FixContext extends RecordedSetup {
   readonly hasPassword: boolean;
   /** Null for plain replication, a single server, and a topology that is not known. */
   readonly topologyVariant: Exclude<Variant, 'withPassword' | 'withJobs'> | null;
@@ -27,6 +28,7 @@ export function fixContext(
   atUs = fault?.endUs ?? Infinity,
 ): FixContext {
   const topology = run.topologyName === 'unknown' ? null : run.topology;
+  const { places = [], servers = [] } = setupAt(run, atUs) ?? {};
   return {
     hasPassword: hasPassword(run),
     topologyVariant:
@@ -36,7 +38,9 @@ export function fixContext(
           ? 'withSentinels'
           : null,
     hasJobs: hasJobs(run.plan.load.workload),
-    places: placesAt(run, atUs),
+    places,
+    servers,
+    outageBudgetMs: run.plan.assert.outageBudgetMs,
     victimWorkloads: (fault?.targets ?? []).flatMap(({ uid }) => {
       const pod = fault?.before.pods.get(podUidOf(uid))?.pod;
       return pod ? workloadOf(pod) : [];
@@ -44,15 +48,12 @@ export function fixContext(
   };
 }
 
-function placesAt({ events }: RunIndex, atUs: number): readonly AnchoredPlace[] {
+function setupAt({ events }: RunIndex, atUs: number): PlacesEvent | undefined {
   const isUpgraded = ofKind(events, 'rollout').some(
     (rollout) => rollout.refusal === null && rollout.atUs <= atUs,
   );
   // Old versions recorded only the first set-up, whose lines would be the wrong ones to change.
-  return (
-    ofKind(events, 'places').findLast(({ upgraded = false }) => upgraded === isUpgraded)?.places ??
-    []
-  );
+  return ofKind(events, 'places').findLast(({ upgraded = false }) => upgraded === isUpgraded);
 }
 
 /** The variant of the advice that fits the set-up, with its place. */
@@ -63,9 +64,8 @@ export function fixOf(general: Advice, context: FixContext): Fix {
     (hasJobs && general.withJobs) ||
     (topologyVariant && general[topologyVariant]) ||
     general;
-  const { summary, snippet } = advice;
   const place = placeOf(advice, context);
-  return { summary, ...(snippet && { snippet }), ...(place && { place }) };
+  return { ...tailoredAdvice(advice, context), ...(place && { place }) };
 }
 
 /** The first anchor that the set-up has in exactly one place: of several, any might be wrong. */

@@ -11,16 +11,11 @@ import {
 } from './advice.ts';
 import * as snippets from './snippets.ts';
 
-export const inRewrite = {
-  snippet: snippets.rewriteOwnAddress,
+export const rewriteAddress: Advice = {
+  summary: "Pass the pod's address as cluster-announce-ip at each start",
+  snippet: snippets.announcePodIp,
   at: ['address-rewrite', ...inScript],
   inVictim: true,
-} as const;
-
-export const rewriteAddress: Advice = {
-  summary:
-    "At each start, write the pod's address into its own line of nodes.conf, or pass it as cluster-announce-ip",
-  ...inRewrite,
 };
 
 export const addReplica: Advice = {

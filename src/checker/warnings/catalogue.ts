@@ -165,7 +165,7 @@ const entries = {
     fix: {
       summary:
         'Label the new master as soon as the Sentinels name it, and let its readiness probe pass while the old one is down',
-      snippet: snippets.selectMaster,
+      snippet: null,
       // The Service may be right, and whatever sets the label late.
       at: inWorkload,
     },

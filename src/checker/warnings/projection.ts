@@ -1,4 +1,4 @@
-import { redisConf, shell } from '../../model/fix.ts';
+import { redisConf } from '../../model/fix.ts';
 import { atSetting, inConfig, inWorkload } from '../fixes/advice.ts';
 import { patientProbes, raiseMaxmemory, raiseMemoryLimit } from '../fixes/shared-advice.ts';
 import * as snippets from '../fixes/snippets.ts';
@@ -20,8 +20,9 @@ export const projectionWarnings = {
     summary: 'the run had too little data for --project-to',
     detect: nothingProjected,
     fix: {
-      summary: 'Run with more data, so that loading, saving and syncing can be measured',
-      snippet: shell('redis-k8s-chaos run --manifests redis.yaml --data 256Mi --project-to 20Gi'),
+      summary:
+        'Run with more data, such as --data 256Mi, so that loading, saving and syncing can be measured',
+      snippet: null,
       at: [],
     },
   },

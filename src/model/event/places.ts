@@ -1,4 +1,5 @@
 import type { Place } from '../fix.ts';
+import type { ServerFacts } from '../server-facts.ts';
 
 /** A part of a set-up that a fix can be about. */
 export type Anchor =
@@ -44,4 +45,6 @@ export interface PlacesEvent {
   /** These are the places in the new set-up of an upgrade. */
   readonly upgraded?: true;
   readonly places: readonly AnchoredPlace[];
+  /** What snippets are written from. Old versions did not record it. */
+  readonly servers?: readonly ServerFacts[];
 }

@@ -36,7 +36,12 @@ export async function injectAndRecordUpgrade(
       rollOut ? { ...injection, rollout: { ...upgrade, rollOut } } : injection,
     );
     recorder.record({ ...event, notRestarted, refusal: null });
-    recorder.record({ kind: 'places', upgraded: true, places: upgrade.places });
+    recorder.record({
+      kind: 'places',
+      upgraded: true,
+      places: upgrade.places,
+      servers: upgrade.servers,
+    });
     if (restarted.length > 0) {
       progress.say(`restarting ${restarted.join(', ')}, whose pod template did not change`);
     }

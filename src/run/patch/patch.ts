@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, sep } from 'node:path';
-import type { CauseId } from '../../checker/fixes/catalogue.ts';
+import type { CauseId } from '../../checker/causes/catalogue.ts';
 import { placeOf } from '../../kube/place.ts';
 import type { Finding } from '../../model/finding.ts';
 import type { PatchReport } from '../../model/fix.ts';

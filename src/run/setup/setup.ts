@@ -4,6 +4,7 @@ import type { AnchoredPlace } from '../../model/event/places.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import type { SetupPlan, TopologyName } from '../../model/plan.ts';
 import type { StandIn } from '../../model/report.ts';
+import type { ServerFacts } from '../../model/server-facts.ts';
 import type { Access } from './harness/access.ts';
 import type { Credentials, OpenQuestions } from './harness/credentials.ts';
 import type { ServerChoice } from './servers/part.ts';
@@ -77,6 +78,7 @@ export interface Setup {
     Pick<Setup, 'password' | 'sentinelPassword'> & {
       /** Where its parts are in the user's files. */
       readonly places: readonly AnchoredPlace[];
+      readonly servers: readonly ServerFacts[];
       /** Our policies for the load that only the new set-up needs, and those that only the old one does. */
       readonly loadPolicies: {
         readonly added: readonly KubeObject[];

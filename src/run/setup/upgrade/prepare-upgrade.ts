@@ -10,6 +10,7 @@ import type { Credentials } from '../harness/credentials.ts';
 import { loadPolicies, ownPodsPolicies } from '../harness/network-policies.ts';
 import { withNextPassword } from '../harness/password.ts';
 import { placesOf } from '../places.ts';
+import { factsOfServers } from '../server-facts.ts';
 import type { Setup } from '../setup.ts';
 import { changesBetween, type ServerImage } from './image-changes.ts';
 import { nameOf, objectsAfter, rolloutBetween } from './rollout.ts';
@@ -132,6 +133,7 @@ export function withUpgrade(
       password,
       sentinelPassword,
       places: placesOf(next.setup),
+      servers: factsOfServers(next.setup),
       loadPolicies: {
         added: without(loadAfter, loadBefore),
         removed: without(loadBefore, loadAfter),

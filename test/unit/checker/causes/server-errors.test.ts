@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { frequentErrors } from '../../../../src/checker/causes/server-errors.ts';
+import { frequentErrors } from '../../../../src/checker/causes/frequent-errors.ts';
 import { explained, failed, noDiagnosis } from './build-context.ts';
 
 describe('an app that fails 2,000 requests after Redis is back', () => {

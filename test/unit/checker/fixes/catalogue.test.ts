@@ -2,12 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { everyAdvice } from '../../../../src/checker/fixes/catalogue.ts';
-import { parseArguments } from '../../../../src/cli/arguments.ts';
 import { parseManifests } from '../../../../src/kube/manifest-text.ts';
 import { validateManifests } from '../../../../src/kube/validate.ts';
 import { lintRules } from '../../../../src/lint/catalogue.ts';
 import type { Snippet } from '../../../../src/model/fix.ts';
-import { planFrom } from '../../../../src/run/setup/plan-from.ts';
 import { adviceOf } from '../causes/build-context.ts';
 
 function snippetsIn(...languages: readonly Snippet['language'][]): readonly string[] {
@@ -57,14 +55,9 @@ describe('every snippet parses', () => {
     expect(() => validate('# in the container\nlivenesProbe: {}')).toThrow('livenesProbe');
   });
 
-  test.each(snippetsIn('shell'))('as a POSIX shell script: %j', async (text) => {
+  test.each(snippetsIn('shell'))('as a POSIX shell script: %j', (text) => {
     const { status, stderr } = spawnSync('sh', ['-n'], { input: text, encoding: 'utf8' });
     expect(status, stderr).toBe(0);
-    for (const [, words = ''] of text.matchAll(/^redis-k8s-chaos (.*)/gm)) {
-      const invocation = parseArguments(words.split(' '));
-      if (invocation.command !== 'run') throw new Error(`${words} is no run`);
-      await expect(planFrom(null, invocation.flags, 'auto')).resolves.toHaveProperty('seed');
-    }
   });
 
   test.each(snippetsIn('redis.conf', 'sentinel.conf'))('as directives: %j', (text) => {
@@ -98,7 +91,9 @@ test('the snippet that waits for the first AOF rewrite shows only figures that r
   expect(stdout).toBe('aof_rewrite_in_progress:0\naof_rewrite_scheduled:0\n');
 });
 
-test('no fix reads the logs or events of a cluster that is gone after the run', () => {
+test('no fix reads from a cluster that is gone after the run, or runs files that the user lacks', () => {
   const texts = everyAdvice.map(({ summary, snippet }) => `${summary} ${snippet?.text}`);
-  expect(texts.filter((text) => /kubectl (logs|describe|get)|helm get/.test(text))).toEqual([]);
+  expect(
+    texts.filter((text) => /kubectl (logs|describe|get)|helm get|redis-k8s-chaos run/.test(text)),
+  ).toEqual([]);
 });
