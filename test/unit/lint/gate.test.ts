@@ -5,9 +5,15 @@ import { mainStep } from '../../../src/action/main-step.ts';
 import { parseArguments } from '../../../src/cli/arguments.ts';
 import { lintCommand } from '../../../src/cli/lint-command.ts';
 import { lintObjects } from '../../../src/lint/findings.ts';
+import {
+  type ConditionalSeverity,
+  whenPauseIsLong,
+  whenScriptStartsContainer,
+} from '../../../src/lint/severity.ts';
+import { subjectsOf } from '../../../src/lint/subject.ts';
 import { redactByPattern } from '../../../src/run/evidence/secret-patterns.ts';
 import { type FakeRunner, openRunner } from '../action/runner.ts';
-import { manifestText, objectsWith, type Parts } from './build.ts';
+import { manifestText, objectsWith, type Parts, shell } from './build.ts';
 
 /** Goal: a job can gate on lint's errors, and learns what lint did not check. */
 
@@ -96,6 +102,30 @@ test.each<[string, Parts, Parts]>([
   const severityIn = (parts: Parts) =>
     lintObjects(objectsWith(parts)).findings.find((one) => one.id === id)?.severity;
   expect([sure, unsure].map(severityIn)).toEqual(['error', 'warning']);
+});
+
+const withHook = (script: string): Parts => ({
+  sentinel: ['sentinel monitor main redis-0 6379 2'],
+  files: { 'stop.sh': '#!/bin/sh\r\nsleep 1\r\n' },
+  container: { lifecycle: { preStop: shell(script) } },
+});
+
+test.each<[string, ConditionalSeverity, Parts, Parts]>([
+  [
+    'CRLF in a start script, not in a hook',
+    whenScriptStartsContainer,
+    { script: ['exec redis-server\r'] },
+    withHook('/conf/stop.sh'),
+  ],
+  [
+    'a long pause, not one that ends early',
+    whenPauseIsLong,
+    withHook('redis-cli client pause 20000; sleep 20'),
+    withHook('redis-cli client pause 1000; sleep 20'),
+  ],
+])('an error is %s', (_, severity, sure, unsure) => {
+  const isError = (parts: Parts) => subjectsOf(objectsWith(parts)).some(severity.isError);
+  expect([sure, unsure].map(isError)).toEqual([true, false]);
 });
 
 describe('a chart', () => {
