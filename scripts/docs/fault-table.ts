@@ -12,6 +12,7 @@ const losses: Readonly<Record<Fault['losses'], string>> = {
   'cut-off': 'while isolated',
   silenced: 'last second, if not replicated, and while isolated',
   paused: 'until demoted',
+  commanded: 'cluster: none; Sentinel: until fenced or demoted',
 };
 
 /** One row per fault, from the traits that the run and the checker use. */

@@ -6,9 +6,9 @@ import type { CheckId, Finding } from '../model/finding.ts';
 /** Whether a check is asked for after this fault. */
 export function applies(check: CheckId, name: FaultName): boolean {
   const { class: of, takeover } = traitsOf(name);
-  return (
-    !checkTraits[check].suspendedBy.includes(of) && !(check === 'promotion' && takeover === 'none')
-  );
+  // A commanded promotion is the fault itself, so `fault-landed` judges it.
+  if (check === 'promotion' && (takeover === 'none' || takeover === 'commanded')) return false;
+  return !checkTraits[check].suspendedBy.includes(of);
 }
 
 /** Whether the plan claims that the set-up survives this fault. */

@@ -3,6 +3,7 @@ import type { Timing } from '../topology/topology.ts';
 import type { Fault, FaultTraits } from './fault.ts';
 import { blackhole } from './node/blackhole.ts';
 import { busPartition } from './node/bus-partition.ts';
+import { containerRestart } from './node/container-restart.ts';
 import { dns } from './node/dns.ts';
 import { loss } from './node/loss.ts';
 import { nodeDrain } from './node/node-drain.ts';
@@ -26,6 +27,7 @@ import { scale } from './pods/scale.ts';
 import { shardDelete } from './pods/shard-delete.ts';
 import { twoMasters } from './pods/two-masters.ts';
 import { upgrade } from './pods/upgrade.ts';
+import { failover } from './server/failover.ts';
 import { maxmemory } from './server/maxmemory.ts';
 import { reshard } from './server/reshard.ts';
 
@@ -42,6 +44,7 @@ const faults: readonly Fault[] = [
   imageUpgrade,
   upgrade,
   processKill,
+  containerRestart,
   processPause,
   stall,
   blackhole,
@@ -55,6 +58,7 @@ const faults: readonly Fault[] = [
   dns,
   maxmemory,
   reshard,
+  failover,
   scale,
   operatorAway,
   noop,
@@ -71,7 +75,8 @@ export const traitsOf: (name: FaultName) => FaultTraits = findFault;
 
 /**
  * When a replica is expected to take over, counted from the victim's exit. Null when none can,
- * because no master goes away or no replica or voting majority remains.
+ * because no master goes away or no replica or voting majority remains, and when no failure has to
+ * be detected first.
  */
 export function promotionAfter(
   name: FaultName,
@@ -80,7 +85,8 @@ export function promotionAfter(
 ): Prediction | null {
   const { class: faultClass, takeover } = traitsOf(name);
   const isMaster = targets.some(({ role }) => role === 'master');
-  return isMaster && faultClass === 'one-pod' && takeover !== 'none' ? promotion : null;
+  const isDetected = takeover !== 'none' && takeover !== 'commanded';
+  return isMaster && faultClass === 'one-pod' && isDetected ? promotion : null;
 }
 
 export const faultTable: readonly [FaultName, string][] = faults.map(({ name, summary }) => [

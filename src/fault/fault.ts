@@ -52,6 +52,9 @@ export interface Choice {
   recordDraw(draw: Draw): void;
 }
 
+/** The servers as they were last seen. */
+export type Servers = Pick<Choice, 'topology' | 'world'>;
+
 /** What a fault may use when it is injected. */
 export interface Injection {
   readonly provider: Provider;
@@ -63,6 +66,9 @@ export interface Injection {
   nodeOf(target: FaultTarget): string;
   /** The name of the container that runs the target's Redis server. */
   containerOf(target: FaultTarget): string;
+  /** The names of all running containers of the target's pod. */
+  runningContainersOf(target: FaultTarget): readonly string[];
+  servers(): Servers;
   /** The port of the target's Redis server. */
   portOf(target: FaultTarget): number;
   /** A key of the target's shard that nothing uses. */
@@ -70,7 +76,7 @@ export interface Injection {
   /** A key of the target's shard that the load writes to, where there is one, and its slot. */
   busyKeyOf(target: FaultTarget): { readonly key: string; readonly slot: number };
   /**
-   * Sends one command to the target's Redis server, with the set-up's password.
+   * Sends one command to the target's Redis server or Sentinel, with the set-up's password.
    * @throws InfrastructureError when the server refuses, with its error text, or does not answer
    */
   ask(target: FaultTarget, argv: readonly string[], timeoutMs?: number): Promise<unknown>;
@@ -142,7 +148,14 @@ export interface FaultTraits {
    */
   readonly ends: 'exit' | 'power' | 'never';
   /** Which acknowledged writes of a master may be lost; see checker/data/loss-window.ts. */
-  readonly losses: 'none' | 'sudden-death' | 'power' | 'cut-off' | 'silenced' | 'paused';
+  readonly losses:
+    | 'none'
+    | 'sudden-death'
+    | 'power'
+    | 'cut-off'
+    | 'silenced'
+    | 'paused'
+    | 'commanded';
   /** Checks that this fault fails by design, even for a set-up that claims to survive its class. */
   readonly byDesign?: readonly CheckId[];
   /** The victim's volume is deleted too. */
@@ -154,9 +167,9 @@ export interface FaultTraits {
   /**
    * Whether a replica must take over while the fault lasts. Left out: yes, when a master is held.
    * `free`: the hold does not keep the victims down, so a takeover may happen or not. `none`: the
-   * victims stay masters.
+   * victims stay masters. `commanded`: the fault is the takeover, so nothing has to be detected.
    */
-  readonly takeover?: 'free' | 'none';
+  readonly takeover?: 'free' | 'none' | 'commanded';
   /**
    * Nobody hears from anything in the victim's pod, although it runs. Its release wakes connections
    * that a lost machine would never answer, so the hold outlasts the outage budget.
@@ -185,6 +198,8 @@ export interface Fault extends FaultTraits {
    * What proves that the fault hit:
    * - `uid-gone`: the pod's UID is gone. When held, its containers ended and no successor came.
    * - `new-run-id`: the server of the same pod has another run_id.
+   * - `all-restarted`: that, and every other container of the pod has ended too.
+   * - `new-master`: another server is master of its shard.
    * - `power-loss`: the server is unreachable. When not held, it has another run_id once it is
    * back.
    * - `stopped`: its node shows its process in state T.
@@ -195,6 +210,8 @@ export interface Fault extends FaultTraits {
   readonly shownBy:
     | 'uid-gone'
     | 'new-run-id'
+    | 'all-restarted'
+    | 'new-master'
     | 'power-loss'
     | 'stopped'
     | 'cut-off'
@@ -217,9 +234,10 @@ export interface Fault extends FaultTraits {
   /** It takes down a whole node, so there must be several. */
   readonly takesNode?: true;
   /**
-   * What the set-up must have for this fault: Redis Cluster, or a proxy in front of the servers.
+   * What the set-up must have for this fault: Redis Cluster, a proxy in front of the servers, or
+   * a replica that can be promoted.
    */
-  readonly only?: 'cluster' | 'proxy';
+  readonly only?: 'cluster' | 'proxy' | 'failover-capable';
   /**
    * Why the workloads or the plan do not suit this fault, as the rest of a sentence that starts
    * with its name; null when they do.

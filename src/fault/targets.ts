@@ -3,7 +3,7 @@ import { type FaultName, type FaultTarget, masteredShard } from '../model/fault.
 import { type AimedRole, roleOf, type TargetSpec, targetText } from '../model/target.ts';
 import { coversSlot } from '../redis/slot.ts';
 import { drawTarget } from './draw.ts';
-import type { Choice } from './fault.ts';
+import type { Choice, Servers } from './fault.ts';
 import { sentinelTargets } from './sentinel-targets.ts';
 
 /**
@@ -16,7 +16,7 @@ export function everyServer(choice: Choice, fault: FaultName): readonly FaultTar
 }
 
 /** Every data server that answers, by pod name. */
-export function allTargets({ topology, world }: Choice): readonly FaultTarget[] {
+export function allTargets({ topology, world }: Servers): readonly FaultTarget[] {
   return topology.targets(world);
 }
 
@@ -29,7 +29,7 @@ export function masterTargets({ topology, world }: Choice): readonly FaultTarget
 }
 
 /** The replicas that say that they follow this master, by pod name. */
-export function replicasOf(choice: Choice, master: FaultTarget): readonly FaultTarget[] {
+export function replicasOf(choice: Servers, master: FaultTarget): readonly FaultTarget[] {
   const shard = masteredShard(master);
   return shard === null
     ? []

@@ -173,6 +173,9 @@ function outcomesText(faults: readonly FaultRecord[]): string {
 function outcomeText(fault: FaultRecord): string {
   if (endedByHandover(fault)) return `a planned handover${untested}`;
   const { mode, target, timeline } = fault;
+  if (mode === 'promoted' && traitsOf(fault.name).takeover === 'commanded') {
+    return `a replica took over on command${untested}`;
+  }
   const zeroMs = silentFromMs(timeline);
   if (mode === 'promoted' && timeline.promotedMs !== null && zeroMs !== null) {
     const afterMs = timeline.promotedMs - zeroMs;

@@ -37,16 +37,20 @@ export function detailLines(statistics: FailoverStatistics): readonly string[] {
   return [...stages.map(stageLine), ...bounds];
 }
 
+function failoversText(count: number): string {
+  return count === 1 ? '1 failover' : `${count} failovers`;
+}
+
 /** How many failovers failed or lost a write, and how long their outages were. */
 export function failoverLines(statistics: FailoverStatistics): readonly string[] {
   const { confidence, failovers } = statistics;
   const outageMs = statistics.survivingGapMs ?? statistics.outageMs;
   const counts = rates(statistics).map(([what, rate]) => {
     const { count, of } = rate;
-    if (of === 0) return `inconclusive whether any of ${plural(failovers, 'failover')} ${what}`;
+    if (of === 0) return `inconclusive whether any of ${failoversText(failovers)} ${what}`;
     const inconclusive = of < failovers ? ` (${failovers - of} more inconclusive)` : '';
     const bound = of < minTrialsForBound ? '' : `; the true rate is ${boundText(rate, confidence)}`;
-    return `${count} of ${plural(of, 'failover')} ${what}${inconclusive}${bound}`;
+    return `${count} of ${failoversText(of)} ${what}${inconclusive}${bound}`;
   });
   if (outageMs.max === null) return counts;
   return [

@@ -6,7 +6,7 @@ import { type Moments, promotionOf } from '../availability/timeline.ts';
 import { clockSteps } from '../guards/clock-steps.ts';
 import { stalledDuring, stalledMs, stallText } from '../guards/host-stalls.ts';
 import type { History, OpIndex } from '../history.ts';
-import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { fencedAfterMs } from './fence.ts';
 import { type Replicated, replicatedAt } from './replicated.ts';
 
@@ -57,6 +57,8 @@ const neverCopied = (): Replicated => ({ copied: 'no' });
  * (`appendfsync everysec`, redis.conf), even if a replica had copied it.
  * - A master that goes silent for everybody has both windows: a sudden death's before the cut, and
  * a partition's after it, for requests that reach it once it is heard again.
+ * - A commanded failover loses nothing in a cluster, whose master pauses its clients first. A
+ * Sentinel takes the replicas away one by one, which cuts the old master off as a partition does.
  */
 export function lossWindow(
   run: RunIndex,
@@ -117,6 +119,16 @@ export function lossWindow(
         return window(fromUs, demotion(), `${before}, or ${untilDemoted}`, copied);
       const text = `${before}, or in the ${formatMs(lengthMs)} after it`;
       return stretched(run, window(fromUs, injectedUs + lengthMs * 1000, text, copied));
+    }
+    case 'commanded': {
+      if (target.nodeId !== null) return null;
+      const lengthMs = aloneMs(run, fault, target);
+      const leftUs = replicasLeftUs(run, fault, target);
+      if (lengthMs === null || leftUs === null) {
+        return window(fault.beginUs, demotion(), untilDemoted);
+      }
+      const text = `by the old master, until ${formatMs(lengthMs)} after its replicas left it`;
+      return stretched(run, window(fault.beginUs, leftUs + lengthMs * 1000, text));
     }
     case 'paused':
       return window(fault.beginUs, demotion(), untilDemoted);
@@ -225,6 +237,17 @@ export function clockErrorUs(run: Pick<RunIndex, 'events' | 'faults'>): number |
     ...clockSteps(run).filter(({ toUs }) => toUs > sinceUs),
   ].map(({ errorUs }) => errorUs);
   return errors.reduce((worst, us) => Math.max(worst, us), 0);
+}
+
+/** When a master first said that it has no replica; null when it was not seen to. */
+function replicasLeftUs(run: RunIndex, fault: IndexedFault, { uid }: FaultTarget): number | null {
+  const alone = during(ofKind(run.events, 'view'), fault).find(
+    ({ view }) =>
+      view.uid === uid &&
+      view.server?.replication.role === 'master' &&
+      view.server.replication.connectedReplicas.length === 0,
+  );
+  return alone?.atUs ?? null;
 }
 
 function demotedUs(run: RunIndex, fault: IndexedFault, target: FaultTarget): number | null {

@@ -108,6 +108,11 @@ function refuseWrongTopology({ setup }: Plan, name: FaultName): void {
       `fault ${name} needs a Redis Cluster, and --topology ${topology} is not one`,
     );
   }
+  if (only === 'failover-capable' && isShipped(setup) && topology === 'standalone') {
+    throw new UsageError(
+      `fault ${name} needs a Redis Cluster or Sentinels, and --topology ${topology} has neither`,
+    );
+  }
   if (only === 'proxy' && isShipped(setup) && topology !== 'sentinel-proxy') {
     throw new UsageError(
       `fault ${name} needs a proxy in front of the servers; the shipped one is --topology sentinel-proxy`,

@@ -8,6 +8,7 @@ import { operatorsIn } from '../find/operators.ts';
 import type { RunKeys } from '../load/keys.ts';
 import { workloadsOf } from '../setup/servers/wanted-pods.ts';
 import { type RedisServer, redisServers, sentinelServers, serverIn } from '../watch/world.ts';
+import { runningContainers } from './container-restarts.ts';
 import type { AimedFault } from './injected.ts';
 import { currentPassword } from './upgrade.ts';
 import { workloadsBeforeFault } from './workloads-before.ts';
@@ -35,6 +36,8 @@ export function injectionOf(
       target.role === 'sentinel' && target.container !== undefined
         ? target.container
         : serverOfTarget(context, target).container,
+    runningContainersOf: ({ uid }) => runningContainers(context.recorder.world.pods.get(uid)?.pod),
+    servers: () => ({ topology, world: context.recorder.world }),
     portOf: (target) => serverOfTarget(context, target).port,
     peersOf: (target) => peersOf(context, target),
     observerPod: () => observerPodOf(context),
@@ -57,8 +60,12 @@ export function injectionOf(
     migrateAuth:
       password === null ? [] : user === null ? ['AUTH', password] : ['AUTH2', user, password],
     async ask(target, argv, timeoutMs) {
-      const { address } = serverOfTarget(context, target);
-      const options = timeoutMs === undefined ? {} : { timeoutMs };
+      const isSentinel = target.role === 'sentinel';
+      const { address } = (isSentinel ? sentinelOfTarget : serverOfTarget)(context, target);
+      const options = {
+        ...(timeoutMs === undefined ? {} : { timeoutMs }),
+        ...(isSentinel ? { kind: 'sentinel' as const } : {}),
+      };
       const answer = await observer.ask(address, argv, options);
       if (answer.ok) return answer.reply;
       const reason = `${answer.error.class}: ${answer.error.message}`;
@@ -95,6 +102,12 @@ function serverOfTarget(context: TopologyContext, target: FaultTarget): RedisSer
   const server = serverIn(context, target);
   if (server) return server;
   throw new InfrastructureError(`pod ${target.pod} has no container that runs a Redis server`);
+}
+
+function sentinelOfTarget(context: TopologyContext, target: FaultTarget): RedisServer {
+  const sentinel = sentinelServers(context).find(({ uid }) => uid === target.server);
+  if (sentinel) return sentinel;
+  throw new InfrastructureError(`pod ${target.pod} has no container that runs a Sentinel`);
 }
 
 function peersOf(context: TopologyContext, target: FaultTarget): readonly Peer[] {

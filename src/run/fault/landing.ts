@@ -6,6 +6,7 @@ import { witnessTimeoutMs } from '../../provider/disturbance.ts';
 import type { TopologyContext } from '../context.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
 import { serverIn } from '../watch/world.ts';
+import { podAt, runningContainers, survivingContainers } from './container-restarts.ts';
 import { incarnationOf } from './incarnation.ts';
 import { type InjectedFault, recordFault } from './injected.ts';
 
@@ -98,6 +99,13 @@ function landingChecks(
       return { held: () => stoppedAndHeld(context, target), plain: () => gone(context, target) };
     case 'new-run-id':
       return { held: hasRestarted, plain: hasRestarted };
+    case 'all-restarted': {
+      const before = podAt(context.recorder.events, target.uid, injectedUs);
+      const withAll = () => allRestarted(context, before, hasRestarted());
+      return { held: withAll, plain: withAll };
+    }
+    case 'new-master':
+      return { held: () => replaced(context, target), plain: () => replaced(context, target) };
     case 'power-loss':
       return { held: () => unreachable(context, target), plain: hasRestarted };
     case 'stopped':
@@ -222,6 +230,34 @@ function restarted(
     : { done: false, seen: now === null ? 'it does not answer' : `its ${what} is the same` };
 }
 
+/** For a kill of all containers: the server's own proof, and the status of the others. */
+function allRestarted(
+  { recorder }: TopologyContext,
+  before: PodState | null,
+  server: PollResult<Landing>,
+): PollResult<Landing> {
+  if (!server.done || !server.value.landed) return server;
+  const now = before && recorder.world.pods.get(before.uid)?.pod;
+  if (!before || !now) return { done: true, value: { landed: false, detail: 'its pod is gone' } };
+  const surviving = survivingContainers(before, now);
+  if (surviving.length > 0) return { done: false, seen: `still running: ${surviving.join(', ')}` };
+  const detail = `${server.value.detail}; containers ended: ${runningContainers(before).join(', ')}`;
+  return { done: true, value: { landed: true, detail } };
+}
+
+/** For a commanded failover: an accepted command proves nothing, because it may be aborted. */
+function replaced(
+  { topology, recorder }: TopologyContext,
+  target: FaultTarget,
+): PollResult<Landing> {
+  const successor = [...recorder.world.views.values()].find(
+    (view) => !topology.isTarget(view, target) && topology.claim(view, target) !== null,
+  );
+  return successor
+    ? { done: true, value: { landed: true, detail: `${successor.pod} is master in its place` } }
+    : { done: false, seen: 'the command was accepted, but no replica says that it is master' };
+}
+
 /**
  * For a killed server that does not answer again: its container's status proves the kill. Whether it
  * recovers is then for the checks to say, within their deadline. Null while nothing proves it.
@@ -231,12 +267,9 @@ function killedByStatus(
   { uid, container }: FaultTarget,
   injectedUs: number,
 ): () => PollResult<Landing> | null {
-  const containerIn = (pod: PodState | undefined) =>
+  const containerIn = (pod: PodState | null | undefined) =>
     pod?.containers.find(({ name }) => name === container);
-  const last = recorder.events.findLast(
-    (event) => event.kind === 'pod' && event.pod.uid === uid && event.atUs <= injectedUs,
-  );
-  const before = last?.kind === 'pod' ? containerIn(last.pod)?.restarts : undefined;
+  const before = containerIn(podAt(recorder.events, uid, injectedUs))?.restarts;
   let restartedUs: number | null = null;
   return () => {
     const pod = recorder.world.pods.get(uid)?.pod;
