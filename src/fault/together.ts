@@ -1,4 +1,5 @@
 import type { FaultTarget } from '../model/fault.ts';
+import { quantity } from '../model/quantity.ts';
 import { podUidOf, type WorldState } from '../topology/state.ts';
 import type { Topology } from '../topology/topology.ts';
 import type { FaultTraits } from './fault.ts';
@@ -42,7 +43,7 @@ export function overlapRefusal(
   const sentinels = [...world.sentinels.values()];
   const voting = sentinels.filter(({ uid, status }) => status === 'ok' && !gone.has(podUidOf(uid)));
   if (sentinels.length > 0 && voting.length * 2 <= sentinels.length) {
-    return `of ${sentinels.length} Sentinels only ${voting.length} would be sure to vote, no majority`;
+    return `of ${quantity(sentinels.length, 'Sentinel')} only ${voting.length} would be sure to vote, no majority`;
   }
   return majorityRefusal(topology, world, shards, joining.targets, down);
 }

@@ -1,5 +1,6 @@
 import { domainOf, type FailureDomain, failureDomains } from '../model/placement.ts';
 import type { PodState } from '../model/pod.ts';
+import { quantity } from '../model/quantity.ts';
 import { livePods, podUidOf, type WorldState } from './state.ts';
 import type { Expectation } from './topology.ts';
 
@@ -60,7 +61,7 @@ function serverGroups(world: WorldState, { shards, ids }: Expectation): Group[] 
     of: 'masters',
     pods: podsOf(shards.map(({ masterId }) => masterId)),
     fatal: Math.ceil(shards.length / 2),
-    describe: (count) => `${count} of ${shards.length} masters`,
+    describe: (count) => `${count} of ${quantity(shards.length, 'master')}`,
   };
   return isCluster ? [...whole, masters] : whole;
 }
@@ -79,7 +80,7 @@ function sentinelGroups({ sentinels, pods }: WorldState): Group[] {
       pods: all.map(({ pod }) => pod),
       fatal: all.length - votes + 1,
       describe: (count) =>
-        `${count} of the ${all.length} Sentinels of ${name}, whose failover needs ${votes} votes`,
+        `${count} of the ${quantity(all.length, 'Sentinel')} of ${name}, whose failover needs ${quantity(votes, 'vote')}`,
     };
   });
 }

@@ -1,4 +1,5 @@
 import type { Contradiction, Finding } from '../../model/finding.ts';
+import { allOf, isOrAre, quantity, wasOrWere } from '../../model/quantity.ts';
 import { acknowledgedBy } from '../data/loss-window.ts';
 import { shortened } from '../evidence.ts';
 import { spansWithin } from '../guards/coverage.ts';
@@ -49,7 +50,7 @@ export function continuityResult(
   const [first] = anomalies;
   if (first) {
     const count = losses.forbidden.length;
-    const prefix = count > 0 ? `${count} acknowledged increments lost: ` : '';
+    const prefix = count > 0 ? `${quantity(count, 'acknowledged increment')} lost: ` : '';
     return result.fail(`${prefix}${first.text}`, anomalies, severities);
   }
   if (suspicious.length > 0) return result.inconclusive(suspicious.map(({ text }) => text));
@@ -68,11 +69,14 @@ export function continuityResult(
   const total = accounts.reduce((sum, { counts }) => sum + counts.ok, 0);
   const lines = shortened(accounts.map(sumLine));
   if (losses.allowed.size === 0) {
-    return result.pass(`all ${total} acknowledged increments are there${caveat}`, lines);
+    return result.pass(
+      `${allOf(total, 'acknowledged increment')} ${isOrAre(total)} there${caveat}`,
+      lines,
+    );
   }
   const observed = `${losses.allowed.size} of ${total} were lost${whyAllowed(losses)}`;
   if (losses.allowsAny) {
-    const note = `${losses.allowed.size} of ${total} acknowledged increments were lost${whyAllowed(losses)}`;
+    const note = `${losses.allowed.size} of ${quantity(total, 'acknowledged increment')} ${wasOrWere(losses.allowed.size)} lost${whyAllowed(losses)}`;
     return { ...result.pass(observed, lines), note, dataLoss: 'allowed' };
   }
   const allowed = losses.windows.map(({ faultId, text }) => `${faultId}: allowed ${text}`);

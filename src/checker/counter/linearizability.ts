@@ -1,4 +1,5 @@
 import type { Contradiction, Finding } from '../../model/finding.ts';
+import { quantity } from '../../model/quantity.ts';
 import { shortened } from '../evidence.ts';
 import { impossibleTimes } from '../guards/whole-history.ts';
 import type { RunIndex } from '../run-index.ts';
@@ -36,17 +37,17 @@ export function withoutCounterexample(
   if (unknown.length > 0) {
     return { ...linearizable.inconclusive(unknown), ...unanswered(run, unknown) };
   }
-  const observed = `${accounts.length} keys, each a single counter${caveat}`;
+  const observed = `${quantity(accounts.length, 'key')}, ${accounts.length === 1 ? '' : 'each '}a single counter${caveat}`;
   return linearizable.pass(observed, shortened(accounts.map(orderLine)));
 }
 
 function orderLine({ key, members, counts, ledger, lost, applied }: KeyAccount): string {
   const unknown = counts.indeterminate;
   const order = ledger
-    ? `${ledger.entries.length} in the ledger's order, of ${unknown} unknown ones ${applied} applied`
-    : `${unknown} unknown ones`;
+    ? `${ledger.entries.length} in the ledger's order, of ${quantity(unknown, 'unknown one')} ${applied} applied`
+    : quantity(unknown, 'unknown one');
   const branch = lost.length > 0 ? `, ${lost.length} on a dead branch` : '';
-  return `${key}: ${members.length} operations, ${order}${branch}`;
+  return `${key}: ${quantity(members.length, 'operation')}, ${order}${branch}`;
 }
 
 export function counterexample(

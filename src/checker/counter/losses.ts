@@ -1,3 +1,4 @@
+import { quantity, wasOrWere } from '../../model/quantity.ts';
 import { allowedByPlan, allowsAnyLoss } from '../data/allowed-loss.ts';
 import {
   acknowledgedBy,
@@ -108,7 +109,10 @@ function lossesInWindows(
     const count = [...windowOf].filter(
       ([index, one]) => one === window && !inWindow(firm, run.history, index, errorUs ?? 0),
     ).length;
-    if (count > 0) unlooked.push(`${count} acknowledged increments were lost when ${doubt.text}`);
+    if (count > 0)
+      unlooked.push(
+        `${quantity(count, 'acknowledged increment')} ${wasOrWere(count)} lost when ${doubt.text}`,
+      );
   }
   // The window is on the observer's clock and the write on its generator's, so both errors count.
   const bothUs = [...windowOf.keys()].reduce(

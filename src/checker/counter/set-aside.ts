@@ -1,4 +1,5 @@
 import type { Finding } from '../../model/finding.ts';
+import { quantity, wasOrWere } from '../../model/quantity.ts';
 import { allowedByPlan, allowsAnyLoss, howToAllow } from '../data/allowed-loss.ts';
 import { cacheOf } from '../data/evictions.ts';
 import { shortened } from '../evidence.ts';
@@ -29,7 +30,8 @@ export function withoutLostCounters(
   const [first] = lines;
   if (first === undefined) return all;
   const rest = accounts.filter((_, index) => reasons[index] === null);
-  const text = lines.length > 1 ? `${first} (and ${lines.length - 1} more keys)` : first;
+  const text =
+    lines.length > 1 ? `${first} (and ${quantity(lines.length - 1, 'more key')})` : first;
   return findingsOf(rest).map((finding, index): Finding => {
     if (finding.id === 'no-duplicates') return all[index] ?? finding;
     const evidence = shortened([...lines, ...finding.evidence]);
@@ -42,11 +44,14 @@ export function withoutLostCounters(
     }
     if (isOfLoss) {
       const count = losses.allowed.size;
-      const observed = count > 0 ? `${count} acknowledged increments were lost: ${text}` : text;
+      const observed =
+        count > 0
+          ? `${quantity(count, 'acknowledged increment')} ${wasOrWere(count)} lost: ${text}`
+          : text;
       const note = `${observed}; ${allowedByPlan}`;
       return { ...finding, observed, evidence, note, dataLoss: 'allowed' };
     }
-    const skipped = `the order of ${lines.length} of ${accounts.length} keys was not judged, because they lost their values`;
+    const skipped = `the order of ${lines.length} of ${quantity(accounts.length, 'key')} was not judged, because they lost their values`;
     const observed = rest.length > 0 ? `${finding.observed}; ${skipped}` : skipped;
     return { ...finding, observed, evidence };
   });

@@ -1,4 +1,5 @@
 import type { Finding } from '../../model/finding.ts';
+import { isOrAre, quantity } from '../../model/quantity.ts';
 import type { Symptom } from '../../model/symptom.ts';
 import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
@@ -66,7 +67,7 @@ export function dataKeptFinding(run: RunIndex): Finding {
   }
   if (evicted.length > 0) {
     const gone = [...new Set(evicted.map(({ key }) => key))];
-    const text = `${gone.length} of ${keys.length} canary keys are missing from a full cache that evicts any key, with or without a fault`;
+    const text = `${gone.length} of ${quantity(keys.length, 'canary key')} ${isOrAre(gone.length)} missing from a full cache that evicts any key, with or without a fault`;
     const lines = evicted.map(readText);
     const caches = gone.flatMap((key) => cacheOf(run, key) ?? []);
     // A server that restarted may have lost its data and been filled again.
@@ -81,7 +82,10 @@ export function dataKeptFinding(run: RunIndex): Finding {
     return { ...undecided, dataLoss: 'unexplained' };
   }
   const lines = keys.map((key) => agreedText(answered.filter((read) => read.key === key)));
-  const kept = `all ${keys.length} canary keys, one for each shard, were kept`;
+  const kept =
+    keys.length === 1
+      ? 'the canary key was kept'
+      : `all ${keys.length} canary keys, one for each shard, were kept`;
   return result('pass', kept, shortened(lines));
 }
 

@@ -2,6 +2,7 @@ import { traitsOf } from '../../fault/catalogue.ts';
 import type { DataVerifiedEvent } from '../../model/event/data.ts';
 import { masteredShards } from '../../model/fault.ts';
 import type { Finding } from '../../model/finding.ts';
+import { quantity } from '../../model/quantity.ts';
 import { formatBytes } from '../../model/size.ts';
 import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
@@ -76,7 +77,7 @@ export function withDataSet(finding: Finding, run: RunIndex, windows: Windows): 
   const set = `${count(filled.keys)} keys of the data set (${formatBytes(filled.bytes)})`;
   const summary = `of ${set}, ${count(evicted)} are missing and 0 changed`;
   const copies = answered.filter(({ master }) => !master).length;
-  const where = `the data set was read ${answered.length - copies} times from a master and ${copies} times from a replica`;
+  const where = `the data set was read ${quantity(answered.length - copies, 'time')} from a master and ${quantity(copies, 'time')} from a replica`;
   return withNotes(
     {
       ...base,

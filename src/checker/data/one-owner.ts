@@ -1,4 +1,5 @@
 import type { Finding } from '../../model/finding.ts';
+import { quantity } from '../../model/quantity.ts';
 import type { Symptom } from '../../model/symptom.ts';
 import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
@@ -154,7 +155,7 @@ function unaskedPods(run: RunIndex, reads: readonly Read[]): Finding | null {
 
 function agreement(byKey: ReadsByKey): Finding {
   const lines = [...byKey.values()].map(agreedText);
-  const text = `${byKey.size} keys, each with one value at one owner`;
+  const text = `${quantity(byKey.size, 'key')}, ${byKey.size === 1 ? '' : 'each '}with one value at one owner`;
   return finding('pass', text, shortened(lines));
 }
 

@@ -1,6 +1,7 @@
 import { formatMs, momentText } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
 import type { Plan } from '../../model/plan.ts';
+import { quantity, wasOrWere } from '../../model/quantity.ts';
 import { firstFrom } from '../ascending.ts';
 import { type LoadCounts, loadCounts } from '../availability/load-counts.ts';
 import { errorsInGap } from '../availability/outage/gap-errors.ts';
@@ -149,7 +150,7 @@ function loadEvidence(run: RunIndex, recovery: Recovery, counts: LoadCounts): re
     recovery.recoveredUs === null
       ? 'after: the set-up never recovered'
       : `after recovery at ${momentText(recovery.recoveredUs)}: ${after} acknowledged`,
-    `the generator was at most ${formatMs(lagUs / 1000)} late in ${samples.length} samples, with at most ${inFlight} requests at a time`,
+    `the generator was at most ${formatMs(lagUs / 1000)} late in ${quantity(samples.length, 'sample')}, with at most ${quantity(inFlight, 'request')} at a time`,
     `the observer was silent for at most ${formatMs(blindUs / 1000)}`,
   ];
 }
@@ -173,7 +174,7 @@ function beforeGuards(before: LoadCounts['before'], needs: LoadNeeds): string[] 
     .filter(([, count]) => count < needs.beforePerKey)
     .map(
       ([key, count]) =>
-        `before the fault only ${count} requests for ${key} were acknowledged, ${needs.beforePerKey} are needed`,
+        `before the fault only ${quantity(count, 'request')} for ${key} ${wasOrWere(count)} acknowledged, ${needs.beforePerKey} are needed`,
     );
 }
 
@@ -190,7 +191,7 @@ function duringGuards({ during }: LoadCounts, needs: LoadNeeds): string[] {
   const needed = Math.min(needs.duringVictim, Math.max(1, Math.round(victimsScheduled / 2)));
   if (victims !== null && victims < needed) {
     unmet.push(
-      `during the fault only ${victims} requests for the victim's keys were started, ${needed} are needed`,
+      `during the fault only ${quantity(victims, 'request')} for the victim's keys ${wasOrWere(victims)} started, ${needed} are needed`,
     );
   }
   return unmet;
@@ -211,7 +212,7 @@ function afterGuards(
     return watched ? [] : ['the run ended before the set-up had recovered'];
   }
   if (after >= needs.after) return [];
-  const few = `after recovery only ${after} requests were acknowledged, ${needs.after} are needed`;
+  const few = `after recovery only ${quantity(after, 'request')} ${wasOrWere(after)} acknowledged, ${needs.after} are needed`;
   const span = { fromUs: recovery.recoveredUs ?? fault.endUs, toUs: run.load?.toUs ?? fault.endUs };
   const answers = errorsInGap(run, { key: null, ...span });
   const isStarved = stalledDuring(run, span.fromUs, span.toUs);

@@ -1,4 +1,5 @@
 import { momentText } from '../../model/duration.ts';
+import { quantity } from '../../model/quantity.ts';
 import { firstFrom } from '../ascending.ts';
 import { clockSlackUs, isUnreported } from '../generators.ts';
 import type { History } from '../history.ts';
@@ -29,7 +30,7 @@ export function missingRequests(run: Counted): string | null {
   const numbered = isNumbered(events);
   const wanted = numbered ? Math.max(started, scheduledOf(history, plan.load.rate)) : started;
   if (history.size < wanted) {
-    return `the history has ${history.size} of the ${wanted} requests that were started, so what happened to the others is not known`;
+    return `the history has ${history.size} of the ${quantity(wanted, 'request')} that were started, so what happened to the others is not known`;
   }
   if (!numbered) return null;
   const slack = Math.max(2, plan.load.rate * apartS);
@@ -56,7 +57,7 @@ function missingOfPods(run: Counted, { pods }: Generators): string | null {
       Math.round(((schedule.lastUs - schedule.firstUs - slackUs) * rate) / 1e6) + 1,
     );
     if (slots < wanted) {
-      return `the history has ${slots} of the ${wanted} requests that generator ${index} started, so what happened to the others is not known`;
+      return `the history has ${slots} of the ${quantity(wanted, 'request')} that generator ${index} started, so what happened to the others is not known`;
     }
     if (endsEarly) {
       return `the requests of generator ${index} end at ${momentText(schedule.lastUs)}, before the load did, so what happened to the others is not known`;
@@ -116,5 +117,5 @@ export function impossibleTimes({ history }: Pick<RunIndex, 'history'>): readonl
   }
   return count === 0
     ? []
-    : [`${count} requests ended before they started, according to the history's own times`];
+    : [`${quantity(count, 'request')} ended before starting, according to the history's own times`];
 }

@@ -1,5 +1,6 @@
 import type { Finding } from '../../model/finding.ts';
 import { isShipped } from '../../model/plan.ts';
+import { quantity } from '../../model/quantity.ts';
 import {
   livePods,
   liveServerPods,
@@ -52,7 +53,9 @@ export function authFinding(run: RunIndex): Finding | null {
     expected: `every server refuses ${clients}, before, during and after a fault`,
     observed:
       lines[0] ??
-      (attempts.length === 0 ? 'no attempt was made' : `${attempts.length} attempts, all refused`),
+      (attempts.length === 0
+        ? 'no attempt was made'
+        : `${quantity(attempts.length, 'attempt')}, ${attempts.length === 1 ? '' : 'all '}refused`),
     evidence: shortened(
       lines.length > 0
         ? lines

@@ -3,6 +3,7 @@ import type { Finding } from '../../model/finding.ts';
 import type { HostDependency } from '../../model/host-dependency.ts';
 import { isShipped } from '../../model/plan.ts';
 import type { PodState } from '../../model/pod.ts';
+import { quantity } from '../../model/quantity.ts';
 import type { Symptom } from '../../model/symptom.ts';
 import { steadyMs } from '../../rules/observation-windows.ts';
 import { readySinceUs } from '../../rules/ready-since.ts';
@@ -237,7 +238,7 @@ function unsteady({ run, untilUs, unlisted: [gap] }: StartPeriod): Finding | nul
 function formed({ run, world, untilUs }: StartPeriod): Finding {
   const { nodeCount, shards } = run.topology.expect(world);
   const readyFor = formatMs(steadyForMs(run, untilUs));
-  const observed = `${nodeCount} nodes, ${shards.length} masters, ready for ${readyFor}`;
+  const observed = `${quantity(nodeCount, 'node')}, ${quantity(shards.length, 'master')}, ready for ${readyFor}`;
   const evidence = formedEvidence(run, world, untilUs);
   const byTool = ofKind(run.events, 'formed').some(({ ok, by }) => ok && by === 'tool');
   if (!byTool) return finding('pass', observed, evidence);
@@ -262,7 +263,7 @@ function formedEvidence(run: RunIndex, world: WorldState, untilUs: number): read
     if (view?.status !== 'ok') return [];
     const restarts = pod.containers.reduce((sum, container) => sum + container.restarts, 0);
     const since = readySinceUs(run.events, untilUs, pod.uid);
-    return `${pod.name}: ${run.topology.roleText(view)}, ready since ${momentText(since)}, ${restarts} restarts`;
+    return `${pod.name}: ${run.topology.roleText(view)}, ready since ${momentText(since)}, ${quantity(restarts, 'restart')}`;
   });
   return [
     ...(formed ? [`formed by ${formed.by} at ${momentText(formed.atUs)}: ${formed.detail}`] : []),

@@ -35,7 +35,9 @@ export function metricsFinding(run: RunIndex): Finding | null {
       first?.mismatch ??
       (after.length === 0
         ? 'no exporter was asked after a fault'
-        : `${after.length} answers, all the same as the servers' own`),
+        : after.length === 1
+          ? "1 answer, the same as the server's own"
+          : `${after.length} answers, all the same as the servers' own`),
     evidence: shortened(
       (first ? mismatches : after).map(({ said: scrape, role }) => line(scrape, role)),
     ),

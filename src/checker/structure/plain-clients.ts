@@ -1,5 +1,6 @@
 import { formatMs, momentText } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
+import { quantity, wasOrWere } from '../../model/quantity.ts';
 import { fencedAfterMs } from '../data/fence.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
 import { type EventOf, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
@@ -133,10 +134,10 @@ function judgeEndpoint(
   const served = after.filter(({ error }) => error === null || !endpoint.tookWrites);
   const reached = countOf(served.filter(({ stays, server }) => !stays && server === term.now));
   if (reached < minConnections) {
-    const text = `only ${reached} new connections to ${address} were served after the recovery, ${minConnections} are needed`;
+    const text = `only ${quantity(reached, 'new connection')} to ${address} ${wasOrWere(reached)} served after the recovery, ${minConnections} are needed`;
     return result(id, 'inconclusive', text);
   }
-  const text = `${reached} new connections to ${address} after the recovery, all to ${term.pod}`;
+  const text = `${quantity(reached, 'new connection')} to ${address} after the recovery, all to ${term.pod}`;
   const messages = [
     ['stale-reads', refusedByOldMasterNote(endpoint)],
     ['slow-endpoint-switch', lateRoutingNote(run, endpoint)],
@@ -226,7 +227,7 @@ function refusedByOldMasterNote(endpoint: Endpoint): string | null {
   const [first] = refused;
   if (!first || count < minStrayWrites) return null;
   const pod = endpoint.term.pods.get(first.server ?? '') ?? first.server;
-  return `${count} new connections to ${endpoint.address} reached ${pod} after ${endpoint.term.pod} had taken over. It took no writes (${first.error}), but clients that read there may get old data`;
+  return `${quantity(count, 'new connection')} to ${endpoint.address} reached ${pod} after ${endpoint.term.pod} had taken over. It took no writes (${first.error}), but clients that read there may get old data`;
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { ContainerState, PodState } from '../../model/pod.ts';
+import { quantity } from '../../model/quantity.ts';
 
 /** Two restarts are a crash loop; a single crash at the start is not. */
 const loopRestarts = 2;
@@ -55,5 +56,5 @@ export function onlyStopped(pods: readonly PodState[]): boolean {
 function exitText(container: ContainerState): string {
   const { lastExit, message, reason, restarts } = container;
   const exit = lastExit ? `; last exit: ${lastExit.reason}, code ${lastExit.exitCode}` : '';
-  return `${reason ?? container.state}, ${restarts} restarts${exit}${message ? `: ${message}` : ''}`;
+  return `${reason ?? container.state}, ${quantity(restarts, 'restart')}${exit}${message ? `: ${message}` : ''}`;
 }

@@ -1,4 +1,5 @@
 import { InfrastructureError } from '../../model/errors.ts';
+import { quantity } from '../../model/quantity.ts';
 import type { Fault } from '../fault.ts';
 import { aimedMaster, masterTargets } from '../targets.ts';
 import { deleteNeeds, deletePods } from './delete-pods.ts';
@@ -24,7 +25,7 @@ export const twoMasters: Fault = {
     const second = masters[(place + 1) % masters.length];
     if (masters.length > 3 || !second || second.uid === first.uid) {
       throw new InfrastructureError(
-        `two-masters: the set-up has ${masters.length} masters; deleting two removes the majority only of two or three`,
+        `two-masters: the set-up has ${quantity(masters.length, 'master')}; deleting two removes the majority only of two or three`,
       );
     }
     return [first, second];

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { connectKube, type KubeConnection } from '../../kube/client/connection.ts';
 import { listObjects, serverVersion } from '../../kube/client/read.ts';
 import { InfrastructureError } from '../../model/errors.ts';
+import { quantity } from '../../model/quantity.ts';
 import { waitFor } from '../../platform/wait.ts';
 import { type ApiProvider, createApiProvider } from '../kubeconfig/api-provider.ts';
 import { awaitEndpoint } from '../kubeconfig/load-balancer.ts';
@@ -322,7 +323,12 @@ async function nodesReady(
   signal: AbortSignal,
 ): Promise<void> {
   await waitFor(
-    { what: `${nodes} nodes to be Ready`, timeoutMs: nodesTimeoutMs, everyMs: 200, signal },
+    {
+      what: `${quantity(nodes, 'node')} to be Ready`,
+      timeoutMs: nodesTimeoutMs,
+      everyMs: 200,
+      signal,
+    },
     async () => {
       const found = await listObjects(connection, '', 'Node', null, signal);
       const ready = found.filter((node) => {

@@ -2,6 +2,7 @@ import type { KubeConnection } from '../../kube/client/connection.ts';
 import { getObject, knownResource, listObjects } from '../../kube/client/read.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
+import { quantity } from '../../model/quantity.ts';
 import { probeTcp } from '../../platform/tcp-probe.ts';
 import { type PollResult, waitFor } from '../../platform/wait.ts';
 
@@ -88,7 +89,7 @@ export async function awaitEndpoint(options: EndpointWait, signal: AbortSignal):
       if (answer === 'refused' && ready.length === 0 && waitedMs > nobodyBehindMs) {
         return { done: true, value: endpoint };
       }
-      const seen = `${endpoint.host}:${endpoint.port} is ${answer}, ${ready.length} ready endpoints`;
+      const seen = `${endpoint.host}:${endpoint.port} is ${answer}, ${quantity(ready.length, 'ready endpoint')}`;
       const isCutOff = ready.length > 0 && options.unreachable !== undefined;
       return { done: false, seen: isCutOff ? `${seen}; ${options.unreachable}` : seen };
     },

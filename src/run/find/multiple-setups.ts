@@ -1,5 +1,6 @@
 import { DeadlineError, UsageError } from '../../model/errors.ts';
 import type { PodState } from '../../model/pod.ts';
+import { quantity } from '../../model/quantity.ts';
 import { startAllowance } from '../../rules/start-allowance.ts';
 import type { WorldState } from '../../topology/state.ts';
 import type { ObservedContext, RunContext } from '../context.ts';
@@ -126,5 +127,5 @@ function groupText(pods: ServerGroup, world: WorldState): string {
   const mode = servers.some(({ clusterEnabled }) => clusterEnabled) ? ' in cluster mode' : '';
   const masters = servers.filter(({ replication }) => replication.role === 'master').length;
   const roles = mode === '' ? `, ${masters} of them master` : '';
-  return `${servers.length} ${servers.length === 1 ? 'server' : 'servers'}${mode}${roles}${sentinels > 0 ? `, ${sentinels} Sentinels` : ''}`;
+  return `${servers.length} ${servers.length === 1 ? 'server' : 'servers'}${mode}${roles}${sentinels > 0 ? `, ${quantity(sentinels, 'Sentinel')}` : ''}`;
 }

@@ -1,4 +1,5 @@
 import { describeError, UsageError } from '../../model/errors.ts';
+import { quantity, wasOrWere } from '../../model/quantity.ts';
 import { deleteCommands, isUnavailable, keyPrefixOf } from '../../redis/run-keys.ts';
 import type { TopologyContext } from '../context.ts';
 import { removeDataSet, type ShardData } from '../data/fill.ts';
@@ -73,7 +74,7 @@ export async function removeOwnKeys(
   context.keyCleanup?.report({ failure, complete });
   const text =
     failure === null
-      ? `our ${all.length} keys ${keyPrefixOf(runId)}… were deleted`
+      ? `our ${quantity(all.length, 'key')} ${keyPrefixOf(runId)}… ${wasOrWere(all.length)} deleted`
       : `not all of our keys ${keyPrefixOf(runId)}… could be deleted: ${failure}`;
   recorder.record({ kind: 'note', text });
 }

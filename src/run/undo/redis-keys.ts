@@ -10,6 +10,7 @@ import { describeError, InfrastructureError } from '../../model/errors.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { workloadOf } from '../../model/pod.ts';
+import { quantity } from '../../model/quantity.ts';
 import { waitFor } from '../../platform/wait.ts';
 import type { SweepResult } from '../../pod/data/key-sweep.ts';
 import type { Undo } from '../../provider/provider.ts';
@@ -165,7 +166,7 @@ async function serverAddresses(cluster: Cluster, undo: KeysUndo): Promise<readon
     const isComplete = pods.length > 0 && addresses.length === pods.length;
     return isComplete && (areReady || performance.now() >= untilMs)
       ? { done: true, value: addresses }
-      : { done: false, seen: `${addresses.length} of ${pods.length} pods have one` };
+      : { done: false, seen: `${addresses.length} of ${quantity(pods.length, 'pod')} have one` };
   });
 }
 

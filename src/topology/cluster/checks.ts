@@ -1,4 +1,5 @@
 import type { CheckId } from '../../model/finding.ts';
+import { quantity } from '../../model/quantity.ts';
 import type { FaultObservation, StructuralCheck } from '../topology.ts';
 import { addressesText, nodeText } from '../violation-text/names.ts';
 import { wasReplaced } from './membership.ts';
@@ -31,7 +32,7 @@ const evidenceOf: Readonly<Record<keyof typeof expected, EvidenceOf>> = {
     snapshot.seen.map(({ pod, id, server }) => {
       const before = expectation.ids.get(snapshot.replaces.get(pod.name) ?? pod.name);
       const kept = before === id ? 'as before' : `${before ?? 'unknown'} before`;
-      return `${pod.name} is node ${id ?? '(none)'}, ${kept}, and knows ${server.nodes.length} nodes`;
+      return `${pod.name} is node ${id ?? '(none)'}, ${kept}, and knows ${quantity(server.nodes.length, 'node')}`;
     }),
   'topology-converged': (snapshot) =>
     snapshot.seen.map(({ pod, server, myself }) => {
@@ -44,10 +45,12 @@ const evidenceOf: Readonly<Record<keyof typeof expected, EvidenceOf>> = {
     const owners = snapshot.seen.flatMap(({ pod, myself }) => {
       const ranges = myself?.flags.includes('master') ? parseRanges(myself.slots) : [];
       const count = sizeOf(ranges);
-      return count > 0 ? [`${pod.name} claims ${formatRanges(ranges)}: ${count} slots`] : [];
+      return count > 0
+        ? [`${pod.name} claims ${formatRanges(ranges)}: ${quantity(count, 'slot')}`]
+        : [];
     });
     const ok = snapshot.seen.filter(({ server }) => server.clusterState === 'ok').length;
-    return [...owners, `cluster_state is ok on ${ok} of ${snapshot.seen.length} pods`];
+    return [...owners, `cluster_state is ok on ${ok} of ${quantity(snapshot.seen.length, 'pod')}`];
   },
   'replication-restored': (snapshot) =>
     snapshot.seen.flatMap(({ pod, server, myself }) => {
@@ -90,5 +93,5 @@ function slotAddressesText(snapshot: ClusterSnapshot): string {
   const pairs = snapshot.seen.flatMap(({ server }) =>
     server.slots.flatMap(({ nodes }) => nodes.map((node) => `${node.id}@${lineAddress(node)}`)),
   );
-  return `CLUSTER SLOTS of ${snapshot.seen.length} pods name ${new Set(pairs).size} (node id, address) pairs, all live`;
+  return `CLUSTER SLOTS of ${quantity(snapshot.seen.length, 'pod')} name ${new Set(pairs).size} (node id, address) pairs, all live`;
 }

@@ -1,5 +1,6 @@
 import { formatMs } from '../../model/duration.ts';
 import { DeadlineError, UsageError } from '../../model/errors.ts';
+import { quantity } from '../../model/quantity.ts';
 import type { ServerView } from '../../model/view.ts';
 import type { Provider } from '../../provider/provider.ts';
 import { type Address, authorityOf } from '../../redis/address.ts';
@@ -82,7 +83,7 @@ export async function formCluster(options: FormOptions): Promise<FormResult> {
   if (!first || options.members.length < minMasters) {
     return {
       ok: false,
-      detail: `${options.members.length} Redis pods: a cluster needs at least ${minMasters} masters`,
+      detail: `${quantity(options.members.length, 'Redis pod')}: a cluster needs at least ${minMasters} masters`,
     };
   }
   // The shell reads the password from stdin into its environment, so that no process list shows it.

@@ -1,4 +1,5 @@
 import type { CheckId } from '../../model/finding.ts';
+import { quantity } from '../../model/quantity.ts';
 import type { Risk } from '../../model/warning.ts';
 import type { Expectation, FaultObservation, StructuralCheck } from '../topology.ts';
 import { staleReplicas } from './sentinels.ts';
@@ -70,7 +71,7 @@ const withSentinels: Readonly<Partial<Record<CheckId, Check>>> = {
       snapshot.sentinels.flatMap(({ label, reply }) =>
         reply.masters.map(
           ({ name, sentinels, replicas }) =>
-            `${label} knows ${sentinels.length} other Sentinels and ${replicas.length} replicas of ${name}`,
+            `${label} knows ${quantity(sentinels.length, 'other Sentinel')} and ${quantity(replicas.length, 'replica')} of ${name}`,
         ),
       ),
   },

@@ -1,5 +1,6 @@
 import type { SnapshotEvent } from '../../model/event/fault.ts';
 import { type FaultTarget, masteredShard } from '../../model/fault.ts';
+import { quantity } from '../../model/quantity.ts';
 import type { NodeView } from '../../model/view.ts';
 import { keyOfMaster, masterNameOf } from '../../redis/master-name.ts';
 import { podUidOf, type WorldState } from '../state.ts';
@@ -137,7 +138,7 @@ function sentinelFormed(world: WorldState): Formed {
   );
   const sentinels = expectation.sentinels?.length ?? 0;
   const done = sentinels > 0 && expectation.shards.length > 0 && wrong.length === 0;
-  const seen = `${sentinels} Sentinels, masters: ${expectation.shards.map(({ masterId }) => masterId).join(', ') || 'none'}`;
+  const seen = `${quantity(sentinels, 'Sentinel')}, masters: ${expectation.shards.map(({ masterId }) => masterId).join(', ') || 'none'}`;
   return {
     done,
     seen: wrong[0] === undefined ? seen : `${seen}; ${violationText(wrong[0].violation)}`,

@@ -1,3 +1,4 @@
+import { quantity } from '../../model/quantity.ts';
 import type { ClusterViolation, ReportedRole } from '../../model/violation.ts';
 import { addressesText, nodeText, shortId } from './names.ts';
 
@@ -34,7 +35,7 @@ export function clusterText(violation: ClusterViolation): string {
     case 'node-twice':
       return `${violation.pods.join(' and ')} both report node id ${shortId(violation.id)}`;
     case 'node-count':
-      return `${violation.pod} knows ${violation.knows} nodes, expected ${violation.expected}`;
+      return `${violation.pod} knows ${quantity(violation.knows, 'node')}, expected ${violation.expected}`;
     case 'peer-flags':
       return `${violation.pod} flags ${nodeText(violation.node)} ${violation.flags.join(', ')}`;
     case 'two-roles':

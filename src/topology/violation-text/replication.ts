@@ -1,10 +1,11 @@
+import { isOrAre, quantity } from '../../model/quantity.ts';
 import type { NodeName, ReplicationViolation, ReplicaViolation } from '../../model/violation.ts';
 import { nodeText } from './names.ts';
 
 export function replicaText(violation: ReplicaViolation): string {
   switch (violation.kind) {
     case 'too-few-replicas':
-      return `${violation.now} replicas in sync, ${violation.before} before the fault`;
+      return `${quantity(violation.now, 'replica')} in sync, ${violation.before} before the fault`;
     case 'link-down':
       return `${violation.pod} has its link to ${masterText(violation.master)} ${violation.link ?? 'in no known state'}${violation.astray ? ', and no live pod has that address' : ''}`;
     case 'follows-no-master':
@@ -19,7 +20,7 @@ function masterText(master: NodeName | string): string {
 export function replicationText(violation: ReplicationViolation): string {
   switch (violation.kind) {
     case 'sentinel-unseen':
-      return `the observer has no view of ${violation.sentinel ?? 'a Sentinel'} yet: ${violation.there} Sentinels, ${violation.before} before`;
+      return `the observer has no view of ${violation.sentinel ?? 'a Sentinel'} yet: ${quantity(violation.there, 'Sentinel')}, ${violation.before} before`;
     case 'no-master':
       return 'no server has the master role';
     case 'too-many-masters':
@@ -49,15 +50,15 @@ export function replicationText(violation: ReplicationViolation): string {
     case 'master-flags':
       return `${violation.sentinel} flags the master of ${violation.name} ${violation.flags.join(', ')}`;
     case 'below-quorum':
-      return `${violation.sentinel} reaches ${violation.reaches} other Sentinels, and its quorum is ${violation.quorum}`;
+      return `${violation.sentinel} reaches ${quantity(violation.reaches, 'other Sentinel')}, and its quorum is ${violation.quorum}`;
     case 'same-sentinel-id':
       return `${violation.sentinels.join(' and ')} have the same id, ${violation.id}: they ignore each other's hello messages`;
     case 'tilt':
       return `${violation.sentinel} is in TILT mode: its clock jumped or it stalled, so it starts no failover`;
     case 'sentinel-count':
-      return `${violation.sentinel} knows ${violation.knows} other Sentinels of ${violation.name}, there are ${violation.there}${staleEntriesText(violation.astray, 'is not a live Sentinel')}`;
+      return `${violation.sentinel} knows ${quantity(violation.knows, 'other Sentinel')} of ${violation.name}, there ${isOrAre(violation.there)} ${violation.there}${staleEntriesText(violation.astray, 'is not a live Sentinel')}`;
     case 'replica-count':
-      return `${violation.sentinel} knows ${violation.knows} replicas of ${violation.name}, there are ${violation.there}${staleEntriesText(violation.astray, 'leads to no live pod')}`;
+      return `${violation.sentinel} knows ${quantity(violation.knows, 'replica')} of ${violation.name}, there ${isOrAre(violation.there)} ${violation.there}${staleEntriesText(violation.astray, 'leads to no live pod')}`;
     case 'listed-twice': {
       const { sentinel, pod, name, addresses } = violation;
       // Without announce-hostnames, a Sentinel reports the IP of a server that it knows by name.

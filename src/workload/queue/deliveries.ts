@@ -1,6 +1,7 @@
 import { request } from 'undici';
 import { formatMs } from '../../model/duration.ts';
 import { describeError } from '../../model/errors.ts';
+import { quantity } from '../../model/quantity.ts';
 import type { DeliveryReport } from '../../pod/hit-counter/queue.ts';
 import { tokenHeader } from '../../pod/token.ts';
 import type { DriverContext } from '../driver.ts';
@@ -73,7 +74,7 @@ export function watchDeliveries(context: DriverContext, origin: string, keys: re
         if (clock.nowUs() >= untilUs) {
           // Without `idleMs`, the jobs that are left count as unknown and not as stuck.
           await poll([]);
-          const text = `the consumers were still ${waiting.length} jobs behind ${formatMs(finishLimitMs)} after the load`;
+          const text = `the consumers were still ${quantity(waiting.length, 'job')} behind ${formatMs(finishLimitMs)} after the load`;
           recorder.record({ kind: 'note', text });
           return;
         }

@@ -39,7 +39,7 @@ describe('evidence of passed checks', () => {
       { slots: ['7'] },
       changed(1, () => ({ clusterState: 'fail' })),
     );
-    expect(evidence('slots-covered', one)[0]).toBe('redis-0 claims 7: 1 slots');
+    expect(evidence('slots-covered', one)[0]).toBe('redis-0 claims 7: 1 slot');
     expect(evidence('slots-covered', one).at(-1)).toBe('cluster_state is ok on 5 of 6 pods');
   });
   test('lists the replication links', () => {

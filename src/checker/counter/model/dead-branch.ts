@@ -1,3 +1,4 @@
+import { quantity } from '../../../model/quantity.ts';
 import type { CounterSymptom } from '../../../model/symptom.ts';
 import { describe, type History, type OpIndex, outcomeCodes } from '../../history.ts';
 import type { CounterHistory, DeadBranch } from './counter-history.ts';
@@ -138,7 +139,7 @@ export function checkFillers(
     if (left >= 0) continue;
     return illegal([
       `${describe(history, next)}, but ${count} of the numbers right before it went to no request`,
-      `of the ${spare.length} requests with an unknown outcome, too few had started early enough to explain them`,
+      `of the ${quantity(spare.length, 'request')} with an unknown outcome, too few had started early enough to explain them`,
     ]);
   }
   return legal;

@@ -1,3 +1,4 @@
+import { quantity } from '../../../model/quantity.ts';
 import type { Symptom } from '../../../model/symptom.ts';
 import type { KeyAccount } from '../../counter/accounting.ts';
 import { isUnreported } from '../../generators.ts';
@@ -66,7 +67,7 @@ export function boundsProblems(run: RunIndex, accounts: readonly KeyAccount[]): 
       );
     }
     if (more > 0) {
-      const text = `${key} grew by ${grown}, more than the ${ok} acknowledged and ${unknown} unknown requests explain`;
+      const text = `${key} grew by ${grown}, more than the ${ok} acknowledged and ${quantity(unknown, 'unknown request')} explain`;
       const ofLoad = surplusOfLoad(run, account);
       if (ofLoad > 0) {
         duplicates.push({

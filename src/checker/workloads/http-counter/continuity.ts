@@ -1,4 +1,5 @@
 import type { Finding } from '../../../model/finding.ts';
+import { quantity } from '../../../model/quantity.ts';
 import type { KeyAccount } from '../../counter/accounting.ts';
 import type { Anomaly } from '../../counter/anomaly.ts';
 import { continuityResult, dropsOf, inconsistent } from '../../counter/continuity.ts';
@@ -82,7 +83,7 @@ export function behindTotals(
     dataKept?.verdict === 'fail' && dataKept.symptoms?.some(({ kind }) => kind === 'key-missing');
   const unknown = accounts.reduce((sum, { counts }) => sum + counts.indeterminate, 0);
   if (finding.verdict !== 'pass' || !isEmptied || unknown === 0) return finding;
-  const observed = `a server came back empty, and ${unknown} requests without an answer may have filled up the total since: the number of acknowledged increments lost is unknown`;
+  const observed = `a server came back empty, and ${quantity(unknown, 'request')} without an answer may have filled up the total since: the number of acknowledged increments lost is unknown`;
   if (allowsAnyLoss) return asAllowedLoss({ ...finding, observed }, finding.expected);
   return { ...finding, verdict: 'inconclusive', observed };
 }

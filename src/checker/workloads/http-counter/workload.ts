@@ -1,4 +1,5 @@
 import type { Finding } from '../../../model/finding.ts';
+import { quantity } from '../../../model/quantity.ts';
 import { accountsOf, type KeyAccount } from '../../counter/accounting.ts';
 import { analyseCounters, type CounterRules } from '../../counter/analysis.ts';
 import { duplicatesResult } from '../../counter/anomaly.ts';
@@ -59,7 +60,7 @@ function duplicatesFinding(run: RunIndex, accounts: readonly KeyAccount[]): Find
     unknown,
     summary: accounts.map(
       ({ key, initial, final, members }) =>
-        `${key}: grew from ${initial} to ${final} by ${members.length} requests`,
+        `${key}: grew from ${initial} to ${final} by ${quantity(members.length, 'request')}`,
     ),
   });
   const [note] = external;

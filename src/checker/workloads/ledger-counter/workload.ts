@@ -59,7 +59,7 @@ function linearizableFinding(
     .filter((account) => account.foreign > 0)
     .map(
       ({ key, foreign: count }) =>
-        `${count} entries in the ledger of ${key} belong to no request in the history`,
+        `${count} ${count === 1 ? 'entry' : 'entries'} in the ledger of ${key} ${count === 1 ? 'belongs' : 'belong'} to no request in the history`,
     );
   const missing = [...ledgerGaps(accounts), ...foreign];
   return withoutCounterexample(run, accounts, losses, { missing });

@@ -1,6 +1,7 @@
 import { formatMs } from '../../../model/duration.ts';
 import { acknowledgesAs, masteredShard } from '../../../model/fault.ts';
 import type { Finding } from '../../../model/finding.ts';
+import { allOf, isOrAre, quantity, wasOrWere } from '../../../model/quantity.ts';
 import type { KeyAccount } from '../../counter/accounting.ts';
 import { type Losses, lossesOf, whyAllowed } from '../../counter/losses.ts';
 import { repeatedIds } from '../../counter/unread.ts';
@@ -123,7 +124,11 @@ export function processedFinding(
     const evidence = taken === 0 ? lines : [takenText(taken), ...lines];
     // The queue itself shows the loss, so it stands even if deliveries were not recorded.
     return {
-      ...finding('fail', `${forbidden.length} acknowledged jobs lost: ${lines[0]}`, evidence),
+      ...finding(
+        'fail',
+        `${quantity(forbidden.length, 'acknowledged job')} lost: ${lines[0]}`,
+        evidence,
+      ),
       symptoms: shown.map(({ index, by }) => ({
         kind: 'lost',
         copied: by !== null,
@@ -139,7 +144,7 @@ export function processedFinding(
     return {
       ...finding(
         'fail',
-        `${stuck.length} acknowledged jobs are in Redis, but no consumer took them${waited}`,
+        `${quantity(stuck.length, 'acknowledged job')} ${isOrAre(stuck.length)} in Redis, but no consumer took ${stuck.length === 1 ? 'it' : 'them'}${waited}`,
         stuck.slice(0, 12).map((index) => `${describe(history, index)} and was never processed`),
       ),
       symptoms: [{ kind: 'consumer-stopped', consumer: 'group' }],
@@ -159,7 +164,7 @@ export function processedFinding(
   const unknown = [
     ...unread.map(({ key, waiting }) =>
       waiting.length > 0
-        ? `${waiting.length} jobs of ${key} were not processed, and its queue could not be read`
+        ? `${quantity(waiting.length, 'job')} of ${key} ${wasOrWere(waiting.length)} not processed, and its queue could not be read`
         : `the queue of ${key} could not be read, so it is not known whether Redis kept its jobs`,
     ),
     ...(run.historyIncomplete === null ? [] : [run.historyIncomplete]),
@@ -178,8 +183,8 @@ export function processedFinding(
   );
   const observed =
     losses.allowed.size === 0
-      ? `all ${total} acknowledged jobs were processed`
-      : `${losses.allowed.size} of ${total} jobs were lost${whyAllowed(losses)}`;
+      ? `${allOf(total, 'acknowledged job')} ${wasOrWere(total)} processed`
+      : `${losses.allowed.size} of ${quantity(total, 'job')} ${wasOrWere(losses.allowed.size)} lost${whyAllowed(losses)}`;
   if (losses.allowsAny && losses.allowed.size > 0) {
     const evidence = taken > 0 ? [takenText(taken), ...lines] : lines;
     return { ...finding('pass', observed, evidence), note: observed, dataLoss: 'allowed' };

@@ -6,6 +6,7 @@ import { renderChart } from '../../../kube/render/chart.ts';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
+import { quantity } from '../../../model/quantity.ts';
 import type { PlanValues } from '../../../plan/plan-values.ts';
 import { pathKind } from '../../../platform/files.ts';
 import { findOnPath } from '../../../platform/find-on-path.ts';
@@ -168,7 +169,7 @@ function withNodes(draft: Draft, objects: readonly KubeObject[]): Draft {
     draft,
     { nodes, ...(zones !== undefined && { zones }) },
     { nodes: "The fewest on which kind meets the pods' required affinity and spread." },
-    `${nodes} nodes${zones === undefined ? '' : ` and ${zones} zones`}, for the pods' required affinity and spread`,
+    `${quantity(nodes, 'node')}${zones === undefined ? '' : ` and ${quantity(zones, 'zone')}`}, for the pods' required affinity and spread`,
   );
 }
 

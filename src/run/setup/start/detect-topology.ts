@@ -1,6 +1,7 @@
 import { DeadlineError, UsageError } from '../../../model/errors.ts';
 import type { RunEvent } from '../../../model/event.ts';
 import type { TopologyName } from '../../../model/plan.ts';
+import { quantity } from '../../../model/quantity.ts';
 import type { NodeView } from '../../../model/view.ts';
 import { recognise, topologyOf } from '../../../topology/catalogue.ts';
 import { livePods, type WorldState } from '../../../topology/state.ts';
@@ -83,7 +84,9 @@ function rolesText({ views, sentinels }: WorldState): string {
       ? `${pod}: ${status}`
       : `${pod}: ${server.replication.role}${server.clusterEnabled ? ' in cluster mode' : ''}`,
   );
-  return [...reported, ...(sentinels.size > 0 ? [`${sentinels.size} Sentinels`] : [])].join(', ');
+  return [...reported, ...(sentinels.size > 0 ? [quantity(sentinels.size, 'Sentinel')] : [])].join(
+    ', ',
+  );
 }
 
 /** The run's topology as far as it is known: from the plan, or from the servers' answers. */

@@ -1,6 +1,7 @@
 import { DeadlineError, describeError, InfrastructureError } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { ContainerState, PodState } from '../../../model/pod.ts';
+import { quantity } from '../../../model/quantity.ts';
 import { type PollResult, waitFor } from '../../../platform/wait.ts';
 import { loadAllowanceMs, startAllowance } from '../../../rules/start-allowance.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
@@ -262,7 +263,8 @@ async function lastLines(
 
 function describe(pods: readonly PodState[]): string {
   const waiting = pods.filter((pod) => !pod.ready);
-  if (waiting.length === 0) return `${pods.length} pods exist`;
+  if (waiting.length === 0)
+    return `${quantity(pods.length, 'pod')} ${pods.length === 1 ? 'exists' : 'exist'}`;
   return waiting
     .map((pod) => {
       const state = pod.containers.map(

@@ -1,6 +1,7 @@
 import type { ProviderName } from '../../../model/plan.ts';
 import type { ContainerState, PodState } from '../../../model/pod.ts';
 import { providerTraits } from '../../../model/provider-traits.ts';
+import { quantity } from '../../../model/quantity.ts';
 import { kubeletRetryMs, pullFailure } from '../../../rules/start-timeouts.ts';
 
 /** Why a pod does not start. */
@@ -119,5 +120,5 @@ export function endedServer(pod: PodState): string | null {
 function exitText(container: ContainerState): string {
   const { lastExit } = container;
   const reason = lastExit?.reason ?? container.reason ?? 'unknown';
-  return `${reason}, exit code ${lastExit?.exitCode ?? container.exitCode ?? 'unknown'}, ${container.restarts} restarts`;
+  return `${reason}, exit code ${lastExit?.exitCode ?? container.exitCode ?? 'unknown'}, ${quantity(container.restarts, 'restart')}`;
 }

@@ -2,6 +2,7 @@ import { asGiven, existingKinds } from '../../../kube/existing-objects.ts';
 import { podState } from '../../../kube/pod-state.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
+import { quantity } from '../../../model/quantity.ts';
 import { isLasting } from '../../../topology/state.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
@@ -47,7 +48,7 @@ export async function awaitOperatorPods(
     const now = pods.map(({ uid, ready: is }) => `${uid} ${is}`).join();
     if (now !== known) sinceUs = recorder.nowUs();
     known = now;
-    const seen = `${ready} of ${pods.length} Redis pods are ready`;
+    const seen = `${ready} of ${quantity(pods.length, 'Redis pod')} are ready`;
     progress.status(seen);
     const isRest = (recorder.nowUs() - sinceUs) / 1000 >= unchangedMs;
     return pods.length > 0 && ready === pods.length && isRest

@@ -90,7 +90,7 @@ describe('fails a client', () => {
   test('that loses an acknowledged write outside the loss window', () => {
     const { result, symptoms } = run(lost);
     expect(result).toMatchObject({ verdict: 'fail', lost: 1 });
-    expect(result.reason).toContain('1 acknowledged increments lost');
+    expect(result.reason).toContain('1 acknowledged increment lost');
     expect(symptoms).toEqual([]);
     expect(result).toMatchObject({ fix: null, advice: expect.stringMatching(/^Redis ack/) });
   });

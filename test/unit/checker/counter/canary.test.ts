@@ -46,7 +46,7 @@ describe('one-owner', () => {
   test('one key through every pod', () => {
     expect(judged(...both({}))).toEqual({
       verdict: 'pass',
-      observed: '1 keys, each with one value at one owner',
+      observed: '1 key, with one value at one owner',
       evidence: ['c0 is v at n@1.1.1.1:6379, through redis-0 redis-1'],
     });
   });
@@ -215,7 +215,7 @@ describe('data-kept', () => {
   test('it is still there', () => {
     expect(judged(before, {}, { seed: 'redis-1' })).toEqual({
       verdict: 'pass',
-      observed: 'all 1 canary keys, one for each shard, were kept',
+      observed: 'the canary key was kept',
       evidence: ['c0 is v at n@1.1.1.1:6379, through redis-0 redis-1'],
     });
   });

@@ -28,7 +28,7 @@ describe('the counters', () => {
     expect(failedChecks(evaluation)).toEqual(['counter-continuity', 'linearizable']);
     expect(evaluation.operations).toMatchObject({ lost: 1, stale: 1 });
     expect(check(evaluation, 'counter-continuity').observed).toContain(
-      '1 acknowledged increments lost',
+      '1 acknowledged increment lost',
     );
   });
 

@@ -74,8 +74,8 @@ describe('with a ledger', () => {
     );
     expect(healthy.duplicates.evidence).toEqual(['hits: 4 ledger entries, 4 different op ids']);
     expect(healthy.linearizable).toEqual(
-      said('pass', '1 keys, each a single counter', [
-        "hits: 4 operations, 4 in the ledger's order, of 1 unknown ones 1 applied",
+      said('pass', '1 key, a single counter', [
+        "hits: 4 operations, 4 in the ledger's order, of 1 unknown one 1 applied",
       ]),
     );
   });
@@ -88,7 +88,7 @@ describe('with a ledger', () => {
   test('one is missing', () => {
     const { continuity, linearizable } = judged(three, [begun, ledger(['a', 'b']), value(2)]);
     expect(continuity).toEqual(
-      said('fail', '1 acknowledged increments lost: c (3.000-3.001 s) got 3 and is missing', [
+      said('fail', '1 acknowledged increment lost: c (3.000-3.001 s) got 3 and is missing', [
         'c (3.000-3.001 s) got 3 and is missing',
       ]),
     );
@@ -143,7 +143,7 @@ describe('with a ledger', () => {
       { ...lost, atUs: 1_001_000, followed: true },
     ]);
     expect(continuity.observed).toBe(
-      `1 acknowledged increments lost: ${drop('c (3.000-3.001 s) got 1')}`,
+      `1 acknowledged increment lost: ${drop('c (3.000-3.001 s) got 1')}`,
     );
   });
   test('a later write of the same server is still there: no fault lost the one before it', () => {
@@ -231,7 +231,7 @@ describe('with a ledger', () => {
   test('a foreign entry leaves the order inconclusive', () => {
     const { linearizable } = judged([op('a', 1, 2)], [begun, ledger(['alien', 'a']), value(2)]);
     expect(linearizable).toEqual(
-      said('inconclusive', '1 entries in the ledger of hits belong to no request in the history'),
+      said('inconclusive', '1 entry in the ledger of hits belongs to no request in the history'),
     );
   });
   test('what was not read leaves all inconclusive, each with its words', () => {
@@ -290,7 +290,7 @@ describe('without a ledger', () => {
     );
     expect(healthy.duplicates.evidence).toEqual(['hits: grew from 0 to 3 by 3 requests']);
     expect(healthy.linearizable).toEqual(
-      said('pass', '1 keys, each a single counter, as far as the numbers alone tell (no ledger)', [
+      said('pass', '1 key, a single counter, as far as the numbers alone tell (no ledger)', [
         'hits: 3 operations, 0 unknown ones',
       ]),
     );

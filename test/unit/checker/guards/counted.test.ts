@@ -61,7 +61,7 @@ describe('of ten requests a second, the generator has counted as many as are on 
     const ended = (endUs: number) =>
       impossibleTimes(runIndexOf([], [request({ startUs: 5, endUs })]));
     expect(ended(5)).toEqual([]);
-    expect(ended(4)[0]).toContain('1 requests ended before they started');
+    expect(ended(4)[0]).toContain('1 request ended before starting');
   });
 });
 

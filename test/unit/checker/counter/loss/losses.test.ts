@@ -252,7 +252,7 @@ describe('what was lost is told apart', () => {
       lossWindowAt({ fromUs: 195, toUs: 410, doubt: { fromUs, text: 'it stood still' } });
     expect(told([7], [window(310)])).toMatchObject({
       allowed: [1, 2, 3],
-      unverified: ['1 acknowledged increments were lost when it stood still'],
+      unverified: ['1 acknowledged increment was lost when it stood still'],
     });
     expect(told([7], [window(400)]).unverified).toEqual([]);
   });

@@ -100,7 +100,7 @@ describe('a dead branch', () => {
     ];
     expect(words([a, lost], ['a'], [[lost]])).toEqual(told);
     expect(words([a, lost, filler(3)], ['a'], [[lost]])).toEqual([]);
-    expect(words([a, lost, filler(3.1)], ['a'], [[lost]])[1]).toContain('of the 1 requests');
+    expect(words([a, lost, filler(3.1)], ['a'], [[lost]])[1]).toContain('of the 1 request ');
     // the unknown one that is in the ledger is spent
     expect(words([a, lost, op('x', 0, 9, null)], ['a', 'x'], [[lost]])).toEqual([]);
     const second = op('b', 4, 5, 2);

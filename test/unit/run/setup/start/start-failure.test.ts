@@ -107,7 +107,7 @@ describe('a server that has ended since it was ready', () => {
     [
       'exited with 0 after a restart',
       { state: 'terminated', reason: 'Completed', exitCode: 0, restarts: 1, lastExit },
-      'exit code 137, 1 restarts',
+      'exit code 137, 1 restart',
     ],
     [
       'waits to be',
