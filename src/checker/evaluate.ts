@@ -29,6 +29,7 @@ import { withDiagnostics } from './diagnostics/describe.ts';
 import { diagnose } from './diagnostics/diagnose.ts';
 import { withGeneratorTotals } from './generators.ts';
 import { loadWithoutFault } from './guards/load.ts';
+import { withHeadline } from './headline.ts';
 import { indexEvidence } from './index-evidence.ts';
 import { phaseUs } from './phases.ts';
 import { embeddedGaps } from './profile/embedded-gaps.ts';
@@ -139,7 +140,7 @@ export function judge({ run, clients = [], ...analysis }: JoinedEvidence): Evalu
   const causes = explained(run, weighed, perFault, analysis.rollbacks);
   // The sort is stable, so the faults of one check stay in order.
   const findings = after['expected-failure']
-    .map((finding, index) => forReport({ ...causes[index], ...finding }))
+    .map((finding, index) => forReport(withHeadline(run, { ...causes[index], ...finding })))
     .sort((a, b) => checkIds.indexOf(a.id) - checkIds.indexOf(b.id));
   const totals = analysis.totals();
   // Without a ledger the totals may show a loss, but not which writes it took.

@@ -18,3 +18,12 @@ export function lostPower(
     targets.some(({ uid }) => placeOf(before.pods.get(uid)?.pod.nodeName ?? null) === place)
   );
 }
+
+/** The zone that the fault powered off with this target; null for other faults, and when unknown. */
+export function lostZone(
+  { name, before }: Pick<IndexedFault, 'name' | 'before'>,
+  uid: string,
+): string | null {
+  if (!traitsOf(name).takesZone) return null;
+  return domainOf(before.placement, 'zone', before.pods.get(uid)?.pod.nodeName ?? null);
+}

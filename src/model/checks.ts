@@ -18,6 +18,13 @@ export type Observation =
 export interface CheckTraits {
   /** Completes "Passes when …". */
   readonly passesWhen: string;
+  /** The headline of a failure that has no more exact words; true of every way to fail. */
+  readonly failure: string;
+  /**
+   * What its failure says is broken. A headline names one failure of the set-up, a `precondition` of
+   * recovery before its `structure`, and one that users notice, `data` before `service`.
+   */
+  readonly breaks: 'precondition' | 'structure' | 'data' | 'service';
   /** For the manual; null when it applies to every set-up, or to the topologies that list it. */
   readonly appliesTo: string | null;
   /** Without it, a pass becomes inconclusive. */
@@ -47,6 +54,8 @@ export interface CheckTraits {
 const entries = {
   'topology-formed': {
     passesWhen: 'the set-up starts, forms and replicates before any fault',
+    failure: 'The set-up was unhealthy before any fault',
+    breaks: 'precondition',
     appliesTo: null,
     passNeeds: 'nothing', // judged over every live pod and every slot
     canFail: true,
@@ -59,6 +68,8 @@ const entries = {
   },
   'fault-landed': {
     passesWhen: 'the fault hit its intended target',
+    failure: 'The fault missed its target',
+    breaks: 'precondition',
     appliesTo: null,
     passNeeds: 'fault-targets',
     canFail: false,
@@ -71,6 +82,8 @@ const entries = {
   },
   'load-sufficient': {
     passesWhen: 'there was enough load and observation to judge',
+    failure: 'There was too little load',
+    breaks: 'precondition',
     appliesTo: null,
     passNeeds: 'load-on-each-shard',
     canFail: false,
@@ -83,6 +96,8 @@ const entries = {
   },
   promotion: {
     passesWhen: 'a replica took over while the master was held down',
+    failure: 'No replica took over',
+    breaks: 'precondition',
     appliesTo: 'set-ups with automatic failover',
     passNeeds: 'nothing', // a server reported it
     canFail: true,
@@ -95,6 +110,8 @@ const entries = {
   },
   'ip-rewrite': {
     passesWhen: 'servers and clients get current pod addresses',
+    failure: 'A server kept a wrong address',
+    breaks: 'structure',
     appliesTo: null,
     passNeeds: 'addresses',
     canFail: true,
@@ -107,6 +124,8 @@ const entries = {
   },
   'identity-kept': {
     passesWhen: 'the node ids are unchanged',
+    failure: 'A server came back as a new node',
+    breaks: 'precondition',
     appliesTo: null,
     passNeeds: 'servers-before',
     canFail: true,
@@ -119,6 +138,8 @@ const entries = {
   },
   'topology-converged': {
     passesWhen: 'all servers agree and stay stable',
+    failure: 'The servers did not return to a stable state',
+    breaks: 'structure',
     appliesTo: null,
     passNeeds: 'servers-before',
     canFail: true,
@@ -131,6 +152,8 @@ const entries = {
   },
   'slots-covered': {
     passesWhen: 'each of the 16,384 slots has one master',
+    failure: 'Some slots had no single master',
+    breaks: 'structure',
     appliesTo: null,
     passNeeds: 'servers-before',
     canFail: true,
@@ -143,6 +166,8 @@ const entries = {
   },
   'replication-restored': {
     passesWhen: 'as many replicas are in sync as before',
+    failure: 'A replica did not get back in sync',
+    breaks: 'structure',
     appliesTo: null,
     passNeeds: 'servers-before',
     canFail: true,
@@ -155,6 +180,8 @@ const entries = {
   },
   'one-owner': {
     passesWhen: 'each key has one owner and one value',
+    failure: 'A key was not read correctly through every pod',
+    breaks: 'service',
     appliesTo: null,
     passNeeds: 'reads-through-each-pod',
     canFail: true,
@@ -167,6 +194,8 @@ const entries = {
   },
   'counter-continuity': {
     passesWhen: 'no acknowledged write is lost outside a loss window',
+    failure: 'The counter did not match the acknowledged writes',
+    breaks: 'data',
     appliesTo: 'without a queue workload',
     passNeeds: 'counter-values',
     canFail: true,
@@ -179,6 +208,8 @@ const entries = {
   },
   'no-duplicates': {
     passesWhen: 'no write was applied twice',
+    failure: 'At least one write was applied twice',
+    breaks: 'data',
     appliesTo: 'without a queue workload',
     passNeeds: 'counter-values',
     canFail: true,
@@ -191,6 +222,8 @@ const entries = {
   },
   linearizable: {
     passesWhen: 'each key behaves like one counter',
+    failure: 'The values returned did not fit one counter',
+    breaks: 'data',
     appliesTo: 'without a queue workload',
     passNeeds: 'counter-values',
     canFail: true,
@@ -203,6 +236,8 @@ const entries = {
   },
   'outage-within-budget': {
     passesWhen: 'the write outage fits its budget',
+    failure: 'Writes resumed too late',
+    breaks: 'service',
     appliesTo: null,
     passNeeds: 'load', // load-sufficient counts the load of each shard
     canFail: true,
@@ -215,6 +250,8 @@ const entries = {
   },
   'data-kept': {
     passesWhen: 'untouched keys survive',
+    failure: 'Keys written before the fault were lost or changed',
+    breaks: 'data',
     appliesTo: null,
     passNeeds: 'canaries',
     canFail: true,
@@ -227,6 +264,8 @@ const entries = {
   },
   'auth-enforced': {
     passesWhen: 'unauthenticated clients are refused',
+    failure: 'A server answered an unauthenticated client',
+    breaks: 'structure',
     appliesTo: 'set-ups with a password or TLS',
     passNeeds: 'refusals',
     canFail: true,
@@ -239,6 +278,8 @@ const entries = {
   },
   'single-master': {
     passesWhen: 'there are as many masters as before',
+    failure: 'The number of masters changed',
+    breaks: 'structure',
     appliesTo: null,
     passNeeds: 'nothing',
     canFail: true,
@@ -251,6 +292,8 @@ const entries = {
   },
   'sentinels-agree': {
     passesWhen: 'every Sentinel names the same master',
+    failure: 'The Sentinels did not agree on a master',
+    breaks: 'structure',
     appliesTo: null,
     passNeeds: 'nothing',
     canFail: true,
@@ -263,6 +306,8 @@ const entries = {
   },
   'no-ghosts': {
     passesWhen: 'no Sentinel has stale or duplicate entries',
+    failure: 'A Sentinel kept stale entries',
+    breaks: 'structure',
     appliesTo: null,
     passNeeds: 'nothing',
     canFail: true,
@@ -275,6 +320,8 @@ const entries = {
   },
   'endpoint-follows-master': {
     passesWhen: "the master's Service leads only to the current master",
+    failure: "The master's Service did not follow the master",
+    breaks: 'structure',
     appliesTo: null,
     passNeeds: 'nothing',
     canFail: true,
@@ -287,6 +334,8 @@ const entries = {
   },
   'app-consumers-resume': {
     passesWhen: "the app's consumer groups and subscribers work again",
+    failure: "The app's consumers did not resume",
+    breaks: 'service',
     appliesTo: 'your own set-up, if it has any',
     passNeeds: 'load', // a server showed each one at work
     canFail: true,
@@ -299,6 +348,8 @@ const entries = {
   },
   'subscribers-resume': {
     passesWhen: 'subscribers hear again within the budget',
+    failure: 'A subscriber stopped receiving messages',
+    breaks: 'service',
     appliesTo: 'with `--workload pubsub`',
     passNeeds: 'load', // judged by the load, like the outage
     canFail: true,
@@ -311,6 +362,8 @@ const entries = {
   },
   'jobs-processed': {
     passesWhen: 'every acknowledged job is kept and processed, or lost within a loss window',
+    failure: 'Acknowledged jobs were not processed',
+    breaks: 'data',
     appliesTo: 'with `--workload queue` or `bullmq`',
     passNeeds: 'load', // each job was seen to be processed
     canFail: true,
@@ -323,6 +376,8 @@ const entries = {
   },
   'consumers-resume': {
     passesWhen: 'jobs are processed again within the budget',
+    failure: 'Jobs were processed again too late',
+    breaks: 'service',
     appliesTo: 'with `--workload queue` or `bullmq`',
     passNeeds: 'load', // an unobserved delivery only makes a pause longer
     canFail: true,
@@ -335,6 +390,8 @@ const entries = {
   },
   metrics: {
     passesWhen: 'the exporter agrees with its server',
+    failure: 'An exporter contradicted its server',
+    breaks: 'structure',
     appliesTo: 'servers with an exporter sidecar',
     passNeeds: 'scrapes',
     canFail: true,
@@ -348,6 +405,8 @@ const entries = {
   'upgrade-accepted': {
     passesWhen:
       'the API server accepts the new set-up, every server its password, and its Services still reach Redis',
+    failure: 'The upgrade failed',
+    breaks: 'precondition',
     appliesTo: 'with the fault `upgrade`',
     passNeeds: 'nothing', // the API server answered
     canFail: true,
@@ -360,6 +419,8 @@ const entries = {
   },
   'client-survives': {
     passesWhen: 'a client library resumes in time and applies each write once',
+    failure: 'A client library did not survive the fault',
+    breaks: 'service',
     appliesTo: 'with `--client`',
     passNeeds: 'nothing', // each of its parts was asked
     canFail: true,
@@ -372,6 +433,8 @@ const entries = {
   },
   'expected-failure': {
     passesWhen: 'the named checks failed',
+    failure: 'A check that the plan expects to fail did not',
+    breaks: 'precondition',
     appliesTo: 'with `--must-fail`',
     passNeeds: 'nothing', // judged by the other findings
     canFail: true,

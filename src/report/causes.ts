@@ -1,7 +1,7 @@
 import { unknownCause } from '../checker/causes/catalogue.ts';
 import { reasonsOf } from '../checker/compose.ts';
 import type { Finding } from '../model/finding.ts';
-import { type Report, standInCaveat } from '../model/report.ts';
+import type { Report } from '../model/report.ts';
 
 /** One cause with all the checks that failed because of it. */
 interface Cause {
@@ -17,10 +17,10 @@ interface Cause {
 /**
  * The reasons for the verdict, each cause only once: one defect fails several checks, and each of
  * them names it. Reasons that come from no check (trouble with the machine, objects left behind)
- * follow unchanged, and so does the caveat of a failure on another version than the image's.
+ * follow unchanged.
  */
 export function causesOf(report: Report): readonly Cause[] {
-  const { checks, reasons, verdict, environment, leftovers = [] } = report;
+  const { checks, reasons, verdict, leftovers = [] } = report;
   const deciding = checks.filter(({ verdict, expectedRed }) => verdict !== 'pass' && !expectedRed);
   const failed = deciding.filter(({ verdict }) => verdict === 'fail');
   const shown = failed.length > 0 ? failed : deciding;
@@ -34,7 +34,6 @@ export function causesOf(report: Report): readonly Cause[] {
   const fromChecks = new Set(reasonsOf(checks));
   const others = reasons
     .filter((line) => !fromChecks.has(line))
-    .concat(verdict === 'fail' ? standInCaveat({ environment }) : [])
     .map(
       (text): Cause => ({ text, checks: [], ...(leftovers.includes(text) && { leftover: true }) }),
     );

@@ -60,7 +60,21 @@ function faultText(targets: readonly FaultRecord[]): string {
       : pods.length <= fewPods
         ? pods.join(' and ')
         : `${pods.length} pods`;
-  return `${who} ${traitsOf(first.name).victimWas}`;
+  const zone = zonesText(targets);
+  return `${who} ${zone === null ? traitsOf(first.name).victimWas : `lost with ${zone}`}`;
+}
+
+/** `zone eu-1a`, `zones eu-1a and eu-1b`: what these faults powered off; null when no zone. */
+export function zonesText(faults: readonly Pick<FaultRecord, 'zone'>[]): string | null {
+  const zones = [...new Set(faults.flatMap(({ zone }) => zone ?? []))];
+  return zones.length === 0
+    ? null
+    : `${zones.length === 1 ? 'zone' : 'zones'} ${zones.join(' and ')}`;
+}
+
+/** `master-delete`, `zone-outage (eu-1a)`. */
+export function faultName({ name, zone }: Pick<FaultRecord, 'name' | 'zone'>): string {
+  return zone === undefined ? name : `${name} (${zone})`;
 }
 
 /** Several faults: `Master deleted 5 times`, `Pods frozen twice and killed`; two of two kinds each with its targets. */
@@ -69,14 +83,16 @@ export function faultsText(faults: readonly (readonly FaultRecord[])[]): string 
     faults.flatMap(([first]) => first?.name ?? []),
     (name) => name,
   );
-  if (kinds.size > fewKinds) return `${faults.length} faults of ${kinds.size} kinds`;
+  const zones = zonesText(faults.flat());
+  const where = zones === null ? '' : ` (${zones})`;
+  if (kinds.size > fewKinds) return `${faults.length} faults of ${kinds.size} kinds${where}`;
   if (kinds.size === faults.length) return faults.map(faultText).join('; ');
   const [role, ...more] = new Set(faults.flat().map(({ target }) => target.role));
   const who = role !== undefined && more.length === 0 ? roles[role] : 'Pods';
   const actions = [...kinds].map(
     ([name, { length }]) => `${traitsOf(name).victimWas}${timesText(length)}`,
   );
-  return `${who} ${actions.join(' and ')}`;
+  return `${who} ${actions.join(' and ')}${where}`;
 }
 
 function timesText(count: number): string {
@@ -103,7 +119,7 @@ export function targetText(target: FaultTarget): string {
 /**
  * What was done, in a line that needs no other: `Master redis-0 deleted`, `Master deleted 5 times`.
  */
-export function headline(report: Report): string {
+export function doneText(report: Report): string {
   const { faults } = withoutRefusedUpgrade(report);
   const isRefused = refusalOf(report) !== undefined;
   const [alone, after] =
@@ -130,11 +146,10 @@ export function withoutRefusedUpgrade(report: Report): Report {
 }
 
 function withoutFault({ verdict, checks }: Report): string {
-  if (verdict === 'error') return 'The run could not be completed';
   if (checks.some((check) => check.id === 'upgrade-accepted' && check.verdict !== 'inconclusive')) {
     return 'New set-up applied without stopping a pod';
   }
-  if (verdict === 'inconclusive') return 'No fault injected: not enough evidence';
+  if (verdict === 'inconclusive') return 'No fault injected';
   return checks.some(({ id, verdict: found }) => id === 'topology-formed' && found !== 'pass')
     ? 'The set-up was unhealthy before any fault'
     : 'Checked without injecting a fault';

@@ -1,5 +1,5 @@
 import { formatMs } from '../model/duration.ts';
-import type { Report } from '../model/report.ts';
+import { type Report, standInCaveat } from '../model/report.ts';
 import { formatBytes } from '../model/size.ts';
 
 /** A titled list that the terminal, the summary and the page each show in their own way. */
@@ -13,9 +13,14 @@ export function beyondTheRun({
   projection,
   untested = [],
   environment,
+  verdict,
 }: Pick<Report, 'projection' | 'untested'> &
-  Partial<Pick<Report, 'environment'>>): readonly NoteSection[] {
+  Partial<Pick<Report, 'environment' | 'verdict'>>): readonly NoteSection[] {
   return [
+    {
+      title: 'Tested on another version',
+      lines: verdict === 'fail' && environment ? standInCaveat({ environment }) : [],
+    },
     ...(projection ? [projectionSection(projection)] : []),
     { title: 'Not tested on the embedded provider', lines: untested },
     {

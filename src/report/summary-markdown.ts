@@ -10,8 +10,9 @@ import { clientsMarkdown } from './client-table.ts';
 import type { Comparison } from './compare/compare.ts';
 import { diagnosticsMarkdown, withDiagnostics } from './diagnostics-text.ts';
 import { environmentText } from './environment-text.ts';
-import { headline, modeName, outcomeName, shownPrediction } from './fault-text.ts';
+import { faultName, modeName, outcomeName, shownPrediction } from './fault-text.ts';
 import { fixMarkdown, patchMarkdown, withFixes } from './fix-text.ts';
+import { headline } from './headline.ts';
 import { lossOfPass } from './losses.ts';
 import { escapedCell as cell, folded, withinLimit } from './markdown.ts';
 import { faultGantt, rateChart } from './mermaid.ts';
@@ -113,7 +114,7 @@ function timeline(fault: FaultRecord, entry: string): string {
     signedText(sinceStopMs),
   ]);
   return [
-    `### ${fault.id}: ${fault.name} of ${cell(fault.target.pod)} (${modeName(fault)})`,
+    `### ${fault.id}: ${cell(faultName(fault))} of ${cell(fault.target.pod)} (${modeName(fault)})`,
     '',
     `${cell(fault.target.pod)} was ${fault.target.role}${masteredShard(fault.target) === null ? '' : ` of ${cell(masteredShard(fault.target) ?? '')}`} at ${cell(fault.oldIp ?? 'an unknown address')}, and is now at ${cell(fault.newIp ?? 'no address')}.${low === null ? '' : ` Predicted promotion if it stays down: ${low} to ${high} after the exit.`}`,
     '',

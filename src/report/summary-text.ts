@@ -11,8 +11,9 @@ import { clientLines, clientsTitle } from './client-table.ts';
 import type { Comparison } from './compare/compare.ts';
 import { diagnosticLines, withDiagnostics } from './diagnostics-text.ts';
 import { environmentText } from './environment-text.ts';
-import { headline, modeName, shownPrediction } from './fault-text.ts';
+import { faultName, modeName, shownPrediction } from './fault-text.ts';
 import { fixLines, patchLines, withFixes } from './fix-text.ts';
+import { headline } from './headline.ts';
 import { lossOfPass, verdictText } from './losses.ts';
 import { beyondTheRun } from './projection-text.ts';
 import { replayOf } from './replay.ts';
@@ -195,13 +196,15 @@ function faultLines(fault: FaultRecord, entry: string): Line[] {
   // The prediction is for a master that is gone, not for one that hands over before it exits.
   const isHandover = promotedMs !== null && zeroMs !== null && promotedMs < zeroMs;
   const predicted = isHandover ? null : shownPrediction(fault);
+  const condition = promotedMs === null && fault.hold === 'none' ? ' had it stayed down:' : '';
+  const promotion = promotedMs === null ? 'no' : after(promotedMs);
   const expected = predicted
-    ? ` (predicted +${formatMs(predicted.lowMs)} to +${formatMs(predicted.highMs)})`
+    ? ` (predicted${condition} +${formatMs(predicted.lowMs)} to +${formatMs(predicted.highMs)})`
     : '';
   const id = target.nodeId === null ? '' : `, node id ${target.nodeId.slice(0, 12)}…`;
   return [
     heading(
-      `${fault.id}: ${fault.name} of ${target.pod}, ${target.role === 'master' ? '' : 'a '}${targetRoleText(target)}: ${modeName(fault)}${fault.verdict && fault.verdict !== 'pass' ? `, ${fault.verdict}` : ''}`,
+      `${fault.id}: ${faultName(fault)} of ${target.pod}, ${target.role === 'master' ? '' : 'a '}${targetRoleText(target)}: ${modeName(fault)}${fault.verdict && fault.verdict !== 'pass' ? `, ${fault.verdict}` : ''}`,
     ),
     ...(fault.draws ?? []).map(
       ({ of, among }) => `  chosen      by the seed, out of ${among.length} ${of}`,
@@ -209,7 +212,7 @@ function faultLines(fault: FaultRecord, entry: string): Line[] {
     ...(oldIp === newIp ? [] : [`  address     ${oldIp ?? '–'} → ${newIp ?? '–'}${id}`]),
     ...line('suspected', after(suspectedMs), suspectedMs),
     ...line('failed', after(failedMs), failedMs),
-    ...line('promoted', `${after(promotedMs)}${expected}`, promotedMs, predicted?.lowMs ?? null),
+    ...line('promoted', `${promotion}${expected}`, promotedMs, predicted?.lowMs ?? null),
     ...line(
       'first ack',
       `${after(firstAckMs)}, at ${entry} ${after(firstOkMs)}`,

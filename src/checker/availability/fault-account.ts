@@ -6,6 +6,7 @@ import { spanAt } from '../guards/coverage.ts';
 import { withGeneratorStalls } from '../guards/generator-stalls.ts';
 import { landedFinding } from '../guards/landed.ts';
 import { loadFinding } from '../guards/load.ts';
+import { lostZone } from '../lost-power.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { withBystanders } from '../structure/bystanders.ts';
 import { convergenceFindings, type Recovery, recoveryOf } from '../structure/convergence.ts';
@@ -147,11 +148,13 @@ function recordOf(
 ): FaultRecord {
   const { target, moments } = of;
   const successor = successorOf(run.topology, fault.after, target, fault.expectation);
+  const zone = lostZone(fault, target.uid);
   return {
     id: fault.id,
     name: fault.name,
     hold: fault.hold,
     target,
+    ...(zone !== null && { zone }),
     mode: modeOf(run, fault, of, effects, tookCanaries),
     ...(isHandoverOf(run, fault, target) ? { handover: true } : {}),
     timeline: timelineOf(moments),

@@ -117,7 +117,7 @@ export function unknownTimeout({ timing: { silenceMs } }: Pick<RunIndex, 'timing
 
 type Result = Pick<
   Finding,
-  'verdict' | 'observed' | 'note' | 'symptoms' | 'dependsOnHost' | 'missingEvidence'
+  'verdict' | 'observed' | 'headline' | 'note' | 'symptoms' | 'dependsOnHost' | 'missingEvidence'
 >;
 
 function heldResult(
@@ -150,6 +150,7 @@ function heldResult(
   const unseen = unheardSurvivors(run, fault, downUntilUs);
   return {
     ...notPromoted(run, observed, down),
+    headline: `No replica took over in ${formatMs(downMs)}`,
     ...dependencies(run, down, downMs - neededMs),
     ...(unseen.length > 0
       ? { missingEvidence: `${unseen.join(', ')} could not be observed then` }

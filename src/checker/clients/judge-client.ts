@@ -156,6 +156,7 @@ function findingOf(run: RunIndex, result: ClientResult, parts: readonly Finding[
     deciding.length > 0 ? worst(deciding.map((part) => part.verdict)) : result.verdict;
   const reason = deciding.find((part) => part.verdict === verdict)?.observed ?? result.reason;
   const isSure = deciding.some((part) => part.verdict === 'fail' && part.contradiction === 'sure');
+  const headline = `${label} ${failureText(result, parts)}`;
   return {
     id: 'client-survives',
     client: result.id,
@@ -165,7 +166,7 @@ function findingOf(run: RunIndex, result: ClientResult, parts: readonly Finding[
       : 'the client resumes within the outage budget, loses no acknowledged write outside a loss window, and applies none twice',
     observed: `${label}: ${reason}`,
     evidence: shortened((open.length > 0 ? open : parts).map(({ observed }) => observed)),
-    ...(verdict === 'fail' && explainedFailure(`${label} ${failureText(result, parts)}`, result)),
+    ...(verdict === 'fail' && { headline, ...explainedFailure(headline, result) }),
     ...(isSure && { contradiction: 'sure' }),
     ...(open.length > 0 && deciding.length === 0 && { expectedRed: true }),
   };

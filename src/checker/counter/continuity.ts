@@ -51,7 +51,11 @@ export function continuityResult(
   if (first) {
     const count = losses.forbidden.length;
     const prefix = count > 0 ? `${quantity(count, 'acknowledged increment')} lost: ` : '';
-    return result.fail(`${prefix}${first.text}`, anomalies, severities);
+    const headline = `${quantity(count, 'acknowledged write')} ${wasOrWere(count)} lost`;
+    return {
+      ...result.fail(`${prefix}${first.text}`, anomalies, severities),
+      ...(count > 0 && { headline }),
+    };
   }
   if (suspicious.length > 0) return result.inconclusive(suspicious.map(({ text }) => text));
   const unknown = [

@@ -100,7 +100,9 @@ function deadEnd(reads: readonly Read[], byKey: ReadsByKey): Finding | null {
 
 function failed(reads: readonly Read[]): Finding | null {
   const lines = reads.map(readText);
-  return lines.length === 0 ? null : finding('fail', lines[0] ?? '', lines);
+  if (!reads[0]) return null;
+  const headline = `A key could not be read through ${reads[0].seed}`;
+  return { ...finding('fail', lines[0] ?? '', lines), headline };
 }
 
 /** Some reads got no answer. A server that could not be reached did not contradict anybody. */

@@ -43,6 +43,7 @@ export function authFinding(run: RunIndex): Finding | null {
   ].join(', and ');
   if (clients === '') return null;
   const accepted = attempts.filter(({ refused }) => !refused);
+  const [first] = accepted;
   const lines = accepted.map(
     ({ pod, stage, answer, client }) =>
       `${pod} ${client === 'plain' ? 'answered a connection without TLS' : 'accepted a command without a password'} (${stage}): ${answer}`,
@@ -50,6 +51,9 @@ export function authFinding(run: RunIndex): Finding | null {
   return {
     id: 'auth-enforced',
     verdict: lines.length > 0 ? 'fail' : attempts.length === 0 ? 'inconclusive' : 'pass',
+    ...(first && {
+      headline: `${first.pod} answered a client without ${first.client === 'plain' ? 'TLS' : 'a password'}`,
+    }),
     expected: `every server refuses ${clients}, before, during and after a fault`,
     observed:
       lines[0] ??

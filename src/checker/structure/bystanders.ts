@@ -76,7 +76,9 @@ export function withBystanders(
     ...(isKilled ? { symptoms: [{ kind: 'others-killed' }] as const } : {}),
   };
   const [first] = unexplained;
-  if (first) return { ...rest, verdict: 'fail', observed: first.text, evidence };
+  if (first) {
+    return { ...rest, verdict: 'fail', observed: first.text, headline: first.text, evidence };
+  }
   const inconclusive = {
     ...rest,
     verdict: 'inconclusive',

@@ -37,7 +37,8 @@ export function upgradeFinding(
   if (refusal !== null) {
     const who = refusal.startsWith('helm upgrade') ? 'Helm' : 'the API server';
     const refused = result('fail', `${who} refused the change: ${refusal}`);
-    return { ...refused, symptoms: [{ kind: 'change-refused' }] };
+    const headline = `${who === 'Helm' ? who : 'The API server'} refused the upgrade`;
+    return { ...refused, headline, symptoms: [{ kind: 'change-refused' }] };
   }
   if (failed) return result('fail', `the rollout began, but Helm failed: ${failed.refusal}`);
   const logins = ofKind(events, 'login').filter(({ faultId }) => faultId === fault.id);

@@ -79,6 +79,7 @@ export const fault = object('One victim of one fault', {
   name: oneOf(faultNames, 'Fault'),
   hold: oneOf(['auto', 'none'], 'Whether the pod was kept down'),
   target,
+  zone: optional(text('For a zone outage: the zone that was powered off')),
   mode: recoveryMode,
   handover: optional(
     flag(

@@ -32,6 +32,7 @@ export const finding = object('What one check found', {
   verdict: closedSet(['pass', 'fail', 'inconclusive'], 'Result of the check'),
   expected: text('What must hold'),
   observed: text('What was seen'),
+  headline: optional(text('For a failed check: what broke, in a few words')),
   evidence: list(text('A line that a person can verify'), 'Evidence, the newest or worst first'),
   diagnostics: optional(
     list(diagnostic, 'For a failed check: what was said during the start or after its fault'),

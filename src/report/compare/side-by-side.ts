@@ -137,7 +137,7 @@ export function sideBySide(base: Runs, head: Report): SideBySide {
           row(`${label}: write outage`, (runs) =>
             faultCell(results(runs).flatMap(({ faults }) => faults)),
           ),
-          row(`${label}: lost, twice, applied late`, (runs) =>
+          row(`${label}: lost, twice, applied after the caller saw a failure`, (runs) =>
             (['lost', 'duplicates', 'appliedLate'] as const)
               .map((count) => highest(results(runs).map((one) => one[count])) ?? '–')
               .join(', '),

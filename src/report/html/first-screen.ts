@@ -8,8 +8,9 @@ import { causesOf } from '../causes.ts';
 import type { Comparison } from '../compare/compare.ts';
 import { diagnosticBoxes, withDiagnostics } from '../diagnostics-text.ts';
 import { environmentText } from '../environment-text.ts';
-import { headline, outcomeName, shownPrediction } from '../fault-text.ts';
+import { faultName, outcomeName, shownPrediction } from '../fault-text.ts';
 import { withFixes } from '../fix-text.ts';
+import { headline } from '../headline.ts';
 import { lossOfPass, verdictText } from '../losses.ts';
 import { mostRelevant } from '../most-relevant.ts';
 import { beyondTheRun, type NoteSection } from '../projection-text.ts';
@@ -145,10 +146,12 @@ function recoveryTable(
     const since = silentFromMs(t);
     const after = (ms: number | null) =>
       ms === null || since === null ? '–' : formatMs(Math.max(0, ms - since));
-    const out = verdict === 'pass' ? '' : verdict === 'fail' ? ' (failed)' : ' (inconclusive)';
+    const out = { pass: '', fail: '; a check failed', inconclusive: '; a check is inconclusive' }[
+      verdict
+    ];
     const label = `${fault.id}: ${target.pod}`;
     const link = drawn.has(fault) ? html`<a href="#${anchorOf(fault)}">${label}</a>` : label;
-    return html`<tr><th scope="row">${link}</th><td>${fault.name}</td><td class="${verdict === 'pass' ? 'plain' : verdict}">${outcomeName(fault)}${out}</td><td>${after(t.promotedMs)}</td><td>${predicted(fault)}</td><td>${after(t.firstOkMs)}</td><td>${staysDegraded(fault) ? 'never' : after(t.redundantMs)}</td><td class="bar">${recoveryBar(fault, longestMs, staysDegraded(fault))}</td></tr>`;
+    return html`<tr><th scope="row">${link}</th><td>${faultName(fault)}</td><td class="${verdict === 'pass' ? 'plain' : verdict}">${outcomeName(fault)}${out}</td><td>${after(t.promotedMs)}</td><td>${predicted(fault)}</td><td>${after(t.firstOkMs)}</td><td>${staysDegraded(fault) ? 'never' : after(t.redundantMs)}</td><td class="bar">${recoveryBar(fault, longestMs, staysDegraded(fault))}</td></tr>`;
   });
   return table(
     title,

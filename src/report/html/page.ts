@@ -4,7 +4,7 @@ import type { FaultRecord } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
 import { formatPlan } from '../../plan/format.ts';
 import type { Comparison } from '../compare/compare.ts';
-import { headline } from '../fault-text.ts';
+import { headline } from '../headline.ts';
 import { lossOfPass, verdictText } from '../losses.ts';
 import { mostRelevant } from '../most-relevant.ts';
 import { plural } from '../plural.ts';

@@ -3,7 +3,8 @@ import { redundant } from '../../../src/checker/availability/recovery-moments.ts
 import { stageSamples, stageStatistics } from '../../../src/checker/availability/stages.ts';
 import type { ViolationSpan } from '../../../src/checker/structure/violation-spans.ts';
 import type { FaultName } from '../../../src/model/fault.ts';
-import { headline, modeName } from '../../../src/report/fault-text.ts';
+import { modeName } from '../../../src/report/fault-text.ts';
+import { headline } from '../../../src/report/headline.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 
 test('each pod of a rollout is in sync at its own time', () => {
@@ -39,7 +40,12 @@ test('only repetitions of one fault have a trend', () => {
 
 test('an upgrade that stopped no pod was applied, unless it was refused', () => {
   const accepted = findingOf({ id: 'upgrade-accepted', faultId: 'f1' });
-  const refused = { ...accepted, verdict: 'fail', cause: { id: 'change-refused' } } as const;
+  const refused = {
+    ...accepted,
+    verdict: 'fail',
+    cause: { id: 'change-refused' },
+    headline: 'Helm refused the upgrade',
+  } as const;
   expect(headline(reportOf({ checks: [accepted] }))).toContain('applied without stopping a pod');
   expect(headline(reportOf({ verdict: 'fail', checks: [findingOf(refused)] }))).toContain(
     'refused',

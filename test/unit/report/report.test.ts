@@ -11,7 +11,8 @@ import { answers } from '../../../src/report/answers.ts';
 import { buildReport, timeShares } from '../../../src/report/build.ts';
 import { causesOf } from '../../../src/report/causes.ts';
 import { compareWithPrevious } from '../../../src/report/compare/previous-run.ts';
-import { headline } from '../../../src/report/fault-text.ts';
+import { doneText } from '../../../src/report/fault-text.ts';
+import { headline } from '../../../src/report/headline.ts';
 import { checkList } from '../../../src/report/html/check-list.ts';
 import { junitXml } from '../../../src/report/junit-xml.ts';
 import { summaryMarkdown } from '../../../src/report/summary-markdown.ts';
@@ -169,8 +170,8 @@ describe('a fault with several targets', () => {
   const report = hitting([victim, second, third]);
 
   test('is one fault in the headline and in junit.xml, with all its targets', () => {
-    expect(headline(report)).toBe('3 pods lost with a whole node');
-    expect(headline(hitting([victim, second]))).toBe('redis-0 and redis-1 lost with a whole node');
+    expect(doneText(report)).toBe('3 pods lost with a whole node');
+    expect(doneText(hitting([victim, second]))).toBe('redis-0 and redis-1 lost with a whole node');
     expect(junitXml(report)).toContain(
       '<testsuite name="f1: node-stop of redis-0, redis-1 and redis-4"',
     );
@@ -203,7 +204,7 @@ describe('the terminal', () => {
     expect(told({})).toMatch(/ {2}suspected/);
     const late = told({ timeline: never });
     expect(late).not.toMatch(/ {2}suspected/);
-    expect(late).toMatch(/ {2}promoted {4}– \(predicted/);
+    expect(late).toMatch(/ {2}promoted {4}no \(predicted/);
     expect(told({ timeline: never, predictedMs: null, newIp: fault.oldIp })).not.toMatch(
       /^ {2}(promoted|address) /m,
     );

@@ -171,6 +171,7 @@ function overBudget(outage: Outage): Finding {
   const missingEvidence = unmeasuredBecause(outage, excessMs);
   return {
     ...finding(outage, 'fail', `longest: ${longest}`, lines),
+    headline: `A write outage of ${formatMs(lengthMs(worst))} exceeded the budget of ${formatMs(budgetMs)}`,
     ...(symptom ? { symptoms: [symptom] } : {}),
     dependsOnHost: [{ kind: 'outage', gaps, budgetMs, stalls }],
     ...(missingEvidence === null ? {} : { missingEvidence }),

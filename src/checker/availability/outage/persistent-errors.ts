@@ -89,6 +89,7 @@ export function withPersistentErrors(
     ...common,
     verdict: 'fail',
     observed,
+    headline: `Requests were still ${what} after Redis had recovered (${errors.join(', ')})`,
     symptoms: [symptomOf(errors)],
     dependsOnHost: hostDependencies({ fromUs: recoveredUs, toUs }, isPlain),
     ...(isLimited ? { missingEvidence: limit } : {}),

@@ -129,6 +129,7 @@ export function processedFinding(
         `${quantity(forbidden.length, 'acknowledged job')} lost: ${lines[0]}`,
         evidence,
       ),
+      headline: `${quantity(forbidden.length, 'acknowledged job')} ${wasOrWere(forbidden.length)} lost`,
       symptoms: shown.map(({ index, by }) => ({
         kind: 'lost',
         copied: by !== null,

@@ -11,6 +11,7 @@ import {
   sideBySideText,
 } from '../../../../src/report/compare/comparison-text.ts';
 import { setupName, sideBySide } from '../../../../src/report/compare/side-by-side.ts';
+import { beyondTheRun } from '../../../../src/report/projection-text.ts';
 import { compareSetups } from '../../../../src/run/evidence/compare-folders.ts';
 import { scriptRun } from '../../checker/script.ts';
 
@@ -178,12 +179,13 @@ describe('compare', () => {
   });
 });
 
-test('a stand-in is named beside a failure, and not beside a pass', () => {
+test('a stand-in is named beside a failure but not as its cause, and not beside a pass', () => {
   const report = chart('quick 1.2.0', 1, { fidelity: ['stand-in: A runs in place of b:8'] });
   const said = (verdict: Report['verdict']) =>
-    causesOf({ ...report, verdict })
-      .map(({ text }) => text)
+    beyondTheRun({ ...report, verdict })
+      .flatMap(({ lines }) => lines)
       .join('\n');
   expect(said('fail')).toMatch(/A runs in place of b:8\. .*--provider kind/);
+  expect(JSON.stringify(causesOf({ ...report, verdict: 'fail' }))).not.toContain('in place of');
   expect(said('pass')).not.toContain('in place of');
 });

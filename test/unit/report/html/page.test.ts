@@ -259,7 +259,7 @@ describe('report.html', () => {
     expect(settings).toContain('topology: cluster');
     const red = pageOf({ promotedMs: null, releasedMs: 52_000, backMs: 56_000, endMs: 130_000 });
     const [, pasted = ''] = /<pre class="whole">([\s\S]*?)<\/pre>/.exec(red) ?? [];
-    expect(pasted).toMatch(/^FAIL {2}Master redis-0 deleted\n {2}nothing was promoted/);
+    expect(pasted).toMatch(/^FAIL {2}No replica took over in .*\n {2}nothing was promoted/);
     expect(pasted).toMatch(/^ {2}FAIL {2}promotion /m);
     expect(pasted).not.toMatch(/^ {2}ok/m);
     expect(pasted).toMatch(
