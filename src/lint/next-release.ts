@@ -1,4 +1,5 @@
 /** Compares a release with the one that the `--to-…` settings name. */
+import { builtFaults, findFault } from '../fault/catalogue.ts';
 import { mapImages, mappedImage } from '../kube/images.ts';
 import { withSourceOf } from '../kube/manifest-source.ts';
 import { withImages } from '../kube/pod-template.ts';
@@ -18,7 +19,8 @@ import { type LintContext, lintObjects } from './findings.ts';
 import type { LintFinding, LintResult } from './result.ts';
 import { upgradeRules } from './rules/upgrade.ts';
 
-const imageFault = 'image-upgrade';
+/** The fault that applies --to-image. */
+const imageFault = builtFaults.find((name) => findFault(name).rollsTo === 'to-images');
 
 /** The settings that name the next release, with the fault that a plan needs for them. */
 export function targetValues(given: PlanValues): PlanValues {
@@ -27,7 +29,7 @@ export function targetValues(given: PlanValues): PlanValues {
   if (named.length > 0) return { ...Object.fromEntries(named), fault: upgradeFault };
   // After --image, which lint does not apply, --to-image speaks of other images than the manifests.
   const { toImages, images } = given;
-  return toImages === undefined || images !== undefined ? {} : { toImages, fault: imageFault };
+  return toImages && imageFault && images === undefined ? { toImages, fault: imageFault } : {};
 }
 
 function isComparison({ id }: LintFinding): boolean {
