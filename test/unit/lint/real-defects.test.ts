@@ -31,6 +31,7 @@ test.each([
 test('a claim beside the data has one fix, which takes the place of an emptyDir', () => {
   const conf = ['appendonly yes'];
   const wrong = { conf, container: claimAt('/mnt/redis', { name: 'run', mountPath: '/data' }) };
+  expect(findings(wrong).map(({ id }) => id)).toEqual(['claim-beside-data']);
   const container = parse(snippet(wrong, 'claim-beside-data'));
   expect(container).toEqual(claimAt('/data'));
   expect(findings({ conf, container })).toEqual([]);
