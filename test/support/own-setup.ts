@@ -23,6 +23,8 @@ export interface OwnParts {
   readonly container?: object;
   readonly sidecar?: object;
   readonly pod?: object;
+  /** A Deployment with a claim of its own. */
+  readonly isDeployment?: boolean;
   readonly others?: readonly object[];
 }
 
@@ -79,9 +81,26 @@ export function ownSetup(form: Form, parts: OwnParts): KubeObject[] {
     ...(!isEphemeral && { volumeClaimTemplates: [{ metadata: { name: 'store' }, spec: claim }] }),
   };
   const headless = { clusterIP: 'None', selector: labels, ports: [{ port: 6379 }] };
+  const store = { name: 'store', persistentVolumeClaim: { claimName: 'store' } };
+  const deployed = {
+    strategy: { type: 'RollingUpdate' },
+    selector: spec.selector,
+    template: { ...spec.template, spec: { containers, volumes: [...volumes, store] } },
+  };
+  const workload = parts.isDeployment
+    ? [
+        { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name }, spec: deployed },
+        {
+          apiVersion: 'v1',
+          kind: 'PersistentVolumeClaim',
+          metadata: { name: 'store' },
+          spec: claim,
+        },
+      ]
+    : [{ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name }, spec }];
   const objects = [
     { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data },
-    { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name }, spec },
+    ...workload,
     { apiVersion: 'v1', kind: 'Service', metadata: { name: `${name}-pods` }, spec: headless },
     ...(parts.others ?? []),
   ];

@@ -61,7 +61,13 @@ export function pasted(
   const reading = (file: string) =>
     server.beforeStart.steps.find((step) => step.words.at(-1) === file);
   if (where === '# a new object') objects.push(parse(text));
-  else if (language === 'yaml') merge(yamlTarget(), text);
+  else if (where.startsWith('# in place of the PodDisruptionBudget ')) {
+    const at = objects.findIndex((one) => where.endsWith(`${one.kind} ${one.metadata.name}`));
+    objects[at] = parse(text);
+  } else if (where === '# in place of the line with a comment') {
+    const { object, path } = server.settings.fileOrigin as Tree;
+    object.data[path[1]] = object.data[path[1]].replace(/^.* #.*$/m, body);
+  } else if (language === 'yaml') merge(yamlTarget(), text);
   else if (language !== 'shell' && key) {
     const { data } = objects.find((one) => one.data && one.metadata.name === configMap) as Tree;
     const isKept = (line: string) =>

@@ -33,6 +33,19 @@ const watched = (more: OwnParts = {}): OwnParts => ({
 });
 const limit = { resources: { limits: { memory: '1Gi' } } };
 const pong = { exec: { command: ['sh', '-c', 'redis-cli ping | grep -q PONG'] } };
+const linkUp = {
+  exec: { command: ['sh', '-c', 'redis-cli info | grep -q master_link_status:up'] },
+};
+const misplacedMounts = [
+  { name: 'files', mountPath: '/etc/cache' },
+  { name: 'store', mountPath: '/var/lib/cache' },
+];
+const looseBudget = {
+  apiVersion: 'policy/v1',
+  kind: 'PodDisruptionBudget',
+  metadata: { name: 'cache' },
+  spec: { maxUnavailable: 3, selector: { matchLabels: { shard: '1' } } },
+};
 const rbac = { apiVersion: 'rbac.authorization.k8s.io/v1', metadata: { name: 'cache' } };
 const mayPatchFirstPod = [
   {
@@ -100,6 +113,16 @@ const triggers: readonly (readonly [rule: string, parts: OwnParts, only?: readon
   ['limit-without-maxmemory', { container: limit }],
   ['pods-not-spread', cluster(), ['command']],
   ['no-disruption-budget', cluster(), ['command']],
+  ['budgets-allow-whole-shard', watched({ others: [looseBudget] }), ['command']],
+  ['claim-beside-data', { container: { volumeMounts: misplacedMounts } }, ['command']],
+  ['rollout-shares-claim', { isDeployment: true }, ['command']],
+  ['comment-after-directive', { conf: ['maxmemory 100mb # enough'] }, ['command']],
+  [
+    'host-name-not-resolved',
+    watched({ sentinel: [monitor().replace('127.0.0.1', 'localhost')] }),
+    ['command'],
+  ],
+  ['liveness-needs-master', watched({ container: { livenessProbe: linkUp } }), ['command']],
 ];
 
 const idsIn = (objects: readonly KubeObject[]) => lintObjects(objects).findings.map(({ id }) => id);
