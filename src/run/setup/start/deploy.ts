@@ -10,6 +10,7 @@ import { type PodWatch, startPodWatch } from '../../watch/pod-watch.ts';
 import { type RedisServer, sentinelOf, serverOf } from '../../watch/world.ts';
 import { placesWithChartValues } from '../chart/proven-values.ts';
 import { awaitsLogin, withLiveSecrets } from '../login/log-in.ts';
+import { factsOfServers } from '../server-facts.ts';
 import { preStopHooks } from '../servers/pre-stop-hooks.ts';
 import { recoveringWorkloads, workloadsOf } from '../servers/wanted-pods.ts';
 import { nameOf } from '../upgrade/rollout.ts';
@@ -31,7 +32,11 @@ export async function deploy(context: RunContext): Promise<void> {
   });
   folder.write('manifests.yaml', redact(shown.map((object) => stringify(object)).join('---\n')));
   context.recorder.record({ kind: 'allowance', ...startAllowance(recoveringWorkloads(setup)) });
-  context.recorder.record({ kind: 'places', places: await placesWithChartValues(setup) });
+  context.recorder.record({
+    kind: 'places',
+    places: await placesWithChartValues(setup),
+    servers: factsOfServers(setup),
+  });
   const containers = preStopHooks(workloadsOf(setup));
   if (containers.length > 0) context.recorder.record({ kind: 'pre-stop', containers });
   const now = setup.applied.filter(

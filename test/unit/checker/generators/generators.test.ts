@@ -156,7 +156,7 @@ describe('a lost generator', () => {
     expect(evaluation.operations.longestOutageMs).toBeLessThan(8000);
     expect(evaluation.warnings.find(({ id }) => id === 'generator-lost')).toMatchObject({
       message: expect.stringMatching(/^1 of 4 .* left 351 requests .* No load was left for k1$/),
-      fix: { summary: expect.stringContaining('run again') },
+      fix: { summary: expect.stringContaining('Run again') },
     });
   });
 
