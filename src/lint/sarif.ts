@@ -38,7 +38,8 @@ export function sarifOf({ findings }: LintResult, root: string): object {
   };
 }
 
-function locationOf({ object, file, line = 1 }: Place, root: string): object {
+/** GitHub refuses a result without a file, so a chart without a values file gets its template. */
+function locationOf({ object, template, file = template, line = 1 }: Place, root: string): object {
   const logicalLocations = [{ name: object, kind: 'object' }];
   if (file === undefined) return { logicalLocations };
   const path = relative(root, resolve(file));
