@@ -1,5 +1,6 @@
 import type { KeyspaceEvent, SampleCounts } from '../../model/event/keyspace.ts';
 import type { Finding } from '../../model/finding.ts';
+import { quantity, wasOrWere } from '../../model/quantity.ts';
 import type { Symptom } from '../../model/symptom.ts';
 import { shortened } from '../evidence.ts';
 import { isClaimed } from '../expectations.ts';
@@ -78,7 +79,7 @@ export function withUserKeys(canaries: Finding, run: RunIndex): Finding {
   const more = notes.length > 1 ? ` (and ${notes.length - 1} more)` : '';
   const read = changes.reduce((sum, { after }) => sum + (after?.sample?.read ?? 0), 0);
   const missing = changes.reduce((sum, { after }) => sum + (after?.sample?.missing ?? 0), 0);
-  const sampled = `${read - missing} of ${read} sampled keys without a TTL were kept`;
+  const sampled = `${read - missing} of ${quantity(read, 'sampled key')} without a TTL ${wasOrWere(read - missing)} kept`;
   return {
     ...canaries,
     expected,
@@ -187,7 +188,7 @@ function noteOf({ shard, before, after, evicted }: KeyspaceChange, ownKeys: numb
 }
 
 function missingText({ missing, read }: SampleCounts): string {
-  return `${missing} of ${read} sampled keys without a TTL ${missing === 1 ? 'is' : 'are'} missing`;
+  return `${missing} of ${quantity(read, 'sampled key')} without a TTL ${missing === 1 ? 'is' : 'are'} missing`;
 }
 
 function keysText(count: number): string {
