@@ -53,7 +53,7 @@ describe('lint, the report and the patch agree', () => {
     ['full-coverage-required', 'full-coverage-required', cluster()],
     ['persistence-off', 'only-copy-not-persisted', { conf: ['save ""'] }],
     ['quorum-needs-every-sentinel', 'sentinel-quorum-lost', watched(3, 3)],
-    ['no-write-fence', 'old-master-not-fenced', watched(3)],
+    ['no-write-fence', 'old-master-not-fenced', { ...watched(3), conf: ['appendonly yes'] }],
   ])('on %s and %s', async (rule, id, parts, form = 'command') => {
     const objects = ownSetup(form, parts);
     const snippet = lintFix(objects, rule)?.snippet;
