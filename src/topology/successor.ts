@@ -1,5 +1,5 @@
 import type { FaultTarget } from '../model/fault.ts';
-import type { PodState } from '../model/pod.ts';
+import { type PodState, workloadOf } from '../model/pod.ts';
 import { livePods, type WorldState } from './state.ts';
 import type { Topology } from './topology.ts';
 
@@ -47,9 +47,12 @@ export function predecessors(
   return found;
 }
 
-/** `ReplicaSet/web-6d4`; null for a pod without a controller. */
-export function ownerText({ owner }: PodState): string | null {
-  return owner === null ? null : `${owner.kind}/${owner.name}`;
+/**
+ * `StatefulSet/web`; null for a pod without a controller. The ReplicaSets of a Deployment count as
+ * one, because a rollout replaces the pods of one by those of the next.
+ */
+export function ownerText(pod: PodState): string | null {
+  return pod.owner === null ? null : `${pod.owner.kind}/${workloadOf(pod)}`;
 }
 
 /**

@@ -13,7 +13,8 @@ export const restartAnnotation = 'redis-k8s-chaos/restarted';
  */
 const onePodMs = 60_000;
 
-interface StatefulSetSpec {
+interface WorkloadSpec {
+  readonly paused?: boolean;
   readonly updateStrategy?: {
     readonly type?: string;
     readonly rollingUpdate?: { readonly partition?: number };
@@ -26,7 +27,8 @@ interface StatefulSetSpec {
 /**
  * Restarts every Redis pod as an update does: the StatefulSet deletes one after the other, the
  * highest ordinal first, and waits until each is ready again. Every master shuts down gracefully
- * once, and the server that took over may be the next. Nothing is held or undone, because the
+ * once, and the server that took over may be the next. A Deployment follows its strategy, which by
+ * default starts a new pod before it stops the old one. Nothing is held or undone, because the
  * rollout ends by itself.
  */
 export const rollingRestart: Fault = {
@@ -54,12 +56,15 @@ export const rollingRestart: Fault = {
   landsWithinMs: (targets) => targets.length * onePodMs,
 };
 
-/** Why a new pod template would not replace all pods one by one; null when it would. */
+/** Why a new pod template would not replace all pods; null when it would. */
 export function rolloutObstacle({ kind, metadata: { name }, spec }: KubeObject): string | null {
-  if (kind !== 'StatefulSet') {
-    return `restarts the pods of a StatefulSet one by one, and ${kind} ${name} is not a StatefulSet`;
+  const { paused, updateStrategy } = (spec ?? {}) as WorkloadSpec;
+  if (kind === 'Deployment') {
+    return paused ? `waits for Deployment ${name} to roll, which is paused` : null;
   }
-  const { updateStrategy } = (spec ?? {}) as StatefulSetSpec;
+  if (kind !== 'StatefulSet') {
+    return `rolls the pods of a StatefulSet or a Deployment, and ${kind} ${name} is neither`;
+  }
   if (updateStrategy?.type === 'OnDelete') {
     return `waits for StatefulSet ${name} to roll, which its updateStrategy OnDelete leaves to you`;
   }
@@ -71,7 +76,7 @@ export function rolloutObstacle({ kind, metadata: { name }, spec }: KubeObject):
 
 /** The workload with a pod template that no other fault has given it. */
 export function withRestartAnnotation(workload: KubeObject, value: string): KubeObject {
-  const { template, ...spec } = (workload.spec ?? {}) as StatefulSetSpec;
+  const { template, ...spec } = (workload.spec ?? {}) as WorkloadSpec;
   const metadata = {
     ...template?.metadata,
     annotations: { ...template?.metadata?.annotations, [restartAnnotation]: value },

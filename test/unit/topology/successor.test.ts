@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { FaultTarget } from '../../../src/model/fault.ts';
 import { emptyWorld, type WorldState } from '../../../src/topology/state.ts';
-import { successorOf } from '../../../src/topology/successor.ts';
+import { ownerText, successorOf } from '../../../src/topology/successor.ts';
 import { ipOf, podOf, serverView } from './replication-world.ts';
 
 /** Goal: the pod that stands for a target is found by its name, by its identity, or by who made it. */
@@ -38,6 +38,20 @@ describe('the successor of a target', () => {
   });
   test('is the replacement from the same controller', () => {
     expect(found(world(foreign, made))).toBe('redis-6d4-bbbbb');
+  });
+  test("is the pod of its Deployment's next ReplicaSet, and not of another Deployment", () => {
+    const of = (deployment: string, hash: string) =>
+      podOf(0, {
+        name: `${deployment}-${hash}-aaaaa`,
+        owner: { kind: 'ReplicaSet', name: `${deployment}-${hash}` },
+        labels: { 'pod-template-hash': hash },
+      });
+    const owners = new Map([[target.pod, ownerText(of('redis', '6d4')) ?? '']]);
+    const byName = { isTarget: () => false, identityOf: () => null };
+    const after = (pod: ReturnType<typeof of>) =>
+      successorOf(byName, world(pod), target, { ...before, owners })?.name;
+    expect(after(of('redis', '7f8'))).toBe('redis-7f8-aaaaa');
+    expect(after(of('redis-replica', '7f8'))).toBeUndefined();
   });
   test('is not the one that has the identity of another that is gone', () => {
     const two = {

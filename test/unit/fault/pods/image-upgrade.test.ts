@@ -30,7 +30,6 @@ test('is refused without an image, with an unused one, or when the workload cann
   expect(why('redis:8.0')).toBeNull();
   expect(why('redis:8.0', [])).toContain('--to-image');
   expect(() => why('redis:7')).toThrow('matches nothing');
-  expect(why('redis:8.0', toImages, 'Deployment')).toContain(
-    'Deployment redis is not a StatefulSet',
-  );
+  expect(why('redis:8.0', toImages, 'Deployment')).toBeNull();
+  expect(why('redis:8.0', toImages, 'ReplicaSet')).toContain('ReplicaSet redis is neither');
 });

@@ -33,12 +33,20 @@ describe('a rolling restart', () => {
   test.each([
     ['StatefulSet', { updateStrategy: { type: 'OnDelete' } }, 'OnDelete'],
     ['StatefulSet', { updateStrategy: { rollingUpdate: { partition: 3 } } }, 'partition 3'],
-    ['Deployment', {}, 'Deployment redis is not a StatefulSet'],
+    ['Deployment', { paused: true }, 'Deployment redis to roll, which is paused'],
+    ['ReplicaSet', {}, 'ReplicaSet redis is neither'],
   ])('is not for a %s with %o', (kind, spec, why) => {
     const workloads = [set('StatefulSet', {}), set(kind, spec)];
     expect(rollingRestart.unmetRequirement?.({ workloads, toImages: [], operators: [] })).toContain(
       why,
     );
+  });
+
+  test.each([{}, { strategy: { type: 'Recreate' } }])('is for a Deployment with %o', (spec) => {
+    const workloads = [set('Deployment', spec)];
+    expect(
+      rollingRestart.unmetRequirement?.({ workloads, toImages: [], operators: [] }),
+    ).toBeNull();
   });
 
   test('is for a StatefulSet that rolls all its pods, and has a minute for each', () => {
