@@ -17,6 +17,15 @@ export interface BatteryEntry {
   readonly repeated?: true;
   /** Finds servers that return empty, so it is no default where the data is real. */
   readonly risksData?: true;
+  /** Runs on an existing set-up only when `--only` names it. */
+  readonly optInWhenExisting?: true;
+  /** Shows nothing where no replica can take over. */
+  readonly needsFailover?: true;
+  /**
+   * Comes after a failover where the set-up has one. On a fresh install the first pod is the master,
+   * which hides every start script that assumes so.
+   */
+  readonly afterFailover?: true;
 }
 
 const row = (fault: FaultName, cost: number) => ({ id: fault, fault, hold: 'auto', cost }) as const;
@@ -25,14 +34,17 @@ const row = (fault: FaultName, cost: number) => ({ id: fault, fault, hold: 'auto
 export const battery: readonly BatteryEntry[] = [
   { ...row('master-delete', 1), id: 'held-delete', repeated: true },
   { ...row('master-delete', 0.7), id: 'plain-delete', hold: 'none', risksData: true },
-  row('rolling-restart', 1.2),
+  { ...row('rolling-restart', 1.2), afterFailover: true },
   row('partition', 1),
   { ...row('process-kill', 0.7), risksData: true },
   row('node-drain', 1),
   row('node-stop', 1.2),
   row('zone-outage', 1.2),
   row('stall', 0.6),
-  { ...row('all-delete', 3), risksData: true },
+  { ...row('process-pause', 1), needsFailover: true, optInWhenExisting: true },
+  { ...row('failover', 1), needsFailover: true, optInWhenExisting: true },
+  { ...row('container-restart', 0.7), risksData: true },
+  { ...row('all-delete', 3), risksData: true, afterFailover: true },
 ];
 
 export const batteryIds = battery.map(({ id }) => id);

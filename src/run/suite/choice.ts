@@ -1,6 +1,8 @@
 import { isClaimed } from '../../checker/expectations.ts';
 import { formatMs } from '../../model/duration.ts';
 import { UsageError } from '../../model/errors.ts';
+import { defaultFault } from '../../model/fault.ts';
+import { stepsOf } from '../../model/fault-step.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
 import { type BatteryEntry, battery } from '../../model/suite.ts';
@@ -18,7 +20,12 @@ export interface SetupFacts {
   readonly servers: readonly KubeObject[];
   /** How many faults in a row its topology needs. */
   readonly failovers: number;
+  /** Whether a replica can take over; null or left out when only the running servers can tell. */
+  readonly canFailOver?: boolean | null;
 }
+
+/** What a failover before a row's own fault adds to its cost: a held delete without the deployment. */
+const failoverCost = 0.6;
 
 export interface PlannedRow extends BatteryEntry {
   readonly claimed: boolean;
@@ -39,15 +46,17 @@ export function chooseRows(
     .filter(({ id }) => only?.includes(id) ?? true)
     .map((entry) => {
       const named = only !== null;
-      const own = planOf(base, entry, facts);
+      const alone = planOf(base, entry, facts);
+      const isAfterFailover = entry.afterFailover && canFailOverFirst(base, facts);
+      const own = isAfterFailover ? withFailoverFirst(alone) : alone;
       const plan =
         base.setup.existing && named ? { ...own, faults: { ...own.faults, named } } : own;
       const claimed = isClaimed(entry.fault, base.faults.claims);
-      const isRisky = base.setup.existing && !named && (entry.risksData || !claimed);
       const obstacle =
         obstacleOf(plan, facts) ??
-        (isRisky ? 'it may destroy data of an existing set-up; name it in --only to run it' : null);
-      const cost = entry.cost * (plan.faults.failovers ?? 1);
+        missingFailover(entry, facts) ??
+        (base.setup.existing && !named ? whyOnlyByName(entry, claimed) : null);
+      const cost = entry.cost * (plan.faults.failovers ?? 1) + (isAfterFailover ? failoverCost : 0);
       return { ...entry, cost, claimed, named, plan, obstacle };
     })
     .sort((one, other) => Number(other.claimed) - Number(one.claimed));
@@ -91,6 +100,39 @@ export function planOf(
     reportDir: `${base.reportDir}/${id}`,
     keep: 'never',
   };
+}
+
+/** Only a held master is sure to be replaced. An existing set-up has lived already. */
+function canFailOverFirst(base: Plan, facts: SetupFacts): boolean {
+  if (base.setup.existing || facts.canFailOver !== true) return false;
+  const held = planOf(base, { id: defaultFault, fault: defaultFault, hold: 'auto' }, facts);
+  return obstacleOf(held, facts) === null;
+}
+
+/**
+ * A held delete of the master, and then the plan's fault. A commanded failover would not do: with
+ * Sentinels it loses writes, which the row would then show.
+ */
+function withFailoverFirst(plan: Plan): Plan {
+  const [own] = stepsOf(plan.faults);
+  const steps = [{ ...own, fault: defaultFault, hold: 'auto' as const }, own];
+  return { ...plan, faults: { ...plan.faults, name: defaultFault, failovers: null, steps } };
+}
+
+function missingFailover({ needsFailover }: BatteryEntry, facts: SetupFacts): string | null {
+  return needsFailover && facts.canFailOver === false
+    ? 'no replica can take over: that needs Sentinels, or a Redis Cluster with replicas'
+    : null;
+}
+
+/** Why an existing set-up gets this row only when `--only` names it; null when it gets it anyway. */
+function whyOnlyByName(entry: BatteryEntry, claimed: boolean): string | null {
+  if (entry.risksData || !claimed) {
+    return 'it may destroy data of an existing set-up; name it in --only to run it';
+  }
+  return entry.optInWhenExisting
+    ? 'it may lose writes of an existing set-up; name it in --only to run it'
+    : null;
 }
 
 /** The reason with which `run` would refuse the plan, or would not hold the pod. */

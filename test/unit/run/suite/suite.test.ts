@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { InterruptedError, UnfitTargetError, UsageError } from '../../../../src/model/errors.ts';
+import { faultsText, leastFaults } from '../../../../src/model/fault-step.ts';
 import type { KubeObject } from '../../../../src/model/kube-object.ts';
 import type { Report } from '../../../../src/model/report.ts';
 import { batteryIds, parseSelection } from '../../../../src/model/suite.ts';
@@ -52,7 +53,7 @@ describe('the choice of rows', () => {
   test('a provider skips what it cannot inject', () => {
     const rows = rowsOf({ provider: 'kubeconfig', allowContext: 'c' }, { provider: 'kubeconfig' });
     expect(rows.filter(({ obstacle }) => obstacle === null).map(({ id }) => id)).toEqual([
-      ...['held-delete', 'plain-delete', 'rolling-restart', 'all-delete'],
+      ...['held-delete', 'plain-delete', 'rolling-restart', 'failover', 'all-delete'],
     ]);
     expect(obstacles(rows).partition).toContain('kubeconfig provider does not have');
   });
@@ -69,6 +70,54 @@ describe('the choice of rows', () => {
     const rows = rowsOf({ ...existing, claims: ['one-pod', 'all'] }, facts);
     expect(rows.filter(({ obstacle }) => !obstacle).map(({ id }) => id)).toEqual(['held-delete']);
     expect(obstacles(rowsOf(existing, facts, ['all-delete']))).toEqual({});
+  });
+
+  test('an existing set-up gets a commanded failover only by name', () => {
+    const facts = { provider: 'kubeconfig', canFailOver: true } as const;
+    expect(obstacles(rowsOf(existing, facts)).failover).toContain('name it in --only');
+    expect(obstacles(rowsOf(existing, facts, ['failover']))).toEqual({});
+  });
+
+  test('skips the rows that need a takeover only where there is known to be none', () => {
+    const of = (canFailOver: boolean | null) => obstacles(rowsOf({ zones: 3 }, { canFailOver }));
+    expect(of(false)).toEqual({
+      'process-pause': expect.stringContaining('no replica can take over'),
+      failover: expect.stringContaining('no replica can take over'),
+    });
+    expect(of(null)).toEqual({});
+  });
+
+  describe('a failover before the fault', () => {
+    const lived = ['rolling-restart', 'all-delete'];
+    const faultsOf = (rows: readonly PlannedRow[]) =>
+      rows.map(({ plan }) => faultsText(plan.faults));
+
+    test('precedes rolling-restart and all-delete, once, and counts for their cost', () => {
+      const rows = rowsOf({}, { canFailOver: true, failovers: 3 }, [...lived, 'stall']);
+      expect(faultsOf(rows)).toEqual([
+        'master-delete, rolling-restart',
+        'stall',
+        'master-delete, all-delete',
+      ]);
+      expect(rows.map(({ plan }) => leastFaults(plan.faults, 3))).toEqual([2, 1, 2]);
+      expect(rows[0]?.plan.faults.steps?.[0]?.hold).toBe('auto');
+      expect(rows[0]?.cost).toBeGreaterThan(rowsOf({}, {}, lived)[0]?.cost ?? Infinity);
+    });
+
+    test.each<[string, Partial<SetupFacts>]>([
+      ['no replica can take over', { canFailOver: false }],
+      ['that is not known', { canFailOver: null }],
+      ['the master cannot be held', { canFailOver: true, servers: [workload('Deployment')] }],
+    ])('is left out where %s', (_, facts) => {
+      const rows = rowsOf({}, facts, lived);
+      expect(faultsOf(rows)).toEqual(lived);
+      expect(rows[0]?.obstacle).toBeNull();
+    });
+
+    test('is left out on an existing set-up', () => {
+      const rows = rowsOf(existing, { provider: 'kubeconfig', canFailOver: true }, ['all-delete']);
+      expect(faultsOf(rows)).toEqual(['all-delete']);
+    });
   });
 
   test('only --only names a fault for an existing set-up', () => {
