@@ -48,10 +48,10 @@ describe('the successor of a target', () => {
       });
     const owners = new Map([[target.pod, ownerText(of('redis', '6d4')) ?? '']]);
     const byName = { isTarget: () => false, identityOf: () => null };
-    const after = (pod: ReturnType<typeof of>) =>
+    const successorIn = (pod: ReturnType<typeof of>) =>
       successorOf(byName, world(pod), target, { ...before, owners })?.name;
-    expect(after(of('redis', '7f8'))).toBe('redis-7f8-aaaaa');
-    expect(after(of('redis-replica', '7f8'))).toBeUndefined();
+    expect(successorIn(of('redis', '7f8'))).toBe('redis-7f8-aaaaa');
+    expect(successorIn(of('redis-replica', '7f8'))).toBeUndefined();
   });
   test('is not the one that has the identity of another that is gone', () => {
     const two = {
