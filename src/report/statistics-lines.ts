@@ -38,7 +38,7 @@ export function detailLines(statistics: FailoverStatistics): readonly string[] {
 }
 
 function failoversText(count: number): string {
-  return count === 1 ? '1 failover' : `${count} failovers`;
+  return count === 1 ? '1 failover' : `${count.toLocaleString('en')} failovers`;
 }
 
 /** How many failovers failed or lost a write, and how long their outages were. */
