@@ -20,6 +20,8 @@ export type ControlName =
   | 'single'
   | 'Sentinels'
   | 'Sentinels, natural'
+  | 'Sentinels, failover'
+  | 'Sentinels, restart'
   | 'proxy';
 
 /** One known-bad set-up: manifest, fault, and the check that must fail. */
@@ -56,6 +58,8 @@ export interface Entry {
 const held = ['--fault', 'master-delete'] as const;
 const natural = ['--fault', 'master-delete', '--hold', 'none'] as const;
 const paused = ['--fault', 'process-pause'] as const;
+const commanded = ['--fault', 'failover'] as const;
+const restarted = ['--fault', 'container-restart'] as const;
 const noFault = ['--fault', 'noop'] as const;
 const withSecret = ['--auth', 'secret:redis-cluster-auth/password'] as const;
 const withSentinelSecret = ['--auth', 'secret:redis-sentinel-auth/password'] as const;
@@ -86,6 +90,12 @@ export const controls: Readonly<Record<ControlName, Control>> = {
   single: { file: { shipped: 'standalone' }, flags: held },
   Sentinels: { file: { shipped: 'sentinel' }, flags: [...held, ...once] },
   'Sentinels, natural': { file: { shipped: 'sentinel' }, flags: [...natural, ...once] },
+  'Sentinels, failover': {
+    file: { shipped: 'sentinel' },
+    flags: [...commanded, ...once],
+    mode: 'promoted',
+  },
+  'Sentinels, restart': { file: { shipped: 'sentinel' }, flags: [...restarted, ...once] },
   proxy: { file: { shipped: 'sentinel-proxy' }, flags: [...paused, ...once] },
 };
 
@@ -545,6 +555,33 @@ export const entries: readonly Entry[] = [
     control: 'Sentinels',
     base: 'sentinel',
     edits: sentinel.exporterWithoutPassword,
+  },
+  {
+    name: 'sentinel-masterauth-on-replicas',
+    mistake: 'Only a server that starts as a replica gets masterauth.',
+    origin:
+      'A start script that writes masterauth beside replicaof; separate master.conf and replica.conf.',
+    hiddenBy:
+      'A deleted master starts again as a replica, with the password. Only one that is demoted while it runs lacks it.',
+    fault: [...commanded, ...once, ...withSentinelSecret],
+    failingCheck: 'replication-restored',
+    cause: 'replica-cannot-sync',
+    control: 'Sentinels, failover',
+    base: 'sentinel',
+    edits: sentinel.masterauthOnReplicasOnly,
+  },
+  {
+    name: 'sentinel-appends-config',
+    mistake:
+      'The start script appends to sentinel.conf, so a second start finds the master named twice.',
+    origin: 'echo "sentinel monitor …" >> sentinel.conf, on an emptyDir.',
+    hiddenBy: 'A new pod has an empty volume, and a killed server leaves its Sentinel running.',
+    fault: [...restarted, ...once, ...withSentinelSecret],
+    failingCheck: 'topology-converged',
+    cause: 'container-crashes',
+    control: 'Sentinels, restart',
+    base: 'sentinel',
+    edits: sentinel.appendsConfig,
   },
 ];
 

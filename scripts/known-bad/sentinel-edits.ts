@@ -40,6 +40,17 @@ export const noPasswordForSentinel: SentinelEdit = () => [
   { from: `      printf 'sentinel auth-pass %s "%s"\\n' "$MASTER_NAME" "$quoted"\n`, to: '' },
 ];
 
+export const masterauthOnReplicasOnly: SentinelEdit = () => [
+  {
+    from: `printf 'requirepass "%s"\\nmasterauth "%s"\\n' "$quoted" "$quoted"\n`,
+    to: `printf 'requirepass "%s"\\n' "$quoted"\n      [ -z "$master" ] || printf 'masterauth "%s"\\n' "$quoted"\n`,
+  },
+];
+
+export const appendsConfig: SentinelEdit = () => [
+  { from: '    } > /run/redis/sentinel.conf\n', to: '    } >> /run/redis/sentinel.conf\n' },
+];
+
 export const serviceOverAll: SentinelEdit = () => [
   { from: '    app: redis\n    redis-role: master\n', to: '    app: redis\n' },
 ];

@@ -81,6 +81,9 @@ const missed: Readonly<Record<string, readonly string[]>> = {
   // A script sets the password under a condition.
   'password-once': [],
   'password-rotated': [],
+  'sentinel-masterauth-on-replicas': [],
+  // The script is right at its first start.
+  'sentinel-appends-config': [],
   // awk changes the setting on its way into the file.
   'sentinel-waits-too-long': [],
   // The defect is in JavaScript.

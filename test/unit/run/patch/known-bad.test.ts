@@ -43,6 +43,8 @@ const added: Readonly<Record<string, string | null>> = {
   'sentinel-no-fence': '    min-replicas-to-write 1',
   'sentinel-naive-proxy': '    min-replicas-to-write 1',
   'sentinel-exporter-without-password': '          env:\n            - name: REDIS_PASSWORD\n',
+  'sentinel-masterauth-on-replicas': null,
+  'sentinel-appends-config': null,
 };
 /** The causes that a patch leaves. Only that of the proxy does not follow from the corrected one. */
 const left: Readonly<Record<string, readonly (string | undefined)[]>> = {
