@@ -71,6 +71,7 @@ export const actionInputs: readonly ActionInput[] = [
   own('suite', 'run the standard faults, each on a new deployment, and report one table', 'false'),
   own('budget', 'with suite, run only the most telling faults that fit into this time'),
   own('only', 'with suite, run only these rows (a list)'),
+  own('part', 'with suite, run one of N shares of the rows, as I/N; `merge` joins them'),
   own('lint', 'only lint the manifests or the chart, and deploy nothing', 'false'),
   own('sarif', 'with lint, the file to write the findings to, as SARIF 2.1.0'),
   own(

@@ -1,6 +1,7 @@
 import * as core from '@actions/core';
 import { UsageError } from '../model/errors.ts';
 import { parseSelection, type SuiteSelection } from '../model/suite.ts';
+import { type Part, parsePart } from '../model/suite-part.ts';
 import { type FailOn, parseFailOn } from '../model/warning.ts';
 import { parseBoolean } from '../plan/boolean.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from '../plan/plan-source.ts';
@@ -24,7 +25,7 @@ export interface ActionInputs {
   /** The folders whose trend to show, without a run; null for anything else. */
   readonly trend: readonly string[] | null;
   /** Null for a single run. */
-  readonly suite: SuiteSelection | null;
+  readonly suite: (SuiteSelection & { readonly part?: Part }) | null;
 }
 
 /**
@@ -85,17 +86,21 @@ function suiteInputs(
   isSuite: boolean,
   given: (name: string) => string | null,
   options: readonly PlanOption[],
-): SuiteSelection | null {
-  const [only, budget] = [given('only'), given('budget')];
+): ActionInputs['suite'] {
+  const [only, budget, part] = [given('only'), given('budget'), given('part')];
   if (!isSuite) {
-    if (only === null && budget === null) return null;
-    throw new UsageError(`input ${only === null ? 'budget' : 'only'}: it needs suite: true`);
+    const stray = ['only', 'budget', 'part'].find(given);
+    if (stray === undefined) return null;
+    throw new UsageError(`input ${stray}: it needs suite: true`);
   }
   const ignored =
     options.find(({ id }) => !appliesToSuite(id))?.label ??
     (given('baseline') === null ? null : 'input baseline');
   if (ignored !== null) throw new UsageError(`${ignored}: it is for a single run, not a suite`);
-  return parseSelection('input ', { only, budget });
+  return {
+    ...parseSelection('input ', { only, budget }),
+    ...(part !== null && { part: parsePart('input ', part) }),
+  };
 }
 
 /** An input as the workflow gave it. */

@@ -3,6 +3,7 @@ import { UsageError } from '../model/errors.ts';
 import type { TopologyName } from '../model/plan.ts';
 import { didYouMean } from '../model/suggestion.ts';
 import { parseSelection, type SuiteSelection } from '../model/suite.ts';
+import { type Part, parsePart } from '../model/suite-part.ts';
 import { type FailOn, parseFailOn } from '../model/warning.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from '../plan/plan-source.ts';
 import {
@@ -42,6 +43,7 @@ type Invocation =
       readonly planPath: string | null;
       readonly flags: PlanSource;
       readonly failOn: FailOn;
+      readonly part?: Part;
     } & SuiteSelection &
       Output)
   | ({ readonly command: 'check'; readonly reportDir: string; readonly failOn: FailOn } & Output)
@@ -209,6 +211,7 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
     case 'suite': {
       const given = (name: string) => (flags.has(name) ? onceOf(flags, name, '') : null);
       const selection = parseSelection('--', { only: given('only'), budget: given('budget') });
+      const part = given('part');
       const planPath = operands[0] ?? null;
       return {
         command,
@@ -216,6 +219,7 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
         flags: planSource(command, flags),
         failOn,
         ...selection,
+        ...(part !== null && { part: parsePart('--', part) }),
         ...output,
       };
     }

@@ -152,6 +152,7 @@ const suiteFlags: readonly FlagSpec[] = [
     placeholder: 'DURATION',
   },
   { ...own('only', 'run only these rows (a list)'), placeholder: 'ROWS', choices: batteryIds },
+  { ...own('part', 'run one of N shares of the rows; `merge` joins them'), placeholder: 'I/N' },
 ];
 
 const operand = (name: string, choices: readonly string[] | null = null): OperandSpec => ({
@@ -212,7 +213,8 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
     flags: [threshold, sideBySide, markdown, json, quiet],
   },
   merge: {
-    summary: 'combine the reports of a matrix into one verdict and one set of statistics',
+    summary:
+      'combine the reports of a matrix into one verdict and one set of statistics, or the parts of a suite into one table',
     operands: [{ name: 'REPORT_DIR', optional: false, choices: null, repeated: true }],
     flags: [mergedDir, failOn, json, quiet],
   },

@@ -1,33 +1,41 @@
-import { describeError } from '../model/errors.ts';
+import { describeError, WriteError } from '../model/errors.ts';
 import { printable, printableJson } from '../model/printable.ts';
 import type { Report } from '../model/report.ts';
 import { exitCodeFor, exitCodes } from '../model/verdict.ts';
 import type { FailOn } from '../model/warning.ts';
 import { verdictText } from '../report/losses.ts';
 import { type MergedReport, mergeReports } from '../report/merge/merge.ts';
+import { mergeParts, type PartResult } from '../report/merge/merge-parts.ts';
 import { lossOfPasses } from '../report/merge/merged-answers.ts';
 import { countsText, mergedMarkdown } from '../report/merge/merged-markdown.ts';
 import { mergedPage } from '../report/merge/merged-page.ts';
 import { failoverLines } from '../report/statistics-lines.ts';
 import { warningLines } from '../report/warning-text.ts';
+import { partsBelow, writeMergedSuite } from '../run/evidence/part-folders.ts';
 import { openReportFolder } from '../run/evidence/report-folder.ts';
 import { refuseInputs, reportsBelow } from '../run/evidence/stored-reports.ts';
 import { paint } from './colour.ts';
+import { printSuite } from './print-summary.ts';
 
-/**
- * `merge REPORT_DIR…`: merges the reports of a matrix into one verdict, one page and one set of
- * statistics in `reportDir`. The worst verdict decides the exit code.
- * @throws UsageError for a folder without a report, or when `reportDir` holds files that are not
- * ours.
- */
-export function mergeCommand(invocation: {
+interface MergeInvocation {
   readonly reportDirs: readonly string[];
   readonly reportDir: string;
   readonly json: boolean;
   readonly failOn?: FailOn;
-}): number {
+}
+
+/**
+ * `merge REPORT_DIR…`: merges the reports of a matrix into one verdict, one page and one set of
+ * statistics in `reportDir`. The worst verdict decides the exit code. The parts of a suite are
+ * joined into that suite instead.
+ * @throws UsageError for a folder without a report, or when `reportDir` holds files that are not
+ * ours.
+ */
+export function mergeCommand(invocation: MergeInvocation): number {
   const { reportDirs, reportDir, json } = invocation;
   refuseInputs(reportDirs, reportDir, 'to be merged');
+  const [part, ...others] = partsBelow(reportDirs, reportDir);
+  if (part) return mergeSuite([part, ...others], invocation);
   const reports = reportDirs.flatMap((folder) => reportsBelow(folder));
   const merged = mergeReports(reports);
   const written = writeMerged(merged, reports, reportDir);
@@ -35,6 +43,24 @@ export function mergeCommand(invocation: {
   if (written === null) return exitCodeFor(merged, invocation.failOn);
   process.stderr.write(`redis-k8s-chaos: ${written}\n`);
   return exitCodes.error;
+}
+
+function mergeSuite(
+  parts: readonly [PartResult, ...PartResult[]],
+  { reportDir, json, failOn }: MergeInvocation,
+): number {
+  const suite = mergeParts(parts);
+  let exitCode: number = exitCodeFor(suite, failOn);
+  try {
+    writeMergedSuite(suite, parts, reportDir);
+  } catch (error) {
+    if (!(error instanceof WriteError)) throw error;
+    process.stderr.write(`redis-k8s-chaos: ${describeError(error)}\n`);
+    exitCode = exitCodes.error;
+  }
+  if (json) process.stdout.write(printableJson(suite));
+  else printSuite(suite, reportDir);
+  return exitCode;
 }
 
 /** @returns why the report could not be written; null when it was */

@@ -2,6 +2,7 @@ import { lintSettings } from '../lint/reported.ts';
 import type { Plan } from '../model/plan.ts';
 import { printableJson } from '../model/printable.ts';
 import type { SuiteSelection } from '../model/suite.ts';
+import type { Part } from '../model/suite-part.ts';
 import { exitCodeFor, exitCodes } from '../model/verdict.ts';
 import { systemClock } from '../platform/clock.ts';
 import { stateDir } from '../platform/state-dir.ts';
@@ -14,10 +15,11 @@ import type { RunOutput } from './run-command.ts';
 /** `suite`: the exit codes are those of `run`. */
 export async function suiteCommand(
   plan: Plan,
-  invocation: Pick<RunOutput, 'json' | 'quiet' | 'failOn'> & SuiteSelection,
+  invocation: Pick<RunOutput, 'json' | 'quiet' | 'failOn'> &
+    SuiteSelection & { readonly part?: Part },
   signal: AbortSignal,
 ): Promise<number> {
-  const { json, quiet, failOn, only, budgetMs } = invocation;
+  const { json, quiet, failOn, only, budgetMs, part } = invocation;
   const startUs = systemClock.nowUs();
   const elapsedMs = () => (systemClock.nowUs() - startUs) / 1000;
   const progress = openProgress({ stream: process.stderr, quiet, elapsedMs });
@@ -26,6 +28,7 @@ export async function suiteCommand(
     stateDir: stateDir(),
     only,
     budgetMs,
+    ...(part && { part }),
     progress,
     signal,
     lintSettings,

@@ -1,5 +1,6 @@
 import { formatMs } from '../../model/duration.ts';
 import type { RowFigures, RowOutcome, SuiteReport, SuiteRow } from '../../model/suite.ts';
+import { partText, type SuiteHead } from '../../model/suite-part.ts';
 import { answerLabels } from '../answers.ts';
 import { documentOf } from '../html/document.ts';
 import { html, nothing } from '../html/markup.ts';
@@ -74,11 +75,25 @@ function lossText({ verdict, rows }: SuiteReport): string | null {
   return `${what} in ${lossy.map(({ id }) => id).join(', ')}`;
 }
 
+function seedText({ seed, merged }: SuiteHead): string {
+  if (!merged || merged.parts.every((part) => part.seed === seed)) return `seed ${seed}`;
+  return `seeds ${merged.parts.map((part) => `${part.seed} (part ${part.index})`).join(', ')}`;
+}
+
+function partLines({ part, merged }: SuiteHead): readonly string[] {
+  if (part) return [`This is ${partText(part)}; \`merge\` gives the verdict of the whole suite.`];
+  if (!merged) return [];
+  return [
+    `Parts merged: ${merged.parts.length} of ${merged.count}. The time is that of the longest.`,
+  ];
+}
+
 function contextLines({ environment, suite, rows }: SuiteReport): readonly string[] {
   const budget = suite.budgetMs === null ? '' : ` of a budget of ${formatMs(suite.budgetMs)}`;
-  const took = `seed ${suite.seed}; took ${formatMs(suite.wallMs)}${budget}`;
+  const took = `${seedText(suite)}; took ${formatMs(suite.wallMs)}${budget}`;
   return [
     environment === null ? took : `${environment}; ${took}`,
+    ...partLines(suite),
     ...(rows.some(isExcused)
       ? ['A fault that is not claimed (--claims) decides only by a failure that no claim excuses.']
       : []),

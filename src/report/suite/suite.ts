@@ -1,6 +1,7 @@
 import { silentFromMs } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
 import type { RowFigures, SuiteReport, SuiteRow } from '../../model/suite.ts';
+import { missingParts, partText, type SuiteHead } from '../../model/suite-part.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { lostWrites, outageDecided } from '../compare/figures.ts';
 import { environmentText } from '../environment-text.ts';
@@ -116,7 +117,8 @@ function degradedMs(report: Report): number | null {
   return spans.length === 0 ? null : Math.max(...spans, rtoOf(report)?.ms ?? 0);
 }
 
-interface SuiteInput extends Pick<SuiteReport, 'tool' | 'suite'> {
+interface SuiteInput extends Pick<SuiteReport, 'tool'> {
+  readonly suite: SuiteHead;
   readonly results: readonly RowResult[];
   /** What went wrong outside any row's result, such as a clean-up that failed. */
   readonly errors: readonly string[];
@@ -125,6 +127,17 @@ interface SuiteInput extends Pick<SuiteReport, 'tool' | 'suite'> {
 /** Whether a row counts for the verdict of its suite. */
 export function isDeciding({ claimed, decides, outcome }: SuiteRow): boolean {
   return decides ?? (claimed && outcome !== 'skipped' && outcome !== 'over-budget');
+}
+
+/** A part may get only unclaimed rows. It has done its share when they ran; `merge` judges the whole. */
+function leavesClaimsToOthers({ part }: SuiteHead, rows: readonly SuiteRow[]): boolean {
+  if (!part || rows.every(({ figures }) => figures === null)) return false;
+  return part.rows.some((row) => row.claimed && row.part !== null && row.part !== part.index);
+}
+
+function missingText({ merged }: SuiteHead): string {
+  const missing = merged ? missingParts(merged) : [];
+  return missing.length === 0 ? '' : ` (missing: ${missing.map(partText).join(', ')})`;
 }
 
 /** The worst deciding row gives the verdict. A suite that ended early or tested no claim does not pass. */
@@ -140,10 +153,14 @@ export function buildSuite({ tool, suite, results, errors }: SuiteInput): SuiteR
     ['error', [...errors, ...why('error')]],
     ['fail', why('fail')],
     ['inconclusive', why('inconclusive', 'skipped', 'over-budget')],
-    ['inconclusive', notRun.length > 0 ? [`not run: ${notRun.join(', ')}`] : []],
+    [
+      'inconclusive',
+      notRun.length > 0 ? [`not run: ${notRun.join(', ')}${missingText(suite)}`] : [],
+    ],
   ];
   const reasons = ranked.flatMap(([, lines]) => lines);
-  const isUntested = reasons.length === 0 && why('pass').length === 0;
+  const isUntested =
+    reasons.length === 0 && why('pass').length === 0 && !leavesClaimsToOthers(suite, rows);
   const reports = results.flatMap(({ report }) => report ?? []);
   const described = reports.find(({ faults }) => faults.length > 0) ?? reports[0];
   const warnings = results.flatMap(({ row, report }) =>

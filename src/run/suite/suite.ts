@@ -1,14 +1,16 @@
 import { describeError, InterruptedError, UsageError } from '../../model/errors.ts';
 import { defaultFault } from '../../model/fault.ts';
+import type { KubeObject } from '../../model/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
 import { allowingHelmfile } from '../../model/release-file.ts';
 import type { SuiteReport, SuiteSelection } from '../../model/suite.ts';
+import type { Part, StoredPart } from '../../model/suite-part.ts';
 import { systemClock } from '../../platform/clock.ts';
 import { toolVersion } from '../../platform/tool-version.ts';
-import { buildSuite, type RowResult } from '../../report/suite/suite.ts';
-import { suiteMarkdown, suitePage } from '../../report/suite/suite-table.ts';
+import { buildSuite, emptyRow, type RowResult } from '../../report/suite/suite.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { checkPlan } from '../check-plan.ts';
+import { writeSuite } from '../evidence/part-folders.ts';
 import { checkReportFolder, openReportFolder } from '../evidence/report-folder.ts';
 import { launch, newRunId } from '../launch.ts';
 import type { RunOptions } from '../run-options.ts';
@@ -23,12 +25,15 @@ import {
   refuseUnrunnableRows,
   type SetupFacts,
 } from './choice.ts';
+import { assignRows, rowsOfPart, suiteDigests } from './parts.ts';
 import { runRows } from './rows.ts';
 import { shareProvider } from './shared-provider.ts';
 
 interface SuiteOptions extends SuiteSelection, Pick<RunOptions, 'lintSettings'> {
   /** Names the journal of all rows, and the kind cluster. */
   readonly suiteId: string;
+  /** Left out for the whole suite. */
+  readonly part?: Part;
   readonly stateDir: string;
   readonly progress: Progress;
   readonly signal: AbortSignal;
@@ -52,10 +57,29 @@ export async function runSuite(plan: Plan, options: SuiteOptions): Promise<Suite
   if (plan.faults.assertOnly) {
     throw new UsageError('the suite injects faults, and the plan is assert-only; use `run`');
   }
+  if (options.part && plan.setup.existing) {
+    throw new UsageError(
+      '--part cannot be used with --existing: the parts would inject their faults into one set-up at the same time; run the whole suite',
+    );
+  }
   checkReportFolder(plan.reportDir);
-  const rows = chooseRows(plan, await readFacts(plan, suiteId, signal), options.only);
-  refuseUnrunnableRows(rows);
+  const facts = await readFacts(plan, suiteId, signal);
+  const allRows = chooseRows(plan, facts, options.only);
+  refuseUnrunnableRows(allRows);
+  const part: StoredPart | undefined = options.part && {
+    ...options.part,
+    rows: assignRows(allRows, options.part.count),
+    ...suiteDigests(plan, facts.provider, facts.objects),
+  };
+  const rows = part ? rowsOfPart(allRows, part) : allRows;
+  const tool = { version: toolVersion };
+  const head = { id: suiteId, seed: plan.seed, startedAt, budgetMs, ...(part && { part }) };
   const folder = openReportFolder(plan.reportDir);
+  if (part) {
+    // If this process is killed, `merge` must not take the finished rows for runs of their own.
+    const suite = { ...head, wallMs: 0, interrupted: true };
+    writeSuite(folder, buildSuite({ tool, suite, results: rows.map(unfinished), errors: [] }));
+  }
   const journal = openJournal(journalDir(stateDir), suiteId);
   const shared = shareProvider(suiteId, journal, (line) => progress.say(line));
   const run = (row: PlannedRow) => {
@@ -88,23 +112,31 @@ export async function runSuite(plan: Plan, options: SuiteOptions): Promise<Suite
   }
   const interrupted = signal.reason instanceof InterruptedError;
   if (signal.aborted && !interrupted) errors.push(describeError(signal.reason));
-  const wallMs = elapsedMs();
-  const suite = { id: suiteId, seed: plan.seed, startedAt, wallMs, budgetMs, interrupted };
-  const report = buildSuite({ tool: { version: toolVersion }, suite, results, errors });
-  folder.write('suite.json', `${JSON.stringify(report, null, 2)}\n`);
-  folder.write('summary.md', suiteMarkdown(report));
-  folder.write('report.html', suitePage(report));
+  const suite = { ...head, wallMs: elapsedMs(), interrupted };
+  const report = buildSuite({ tool, suite, results, errors });
+  writeSuite(folder, report);
   return { report, results };
 }
 
+function unfinished(row: PlannedRow): RowResult {
+  if (row.obstacle !== null) return { row: emptyRow(row, 'skipped', row.obstacle), report: null };
+  const empty = emptyRow(row, 'not-run', 'its part did not finish');
+  return { row: { ...empty, decides: true }, report: null };
+}
+
 /** Reads the set-up as a run would, so that a mistake in it is found before anything is touched. */
-async function readFacts(base: Plan, id: string, signal: AbortSignal): Promise<SetupFacts> {
+async function readFacts(
+  base: Plan,
+  id: string,
+  signal: AbortSignal,
+): Promise<SetupFacts & { readonly objects: readonly KubeObject[] }> {
   // A delete without a hold suits every set-up and provider.
   const plan = planOf(base, { id, fault: defaultFault, hold: 'none' }, { failovers: 1 });
   const { setup } = await checkPlan(allowingHelmfile(plan), signal);
   const topology = setup.topology ?? (setup.sentinelPorts.size > 0 ? 'sentinel' : 'unknown');
   return {
     provider: await chooseProvider(plan, signal),
+    objects: setup.objects,
     servers: serversIn(setup.objects),
     failovers: topologyOf(topology).failovers,
   };

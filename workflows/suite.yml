@@ -1,0 +1,64 @@
+# Copy to .github/workflows/. The suite on three runners: each runs its share of the rows, and the last
+# job joins them into one table and one verdict. A part that is missing makes that inconclusive.
+name: redis-chaos-suite
+on:
+  workflow_dispatch:
+  schedule:
+    - cron: '29 2 * * 0'
+permissions:
+  contents: read
+concurrency:
+  group: redis-chaos-suite
+  cancel-in-progress: true
+jobs:
+  part:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [1, 2, 3]
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - id: chaos
+        uses: org/redis-k8s-chaos@0123456789abcdef0123456789abcdef01234567 # v1
+        with:
+          manifests: deploy/redis
+          suite: true
+          part: ${{ matrix.part }}/${{ strategy.job-total }}
+          seed: ${{ github.run_number }} # one seed for all parts
+          fail-on-inconclusive: false # the merge decides that
+      - if: always()
+        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        with:
+          name: redis-chaos-part-${{ matrix.part }}
+          path: ${{ steps.chaos.outputs.report-dir }}
+          if-no-files-found: ignore
+          overwrite: true # a job that is run again replaces its part
+  suite:
+    needs: part
+    if: always()
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          repository: org/redis-k8s-chaos
+          ref: 0123456789abcdef0123456789abcdef01234567
+          persist-credentials: false
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          pattern: redis-chaos-part-*
+          path: parts
+      - run: node dist/cli.cjs merge parts --report-dir merged
+      - if: always() && hashFiles('merged/summary.md') != ''
+        run: cat merged/summary.md >> "$GITHUB_STEP_SUMMARY"
+      - if: always()
+        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        with:
+          name: redis-chaos-suite
+          path: merged
+          if-no-files-found: ignore
+          overwrite: true
