@@ -11,6 +11,8 @@ import { openRunner } from './runner.ts';
 test.each([
   [{ budget: '10m' }, 'input budget: it needs suite: true'],
   [{ suite: 'true', budget: 'soon' }, 'input budget: expected a duration'],
+  [{ part: '1/3' }, 'input part: it needs suite: true'],
+  [{ suite: 'true', part: '4/3' }, 'input part: expected I/N'],
   [{ suite: 'true', fault: 'stall' }, 'input fault: it is for a single run'],
   [{ suite: 'true', baseline: 'base' }, 'input baseline: it is for a single run'],
   [{ suite: 'true', lint: 'true' }, 'give suite its own step'],
@@ -18,6 +20,12 @@ test.each([
   using runner = openRunner();
   runner.with(inputs);
   expect(readInputs).toThrow(message);
+});
+
+test('reads the part', () => {
+  using runner = openRunner();
+  runner.with({ suite: 'true', part: '2/3' });
+  expect(readInputs().suite?.part).toEqual({ index: 2, count: 3 });
 });
 
 test('a row that is named and cannot run is a usage error', async () => {
