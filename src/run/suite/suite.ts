@@ -25,6 +25,7 @@ import {
   refuseUnrunnableRows,
   type SetupFacts,
 } from './choice.ts';
+import { canFailOver } from './failover-ability.ts';
 import { assignRows, rowsOfPart, suiteDigests } from './parts.ts';
 import { runRows } from './rows.ts';
 import { shareProvider } from './shared-provider.ts';
@@ -139,5 +140,6 @@ async function readFacts(
     objects: setup.objects,
     servers: serversIn(setup.objects),
     failovers: topologyOf(topology).failovers,
+    canFailOver: canFailOver(plan.setup, setup),
   };
 }
