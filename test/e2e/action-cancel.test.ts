@@ -54,7 +54,7 @@ describe.skipIf(lab.missing !== null)('a step on kind', () => {
     expect(again.exitCode).toBe(0);
   });
 
-  test.concurrent('cancelled while a master is held down: healed, deleted and told before the kill', async () => {
+  test.concurrent('cancelled while a master is held down: heals, deletes and reports before the kill', async () => {
     await using step = openStep();
     const main = step.startMain();
     await until(() => /master-delete: redis-cluster-\d/.test(main.output()), 400_000);

@@ -68,7 +68,7 @@ describe.skipIf(lab.missing !== null)('kind provider', () => {
     expect(maps.map(({ metadata }) => metadata.name)).not.toContain('good');
   });
 
-  test('whoever disturbed a pod is killed: its node heals by itself, and is as it was', async () => {
+  test('a node heals itself and is restored when the process that disturbed its pod is killed', async () => {
     await cluster.provider.apply(
       [...webService('left', 'victim'), ...webService('looker', 'peer')],
       signal,
@@ -248,7 +248,7 @@ describe.skipIf(lab.missing !== null)('kind provider', () => {
     await untilPods(cluster.provider, 'orphan', 'a new one', renewed, signal);
   });
 
-  test('holds that cannot work are refused before the deed', async () => {
+  test('holds that cannot work are refused before any action', async () => {
     const pods = await start('ordered', { replicas: 2 });
     const [zero, one] = pods;
     if (!zero || !one) throw new Error('no pods');
@@ -306,7 +306,7 @@ describe.skipIf(lab.missing !== null)('kind provider', () => {
     await expect(failed).rejects.toThrow(/type ClusterIP.*set spec\.type to LoadBalancer/);
   });
 
-  describe('as somebody’s cluster', () => {
+  describe('as a user’s cluster', () => {
     const open = (
       namespace: string,
       runId: string,

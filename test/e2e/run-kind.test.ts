@@ -264,7 +264,7 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
   });
 
   // those that never get to a fault mostly wait, and their verdicts are no matter of time: side by side
-  test.concurrent('what runs there already: green, red by its check, and nothing of it changed', async () => {
+  test.concurrent('an existing set-up passes, or fails the expected check, and is left unchanged', async () => {
     const { provider, kubeconfig, context } = cluster;
     const signal = AbortSignal.timeout(300_000);
     const folder = join(import.meta.dirname, '..', 'fixtures', 'field', 'assert-only');

@@ -64,7 +64,7 @@ describe('cluster-auth', () => {
     expect(heard.at(-1)?.node).not.toContain(victim);
   });
 
-  test('its timeline is whole, and the promotion came as predicted', () => {
+  test('its timeline is complete, and the promotion came as predicted', () => {
     // a server may go from no doubt to `fail` between two looks
     expectWholeFailovers(stored, ['switchedMs', 'suspectedMs']);
   });

@@ -92,7 +92,7 @@ describe('the default run, of dist/cli.cjs without node_modules', () => {
     expect(last.view.server?.replication.role).toBe('slave');
   });
 
-  test('promotedMs is what the Redis log says, as exactly as the machine let anybody look, and as predicted', () => {
+  test('promotedMs matches the Redis log within the polling precision, and the prediction', () => {
     const [fault] = stored.report.faults;
     const { promotedMs, stoppedMs } = fault?.timeline ?? {};
     if (promotedMs == null || stoppedMs == null || !fault?.predictedMs)
@@ -123,7 +123,7 @@ describe('the default run, of dist/cli.cjs without node_modules', () => {
     expect(stored.file(`logs/${victim}.redis.log`)).not.toContain(firstStart);
   });
 
-  test('writes the whole folder', () => {
+  test('writes every file of the report folder', () => {
     for (const name of [
       'summary.md',
       'junit.xml',

@@ -167,7 +167,7 @@ describe.concurrent('sequential pod deletions pass without data loss', () => {
     expect(records[0]).toMatchObject({ name: 'pod-zero', mode: 'promoted' });
   });
 
-  test('the majority of the masters, held: nobody can vote', () => {
+  test('a majority of the masters held down: no failover can be voted', () => {
     const fault = faultOf(run, 3);
     const { pods, landed, records } = fault;
     expect(pods).toEqual([expect.stringMatching(/ master$/), expect.stringMatching(/ master$/)]);
@@ -213,7 +213,7 @@ describe.concurrent('node-level faults that leave the pod in place pass, with lo
     expect(run.exitCode, run.output).toBe(0);
   });
 
-  test('paused for less than the node timeout: nobody takes over', () => {
+  test('paused for less than the node timeout: no replica takes over', () => {
     const fault = faultOf(run, 1);
     const { proof, records } = fault;
     expect(proof).toMatch(/^redis-cluster-0: .* in state T$/);
@@ -281,7 +281,7 @@ describe.concurrent('node-level faults that leave the pod in place pass, with lo
   });
 });
 
-test.concurrent('paused for longer than its kubelet waits: started again, before anybody has to take over', async () => {
+test.concurrent('paused for longer than its kubelet waits: restarted before a failover is due', async () => {
   using workspace = openWorkspace();
   const path = join(workspace.dir, 'cluster.yaml');
   writeFileSync(path, withImpatientKubelet(clusterManifest('none', 10_000)));

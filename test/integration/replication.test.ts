@@ -51,7 +51,7 @@ describe.concurrent('two masters under one set of Sentinels that have a password
     expect([...journals.found]).toEqual([]);
     expect(journals.looks).toBeGreaterThan(10);
   });
-  test('without it the run says what to give, and blames nobody', async () => {
+  test('without it the run says what to give, and does not blame the set-up', async () => {
     using workspace = openWorkspace();
     const { exitCode, stderr, stdout } = await runForVerdict(workspace, ['run', ...given]);
     expect(stderr + stdout).toMatch(/the Sentinels refuse the password of the servers/);
@@ -60,7 +60,7 @@ describe.concurrent('two masters under one set of Sentinels that have a password
   });
 });
 
-test.concurrent('Sentinels that know each server by a Service of its own: one is promoted, and what they say of the victim is told', async () => {
+test.concurrent('Sentinels that know each server by its own Service: one is promoted, and their view of the victim is reported', async () => {
   using workspace = openWorkspace();
   const manifests = join(import.meta.dirname, '..', 'fixtures', 'field', 'service-each');
   const { exitCode, stdout, stderr } = await runForVerdict(workspace, [
@@ -186,7 +186,7 @@ describe.concurrent('Sentinels', () => {
     expect(evidence.join()).toContain('role master; the server says master');
   });
 
-  test('the fault is told by what the Sentinels themselves say, and came as predicted', () => {
+  test('the fault’s timeline comes from the Sentinels, and matches the prediction', () => {
     expectWholeFailovers(stored);
     for (const { timeline } of stored.report.faults) {
       expect(timeline.suspectedMs).not.toBeNull();

@@ -143,7 +143,7 @@ test('availability and structure import nothing about counters', () => {
 const readsMaxmemory =
   /(directive-snippets|server\/facts|keyspace|capacity|read-profile|replica-differences|data-loss)\.ts$/;
 
-test('what is true of one fault stays in its file: nobody else asks for its name', () => {
+test('fault-specific logic stays in the fault’s file: no other layer tests its name', () => {
   const wrong = sources()
     .filter((file) => !/^(fault|model)\//.test(file))
     .flatMap((file) => {

@@ -120,7 +120,7 @@ test.each(['rkc:', 'rkc:*:', 'user:'])('a sweep refuses the prefix %s', async (p
   await expect(sweep(prefix)).rejects.toThrow('is not rkc:RUN_ID');
 });
 
-test('a sweep tells a denied command from a refusal that may pass', async () => {
+test('a sweep distinguishes a denied command from a transient refusal', async () => {
   await ask('fill');
   await redis.call('CONFIG', 'SET', 'min-replicas-to-write', '1');
   const fenced = await sweep();

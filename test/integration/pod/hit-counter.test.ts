@@ -272,7 +272,7 @@ describe('on a cluster', () => {
     await owner.launch(); // the next tests of this file would miss it
   });
 
-  it('answers 503 before the deadline when no seed answers, and healthz all the same', async () => {
+  it('answers 503 before the deadline when no seed answers, and still serves healthz', async () => {
     await startApp({ REDIS_PORT: '1' });
     // past the deadline it would be a 504 of unknown fate
     expect(await hit()).toMatchObject({ status: 503, outcome: 'rejected', error: 'no-slot-owner' });
@@ -331,7 +331,7 @@ describe('on a single master (REDIS_MODE single)', () => {
     expect(await hit()).toMatchObject({ status: 503, error: 'WRONGPASS' });
   });
 
-  it('told to end, finishes what is in flight and asks every client to hang up', async () => {
+  it('on shutdown, finishes requests in flight and asks every client to disconnect', async () => {
     server = await RedisProcess.start();
     await startApp(env());
     await hit();

@@ -87,7 +87,7 @@ describe('a cluster', () => {
       cluster.servers.every((_, n) => views(`u${n}`).at(-1)?.status === 'ok') ? true : undefined,
     );
 
-  it('loses the keys of the run when the observer is told to end, and no other', async () => {
+  it('loses only the keys of the run when the observer shuts down', async () => {
     const keys = ['rkc:r1:a', '{rkc:r1:a}:ledger', 'rkc:r1:b', 'rkc:r1:c'];
     const all = [...keys, 'rkc:r2:a'];
     const call = async (name: string, key: string) => (await cluster.ownerOf(key)).call(name, key);
@@ -122,7 +122,7 @@ describe('a cluster', () => {
     }
   });
 
-  it('is told once while nothing changes, with offsets each second and beats in between', async () => {
+  it('is reported once while nothing changes, with offsets each second and heartbeats in between', async () => {
     await request('PUT', '/targets', targetsOf(cluster.servers));
     await everyOk();
     await until('three offsets of each', () =>
@@ -157,7 +157,7 @@ describe('a cluster', () => {
     });
   });
 
-  it('tells who left, and looks at the others undisturbed', async () => {
+  it('reports a removed target and keeps polling the others', async () => {
     await request('PUT', '/targets', targetsOf(cluster.servers));
     await everyOk();
     await request('PUT', '/targets', targetsOf(cluster.servers.slice(0, 5)));
@@ -371,7 +371,7 @@ describe('with the password', () => {
   let server: RedisProcess;
   afterEach(() => server.dispose());
 
-  it('uses it to look, to ask, to read and to probe, and not when told so', async () => {
+  it('uses it to poll, query, read and probe, unless asked not to', async () => {
     await observer.stop(0, 1000);
     observer = await startObserver({ ...env, REDIS_PASSWORD: 'right' }, '127.0.0.1');
     await listen();

@@ -74,7 +74,7 @@ const streamApps = ['built-in', 'ioredis', 'node-redis'];
 test.each([
   ...streamApps,
   'bullmq',
-])('%s tells each delivery until it is confirmed', async (name) => {
+])('%s reports each delivery until it is confirmed', async (name) => {
   const app = await open(name, `rkc:r1:${name}`);
   await app.add('r1:1');
   await app.add('r1:2');

@@ -246,7 +246,7 @@ test('any user may listen on any port, as container runtimes allow', async () =>
   });
 });
 
-test('a NetworkPolicy lets in whom it names, and nobody else', async () => {
+test('a NetworkPolicy admits only the peers that it names', async () => {
   const answering = node("require('net').createServer(c=>c.end('in')).listen(7000)");
   const waiting = { command: ['sleep', '1000'] };
   const spec = {

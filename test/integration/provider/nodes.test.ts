@@ -190,7 +190,7 @@ test('a pod that had ended before the power went keeps no node away, and does no
   });
 });
 
-test('a pod put on a node that is off, before anybody knows, starts once when it is back', async () => {
+test('a pod scheduled on a node not yet known to be off starts once when the node is back', async () => {
   const labels = bench.owns('early');
   await breakNode('embedded-worker', 'stop');
   await bench.apply(

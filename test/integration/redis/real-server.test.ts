@@ -152,7 +152,7 @@ describe('a real cluster', () => {
   });
   afterAll(() => cluster?.dispose());
 
-  it('MOVED, CROSSSLOT, and CLUSTERDOWN for a slot that nobody has', async () => {
+  it('MOVED, CROSSSLOT, and CLUSTERDOWN for an unassigned slot', async () => {
     const key = keyForSlot('k', 16383);
     const [first] = cluster.servers;
     const last = await cluster.ownerOf(key);

@@ -34,7 +34,7 @@ metadata: { name: kv }
 spec: { selector: { app: kv }, ports: [{ port: 6379 }] }
 `;
 
-test('a crash log is told without the Secret in it', async () => {
+test('a crash log is reported without the Secret in it', async () => {
   using workspace = openWorkspace();
   const path = join(workspace.dir, 'crash.yaml');
   writeFileSync(path, manifests);

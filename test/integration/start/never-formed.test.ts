@@ -9,7 +9,7 @@ import { finding, openWorkspace, readReport, redChecks } from '../../support/run
  * Goal: pods that their own probe kills before anybody has formed the cluster are the set-up's fault.
  * Method: the shipped manifests with such a probe, on the embedded provider. Other broken set-ups are in the known-bad suite.
  */
-test('killed by its liveness probe while nobody has formed it yet: topology-formed, not an error', async () => {
+test('a liveness kill before the cluster is formed is reported by topology-formed, not as an error', async () => {
   using workspace = openWorkspace();
   const path = join(workspace.dir, 'cluster.yaml');
   writeFileSync(path, clusterManifest('liveness-elsewhere'));

@@ -6,11 +6,11 @@ import { checkIds } from '../../../src/model/finding.ts';
 import { findingOf } from './report.ts';
 import { openRunner } from './runner.ts';
 
-test('green checks have none', () => {
+test('passed checks have no annotation', () => {
   expect(annotationsOf([findingOf({})])).toEqual([]);
 });
 
-test('a red check is an error with what was expected, seen, and why', () => {
+test('a failed check is an error with the expected result, the observed one and the cause', () => {
   const [annotation, ...more] = annotationsOf([
     findingOf({
       id: 'ip-rewrite',
@@ -31,7 +31,7 @@ test('a red check is an error with what was expected, seen, and why', () => {
   });
 });
 
-test('not enough evidence is a warning, a red that is not claimed a notice', () => {
+test('an inconclusive check is a warning, and an expected failure is a notice', () => {
   const annotations = annotationsOf([
     findingOf({ id: 'load-sufficient', verdict: 'inconclusive' }),
     findingOf({ id: 'replication-restored', verdict: 'fail', expectedRed: true }),
@@ -102,7 +102,7 @@ test('a usage error points to file and line in the workspace', () => {
   expect(runner.log()).toMatch(/line=12.*col=3/);
 });
 
-test('a usage error without a place is an annotation all the same', () => {
+test('a usage error without a location is still an annotation', () => {
   using runner = openRunner();
   annotateUsageError(new UsageError('input rate: expected a number'));
   expect(runner.log()).toContain('::error title=redis-k8s-chaos%3A wrong usage::input rate');

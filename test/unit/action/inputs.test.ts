@@ -67,7 +67,7 @@ test.each([
   expect(() => readInputs()).toThrow(message);
 });
 
-test('an INPUT_ variable that is no declared input is somebody else’s, however like one it looks', () => {
+test('an INPUT_ variable that is not a declared input is ignored, even if it resembles one', () => {
   const others = {
     'github-token': 'x',
     image: 'redis:8',

@@ -58,7 +58,7 @@ test('a wrong plan is annotated where it stands', async () => {
   );
 });
 
-test('a report folder with somebody else’s files is refused, before anything is made', async () => {
+test('a report folder with unrelated files is refused before anything is created', async () => {
   const dir = join(runner.dir, 'mine');
   mkdirSync(dir);
   writeFileSync(join(dir, 'thesis.md'), '');

@@ -31,7 +31,7 @@ function reportWith(pod: string, manifests: string | null) {
   return { plan, report: { ...report, faults } };
 }
 
-test('a red check points to the workload of the server that was hit', async () => {
+test('a failed check points to the workload of the server that was hit', async () => {
   const file = join(runner.dir, 'redis.yaml');
   const names = ['redis', 'redis-cache'].map((name) => workload('StatefulSet', name));
   writeFileSync(file, [workload('Deployment', 'web'), ...names].join('---\n'));

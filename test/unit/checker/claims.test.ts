@@ -53,16 +53,16 @@ function everyContradictionIsRed(name: FaultName): void {
 }
 
 for (const name of unclaimed) {
-  describe(`${name}, which nobody claims to survive`, () => {
+  describe(`${name}, which the set-up does not claim to survive`, () => {
     everyContradictionIsRed(name);
-    test('nobody who answers is unavailability: expected', () => {
+    test('a read that no server answers is an expected failure', () => {
       const refused = { error: 'CLUSTERDOWN', value: null, owner: null };
       const evaluation = judge({ name, events: reading(refused) });
       expect(check(evaluation, 'one-owner')).toMatchObject({ verdict: 'fail', expectedRed: true });
       expect(check(evaluation, 'one-owner').contradiction).toBeUndefined();
       expect(evaluation.verdict).toBe('pass');
     });
-    test('slots that nobody serves are unavailability, too', () => {
+    test('unserved slots are an expected failure too', () => {
       const silent = (pod: string, ms: number, server: ServerView): ServerView =>
         pod === 'redis-1' && ms > after ? { ...server, clusterState: 'fail' } : server;
       const evaluation = judge({ name, view: silent });
@@ -261,14 +261,14 @@ describe('all pods deleted, and every counter begins again', () => {
     expect(continuityWith(false)).toMatchObject({ verdict: 'fail', expectedRed: true });
     expect(continuityWith(true)).toMatchObject({ verdict: 'fail', contradiction: 'sure' });
   });
-  test('a canary that is another is a second value', () => {
+  test('a changed canary value still fails', () => {
     const changed = (h: History) => {
       wipe(h);
       h.canaries.set('c0', 'other');
     };
     expect(seen(false, { history: changed }).slice(0, 2)).toEqual(['fail', 'fail']);
   });
-  test('without a ledger the bounds say the same', () => {
+  test('without a ledger, the counter’s bounds give the same verdicts', () => {
     const app: RunEvent = { atUs: 5e6, kind: 'app', own: false, service: 'web' };
     const judgedByBounds = (persists: boolean) => {
       const evaluation = judge({
@@ -321,7 +321,7 @@ describe('an inconclusive check in an unclaimed class', () => {
     }
     expect(evaluation.verdict).toBe('pass');
   });
-  test('and not where nobody asked, or something else is missing, too', () => {
+  test('is not expected when no read was attempted, or when other evidence is missing too', () => {
     const evaluation = judged(unread(null));
     expect(evaluation.verdict).toBe('inconclusive');
     for (const id of counted) expect(check(evaluation, id).expectedRed, id).toBeUndefined();
@@ -332,7 +332,7 @@ describe('an inconclusive check in an unclaimed class', () => {
     );
     expect(check(beyond, 'counter-continuity').expectedRed).toBeUndefined();
   });
-  test('canaries and owners: the same', () => {
+  test('the same rule applies to one-owner and data-kept', () => {
     const answered = (change: (event: RunEvent & { kind: 'canary' }) => RunEvent | null) =>
       judged((events) =>
         events.flatMap((event) =>

@@ -44,7 +44,7 @@ describe('a plan that says that the set-up must fail', () => {
       'did not fail, although the plan expects it: topology-converged',
     );
   });
-  test('one that fails otherwise is a fail', () => {
+  test('fails when a different check fails', () => {
     const run = judge({ view: stale, plan: asking('promotion') });
     expect(run.verdict).toBe('fail');
     expect(check(run, 'topology-converged').expectedRed).toBeUndefined();
@@ -61,7 +61,7 @@ describe('a plan that says that the set-up must fail', () => {
     const named = judge({ history: loseOne, plan: asking('counter-continuity') });
     expect(check(named, 'expected-failure').verdict).toBe('pass');
   });
-  test('a fault that missed shows nothing of it', () => {
+  test('is inconclusive when the fault missed', () => {
     const missed: ScriptOptions['events'] = (events) =>
       events.map((event) =>
         event.kind === 'fault' && event.stage === 'landed' ? { ...event, stage: 'missed' } : event,
@@ -69,7 +69,7 @@ describe('a plan that says that the set-up must fail', () => {
     const run = judge({ view: stale, events: missed, plan: asking('topology-converged') });
     expect(run.verdict).toBe('inconclusive');
   });
-  test('without such a word there is no such check', () => {
+  test('has no expected-failure check without mustFail', () => {
     expect(judge().findings.map(({ id }) => id)).not.toContain('expected-failure');
   });
 });
@@ -95,7 +95,7 @@ describe('a step that must fail', () => {
     expect(run.verdict).toBe('pass');
     expect(check(run, 'expected-failure').observed).toContain('topology-converged after f1');
   });
-  test('and one that never came has not failed', () => {
+  test('is not satisfied when the step never ran', () => {
     const run = judge({ view: stale, plan: steps([], ['topology-converged']) });
     expect(run.verdict).toBe('fail');
     expect(check(run, 'expected-failure').verdict).not.toBe('pass');

@@ -8,9 +8,9 @@ import { check, judge } from './judging.ts';
  */
 const short = (text: string) => text.replaceAll(/(\w)\1{39}/g, '$1*');
 
-describe('a healthy held delete is told', () => {
+describe('a healthy held delete is described', () => {
   const evaluation = judge();
-  test('completely', () => {
+  test('with every finding and total', () => {
     expect(evaluation.findings.map(({ id }) => id)).toEqual(healthyWording.map(([id]) => id));
     expect(evaluation.operations).toEqual({
       attempted: 3760,
@@ -47,7 +47,7 @@ describe('a healthy held delete is told', () => {
   });
 });
 
-test('a natural delete is told by who said what when', () => {
+test('the evidence of a natural delete lists each observation with its source and time', () => {
   expect(check(judge({ hold: 'none' }), 'promotion')).toEqual({
     id: 'promotion',
     verdict: 'pass',

@@ -81,7 +81,7 @@ describe('a healthy run', () => {
     });
   });
 
-  test('a natural delete is told as a restart, with no promotion', () => {
+  test('a natural delete is reported as a restart, with no promotion', () => {
     const [fault] = judge({ hold: 'none' }).faults;
     expect(fault?.mode).toBe('restarted');
     expect(fault?.timeline).toMatchObject({ promotedMs: null, failedMs: null, firstAckMs: 23_040 });

@@ -36,7 +36,7 @@ describe('the index of a fault', () => {
     if (!fault) throw new Error('a fault was told');
     return fault;
   };
-  test('has its moments from its stages', () => {
+  test('takes its timestamps from its stages', () => {
     const other = { ...victim, pod: 'redis-9' };
     const fault = first(
       stage(10, 'inject'),
@@ -86,7 +86,7 @@ describe('the index of a fault', () => {
     expect(first(inject, stage(40, 'release'), phase(50, 'recover')).held).toBe(true);
     expect(first(stage(10, 'inject', { hold: 'none' }), stage(40, 'release')).held).toBe(false);
   });
-  test('is a miss when one target says so, in its words', () => {
+  test('is a miss when any target reports a miss, with that target’s detail', () => {
     const landing = (...stages: RunEvent[]) => first(stage(10, 'inject'), ...stages).landing;
     expect(
       landing(stage(20, 'landed', { detail: 'a' }), stage(30, 'landed', { detail: 'b' })),
@@ -95,7 +95,7 @@ describe('the index of a fault', () => {
       landing(stage(20, 'landed', { detail: 'a' }), stage(30, 'missed', { detail: 'b' })),
     ).toEqual({ landed: false, detail: 'b' });
   });
-  test('sees the world right before it, and at its end', () => {
+  test('holds the state right before the fault and at its end', () => {
     const faults = told(
       pod(10),
       stage(10, 'inject'),
@@ -201,7 +201,7 @@ describe('the index of a run', () => {
     expect(run.history).toBe(history);
     expect(run.ledgers).toBe(ledgers);
   });
-  test('the world at a moment has seen that moment', () => {
+  test('the state at a given time includes the events of that time', () => {
     const events = [pod(5), pod(6, { uid: 'uid-1' })];
     expect([4.999, 5, 6].map((ms) => worldAt(events, ms * 1000).pods.size)).toEqual([0, 1, 2]);
   });

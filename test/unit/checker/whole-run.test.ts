@@ -99,7 +99,7 @@ describe('what is checked', () => {
     const ids = judge({ events: adding(leftover) }).findings.map(({ id }) => checkIds.indexOf(id));
     expect(ids).toEqual([...ids].sort((a, b) => a - b));
   });
-  test('no promotion and no outage where nobody can be promoted, but a budget is asked for', () => {
+  test('without a promotable replica, skips promotion, and skips the outage unless a budget is set', () => {
     const idsOf = (outageBudgetMs: number | null) =>
       judge({
         name: 'all-delete',

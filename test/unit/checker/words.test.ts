@@ -18,12 +18,12 @@ const finding = (verdict: Finding['verdict'], change: Partial<Finding> = {}): Fi
 
 describe('evidence is shortened', () => {
   const lines = (count: number) => Array.from({ length: count }, (_, index) => `${index}`);
-  test('not at all up to twelve lines, and counted from there', () => {
+  test('only beyond 12 lines, with a count of the rest', () => {
     expect(shortened(lines(12))).toEqual(lines(12));
     expect(shortened(lines(13))).toEqual([...lines(11), 'and 2 more']);
     expect(shortened([])).toEqual([]);
   });
-  test('a moment is told in seconds', () => {
+  test('a timestamp is formatted in seconds', () => {
     expect(momentText(20_140_400)).toBe('20.140 s');
   });
 });

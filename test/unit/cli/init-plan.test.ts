@@ -31,7 +31,7 @@ describe('a ConfigMap that Redis mounts', () => {
     expect(setup.manifests).toContainEqual(expect.stringContaining('k8s/config'));
   });
 
-  test('is named when nothing creates it, and the plan is written all the same', async () => {
+  test('is named when nothing creates it, and the plan is still written', async () => {
     const { status, output, next } = await planFor(redis);
     expect(status).toBe('refused');
     expect(output).toMatch(/Incomplete: .*\n.*ConfigMap settings/);

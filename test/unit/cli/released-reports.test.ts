@@ -128,7 +128,7 @@ describe('check', () => {
     expect(stdout).not.toContain('report.html');
   });
 
-  test('a period in which the old observer was blind still counts', () => {
+  test('an observer gap recorded by an old release still counts', () => {
     const folder = unpack('aa341914');
     const fromUs = (stored(folder).faults[0]?.timeline.injectedMs ?? 0) * 1000;
     const toUs = fromUs + 6e6;

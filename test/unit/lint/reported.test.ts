@@ -76,7 +76,7 @@ describe('the rules on reported settings', () => {
     expect(found(change).map((one) => one.id)).toEqual([id]);
   });
 
-  test('say nothing of healthy settings, nor of those that a server does not tell', () => {
+  test('say nothing of healthy settings, nor of those that a server does not report', () => {
     expect(found({})).toEqual([]);
     const silent = reportsWith({}).map((one) => ({ ...one, settings: {} }));
     expect(lintSettings(objectsWith(hidden), silent)).toEqual([]);

@@ -26,7 +26,7 @@ test('ends at once with its code, whatever is still going on', () => {
   expect(result.stdout).toBe('exit handlers run\n');
 });
 
-test('output that is larger than a pipe arrives whole', () => {
+test('output larger than a pipe buffer arrives in full', () => {
   const exit = join(import.meta.dirname, '..', '..', '..', 'src', 'platform', 'exit.ts');
   const program = `
     import { exitProcess, flushOutput } from ${JSON.stringify(exit)};

@@ -50,7 +50,7 @@ test('a line reaches the file by itself, without a close', async () => {
 });
 
 test.skipIf(!existsSync('/dev/full'))(
-  'a full disk is told although the line was only gathered when the file was closed',
+  'a full disk is reported even if the line was still buffered at close',
   async () => {
     const failures: WriteError[] = [];
     const writer = openNdjson('/dev/full', (error) => failures.push(error));
@@ -61,7 +61,7 @@ test.skipIf(!existsSync('/dev/full'))(
 );
 
 test.skipIf(!existsSync('/dev/full'))(
-  'a full disk is told once; writing and closing go on',
+  'a full disk is reported once; writing and closing go on',
   async () => {
     const failures: WriteError[] = [];
     const writer = openNdjson('/dev/full', (error) => failures.push(error));
@@ -75,7 +75,7 @@ test.skipIf(!existsSync('/dev/full'))(
   },
 );
 
-test('a file that cannot be opened is told too, also when nobody wrote before the close', async () => {
+test('a file that cannot be opened is reported, even if nothing was written before the close', async () => {
   const failures: WriteError[] = [];
   const writer = openNdjson(join(dir, 'no', 'such', 'folder'), (error) => failures.push(error));
   await writer.close([{ last: true }]);
@@ -112,7 +112,7 @@ test('gzip opens a compressed file, with many lines or with none', async () => {
   expect(zcat(path)).toBe('');
 });
 
-test('a compressed file is whole without a close, as after a kill', async () => {
+test('a compressed file is readable without a close, as after a kill', async () => {
   const path = join(dir, 'soon.ndjson.gz');
   const writer = openNdjson(path, (error) => expect(error).toBeNull());
   writer.write({ a: 1 });
@@ -121,7 +121,7 @@ test('a compressed file is whole without a close, as after a kill', async () => 
   await writer.close();
 });
 
-test('a compressed file that ran out of space ends with its last whole member', () => {
+test('a compressed file that ran out of space ends with its last complete member', () => {
   const path = join(dir, 'full.ndjson.gz');
   const writer = new URL('../../../src/platform/ndjson/writer.ts', import.meta.url);
   const script = `import { randomBytes } from 'node:crypto';

@@ -30,13 +30,13 @@ test.each([
   expect(await probeTcp('127.0.0.1', port, { timeoutMs: 5000, settleMs: 500 })).toBe('refused');
 });
 
-test('a port where nobody listens is refused', async () => {
+test('a port without a listener is refused', async () => {
   const port = await serve(() => {});
   await ends.pop()?.();
   expect(await probeTcp('127.0.0.1', port, { timeoutMs: 5000 })).toBe('refused');
 });
 
-test('a reset that came while this process stood still is seen before it is called open', async () => {
+test('a reset that arrived while this process was stalled is seen before the port is reported open', async () => {
   const proxy = new Worker(
     `const { parentPort } = require('node:worker_threads');
     const server = require('node:net').createServer((socket) =>

@@ -33,7 +33,7 @@ describe('the label of a role', () => {
 });
 
 describe('the exporter', () => {
-  test('tells the role and the link, by the names that redis_exporter gives them', () => {
+  test('reports the role and the link under redis_exporter’s metric names', () => {
     const info =
       '# Server\r\nredis_version:8.0.2\r\n# Replication\r\nrole:slave\r\nconnected_slaves:0\r\nmaster_link_status:up\r\n';
     const lines = metricsOf(info).split('\n');

@@ -20,7 +20,7 @@ describe('the rules of a cut', () => {
       'table inet rkc_f1_0a1b2c3d {',
     ]);
   });
-  test('peers, both ways and each family, and nobody else', () => {
+  test('drop only the named peers, in both directions and each address family', () => {
     const rules = cutTable(name, { from: ['10.0.0.2', 'fd00::3', '10.0.0.4'], ports: null });
     expect(dropsOf(rules)).toEqual([
       'ip saddr { 10.0.0.2, 10.0.0.4 } counter name hit drop',
@@ -29,7 +29,7 @@ describe('the rules of a cut', () => {
       'ip6 daddr { fd00::3 } counter name hit drop',
     ]);
   });
-  test('with a reset for whoever asks, but for none of our own resets', () => {
+  test('answer with a reset, except to our own resets', () => {
     const rules = cutTable(name, { from: ['10.0.0.2'], ports: null, answer: 'reset' });
     const deed = 'tcp flags & rst != rst counter name hit reject with tcp reset';
     const lines = rules.split('\n').map((line) => line.trim());
@@ -40,7 +40,7 @@ describe('the rules of a cut', () => {
     ]);
     expect(dropsOf(rules)).toEqual([]);
   });
-  test('a port of whoever, at either end', () => {
+  test('drop a port for any peer, as source or destination', () => {
     const drops = [
       'meta l4proto { tcp, udp } th sport { 16379 } counter name hit drop',
       'meta l4proto { tcp, udp } th dport { 16379 } counter name hit drop',

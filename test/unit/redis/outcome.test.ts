@@ -68,7 +68,7 @@ describe('what a failure says of a write', () => {
     expect(classify(error, false)).toEqual({ outcome: 'rejected', errorClass });
   });
 
-  it('the same text means either, and only `sent` tells: Connection is closed.', () => {
+  it('only `sent` decides the outcome of "Connection is closed."', () => {
     const error = closedError(null);
     expect(classify(error, true).outcome).toBe('indeterminate');
     expect(classify(error, false).outcome).toBe('rejected');

@@ -35,7 +35,7 @@ test('a pass that lost writes says so in every headline, as a warning', () => {
   ]);
 });
 
-test('a pass that lost nothing stays green, and a failure stays a failure', () => {
+test('a pass that lost nothing stays a plain pass, and a failure stays a failure', () => {
   const report = passed(0, { id: 'data-kept' });
   expect(headline(report)).toMatchObject({ mark: 'PASS', tone: 'good' });
   expect(summaryMarkdown(report)).toMatch(/^## ✅ Pass: /);

@@ -36,7 +36,7 @@ describe('withinLimit', () => {
     );
   });
 
-  test('a table or a chart that does not fit is left out whole, with the heading above it', () => {
+  test('a table or a chart that does not fit is left out entirely, with its heading', () => {
     const kept = ['## ✅ Pass', '| a |\n|---|\n| 1 |', '```mermaid\ngantt\n\n  x :1, 2\n```'];
     const long = (line: string) => `${line}\n`.repeat(200);
     const next = [

@@ -256,7 +256,7 @@ describe('every command of README and docs/', () => {
   });
 });
 
-test('a command that nobody knows is seen', () => {
+test('an unknown command is detected', () => {
   const text = 'See `redis-k8s-chaos nonsense` and\n\n```\nnpm run nothing\n  out\n```\n';
   expect(commandsOf(text)).toEqual(['npm run nothing', 'redis-k8s-chaos nonsense']);
 });

@@ -16,7 +16,7 @@ test('each part has its time, and so have all together', () => {
   );
 });
 
-test('tests that failed are told by file, name and the first lines of why', () => {
+test('failed tests are listed by file, name and the first lines of the error', () => {
   const failures = failuresOf(
     {
       numPassedTests: 1,

@@ -70,7 +70,7 @@ const quick = `
 /** Nothing of this process runs meanwhile, as on a machine without a CPU for it. */
 const standStill = (ms: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 
-test('what was answered in time while we stood still is answered, and late ones cost no connection', async () => {
+test('a reply that arrived in time during our own stall counts, and late ones cost no connection', async () => {
   const child = spawn(process.execPath, ['-e', quick], { stdio: ['ignore', 'pipe', 'inherit'] });
   try {
     const [port] = await once(child.stdout, 'data');

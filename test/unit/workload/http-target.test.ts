@@ -70,7 +70,7 @@ describe.each([
       ['gzip', gzipSync],
       ['deflate', deflateSync],
       ['br', brotliCompressSync],
-    ])('a page that comes as %s, though nobody asked for it, is read', async (encoding, encode) => {
+    ])('reads a page that comes as %s although that encoding was not requested', async (encoding, encode) => {
       const server = createServer((request, response) => {
         expect(request.headers['accept-encoding']).toBeUndefined();
         response.setHeader('content-encoding', encoding);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { announceRepeat, watchRepeatedValues } from '../../../src/workload/repeated-values.ts';
 import { request } from '../checker/small-index.ts';
 
-test('a number that two requests were given is told once, with who got it', () => {
+test('a number returned to two requests is reported once, with the requests that got it', () => {
   const watch = watchRepeatedValues();
   const add = (
     value: number | null,

@@ -59,7 +59,7 @@ describe('a consumer group', () => {
     expect(why).toContain('XREADGROUP');
   });
 
-  test('fails when it is gone and nobody creates it again', () => {
+  test('fails when it is gone and is not recreated', () => {
     const gone = finding(keepsUp, (second) => group(second, null));
     expect(gone).toMatchObject({ verdict: 'fail', observed: expect.stringContaining('no longer') });
   });
@@ -160,7 +160,7 @@ describe('a subscriber', () => {
     expect(finding(one, renamed, declaring('ne*'))).toBeUndefined();
   });
 
-  test('that is undecided does not hide a group that stopped', () => {
+  test('that is inconclusive does not hide a group that stopped', () => {
     const found = finding((second) => ({ ...keepsUp(second), ...one(second) }), stopped);
     expect(found?.verdict).toBe('fail');
     expect(found?.observed).toContain('group workers of stream orders');

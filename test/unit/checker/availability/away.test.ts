@@ -84,7 +84,7 @@ describe('a victim that stays away after the promotion', () => {
     expect(found.observed).toContain('perhaps only its return ended the outage');
     expect(outage({ ...silentUntil(32_000, 27_700), ...generous }).verdict).toBe('pass');
   });
-  test('is inconclusive when the observer wrote nothing to tell the two cases apart', () => {
+  test('is inconclusive when the observer recorded no write probe', () => {
     const quiet = silentUntil(33_200);
     const found = outage({
       ...quiet,
@@ -122,7 +122,7 @@ describe('a victim that stays away after the promotion', () => {
     };
     expect(outage(mute).verdict).not.toBe('fail');
   });
-  test('and of the budget where writes came back before the release', () => {
+  test('passes when writes resumed within the budget before the release', () => {
     expect(outage({ ...silentUntil(32_000), plan: away(null) }).verdict).toBe('pass');
   });
 });
@@ -144,7 +144,7 @@ describe('a victim that was released sooner than asked', () => {
     });
     expect(outage(back(36_000)).verdict).toBe('pass');
   });
-  test('not a Sentinel that goes on answering in the victim’s own pod', () => {
+  test('a Sentinel that still answers in the victim’s pod is not the victim’s return', () => {
     const beside: ScriptOptions = {
       releasedMs: 33_000,
       backMs: 36_000,
@@ -169,12 +169,12 @@ describe('a victim that was released sooner than asked', () => {
     ['by default 5 s at a node timeout of 5 s', null],
     ['in an old report, which does not say', undefined],
     ['as the plan says', 2000],
-  ])('leaves it open: %s', (_, awayMs) => {
+  ])('leaves the outage inconclusive: %s', (_, awayMs) => {
     const found = outage({ plan: away(awayMs) });
     expect(found.verdict).toBe('inconclusive');
     expect(found.observed).toMatch(/released 395ms after its replica's promotion/);
   });
-  test('a node timeout above 5 s asks for more', () => {
+  test('a node timeout above 5 s requires a longer hold', () => {
     const timeout: EventBody = {
       kind: 'snapshot',
       stage: 'before',

@@ -49,14 +49,14 @@ const lines = (events: readonly RunEvent[], ...faults: FaultRecord[]) => {
 const kill = record('f2', 'process-kill', [0, 0, 1500]);
 
 describe('graceful compared with abrupt shutdown', () => {
-  test('both silences, and the difference', () => {
+  test('reports both outages and their difference', () => {
     expect(lines([], record('f1', 'master-delete', [200, 500, 3200]), kill)).toEqual([
       'graceful shutdown (master-delete; restarted): write outage 3.0s, 300ms of it before the exit',
       'abrupt shutdown (process-kill; restarted): write outage 1.5s, 0ms of it before the exit',
       'with a graceful shutdown the outage is 1.5s longer than with an abrupt one',
     ]);
   });
-  test('a hook that keeps writes away before the exit is told', () => {
+  test('reports a preStop hook that blocks writes before the exit', () => {
     const slow = record('f1', 'master-delete', [100, 22_100, 24_000]);
     expect(lines([hook], slow, kill)?.at(-1)).toBe(
       'the preStop hook of redis makes it longer: with it writes stop 22.0s earlier before the exit',
@@ -69,7 +69,7 @@ describe('graceful compared with abrupt shutdown', () => {
     expect(lines([hook], handsOver, kill)?.join()).not.toContain('makes it longer');
     expect(lines([hook], handsOver, kill)?.[0]).toContain('write outage 300ms, 300ms of it before');
   });
-  test('several of one kind: their mean', () => {
+  test('averages several faults of the same kind', () => {
     const beside = compareStopModes({ events: [] }, [
       record('f1', 'master-delete', [0, 0, 1000]),
       kill,
@@ -78,7 +78,7 @@ describe('graceful compared with abrupt shutdown', () => {
     expect(beside?.graceful).toMatchObject({ count: 2, totalMs: 2000 });
     expect(beside?.graceful.faults).toEqual(['master-delete', 'pod-zero']);
   });
-  test('a silence too short to be seen is none of zero', () => {
+  test('an outage too short to measure is not reported as zero', () => {
     const unseen = record('f2', 'process-kill', [null, 0, null]);
     const told = lines([], record('f1', 'master-delete', [0, 0, 1000]), unseen);
     expect(told?.[1]).toContain('write outage –');

@@ -47,11 +47,11 @@ describe('elections of Sentinels that failed', () => {
     expect(told(1)).toBeNull();
   });
 
-  test('nor does one of an election long after the promotion', () => {
+  test('an election long after the promotion explains nothing', () => {
     expect(told(3, 6000)).toBeNull();
   });
 
-  test('nor what the plan gives a budget of its own', () => {
+  test('a failed election does not excuse an outage when the plan sets a budget', () => {
     const { plan } = runIndexOf([]);
     const strict = { ...plan, assert: { ...plan.assert, outageBudgetMs: 5000 } };
     expect(told(3, 1500, { plan: strict })).toBeNull();

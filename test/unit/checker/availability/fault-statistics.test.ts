@@ -88,7 +88,7 @@ describe('the statistics of failovers', () => {
     const both = [open, { ...open, faultId: 'f1' }];
     expect(statistics([...landed, ...both])?.red).toEqual({ count: 0, of: 0, upper: 1 });
   });
-  describe('what is of the whole run', () => {
+  describe('findings that apply to the whole run', () => {
     const ofRun = (id: CheckId, verdict: Finding['verdict'], change: Partial<Finding> = {}) => {
       const { faultId: _, ...whole } = finding('', { id, verdict, ...change });
       return whole;
@@ -153,7 +153,7 @@ describe('the statistics of failovers', () => {
       // it is not what a lost write is about
       expect(count([continuity, own], 55)).toBe(2);
     });
-    test('what shows no time counts against one more', () => {
+    test('a failure without a timestamp counts against one more failover', () => {
       expect(failuresOf([continuity])).toEqual([1, 2]);
       const own = finding('f2', { id: 'promotion', verdict: 'fail' });
       expect(failuresOf([ofRun('one-owner', 'fail'), own], [55])).toEqual([2, 2]);
@@ -166,7 +166,7 @@ describe('the statistics of failovers', () => {
       ).toEqual([1, 1]);
     });
   });
-  test('of losses an unread counter tells nothing, but of those that were seen', () => {
+  test('an unread counter counts in the loss rate only where a loss was observed', () => {
     const { faultId: _, ...unread } = finding('', {
       id: 'counter-continuity',
       verdict: 'inconclusive',
@@ -175,7 +175,7 @@ describe('the statistics of failovers', () => {
     expect(statistics([...landed, unread])?.lossy).toEqual({ count: 0, of: 0, upper: 1 });
     expect(statistics([...landed, unread], [55])?.lossy).toMatchObject({ count: 1, of: 1 });
   });
-  test('an outage that was not decided is no length', () => {
+  test('an inconclusive outage is left out of the outage lengths', () => {
     const open = (faultId: string) =>
       finding(faultId, { id: 'outage-within-budget', verdict: 'inconclusive' });
     expect(statistics([...landed, open('f2')])?.outageMs.max).toBe(6000);

@@ -55,17 +55,17 @@ describe('stopped', () => {
       podState(0, ipOf(0)).containers.map((container) => ({ ...container, state: name })),
     ),
   });
-  test('the broken connection of who had contact', () => {
+  test('is when the observer lost an established connection to the victim', () => {
     expect(stopped([seen(0, 11_000), lost(1, 11_500), lost(0, 12_000), gone(13_000)])).toBe(12_000);
     expect(stopped([lost(0, 12_000), gone(13_000)], { before: emptyWorld })).toBe(13_000);
   });
-  test('the ended containers, all of them, of the victim', () => {
+  test('is when all of the victim’s containers have terminated', () => {
     expect(stopped([pod(12_000, state('uid-0', 'terminated'))])).toBe(12_000);
     expect(stopped([pod(12_000, state('uid-0', 'terminated', 'running'))])).toBeNull();
     expect(stopped([pod(12_000, state('uid-0'))])).toBeNull();
     expect(stopped([pod(12_000, state('uid-9', 'terminated'))])).toBeNull();
   });
-  test('the victim’s end, within the span', () => {
+  test('is when the victim’s pod is gone, within the fault’s span', () => {
     expect(stopped([gone(12_000, 'uid-9')])).toBeNull();
     expect(stopped([gone(9999)])).toBeNull();
     expect(stopped([gone(10_000)])).toBe(10_000);
@@ -81,7 +81,7 @@ describe('stopped', () => {
   ] as const)('%s ends no process', (name) => {
     expect(stopped([gone(12_000)], { name })).toBeNull();
   });
-  describe('a node without power, which nobody has told yet', () => {
+  describe('a node without power whose loss is not reported yet', () => {
     const injection = { name: 'node-stop', beginUs: 10e6, injectedUs: 11e6 } as const;
     test('held: when the injection ends', () => {
       expect(stopped([lost(0, 12_000)], { ...injection, hold: 'auto', held: true })).toBe(11_000);
@@ -90,7 +90,7 @@ describe('stopped', () => {
       expect(stopped([lost(0, 12_000)], injection)).toBe(10_000);
     });
   });
-  test('without a target nothing happened to anybody', () => {
+  test('a fault without a target has only its injection time', () => {
     const told = moments([gone(12_000), seen(3, 13_000, { promoted: true })], { targets: [] });
     expect(told).toEqual({ ...moments([], { targets: [] }), injectedMs: 10_000 });
     expect(Object.values(told).filter((moment) => moment !== null)).toEqual([10_000]);
@@ -108,20 +108,20 @@ describe('suspected and failed', () => {
     ]);
     expect(told).toMatchObject({ suspectedMs: 12_000, failedMs: 15_000 });
   });
-  test('failed is suspected too, also where a slower look shows the suspicion only afterwards', () => {
+  test('failed implies suspected, even when a slower poll shows the suspicion later', () => {
     const failed = seen(2, 15_000, { flag: 'fail' });
     const both = { suspectedMs: 15_000, failedMs: 15_000 };
     expect(moments([failed, seen(1, 15_023, { flag: 'fail?' })])).toMatchObject(both);
     expect(moments([failed])).toMatchObject(both);
   });
-  test('come no later than a promotion of the same look, but long after a hand-over', () => {
+  test('are no later than a promotion seen in the same poll, but may follow an earlier handover', () => {
     const promoted = seen(3, 15_000, { promoted: true });
     const told = (ms: number) => moments([promoted, seen(2, ms, { flag: 'fail' })]);
     const all = { suspectedMs: 15_000, failedMs: 15_000, promotedMs: 15_000 };
     expect(told(15_500)).toMatchObject(all);
     expect(told(15_501)).toMatchObject({ failedMs: 15_501, promotedMs: 15_000 });
   });
-  test('in the span, of its own line only', () => {
+  test('count only flags for the victim’s node within the fault’s span', () => {
     expect(moments([seen(1, 9999, { flag: 'fail' })]).failedMs).toBeNull();
     expect(moments([seen(1, 100_001, { flag: 'fail' })]).failedMs).toBeNull();
     const other = { targets: [{ ...victim, nodeId: idOf(2) }] };
@@ -299,7 +299,7 @@ test('redundant: replication is as before after it was not', () => {
   expect(redundant(broken, part(3499))).toBe(3);
 });
 
-test('moments are told in whole ms', () => {
+test('timestamps are rounded to whole ms', () => {
   const body: EventBody = { kind: 'pod-gone', name: 'redis-0', uid: 'uid-0' };
   expect(moments([{ atUs: 12_000_600, ...body }]).stoppedMs).toBe(12_001);
 });

@@ -26,7 +26,11 @@ const judged = (fromMs: number, error: string, intervalMs = 100) => {
   return withOpenEnd({ ...run, faults: [fault] }, fault, passing);
 };
 
-test.each(['timeout', 'http-502', 'ECONNREFUSED'])('nobody served in the last 4 s: %s', (error) => {
+test.each([
+  'timeout',
+  'http-502',
+  'ECONNREFUSED',
+])('is inconclusive when no request was served in the last 4 s: %s', (error) => {
   const finding = judged(36_000, error);
   expect(finding?.verdict).toBe('inconclusive');
   expect(finding?.observed).toContain(

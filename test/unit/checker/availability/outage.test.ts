@@ -61,7 +61,7 @@ describe('the longest gaps', () => {
     expect(seconds(load([10, 30, 95]), 40, 99)[0]).toEqual(['hits', 30, 90]);
     expect(seconds(load([10, 30, 95]), 90, 99)[0]).toEqual(['hits', 90, 90]);
   });
-  test('a key that nobody acknowledged is silent from the begin of the load', () => {
+  test('a key without an acknowledged write has a gap from the start of the load', () => {
     expect(seconds(load([10, 50], [70]), 20, 60)[1]).toEqual(['k0', 20, 20]);
     const silent = load([10], [], [at(1000, initial('k9', 5))]);
     expect(seconds(silent, 9, 99)[1]).toEqual(['k9', 10, 90]);
@@ -123,7 +123,7 @@ describe('outage-within-budget', () => {
     expect(judged(planned)).toMatchObject({ verdict: 'fail' });
   });
 
-  test('while every master stays nobody has to be waited for: 3 s', () => {
+  test('is 3 s when no master goes down', () => {
     const gap = (lengthS: number) =>
       load([10, 11, 11 + lengthS, ...every(1).filter((second) => second > 11 + lengthS)]);
     const replica = { ...victim, role: 'slave' } as const;
@@ -272,7 +272,7 @@ describe('outage-within-budget', () => {
     ])('%s', (_, samples, verdict) => {
       expect(judged(run(...samples))?.verdict).toBe(verdict);
     });
-    test('it is told by how much', () => {
+    test('reports how long the stall lasted', () => {
       expect(judged(run(generator(21, 0), generator(23, 3e5)))).toMatchObject({
         verdict: 'inconclusive',
         observed:
@@ -310,7 +310,7 @@ describe('outage-within-budget', () => {
       const found = judged(run(lengthS, stallS));
       expect(found?.verdict).toBe(verdict);
     });
-    test('many short ones are none', () => {
+    test('many short stalls do not excuse an outage', () => {
       const samples = [21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32].map((second) =>
         at(second * 1000, {
           kind: 'host',

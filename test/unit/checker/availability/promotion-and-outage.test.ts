@@ -30,7 +30,7 @@ describe('promotion', () => {
     });
   });
 
-  test('a promotion although the pod was away only for a moment is a finding, not a failure', () => {
+  test('a promotion after only a brief absence of the pod is noted, and does not fail', () => {
     const evaluation = judge({ hold: 'none', promotedMs: 23_500, backMs: 24_500 });
     expect(evaluation.verdict).toBe('pass');
     expect(check(evaluation, 'promotion').note).toContain(
@@ -139,7 +139,7 @@ describe('claims', () => {
     expect(check(evaluation, 'load-sufficient').expectedRed).toBeUndefined();
     expect(evaluation.verdict).toBe('inconclusive');
   });
-  test('claimed, it decides', () => {
+  test('a failure in a claimed fault class fails the run', () => {
     const evaluation = judge({
       name: 'shard-delete',
       view: wrong,

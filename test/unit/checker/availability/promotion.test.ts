@@ -38,7 +38,7 @@ describe('what is predicted', () => {
     expect(predictedFor({})).toEqual({ lowMs: 6000, highMs: 10_000 });
     expect(predictedFor({ targets: [replica, victim] })).toEqual({ lowMs: 6000, highMs: 10_000 });
   });
-  test('is nothing where no master goes, or nobody can be promoted', () => {
+  test('is null when no master goes down or no replica can be promoted', () => {
     expect(predictedFor({ targets: [replica] })).toBeNull();
     expect(predictedFor({ name: 'all-delete' })).toBeNull();
   });
@@ -129,7 +129,7 @@ describe('a master that hangs until its kubelet restarts it', () => {
   const paused = { ...held, name: 'process-pause', before: { ...emptyWorld, views } } as const;
   const startedAgain = (atMs: number, promotedUs: number | null = null) =>
     judged(paused, { promotedUs }, [at(atMs, view(atMs, 'second'))]);
-  test('before anybody had to take over: fine', () => {
+  test('passes when it restarts before a promotion is due', () => {
     expect(startedAgain(15_200)).toMatchObject({
       verdict: 'pass',
       expected: 'a promotion only if it was silent for long enough',
@@ -163,7 +163,7 @@ describe('a natural delete', () => {
   const back = (ms: number, index = 0, seen = true): RunEvent =>
     at(ms, viewEvent(index, ms, now, seen ? undefined : () => null));
   const stopped = { stoppedUs: 20e6 };
-  test('nothing was promoted: told with the time that the pod was away', () => {
+  test('without a promotion, reports how long the pod was away', () => {
     const finding = judged({}, stopped, [
       back(19_000),
       back(22_000, 1),
@@ -207,7 +207,7 @@ describe('the master of a Deployment', () => {
   const says = (ms: number, view: NodeView) => at(ms, { kind: 'view', view });
   const promotedUs = (events: readonly RunEvent[]) =>
     momentsOf({ ...runIndexOf(events), topology: sentinelTopology }, fault, []).promotedUs;
-  test('is itself when it is back under another name: nobody was promoted', () => {
+  test('is not counted as promoted when it returns under another pod name', () => {
     expect(promotedUs([says(12_000, again)])).toBeNull();
   });
   test('and a replica that takes over is promoted', () => {

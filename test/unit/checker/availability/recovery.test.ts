@@ -81,7 +81,7 @@ describe('the mode of a recovery', () => {
       'unrecovered',
     );
   });
-  test('unrecovered while nobody could write at the end', () => {
+  test('unrecovered when its shard takes no writes at the end', () => {
     const probe = (ok: boolean, slot: number) =>
       world([
         ...set,
@@ -109,7 +109,7 @@ describe('the mode of a recovery', () => {
     const other = { targets: [{ ...victim, slots: ['5461-10922'] }] };
     expect(mode(other, {}, [ledger(['o20'])], { acked })).toBe('restarted');
   });
-  test('wiped when its ledger was started anew', () => {
+  test('wiped when its ledger restarted from empty', () => {
     const anew = runIndexOf([at(0, initial('hits', 100, 4, 4)), ledger(['x'])]);
     const fault = indexedFault({ before, after: before, expectation: expectationOf(before) });
     const how = { target: victim, moments: noMoments, recovery: whole };

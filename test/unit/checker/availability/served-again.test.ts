@@ -18,7 +18,7 @@ const judged = (seconds: readonly number[], endS = 60, firstAckUs: number | null
   return outageFinding(alone, fault, { ...noMoments, lastAckUs: 10e6, firstAckUs });
 };
 
-describe('after a master came back that nobody replaces', () => {
+describe('after a master returns without a failover', () => {
   test('passes when requests succeed again, however long the master was down', () => {
     expect(judged([5, 9, 24, 59])).toMatchObject({
       verdict: 'pass',
@@ -54,7 +54,7 @@ describe('after a master came back that nobody replaces', () => {
     const late = { ...moments, firstAckUs: 50e6 };
     expect(outageFinding(judgedIndex, fault, late)).not.toHaveProperty('symptoms');
   });
-  test('nothing is said of a look that was too short, or of a master that nobody saw back', () => {
+  test('gives no finding when the observation was too short or the master was not seen to return', () => {
     expect(judged([5, 9], 34)).toBeNull();
     expect(judged([5, 9], 60, null)).toBeNull();
   });

@@ -78,7 +78,7 @@ describe('a shard is gone', () => {
   });
 });
 
-test('without a promotion to come none is predicted', () => {
+test('predicts no promotion time when no promotion is possible', () => {
   const silent = (name: 'shard-delete' | 'two-masters' | 'all-delete') =>
     judge({
       ...shard,
@@ -90,7 +90,7 @@ test('without a promotion to come none is predicted', () => {
   expect(silent('all-delete')).toBeNull();
 });
 
-test('writes that came back for a moment and stopped again are no recovery', () => {
+test('writes that resume briefly and stop again are not a recovery', () => {
   const turn = (ms: number, ok: boolean) => ({
     atUs: ms * 1000,
     kind: 'probe' as const,

@@ -71,7 +71,7 @@ describe('the stages of failovers', () => {
     for (const { trendMs } of [...two, ...runs]) expect(trendMs).toBeNull();
     expect(runs[0]?.count).toBe(8);
   });
-  test('a line each, for people', () => {
+  test('formats one readable line per stage', () => {
     const statistics = {
       confidence: 0.95,
       failovers: 4,

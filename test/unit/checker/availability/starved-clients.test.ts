@@ -58,14 +58,14 @@ function judged({
 test('the app stalled: unaffected shards got no writes from it, but accepted the observer’s', () => {
   expect(judged({ hits: 30, k1: 20 })).toBe('inconclusive');
 });
-test('only as much is excused as it lasted', () => {
+test('starvation excuses only as much outage as it lasted', () => {
   expect(judged({ hits: 30, k1: 3 })).toBe('fail');
   expect(judged({ hits: 30, k1: 0 })).toBe('fail');
 });
 test('the other shards are at fault where they refuse the observer too', () => {
   expect(judged({ hits: 30, k1: 20, refused: true })).toBe('fail');
 });
-test('nobody starves on a host with a CPU to spare', () => {
+test('client starvation is no excuse on a host with spare CPU', () => {
   expect(judged({ hits: 30, k1: 20, cpuPressure: 0.8 })).toBe('fail');
 });
 test('a user’s app may be what stalled', () => {

@@ -45,7 +45,7 @@ test.each<[string, (index: number) => boolean, string?]>([
   ['by a limit of the app’s own', (index) => index % 2 === 0, 'http-429'],
   ['until shortly before the end', (index) => index < 240 && index % 2 === 0],
   ['because the load could not send them', (index) => index % 2 === 0, 'generator-late'],
-])('%s is not', (_, isRefused, error) => {
+])('%s gives no finding', (_, isRefused, error) => {
   expect(judged(isRefused, error)).toBeNull();
 });
 test('recognises a rate limit that answers 503 from the time before the first fault', () => {

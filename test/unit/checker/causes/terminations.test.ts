@@ -151,7 +151,7 @@ describe('the app’s own pods during a fault', () => {
     expect(appDisruption(runIndexOf(events), stopped('node-stop'))).toBeNull();
     expect(appDisruption(runIndexOf(events), stopped('process-kill'))).not.toBeNull();
   });
-  test('were out of their Service, all of them and for longer than a moment', () => {
+  test('are reported when all of them were out of their Service more than briefly', () => {
     const back = (ms: number) => of(endpoint(1, 'a'), endpoint(20_000), endpoint(ms, 'a'));
     expect(back(29_000)).toEqual({ kind: 'out-of-service', forMs: 9000 });
     expect(back(20_900)).toBeNull();

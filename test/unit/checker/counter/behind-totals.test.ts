@@ -50,7 +50,7 @@ test('a total that is wrong still fails', () => {
   expect(judged(gone, 'indeterminate', { ...passing, verdict: 'fail' })).toBe('fail');
 });
 
-test('it tells how many requests had no answer', () => {
+test('reports how many requests had no answer', () => {
   const run = pageIndex([request({ outcome: 'indeterminate', value: null })], 1);
   expect(behindTotals(passing, accountsOf(run), gone).observed).toContain('and 1 request');
 });

@@ -35,7 +35,7 @@ describe('one-owner', () => {
   const both = (...changes: readonly Read[]) =>
     changes.flatMap((change) => [change, { seed: 'redis-1', ...change }]);
 
-  test('no pod was asked', () => {
+  test('is inconclusive when no pod was queried', () => {
     expect(judged()).toEqual({
       verdict: 'inconclusive',
       observed: 'no key was read through every pod',
@@ -43,7 +43,7 @@ describe('one-owner', () => {
     });
     expect(judged({ stage: 'before' }).verdict).toBe('inconclusive');
   });
-  test('one key through every pod', () => {
+  test('passes when every pod returns the same value and owner', () => {
     expect(judged(...both({}))).toEqual({
       verdict: 'pass',
       observed: '1 key, with one value at one owner',
@@ -56,7 +56,7 @@ describe('one-owner', () => {
       'c0 is nothing at an unknown server, through redis-0 redis-1',
     ]);
   });
-  test('two values, or two owners', () => {
+  test('fails on two values or two owners', () => {
     expect(judged({}, { seed: 'redis-1', value: null })).toEqual({
       verdict: 'fail',
       observed: 'c0 has 2 values, depending on the pod that is asked',
@@ -78,14 +78,14 @@ describe('one-owner', () => {
     expect([contradiction(null), contradiction('m@x')]).toEqual([undefined, 'sure']);
     expect(contradiction('m@1.1.1.1:6379')).toBe('sure');
   });
-  test('who did not answer does not disagree', () => {
+  test('an unanswered read is inconclusive, not a disagreement', () => {
     expect(judged({}, { seed: 'redis-1', ...dead })).toEqual({
       verdict: 'inconclusive',
       observed: '1 of 2 reads were not answered: c0 through redis-1: connect ECONNREFUSED',
       evidence: ['c0 through redis-1: connect ECONNREFUSED'],
     });
   });
-  test('a growing counter of one owner is inconclusive, told with its reads', () => {
+  test('a growing counter with one owner is inconclusive, with its reads as evidence', () => {
     const growing = judged(counter, { ...counter, seed: 'redis-1', value: '8' });
     expect(growing).toEqual({
       verdict: 'inconclusive',
@@ -122,7 +122,7 @@ describe('one-owner', () => {
       observed: 'no read was answered: c0 through redis-0: connect ECONNREFUSED',
     });
   });
-  test('a counter that reads nothing is less than one', () => {
+  test('fails when a counter that should be at least 1 is missing', () => {
     const gone = { purpose: 'counter', key: 'hits', expected: '1', value: null } as const;
     expect(judged(...both(gone))).toMatchObject({
       verdict: 'fail',
@@ -189,7 +189,7 @@ describe('one-owner', () => {
       evidence: ['redis-1 was not asked'],
     });
   });
-  test('twelve lines of a split are enough', () => {
+  test('caps split-brain evidence at 12 lines', () => {
     const many = Array.from({ length: 14 }, (_, index) => ({ value: `${index}` }));
     expect(judged(...many).evidence).toHaveLength(12);
   });
@@ -201,7 +201,7 @@ describe('data-kept', () => {
     return said;
   };
   const before = { stage: 'before' } as const;
-  test('nothing was planted', () => {
+  test('is inconclusive when no canary was written', () => {
     const nothing = {
       verdict: 'inconclusive',
       observed: 'no canary was written before the fault',
@@ -212,14 +212,14 @@ describe('data-kept', () => {
     expect(judged({ ...before, value: 'w' }, {})).toEqual(nothing);
     expect(judged({ ...before, ...counter }, counter)).toEqual(nothing);
   });
-  test('it is still there', () => {
+  test('passes when the canary was kept', () => {
     expect(judged(before, {}, { seed: 'redis-1' })).toEqual({
       verdict: 'pass',
       observed: 'the canary key was kept',
       evidence: ['c0 is v at n@1.1.1.1:6379, through redis-0 redis-1'],
     });
   });
-  test('it is gone, though one pod still has it', () => {
+  test('fails when the canary is missing through one pod', () => {
     expect(judged(before, {}, { seed: 'redis-1', value: null, owner: null })).toEqual({
       verdict: 'fail',
       symptoms: [{ kind: 'key-missing', owner: null }],
@@ -274,7 +274,7 @@ describe('data-kept', () => {
   test('another value is no symptom of a wipe', () => {
     expect(judged(before, { value: 'w' })).toMatchObject({ verdict: 'fail', symptoms: [] });
   });
-  test('twelve lines of what is lost are enough', () => {
+  test('caps evidence of lost keys at 12 lines', () => {
     const many = Array.from({ length: 14 }, () => ({ value: null }));
     expect(judged(before, ...many).evidence).toHaveLength(12);
   });

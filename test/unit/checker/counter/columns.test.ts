@@ -17,7 +17,7 @@ describe('ascendingOrder', () => {
     const found = ascendingOrder(Float64Array.from(values));
     return found && [...found];
   };
-  test('is none where nothing is to be done', () => {
+  test('is null for input that is already sorted', () => {
     expect(order()).toBeNull();
     expect(order(5)).toBeNull();
     expect(order(-3, -3, 7)).toBeNull();
@@ -29,7 +29,7 @@ describe('ascendingOrder', () => {
     expect(order(2 ** 52, 1, 2 ** 48 + 1, 2 ** 48)).toEqual([1, 3, 2, 0]);
     expect(order(10 + 65_536, 10)).toEqual([1, 0]);
   });
-  test('sorts fractions and what is beyond whole numbers', () => {
+  test('sorts fractions and values beyond the safe integer range', () => {
     expect(order(1.5, 0.5, 1.25)).toEqual([1, 2, 0]);
     expect(order(2 ** 60, -(2 ** 60), 0)).toEqual([1, 2, 0]);
     expect(order(0.5, 0.25, 0.75, 0.25)).toEqual([1, 3, 0, 2]);
@@ -44,7 +44,7 @@ describe('ascendingOrder', () => {
     const expected = values.toSorted();
     expect(sortNearlySorted(values).every((value, at) => value === expected[at])).toBe(true);
   });
-  test('the first from a bound on, or above it', () => {
+  test('firstFrom finds the first value at or above a bound', () => {
     const values = Float64Array.from([1, 3, 3, 5]);
     expect([0, 1, 2, 3, 5, 6].map((bound) => firstFrom(values, bound))).toEqual([0, 0, 1, 1, 3, 4]);
     expect([0, 1, 3, 5].map((bound) => firstFrom(values, bound, true))).toEqual([0, 1, 3, 4]);
@@ -53,7 +53,7 @@ describe('ascendingOrder', () => {
 });
 
 describe('the history', () => {
-  test('has whole latencies from when a request was due, between none and 71 minutes', () => {
+  test('stores latency from the scheduled time as an integer, clamped between 0 and 71 minutes', () => {
     const late = (change: Partial<Operation>) => historyOf([request(change)]).latencyUs[0];
     expect(late({ intendedUs: 0, startUs: 5, endUs: 10.4 })).toBe(10);
     expect(late({ intendedUs: 0, startUs: 5, endUs: 10.6 })).toBe(11);
@@ -83,11 +83,11 @@ describe('the history', () => {
     expect(rows).toContainEqual([7, 8, Number.NaN]);
     expect(rows).toContainEqual([odd, odd, odd]);
   });
-  test.each([256, 257])('tells %d keys apart', (length) => {
+  test.each([256, 257])('distinguishes %d keys', (length) => {
     const operations = Array.from({ length }, (_, index) => request({ key: `k${index}` }));
     expect(historyOf(operations).key.at(-1)).toBe(length - 1);
   });
-  test('tells an operation by its time, and by its answer or its error', () => {
+  test('describes an operation by its time and its answer or error', () => {
     const history = historyOf([
       request({ id: 'a', startUs: 1_234_567, endUs: 2_345_678, value: 17 }),
       request({ id: 'b', startUs: 3e6, outcome: 'rejected', value: null, error: 'CLUSTERDOWN' }),
@@ -100,7 +100,7 @@ describe('the history', () => {
     ]);
     expect([0, 1, 2].map((index) => isAcknowledged(history, index))).toEqual([true, false, false]);
   });
-  test('names exactly as many keys as it can tell apart', () => {
+  test('accepts 65,536 distinct keys', () => {
     const operations = Array.from({ length: 65_536 }, (_, index) => request({ key: `k${index}` }));
     expect(historyOf(operations).keys).toHaveLength(65_536);
   });
@@ -112,7 +112,7 @@ describe('op ids', () => {
     for (const id of ids) collector.add(id);
     return collector.finish(null);
   };
-  test('of one letter in each place are told apart', () => {
+  test('that differ in the position of one letter are distinct', () => {
     const ids = Array.from({ length: 16 }, (_, place) => `${'a'.repeat(place)}b`.padEnd(16, 'a'));
     const found = collect(...ids);
     expect(ids.map((id) => found.find(id))).toEqual(ids.map((_, index) => index));
@@ -120,7 +120,7 @@ describe('op ids', () => {
     expect(found.find('a'.repeat(16))).toBe(-1);
     expect(found.repeated).toBe(0);
   });
-  test('that look alike as numbers are told apart, also after the index was freed', () => {
+  test('with similar numeric forms are distinct, also after the index was freed', () => {
     const ids = ['r:01', 'r:1', 'r:0', 'r:', 's:1', 'r:zzzzzzzz', 'r:100000000', 'r:A', 'r:a'];
     const found = collect(...ids);
     found.freeIndex();

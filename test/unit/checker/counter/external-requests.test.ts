@@ -181,7 +181,7 @@ describe('external increments', () => {
     expect(filled.linearizable.verdict).toBe('pass');
   });
 
-  test('a number given twice and one that goes back fail whoever else hits the page', () => {
+  test('a repeated or decreasing number fails even with external requests', () => {
     expect(judged(9, [1, 4, 4], probed).linearizable.verdict).toBe('fail');
     expect(judged(9, [1, 6, 4], probed).linearizable.verdict).toBe('fail');
   });
@@ -206,7 +206,7 @@ describe('external increments', () => {
     expect(lost.linearizable.verdict).toBe('pass'); // one got no answer, and was counted
   });
 
-  test('what went on at rest goes on under load', () => {
+  test('the external rate measured at rest bounds external requests under load', () => {
     const crawled = { visitors: [], rest: { grown: 9, overMs: 10_000 } };
     expect(externalRequestBound(indexWith(9, [], crawled), 'hits')?.max).toBe(78);
     expect(judged(60, [1, 20, 40], crawled).duplicates.note).toContain('added 9 in 10 s');

@@ -39,7 +39,7 @@ describe('ascendingOrder', () => {
     );
   });
 
-  test('firstFrom finds what a walk finds', () => {
+  test('firstFrom agrees with a linear search', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(9)), fc.integer({ min: -1, max: 10 }), (values, bound) => {
         const sorted = Float64Array.from(values).sort();
@@ -124,7 +124,7 @@ describe('the history in columns', () => {
     expect(describeOperation(history, 0)).toBe('o2999 (0.000-0.007 s) was indeterminate (e4)');
   });
 
-  test('refuses more names than it can tell apart', () => {
+  test('refuses more than 65,536 distinct keys', () => {
     const operations = Array.from({ length: 65_537 }, (_, index) =>
       operation({ key: `k${index}` }),
     );

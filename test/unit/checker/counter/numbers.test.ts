@@ -62,7 +62,7 @@ const said = (verdict: string, observed: string, evidence?: readonly string[]) =
   expect.objectContaining({ verdict, observed, ...(evidence ? { evidence } : {}) });
 
 describe('with a ledger', () => {
-  test('all is there', () => {
+  test('passes when every acknowledged increment is present', () => {
     const healthy = judged(
       [...three, op('x', 4, null, unknown)],
       [begun, ledger(['a', 'b', 'c', 'x']), value(4)],
@@ -79,13 +79,13 @@ describe('with a ledger', () => {
       ]),
     );
   });
-  test('nothing was asked', () => {
+  test('is inconclusive without load', () => {
     const { continuity, duplicates, linearizable } = judged([], [begun, ledger([]), value(0)]);
     for (const finding of [continuity, duplicates, linearizable]) {
       expect(finding).toEqual(said('inconclusive', 'there was no load'));
     }
   });
-  test('one is missing', () => {
+  test('fails when an acknowledged increment is missing', () => {
     const { continuity, linearizable } = judged(three, [begun, ledger(['a', 'b']), value(2)]);
     expect(continuity).toEqual(
       said('fail', '1 acknowledged increment lost: c (3.000-3.001 s) got 3 and is missing', [
@@ -190,7 +190,7 @@ describe('with a ledger', () => {
       'b (2.000-2.001 s) got 2 and is missing; n was replaced by 2 s',
     ]);
   });
-  test('it was reset', () => {
+  test('fails when the counter was reset', () => {
     const { continuity } = judged(three, [
       initial('hits', 100, 7, 7),
       ledger(['a', 'b', 'c']),
@@ -207,7 +207,7 @@ describe('with a ledger', () => {
     const cut = judged(higher, [initial('hits', 100, 7, 7), ledger(['a', 'b', 'c']), value(10)]);
     expect(cut.linearizable.verdict).toBe('fail');
   });
-  test('twelve lines are enough, of each', () => {
+  test('caps the evidence of each check at 12 lines', () => {
     const many = Array.from({ length: 14 }, (_, index) => op(`o${index}`, index, index + 1));
     const gone = judged(many, [begun, ledger([]), value(0)]);
     expect(gone.continuity.evidence).toHaveLength(12);
@@ -218,7 +218,7 @@ describe('with a ledger', () => {
     expect(duplicates.evidence).toHaveLength(12);
     expect(duplicates.evidence[11]).toContain('o11 ');
   });
-  test('one stands in it twice', () => {
+  test('fails when a request is in the ledger twice', () => {
     const { duplicates, linearizable } = judged(three, [
       begun,
       ledger(['a', 'b', 'c', 'c']),

@@ -25,7 +25,7 @@ describe('a number that was given before is attributed to the fault between the 
     return [...faultsCausingRollback(run, accountsOf(run))].map(({ id }) => id);
   };
   const two = [op(1, 1), op(2, 2)];
-  test('and no other', () => {
+  test('blames only the fault after which the counter went back', () => {
     expect(accused([...two, op(4, 3)], 3)).toEqual([]);
     expect(accused([...two, op(4, 2)], 3)).toEqual(['f1']);
     expect(accused([...two, op(3, 2)], 3)).toEqual(['f1']);
@@ -33,7 +33,7 @@ describe('a number that was given before is attributed to the fault between the 
     expect(accused([...two, op(4, 3), op(6, 1)], 3, 5)).toEqual(['f2']);
     expect(accused([...two, op(6, 1)], 3, 5)).toEqual(['f2']);
   });
-  test('but not where it was given while the fault began, or to no request', () => {
+  test('ignores a number acknowledged as the fault began, or not acknowledged at all', () => {
     expect(accused([op(1, 1), op(2, 2, { endUs: 3e6 }), op(4, 2)], 3)).toEqual([]);
     expect(accused([...two, op(4, 1, unknown)], 3)).toEqual([]);
   });

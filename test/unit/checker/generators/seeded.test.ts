@@ -61,7 +61,7 @@ function withDeath(seed: number) {
   return { death, options: { ...base, deaths: [death] } };
 }
 
-test('a generator that dies at any moment fails nothing, and a key without load passes nothing', () => {
+test('a generator that dies at any time fails no check, and a key without load passes none', () => {
   const verdicts = seeds(30).map((seed) => {
     const { options } = withDeath(seed);
     const evaluation = judged({ ...options, ...(seed % 4 === 0 && { lostFromMs: windowFromMs }) });

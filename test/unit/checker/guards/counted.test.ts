@@ -32,7 +32,7 @@ describe('of ten requests a second, the generator has counted as many as are on 
   const told = (has: number, of: number) =>
     expect.stringContaining(`has ${has} of the ${of} requests that were started`);
 
-  test('all of them', () => {
+  test('requires every counted request to be in the history', () => {
     expect(missing([], [[1000, 0]])).toBeNull();
     expect(missing(second, [[1000, 10]])).toBeNull();
     const two = [...second, ...second.map((ms) => ms + 1000)];
@@ -43,7 +43,7 @@ describe('of ten requests a second, the generator has counted as many as are on 
     expect(missing(two, samples)).toBeNull();
     expect(missing(two.slice(0, -1), samples)).toEqual(told(19, 20));
   });
-  test('one that the schedule has and nobody counted is missing, too', () => {
+  test('a scheduled request that the generator did not count is missing too', () => {
     expect(missing(tenths(1, 2, 3, 4, 6, 7, 8, 9, 10), [[1000, 9]])).toEqual(told(9, 10));
     // versions that did not number their events had requests outside the schedule
     expect(missing(tenths(1, 2, 3, 4, 6, 7, 8, 9, 10), [[1000, 9]], false)).toBeNull();
@@ -57,7 +57,7 @@ describe('of ten requests a second, the generator has counted as many as are on 
       'by 1.000 s the generator had counted 10 started requests and the history has 7',
     );
   });
-  test('none ended before it started', () => {
+  test('detects a request that ended before it started', () => {
     const ended = (endUs: number) =>
       impossibleTimes(runIndexOf([], [request({ startUs: 5, endUs })]));
     expect(ended(5)).toEqual([]);
@@ -75,7 +75,7 @@ describe('numbered events', () => {
   const report = phase('report', 'begin');
   const host = { kind: 'host', loopLagMs: 0, steal: 0, cpuPressure: 0 } as const;
 
-  test('are whole from the first to the report, in whatever order they stand', () => {
+  test('are complete from the first to the report, in any order', () => {
     expect(missingEvents([line(3, 30, report), line(1, 10), line(2, 20)])).toBeNull();
     expect(missingEvents([at(10, host)])).toBeNull();
   });

@@ -28,7 +28,7 @@ const server = (endMs: number, ...events: RunEvent[]) =>
   ms(coverageOf(events, endMs * 1000)?.servers.get('uid-1'));
 const pods = (endMs: number, ...events: RunEvent[]) => ms(coverageOf(events, endMs * 1000)?.pods);
 
-test('each of the lines that prove a look shows that this version keeps such lines', () => {
+test('any event that proves a poll marks the run as one that records coverage', () => {
   const { turn: _, ...old } = { turn: 1, ...view(1000, 1) };
   expect(coverageOf([old as RunEvent], 9e6)).toBeNull();
   for (const line of [view(1000, 1), looks(1000, 1), listed(1000, {})]) {
@@ -36,7 +36,7 @@ test('each of the lines that prove a look shows that this version keeps such lin
   }
 });
 
-test('a period has its first moment and not its last', () => {
+test('a span includes its start and excludes its end', () => {
   const [one, two] = [
     { fromUs: 1, toUs: 3 },
     { fromUs: 3, toUs: 5 },
@@ -47,19 +47,19 @@ test('a period has its first moment and not its last', () => {
 });
 
 describe('a server', () => {
-  test('is seen from one look to the next, up to 2.5 s', () => {
+  test('is observed between polls up to 2.5 s apart', () => {
     expect(server(3500, view(1000, 1), looks(2000, 1), looks(3000, 1))).toEqual([]);
     expect(server(3500, view(1000, 1), looks(3500, 1))).toEqual([]);
     expect(server(3501, view(1000, 1), looks(3500.001, 1))).toEqual([[1000, 3500.001]]);
   });
-  test('is seen up to the end of a look that was under way when it was stopped', () => {
+  test('is observed until the end of a poll that was in flight when it was stopped', () => {
     // the next look begins 100 ms after the last and is given up 2 s later, on a machine that is busy
     expect(server(4000, view(1000, 1), looks(2000, 1, 29_000), view(4075, 2))).toEqual([]);
   });
-  test('is seen when the look was, not when it was told', () => {
+  test('is observed at the time of the poll, not of its report', () => {
     expect(server(4000, view(1000, 1), looks(3600, 1, 50_000))).toEqual([[1000, 3550]]);
   });
-  test('is unseen from the last look on when no other comes', () => {
+  test('is unobserved from the last poll on when no other follows', () => {
     expect(server(9000, view(1000, 1), looks(2000, 1))).toEqual([[2000, 9000.001]]);
     expect(server(4500, view(1000, 1), looks(2000, 1))).toEqual([]);
   });
@@ -91,7 +91,7 @@ describe('a server', () => {
       [2000, 9000.001],
     ]);
   });
-  test('of a pod with two is the Sentinel, too', () => {
+  test('that is a Sentinel sharing a pod has its own coverage', () => {
     const one = view(1000, 1);
     if (one.kind !== 'view') throw new Error('no view');
     const sentinel = { ...one, view: { ...one.view, uid: 'uid-1/sentinel' } };
@@ -101,7 +101,7 @@ describe('a server', () => {
     expect(of(sentinel, gone)).toEqual([]);
     expect(of(sentinel)).toEqual([[1000, 9000.001]]);
   });
-  test('two clocks of one moment make no hole', () => {
+  test('clock skew between a poll and its view leaves no gap', () => {
     expect(server(3000, view(1000, 1), looks(1999.9, 2), view(2000, 2))).toEqual([]);
     expect(server(3500, view(1000, 1), looks(2000, 1), view(2000, 2), view(3000, 3))).toEqual([]);
   });
@@ -120,7 +120,7 @@ describe('the observer', () => {
     });
   const silent = (endMs: number, ...events: readonly RunEvent[]) =>
     ms(coverageOf(events, endMs * 1000)?.observer);
-  test('looks at one of several within 2.5 s', () => {
+  test('must poll one of several servers every 2.5 s', () => {
     expect(silent(6000, told(1000, 0, 0), told(3500, 0, 0))).toEqual([]);
     expect(silent(6000, told(1000, 0, 0), told(3501, 0, 0))).toEqual([[1000, 3501]]);
     // the newest look counts, and when it was
@@ -130,14 +130,14 @@ describe('the observer', () => {
     expect(silent(6000, told(1000, 0), told(6000, 0))).toEqual([]);
     expect(silent(6001, told(1000, 0), told(6001, 0))).toEqual([[1000, 6001]]);
   });
-  test('is silent from its last look on', () => {
+  test('is silent from its last poll on', () => {
     expect(silent(3500, told(1000, 0, 0))).toEqual([]);
     expect(silent(3501, told(1000, 0, 0))).toEqual([[1000, 3501.001]]);
     expect(silent(9000, listed(1000, {}))).toEqual([[0, 9000.001]]);
   });
 });
 
-test('nobody has to look while every pod is on its way out and no new one was seen', () => {
+test('no poll is required while every pod is terminating and no new one was seen', () => {
   const observer = (...events: RunEvent[]) => ms(coverageOf(events, 9_000_000)?.observer);
   const leaving = at(2500, {
     kind: 'pod',
@@ -180,7 +180,7 @@ test('nobody has to look while every pod is on its way out and no new one was se
 });
 
 describe('the pods', () => {
-  test('are known from one list to the next, up to 5 s, when it is as told', () => {
+  test('are known between listings up to 5 s apart that match the recorded events', () => {
     expect(pods(7000, pod(0, 1), listed(0, { 'uid-1': 1 }), listed(5000, { 'uid-1': 1 }))).toEqual(
       [],
     );
@@ -229,7 +229,7 @@ describe('a healthy run', () => {
     return evaluation;
   };
 
-  test('whose observer never comes back after some moment', () => {
+  test('is inconclusive when its observer stops polling for good', () => {
     const evaluation = inconclusive(without((e) => e.kind === 'looks' && e.atUs > 70e6));
     for (const id of structural) {
       expect(check(evaluation, id).evidence.join()).toContain('no poll on record from 70.000 s');
@@ -244,7 +244,7 @@ describe('a healthy run', () => {
       /silent for [45]/,
     );
   });
-  test('one of whose servers was not looked at', () => {
+  test('is inconclusive when one of its servers was not polled', () => {
     const evaluation = inconclusive(
       evaluate({
         ...healthy,
@@ -272,7 +272,7 @@ describe('a healthy run', () => {
     );
     expect(check(evaluation, 'topology-formed').observed).toContain('the pods were not listed');
   });
-  test('of a version that kept no proof', () => {
+  test('is inconclusive when its version recorded no coverage', () => {
     const old = healthy.events.flatMap((event): RunEvent[] => {
       if (event.kind === 'looks' || event.kind === 'listed') return [];
       if (event.kind !== 'view' && event.kind !== 'pod') return [event];

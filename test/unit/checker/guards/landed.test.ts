@@ -23,7 +23,7 @@ const unproven = (observed: string, evidence: readonly string[] = []) =>
   expect.objectContaining({ verdict: 'inconclusive', observed, evidence });
 
 describe('fault-landed', () => {
-  test('it hit what it claimed, told in its stages', () => {
+  test('passes when the fault hit its target, with its stages as evidence', () => {
     const stage = (ms: number, faultId: string) =>
       at(ms, {
         kind: 'fault',
@@ -46,14 +46,14 @@ describe('fault-landed', () => {
     expect(judged({}, many).evidence).toHaveLength(12);
     expect(judged({}, many).evidence[0]).toBe('10.000 s injected: gone');
   });
-  test('there was nothing to hit', () => {
+  test('passes for a fault without a target', () => {
     expect(judged({ targets: [], landing: null, name: 'noop' })).toMatchObject({
       verdict: 'pass',
       expected: 'noop hits nothing, confirmed by the target itself',
       observed: 'there was nothing to hit',
     });
   });
-  test('it was not done, missed, or never confirmed', () => {
+  test('is inconclusive when the fault was incomplete, missed, or never confirmed', () => {
     expect(judged({ injectedUs: null })).toEqual(
       unproven('the fault was started but not completed'),
     );
@@ -87,7 +87,7 @@ describe('fault-landed', () => {
     expect(aimed([]).verdict).toBe('inconclusive');
     expect(aimed(['0-99']).verdict).toBe('pass');
   });
-  test('who said nothing of itself contradicts nothing', () => {
+  test('passes when the target did not report its identity', () => {
     expect(judged({ before: saying(server({ myId: null })) }).verdict).toBe('pass');
     expect(judged({ before: saying(() => null) }).verdict).toBe('pass');
     expect(judged({ before: indexedFault().before }).verdict).toBe('pass');
@@ -116,7 +116,7 @@ describe('fault-landed', () => {
       expect(judged(soon, [successor(11_000)]).verdict).toBe('pass');
       expect(judged({}, [successor(10_500)]).verdict).toBe('pass');
     });
-    test('but not where the fault keeps nobody down: a drained pod may come back at once', () => {
+    test('an early successor passes when the fault holds no pod down, as in a drain', () => {
       const drained = { ...held, held: false, name: 'node-drain' } as const;
       expect(judged(drained, [successor(10_500)]).verdict).toBe('pass');
     });

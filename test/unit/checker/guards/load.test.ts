@@ -129,7 +129,7 @@ describe('load-sufficient', () => {
       'the run ended before the set-up had recovered',
     ]);
   });
-  test('before: forty of each key', () => {
+  test('needs 40 acknowledged requests per key before the fault', () => {
     expect(judged(first('k1', 40)).verdict).toBe('pass');
     expect(unmet(first('k1', 39))).toEqual([
       'before the fault only 39 requests for k1 were acknowledged, 40 are needed',
@@ -170,7 +170,7 @@ describe('load-sufficient', () => {
       'during the fault 99 of 200 scheduled requests were started',
     ]);
   });
-  test('during: of what was over in a moment, half of what its schedule had for the victim', () => {
+  test('a brief fault needs half of the requests scheduled for the victim', () => {
     // recovered 0.8 s after the injection: 16 were due, 8 of them for the victim, and it had 9
     const moment = { ...recoveredAt20, recoveredUs: 10.8e6 };
     expect(judged(operations, [sample()], moment).verdict).toBe('pass');
@@ -185,7 +185,7 @@ describe('load-sufficient', () => {
       "during the fault only 3 requests for the victim's keys were started, 4 are needed",
     );
   });
-  test('after: forty over all keys', () => {
+  test('needs 40 acknowledged requests in total after recovery', () => {
     const until = (endUs: number) => judged(operations, [sample()], recoveredAt20, { endUs });
     expect(until(21_901_000).verdict).toBe('pass');
     expect(until(21_900_999)).toMatchObject({
@@ -214,7 +214,7 @@ describe('load-sufficient', () => {
     const afterwards = [sample({}, 7000), drain, sample({ inFlight: 10_000 }, 62_001)];
     expect(judged(operations, afterwards).verdict).toBe('pass');
   });
-  test('the observer: blind for at most 2 s from the load’s begin to the last look', () => {
+  test('allows an observer gap of at most 2 s between the start of the load and the last poll', () => {
     const begin = at(1000, { kind: 'phase', name: 'load-before', edge: 'begin' });
     const last = at(61_000, { kind: 'note', text: 'end' });
     const blind = (fromS: number, toS: number, ...more: RunEvent[]) =>

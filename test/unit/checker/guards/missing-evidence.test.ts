@@ -35,7 +35,7 @@ describe('what is missing is never a fail, and never a pass where it was needed'
     expect(verdict).toBe('inconclusive');
   });
 
-  test('cut off at any moment', () => {
+  test('evidence truncated at any time', () => {
     fc.assert(
       fc.property(fc.nat(endUs), (untilUs) => {
         const evaluation = evaluate({
@@ -50,7 +50,7 @@ describe('what is missing is never a fail, and never a pass where it was needed'
     );
   });
 
-  test('any order of events that come at different moments', () => {
+  test('events with distinct timestamps give the same findings in any order', () => {
     const evidence = scriptRun({
       events: (events) => events.map((event, number) => ({ ...event, atUs: event.atUs + number })),
     });

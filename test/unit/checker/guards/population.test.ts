@@ -101,7 +101,7 @@ describe('inconclusive', () => {
     }
   });
 
-  test('a shard whose keys nobody wrote to', () => {
+  test('a shard whose keys were never written', () => {
     const evaluation = judge({
       history: (h) => {
         h.operations = h.operations.filter(({ key }) => key !== 'k1');

@@ -41,10 +41,10 @@ describe('load from 5 s, faults at 10 s and 30 s, the drain at 50 s', () => {
   test('a silence during one fault does not hide a coverage gap during the next', () => {
     expect(unmet([blind(20, 23)], [span(20, 40)]).map((lines) => lines.length)).toEqual([1, 1]);
   });
-  test('a step of 2 s is borne', () => {
+  test('tolerates a clock step of 2 s', () => {
     expect(doubted(echo(11, 0), echo(12, 2e6))).toEqual([]);
   });
-  test('silences and long times without proof are told in order, each once', () => {
+  test('silences and long coverage gaps are reported in order, each once', () => {
     const [first] = unmet([blind(20, 23)], [span(11, 14), span(16, 18), span(20, 23)]);
     expect(first).toEqual([
       expect.stringContaining('from 11.0 s'),
@@ -67,15 +67,15 @@ describe('a silence', () => {
     });
   const cut = (...told: RunEvent[]) => silences({ events: [...told, blind(10, 20)] });
 
-  test('is cut at the newest look of each line, in the order of the looks', () => {
+  test('is split at the newest poll of each event, in poll order', () => {
     expect(cut(looks(16, 1, 2), looks(17, 5))).toEqual([span(10, 12), span(12, 15), span(15, 20)]);
   });
-  test('is not cut by looks at its ends, nor by a line without any', () => {
+  test('is not split by polls at its ends, nor by an event without polls', () => {
     expect(cut(looks(10, 0), looks(15), looks(20, 0))).toEqual([span(10, 20)]);
   });
 });
 
-test('a server that went away must be looked for until its pod is gone', () => {
+test('a server that went away must be polled until its pod is gone', () => {
   const seen = at(1000, { kind: 'view', view: serverView(0, null), turn: 1 });
   const unseen = (event: RunEvent) => coverageOf([seen, event], 9e6)?.servers.get('uid-0');
   expect(unseen(at(2000, { kind: 'target-gone', pod: 'redis-0', uid: 'uid-0' }))).toHaveLength(1);

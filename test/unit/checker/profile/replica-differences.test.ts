@@ -29,7 +29,7 @@ test.each<[Change, Change, string]>([
   expect(texts(master, replica)).toEqual([expect.stringContaining(text)]);
 });
 
-test('what a server does not tell is no difference', () => {
+test('a value that a server does not report is not a difference', () => {
   const full = profile('kv-0', { ...shop, modules: ['search'], functionLibraries: ['cart'] });
   const unknown = { users: null, modules: null, functionLibraries: null, settings: {} };
   const silent = { ...profile('kv-1'), ...unknown };

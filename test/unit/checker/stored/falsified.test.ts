@@ -114,7 +114,7 @@ describe.each<RunName>(['cluster', 'sentinel', 'standalone'])('%s', (name) => {
   const numbered = run.events.map((event, index): RunEvent => ({ ...event, seq: index + 1 }));
   const judged = (events: readonly RunEvent[]) => evaluate({ ...evidenceOf(run), events });
 
-  test('one statement is another: no pass', () => {
+  test('changing any one recorded field prevents a pass', () => {
     const all = statements(numbered);
     const byField = Map.groupBy(all, ({ path }) =>
       path.filter((p) => typeof p === 'string').join(),

@@ -107,14 +107,14 @@ describe.each<RunName>(['sentinel', 'standalone', 'cluster', 'two-masters'])('%s
     );
   });
 
-  test('a history of which only the generator’s count could tell that it is not whole', () => {
+  test('a history that only the generator’s count shows to be incomplete is inconclusive', () => {
     const refused = run.operations.filter(({ outcome }) => outcome === 'rejected');
     expect(refused.length).toBeGreaterThan(0);
     const operations = run.operations.filter(({ outcome }) => outcome !== 'rejected');
     expect(evaluate({ ...evidence, operations }).verdict).toBe('inconclusive');
   });
 
-  test('of an app without a ledger, requests that are missing are nobody’s doubling', () => {
+  test('for an app without a ledger, missing requests are not reported as duplicate writes', () => {
     const rest = { grown: 0, overMs: 5000 };
     const events = run.events.flatMap((event): RunEvent[] => {
       if (event.kind === 'ledger') return [];

@@ -53,7 +53,7 @@ test('a loss is expected of the fault that took the data, whatever came after it
   expect(expected).toEqual([undefined, undefined, undefined]);
 });
 
-test('what nobody could count after the last is not known of the first either', () => {
+test('a loss that could not be counted after the last fault is unknown for the first too', () => {
   const account = (id: string, name: FaultName) => ({
     fault: indexedFault({ id, name }),
     recovery: { parts: [], baseUs: null, recoveredUs: null },

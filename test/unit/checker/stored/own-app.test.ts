@@ -75,7 +75,7 @@ test('a wipe that the plan does not claim to survive excuses no loss and no surp
   expect(judged(name, 400, 40.5e6).failing).toEqual(['no-duplicates']);
 });
 
-test('a replica that was behind and took over is told from a page that shows old numbers', () => {
+test('a lagging replica that took over is distinguished from a page that shows stale numbers', () => {
   const behind = 'counter-rolled-back';
   expect(causesOf(asOwnApp('cluster', -20, 14e6))).toEqual([behind, behind]);
 });

@@ -18,7 +18,7 @@ test('the second of three makes the majority', () => {
   expect(switchedMs(run.events)).toBe(Math.round((second?.atUs ?? Number.NaN) / 1000));
 });
 
-test('one alone is none, however often it says so', () => {
+test('one Sentinel alone is no majority, however often it reports the switch', () => {
   const events = run.events.filter((one) => !namesAnother(one) || sayer(one) === sayer(first));
   expect(switchedMs(events)).toBeNull();
 });

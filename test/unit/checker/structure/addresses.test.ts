@@ -106,7 +106,7 @@ describe('ip-rewrite', () => {
     expect(failedChecks(judge({ view: named, events: dials('uid-0b') }))).toContain('ip-rewrite');
   });
 
-  test('fails when CLUSTER SLOTS of any pod names an address where nobody is', () => {
+  test('fails when CLUSTER SLOTS of any pod names an address that no pod has', () => {
     const evaluation = judge({
       view: (pod, ms, server) =>
         pod === 'redis-4' && ms > after

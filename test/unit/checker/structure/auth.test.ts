@@ -10,7 +10,7 @@ import { bareIndex, existingPlan, podAt, viewAt } from './bare-index.ts';
 test.each([
   ['cluster', []],
   ['cluster-tls', ['whether redis-0 refuses an unauthenticated client']],
-] as const)('of an existing %s that nobody tried, these answers are missing: %j', (topologyName, missing) => {
+] as const)('an existing %s that was never probed lacks these answers: %j', (topologyName, missing) => {
   expect(missingRefusals(bareIndex([podAt(0, 0)], { plan: existingPlan, topologyName }))).toEqual(
     missing,
   );

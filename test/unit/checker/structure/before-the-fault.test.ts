@@ -131,7 +131,7 @@ describe('fault-landed', () => {
     expect(evaluation.verdict).toBe('inconclusive');
   });
 
-  test('inconclusive when nobody confirmed it', () => {
+  test('inconclusive when the fault was never confirmed', () => {
     const evaluation = judge({
       events: staged((e) => (e.kind === 'fault' && e.stage === 'landed' ? [] : [e])),
     });
@@ -200,7 +200,7 @@ describe('load-sufficient', () => {
     expect(finding.evidence.join('\n')).toContain(text);
   });
 
-  test('late by whatever it was, and 2 s blind, are still enough', () => {
+  test('passes despite generator lag and an observer gap of 2 s', () => {
     const evaluation = judge({
       events: (events) => [
         ...events.map((e) => (e.kind === 'generator' ? { ...e, maxLagUs: 360_000 } : e)),

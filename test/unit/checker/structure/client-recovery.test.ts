@@ -86,7 +86,7 @@ describe('an address without an answer up to the fault', () => {
   });
 });
 
-describe('a replaced master whose settings nobody knows may take writes for 12 s', () => {
+describe('a replaced master with unknown settings may take writes for 12 s', () => {
   const once = { count: 1 };
   test.each([
     ['so long', [answers(16, 0), answers(28, 0)], 'pass'],

@@ -8,7 +8,7 @@ import { podState } from '../script-cluster.ts';
 import { idOf, ipOf, newIp } from '../script-plan.ts';
 
 describe('topology-converged', () => {
-  test('fails when one pod takes its own address for everybody’s', () => {
+  test('fails when one pod lists the same address for every node', () => {
     const evaluation = judge({
       view: (pod, ms, server) =>
         pod === 'redis-0' && ms > after
@@ -101,7 +101,7 @@ describe('topology-converged', () => {
     );
   });
 
-  test('inconclusive when the observer reaches nobody', () => {
+  test('inconclusive when the observer reaches no pod', () => {
     const evaluation = judge({
       view: (_, ms, server) => (ms > after ? null : server),
       endMs: 110_000,
@@ -234,7 +234,7 @@ describe('topology-converged', () => {
     expect(check(evaluation, 'topology-converged').observed).toContain('healthy only');
   });
 
-  test('what the plan asks for is the deadline: --green-within', () => {
+  test('uses --green-within as the deadline', () => {
     const within = (greenWithinMs: number) =>
       judge({
         endMs: 60_000,

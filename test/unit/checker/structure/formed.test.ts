@@ -92,7 +92,7 @@ describe('topology-formed', () => {
     expect(beforeFault()?.symptoms).toBeUndefined();
     expect(beforeFault(formed(4000, false))?.symptoms).toEqual([{ kind: 'unformed' }]);
   });
-  test('without a fault it speaks of the end', () => {
+  test('without a fault, is judged at the end of the run', () => {
     expect(judged([...set, at(12_000, { kind: 'note', text: '' })], 'none')).toMatchObject({
       verdict: 'pass',
       observed: '6 nodes, 3 masters, ready for 11.0s; formed by this tool',
@@ -252,7 +252,7 @@ describe('topology-formed', () => {
           ?.verdict,
       ).toBe('inconclusive');
     });
-    test('soon after the begin of the run, too', () => {
+    test('is inconclusive when the fault comes 1 s after the pods became ready', () => {
       const early = set.map((event) => ({ ...event, atUs: 0 }));
       expect(judged([...early, injection(1000)])).toMatchObject({
         verdict: 'inconclusive',

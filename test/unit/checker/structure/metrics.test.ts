@@ -52,7 +52,7 @@ describe('metrics', () => {
     expect(metrics(evaluation).faultId).toBe('f1');
     expect(metrics(evaluation).cause?.id).toBe(cause);
   });
-  test('are no matter of what was said before the fault', () => {
+  test('ignore what the exporter reported before the fault', () => {
     const early = asked(({ stage }) => (stage === 'before' ? { up: false, role: null } : {}));
     expect(metrics(early).verdict).toBe('pass');
   });
@@ -69,7 +69,7 @@ describe('metrics', () => {
     expect(busy({ up: false, role: null, asked: 5 })).toBe('fail');
     expect(busy({ role: 'slave' })).toBe('fail');
   });
-  test('are not judged where no exporter is, nor one that tells nothing of a Redis', () => {
+  test('are not judged without an exporter, or when it exports no Redis metrics', () => {
     const ids = (evaluation: ReturnType<typeof judge>) => evaluation.findings.map(({ id }) => id);
     expect(ids(judge())).not.toContain('metrics');
     const others = asked(() => ({ up: null, role: null, error: 'no redis_up' }));

@@ -29,7 +29,7 @@ const nobody = { replicas: [], sentinels: [] };
 const peers = sentinelView(1, 0).sentinel?.masters[0]?.sentinels ?? [];
 
 describe('SENTINEL RESET after the recovery', () => {
-  test('passes with a warning when the Sentinel finds everybody again', () => {
+  test('passes with a warning when the Sentinel rediscovers all its peers', () => {
     const passed = {
       verdict: 'pass',
       risks: [{ id: 'sentinel-reset', message: expect.stringContaining('SENTINEL RESET') }],

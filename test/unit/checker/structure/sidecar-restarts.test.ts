@@ -117,7 +117,7 @@ describe.each([
     const run = bareIndex([...restart, ...seen]);
     expect(withBystanders(run, blind, passedFinding, us(30)).verdict).toBe('inconclusive');
   });
-  test('is inconclusive where the only later look got no answer', () => {
+  test('is inconclusive when the only later poll got no answer', () => {
     const view = { ...serverView(index, 0), status: 'unreachable', server: null } as const;
     expect(judged([first, ...restart, viewAt(51, view)]).verdict).toBe('inconclusive');
   });

@@ -88,7 +88,7 @@ describe('the storage of a key', () => {
     expect(ofKey([told(null, 'uid-0'), told(false, 'uid-3')], fault())).toBe('possible');
     expect(ofKey([told(false, 'uid-0')], fault())).toBe('possible');
   });
-  test('as told of this pod, right before this fault', () => {
+  test('uses only what this pod reported right before this fault', () => {
     const others = [
       told(true, 'uid-0', 'f0'),
       told(true, 'uid-0', 'f1', 'after'),

@@ -53,7 +53,7 @@ describe('a server that loads its data after a check was stable', () => {
     violation: { kind: 'no-answer', server: 'redis-1', status: 'loading', error: null },
   };
   const syncing = violation('slot-coverage', 'link of redis-1', 'replication-restored');
-  test('is still recovering while the set-up has not yet been whole', () => {
+  test('is still recovering while the set-up has not yet been healthy', () => {
     expect(judged([[25, syncing], [32, loading, gone], [60]])).toMatchObject({
       verdict: 'pass',
       observed: 'healthy after 0ms',
@@ -69,7 +69,7 @@ describe('a server that loads its data after a check was stable', () => {
       'inconclusive',
     );
   });
-  test('is unobserved time once the set-up was whole, or if it never becomes whole', () => {
+  test('is unobserved time once the set-up was healthy, or if it never becomes healthy', () => {
     expect(judged([[25], [32, loading, gone], [60]]).verdict).toBe('inconclusive');
     expect(
       judged([
@@ -381,7 +381,7 @@ describe('pods that are unobserved for too long', () => {
       evidence: [words('no view of redis-1')],
     });
   });
-  test('now one and now another is inconclusive', () => {
+  test('are inconclusive when different pods are unreachable in turn', () => {
     expect(
       blinded([
         [55, unseen()],
@@ -393,14 +393,14 @@ describe('pods that are unobserved for too long', () => {
       evidence: [words('no view of redis-1'), words('no view of redis-2')],
     });
   });
-  test('all of them is inconclusive', () => {
+  test('are inconclusive when no pod is reachable', () => {
     expect(blinded([[70, unseen()]], true)).toMatchObject({
       verdict: 'inconclusive',
       observed: 'not healthy after 1m10s: the observer could reach no pod at all',
       evidence: [words('no view of redis-1')],
     });
   });
-  test('so is one and the same pod, if the observer was blind for a part of it', () => {
+  test('a single pod is inconclusive if the observer reached no pod for part of the time', () => {
     const parts = stretchesOf([
       [55, unseen()],
       [70, unseen()],

@@ -18,6 +18,6 @@ test('the default recovery deadline moves by the time in which a load advanced',
   expect(deadlineMs([recover, loading]) - deadlineMs([recover])).toBe(30_000);
 });
 
-test('--green-within does not move', () => {
+test('a data transfer does not extend an explicit --green-within', () => {
   expect(deadlineMs([recover, loading], 25_000)).toBe(25_000);
 });

@@ -51,7 +51,7 @@ const adding =
     [...events, ...more].sort((a, b) => a.atUs - b.atUs);
 
 describe('a fault with several victims', () => {
-  test('has one entry a victim, of one id, each with its own moments', () => {
+  test('has one entry per victim, with the same id and its own timeline', () => {
     const stop = gone('redis-1', 'uid-1', 1, times.stopped + 300);
     const { faults } = hitting([victim, second], { name: 'node-stop', events: adding(stop) });
     expect(faults.map(({ id, name, target }) => [id, name, target.pod])).toEqual([

@@ -62,11 +62,11 @@ describe('violation spans', () => {
       [6000, 9000, 'no-answer', false],
     ]);
   });
-  test('what happens at its first moment belongs to it, what came before does not count again', () => {
+  test('include an event at the start, and do not count earlier ones again', () => {
     expect(over(4000, 9000, lostAt(4000, 1))).toEqual([[4000, 9000, 'no-answer', false]]);
     expect(over(5000, 9000, lostAt(4000, 1), seenAt(4500, 1))).toEqual([[5000, 9000, '', false]]);
   });
-  test('what happens at its last moment does, too; later things do not', () => {
+  test('include an event at the end, and no later ones', () => {
     const atTheEnd = over(2000, 9000, lostAt(9000, 1));
     expect(atTheEnd).toEqual([
       [2000, 9000, '', false],
@@ -74,7 +74,7 @@ describe('violation spans', () => {
     ]);
     expect(over(2000, 9000, lostAt(9000.001, 1))).toEqual([[2000, 9000, '', false]]);
   });
-  test('the observer is blind only when all pods are ready and none answers', () => {
+  test('mark an observer gap only when all pods are ready and none answers', () => {
     const lost = pods.map((index) => lostAt(4000, index));
     expect(over(4000, 9000, ...lost)[0]?.[3]).toBe(true);
     expect(over(4000, 9000, ...lost.slice(1))[0]?.[3]).toBe(false);
@@ -110,7 +110,7 @@ describe('without poll coverage', () => {
     expect(overWith({ coverage: proof }, 7000, 9000)).toEqual([[7000, 9000, '', false]]);
     expect(overWith({ coverage: null }, 2000, 9000)).toEqual([[2000, 9000, '', false]]);
   });
-  test('of the pods nothing else counts', () => {
+  test('a gap in the pod listings overrides other violations', () => {
     const proof = { servers, pods: [span(4000, 8000)], observer: [] };
     expect(overWith({ coverage: proof }, 2000, 8000, lostAt(4500, 3))).toEqual([
       [2000, 4000, '', false],
@@ -120,7 +120,7 @@ describe('without poll coverage', () => {
   });
 });
 
-test('neighbours of one judgement are joined', () => {
+test('merges adjacent spans with the same judgement', () => {
   const part = (fromUs: number, toUs: number, pod: string) => ({
     fromUs,
     toUs,

@@ -35,7 +35,7 @@ test('a ServiceMonitor is applied only where its API is served', async () => {
   ]);
 });
 
-test('any other kind that nobody serves is refused, and nothing is touched', async () => {
+test('any other kind that the API does not serve is refused, and nothing is touched', async () => {
   await expect(apply('databases.example.com/v1', 'Redis')).rejects.toThrow(
     'this cluster knows no kind Redis in databases.example.com/v1',
   );

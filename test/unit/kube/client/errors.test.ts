@@ -53,7 +53,7 @@ test.each([
   expect(objectRefusal(refused(code, reason, message), object)).toBeNull();
 });
 
-test('a pod that waits for its ServiceAccount is told from one that may not be made', () => {
+test('a pod that waits for its ServiceAccount is distinguished from a forbidden one', () => {
   const message =
     'pods "x" is forbidden: error looking up service account ns/a: serviceaccount "a" not found';
   expect(lacksAccount(refused(403, 'Forbidden', message), 'a')).toBe(true);

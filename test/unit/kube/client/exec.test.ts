@@ -61,7 +61,7 @@ test('success is exit code 0', async () => {
   expect((await exec()).exitCode).toBe(0);
 });
 
-test('standard input comes whole, then its end', async () => {
+test('standard input arrives in full, followed by EOF', async () => {
   const stdin = Buffer.alloc(100_000, 'x');
   const received: Buffer[] = [];
   await open({

@@ -25,7 +25,7 @@ describe('what the four replies say of the write', () => {
     expect(judged).toMatchObject({ outcome: 'rejected', value: null, errorClass, redirect: null });
   });
 
-  it('refused while queueing, and then the answer to EXEC got lost: rejected all the same', () => {
+  it('a write refused while queueing is rejected, even if the reply to EXEC is lost', () => {
     const judged = judgeTransaction('OK', reply('READONLY x'), reply('READONLY x'), closed);
     expect(judged).toMatchObject({ outcome: 'rejected', errorClass: 'READONLY' });
   });

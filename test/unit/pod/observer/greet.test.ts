@@ -45,6 +45,6 @@ test.each<[string, (socket: Socket) => void]>([
   expect(await speaks(plain((socket) => socket.on('data', () => answer(socket))))).toBe(false);
 });
 
-test('nobody is not', async () => {
+test('a port without a listener is not reported as TLS', async () => {
   expect((await greet({ host: '127.0.0.1', port: 1 }, 500)).tls).toBe(false);
 });

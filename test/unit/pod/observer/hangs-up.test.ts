@@ -10,7 +10,7 @@ import { TargetWatch } from '../../../../src/pod/observer/target-watch.ts';
 test.each([
   ['at once', false],
   ['once it was asked', true],
-])('a server that refuses everybody %s is refused, and never only gone', async (_, waits) => {
+])('a server that refuses all clients %s is reported as refusing, never just as gone', async (_, waits) => {
   const server = createServer((socket) => {
     const end = () => socket.end('-DENIED protected mode\r\n');
     socket.on('error', () => {});

@@ -70,7 +70,7 @@ afterEach(() => {
   server.close();
 });
 
-it('a late look is told of at once, not with the newest after it', async () => {
+it('a late poll is reported at once, not with the next one', async () => {
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;

@@ -21,7 +21,7 @@ describe('what an exporter says', () => {
   test('another program’s metrics are no Redis’', () => {
     expect(readMetrics('go_goroutines 9\n')).toMatchObject({ up: null, error: 'no redis_up' });
   });
-  test('whoever does not answer has said nothing', async () => {
+  test('an exporter that does not answer yields no values', async () => {
     const service = await serveHttp(() => {}, 0, '127.0.0.1');
     const address = { host: '127.0.0.1', port: service.port };
     expect(await scrape(address, 50)).toEqual({ up: null, role: null, error: 'timeout' });

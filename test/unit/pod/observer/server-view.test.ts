@@ -103,7 +103,7 @@ const viewOf = (replies: readonly Reply[]) => {
   }
 };
 
-describe('the digest of a look', () => {
+describe('the digest of a poll', () => {
   it('is the same whatever moves by itself', () => {
     fc.assert(
       fc.property(state, moving, moving, (state, before, now) => {
@@ -116,7 +116,7 @@ describe('the digest of a look', () => {
     );
   });
 
-  it('in a run of looks, to read only what has another digest gives every view that reading all gives', () => {
+  it('parsing only the polls whose digest changed gives the same views as parsing all', () => {
     const step = fc.record({ state: fc.option(state, { freq: 1 }), moving });
     fc.assert(
       fc.property(state, fc.array(step, { maxLength: 20 }), (start, steps) => {
@@ -167,7 +167,7 @@ describe('the digest of a look', () => {
     );
   });
 
-  it('tells an error of PING from an answer', () => {
+  it('distinguishes a PING error from a reply', () => {
     const [, ...others] = repliesOf(fc.sample(state, 1)[0] as State, [0, 0, 0, 0, 0, 0, 0, 0]);
     expect(lookDigest([replyError('LOADING'), ...others])).not.toBe(
       lookDigest(['PONG', ...others]),

@@ -100,7 +100,7 @@ describe('the owner of a slot by the views', () => {
     expect(slotOwner([...views].reverse(), 8)?.address).toBe('10.0.0.3:6379');
   });
 
-  it('is nobody who is unreachable, a replica, or has the slot only coming in', () => {
+  it('is never an unreachable server, a replica, or one that is only importing the slot', () => {
     expect(
       slotOwner(
         [

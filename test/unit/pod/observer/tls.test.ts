@@ -75,7 +75,7 @@ test('without a password it is still TLS; a plain client gets no answer', async 
   expect(await asked(address, believing(own.ca), { tls: false })).toMatchObject({ ok: false });
 });
 
-describe('told apart, and never taken for sent', () => {
+describe('failures are distinguished, and never counted as sent', () => {
   test.each<[string, () => Promise<string>, Readonly<Record<string, string>>, RegExp]>([
     [
       'a wrong CA',

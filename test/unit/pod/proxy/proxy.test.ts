@@ -171,7 +171,7 @@ describe.concurrent('the proxy', () => {
     for (const { socket } of [client, other]) socket.destroy();
   });
 
-  it('leaves what is connected alone while they do not agree, and lets nobody in', async () => {
+  it('keeps open connections and accepts no new ones while they disagree', async () => {
     await using s = await setUp();
     const client = await s.letIn();
     s.name(s.a, s.b, null);
@@ -189,7 +189,7 @@ describe.concurrent('the proxy', () => {
     await s.refused();
   });
 
-  it('lets nobody in to one that is named and does not answer', async () => {
+  it('accepts no connection for a named master that does not answer', async () => {
     await using s = await setUp();
     const client = await s.letIn();
     s.roles.a.now = 'silent';

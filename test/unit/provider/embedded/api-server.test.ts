@@ -140,7 +140,7 @@ test('the harmless value of such a field passes', () => {
   expect(apply(set)).toEqual([]);
 });
 
-test('fields and kinds without meaning here are accepted and told', () => {
+test('unsupported fields and kinds are accepted and reported', () => {
   const { apply, store } = server();
   const set = setWith((spec) => {
     Object.assign(podSpecOf(spec), { affinity: {}, tolerations: [] });

@@ -66,7 +66,7 @@ echo "No such file or directory" >&2; exit 1`;
     await expect(begin()).rejects.toThrow('Operation not supported'); // not "in force already"
   });
 
-  test('that nobody heals heals by itself', async () => {
+  test('heals itself when it is never released', async () => {
     const disturbances = new Disturbances(tools('exit 0'), () => {});
     let cordoned = false;
     const set = (on: boolean) => {

@@ -168,7 +168,7 @@ describe('a local server in the place of a younger one', () => {
   };
   const known = ['port 6379', 'masterauth "a b"', '#log-format x', 'save ""'].join('\n');
 
-  it('is not told of options that it does not know, by its file', () => {
+  it('is not given unknown options from its config file', () => {
     const file = config();
     expect(start([file])).toBe(`RAN ${file} --protected-mode no\n${known}`);
   });
@@ -200,7 +200,7 @@ describe('a local server in the place of a younger one', () => {
     expect(start(['--cluster-bus-port-protected-mode', 'no'])).toMatch(/ --protected-mode no$/);
   });
 
-  it('is told all of it where it is no older', () => {
+  it('is given every option when it is not older', () => {
     const file = config();
     const same = youngerOptions(
       { family: 'redis', version: '7.0' },
@@ -255,7 +255,7 @@ describe('redis from 8 on, as root,', () => {
     expect(run(script, ['redis-sentinel', '/s.conf'])).not.toContain('Starting Redis Server');
   });
 
-  it('stays root where it is told so, or may not change', () => {
+  it('stays root when configured to, or when it may not change user', () => {
     expect(run(script, ['redis-server'], { SKIP_DROP_PRIVS: '1' })).not.toContain('BECAME');
     asRoot('chown,setgid');
     expect(run(script, ['redis-server'])).not.toContain('BECAME');
@@ -274,7 +274,7 @@ describe('redis from 8 on, as root,', () => {
     expect(run(script, ['redis-server'])).toContain('permissions are left alone');
   });
 
-  it('leaves a folder with anything else alone, and any folder where it is told so', () => {
+  it('leaves a folder with other files alone, and any folder when configured to', () => {
     writeFileSync(join(data, 'nodes.conf'), '');
     expect(run(script, ['redis-server'])).not.toContain('CHOWN');
     rmSync(join(data, 'nodes.conf'));

@@ -42,7 +42,7 @@ const deed = fc.record({
   selector: fc.constantFrom(...selectors),
 });
 
-test('a listing that is only sent when something changed is at any time the whole list', async () => {
+test('a listing sent only on change always equals the full list', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(deed, { maxLength: 60 }), async (deeds) => {
       const { store, list } = openListing();

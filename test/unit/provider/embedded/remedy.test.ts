@@ -53,7 +53,7 @@ test('root in a container without SYS_ADMIN: --privileged, by act and GitHub too
   expect(told.remedy).toContain('--provider kind');
 });
 
-test('a container that may make namespaces but not mount is told the same', () => {
+test('a container that may create namespaces but not mount gets the same advice', () => {
   const told = explainFailure('mounts', 'mount: permission denied', host({ container: true }));
   expect(told.reason).toMatch(/^mounting in a namespace failed: mount: permission denied/);
   expect(told.remedy).toContain('--privileged');

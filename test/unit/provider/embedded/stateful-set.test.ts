@@ -227,7 +227,7 @@ test('status counts and names revisions', () => {
   expect(pod('s-0').metadata.labels['controller-revision-hash']).toBe(updateRevision);
 });
 
-test('a partition keeps lower ordinals at the revision they had, also when they are made anew', () => {
+test('a partition keeps lower ordinals at their revision, also when they are recreated', () => {
   const { store, settle, pod, run, stopped } = fakeCluster();
   const updateStrategy = { type: 'RollingUpdate', rollingUpdate: { partition: 1 } } as const;
   const set = store.create(

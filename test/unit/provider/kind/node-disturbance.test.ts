@@ -11,7 +11,7 @@ const deeds: readonly (readonly [Disturbance, string, string])[] = [
 ];
 
 describe.each(deeds)('%o', (disturbance, heal, deed) => {
-  test('heal, timer, deed', () => {
+  test('the script has the undo, then the timer, then the action', () => {
     const script = beginScript('rkc-f1-a', 'worker', disturbance, 12_300);
     const places = [heal, '--on-active=13s', deed].map((text) => script.indexOf(text));
     expect(places).not.toContain(-1);

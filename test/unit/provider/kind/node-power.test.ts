@@ -37,7 +37,7 @@ const ended = (timer: ReturnType<typeof startOnceStopped>) =>
 const started = () =>
   existsSync(join(dir, 'started')) && readFileSync(join(dir, 'started'), 'utf8');
 
-test('a node that nobody starts again is started by its timer, and not before it stopped', async () => {
+test('a node that is never restarted is started by its timer, and not before it stopped', async () => {
   const timer = startOnceStopped(program, 'rkc-worker', 0);
   expect(isAlive(timer)).toBe(true);
   expect(started()).toBe(false);

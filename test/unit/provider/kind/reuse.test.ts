@@ -46,7 +46,7 @@ test.each([
   [{ record: { ...record, nodeId: undefined }, state: null }, 'its creation was interrupted'],
   [{ state: { ...state, unfit: 'run r1 was killed' } }, 'run r1 was killed'],
   [{ nodes: [{ ...node, running: false }] }, '0 of its 1 nodes are running'],
-])('a cluster with %j is made anew because: %s', (changed, reason) => {
+])('a cluster with %j is recreated because: %s', (changed, reason) => {
   expect(obstacle(changed)).toBe(reason);
 });
 
@@ -123,7 +123,7 @@ test('no run gets a cluster while `clean` removes it', async () => {
   expect(findJournals(journalDir(stateDir()))).toEqual([]);
 });
 
-test('`clean` leaves a cluster that somebody has created under the name of ours', async () => {
+test('`clean` keeps a foreign cluster that has the same name as ours', async () => {
   docker(`[ "$1" = ps ] && echo b2 ${node.name} running || touch ${dir}/touched`);
   await undoKindCluster(record, signal);
   expect(existsSync(join(dir, 'touched'))).toBe(false);

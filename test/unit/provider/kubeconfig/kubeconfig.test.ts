@@ -113,7 +113,7 @@ test('a successor of the same name keeps its finalizers', async () => {
   expect(api.seen).toEqual(['GET /api/v1/namespaces/ns/pods/db-0']);
 });
 
-test('a hold on a kind cluster that is gone is done; on somebody’s cluster it is an error', async () => {
+test('a hold counts as released on a deleted kind cluster; on a user’s cluster it is an error', async () => {
   api = await scriptedApi({});
   const gone = { ...hold, kubeconfig: '/does/not/exist', context: 'kind-rkc-1' };
   await undoHold({ ...gone, provider: 'kind' }, signal);

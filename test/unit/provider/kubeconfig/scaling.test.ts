@@ -39,7 +39,7 @@ function cluster(replicas: number) {
   return { scaling: createScaling(connection, options), state, told };
 }
 
-test('the undo comes before the deed, and puts back what was there, once', async () => {
+test('the undo is recorded before the action, and restores the previous count once', async () => {
   const { scaling, told } = cluster(2);
   const scaled = await scaling.scale('operator', 0, signal);
   expect(scaled.before).toBe(2);
@@ -49,7 +49,7 @@ test('the undo comes before the deed, and puts back what was there, once', async
   expect(told).toEqual(['undo recorded', 'asked for 0', 'asked for 2', 'undo struck out']);
 });
 
-test('what somebody else has asked for since is left to him, and told', async () => {
+test('a replica count that was changed externally since is kept, and reported', async () => {
   const { scaling, state } = cluster(1);
   const scaled = await scaling.scale('operator', 0, signal);
   state.replicas = 3;
@@ -57,7 +57,7 @@ test('what somebody else has asked for since is left to him, and told', async ()
   expect(state.replicas).toBe(3);
 });
 
-test('one that nobody brought back is brought back at the end', async () => {
+test('a workload that is still scaled down is restored at the end', async () => {
   const { scaling, state } = cluster(1);
   await scaling.scale('operator', 0, signal);
   await scaling.restoreAll(signal);

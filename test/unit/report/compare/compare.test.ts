@@ -45,7 +45,7 @@ const figure = (head: Report, id: string, bases: readonly [Report, ...Report[]] 
 const outageMs = base.operations.longestOutageMs ?? 0;
 
 describe('a figure', () => {
-  test('of the same report is not worse, and neither is the whole', () => {
+  test('does not regress against the same report, nor does the comparison', () => {
     const comparison = compareReports([base], base, 20);
     expect(comparison.regressed).toBe(false);
     expect(comparison.checks).toEqual([]);

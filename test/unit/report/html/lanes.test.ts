@@ -21,7 +21,7 @@ test('a lane shows the role that each server reported, without gaps, to the end 
   expect(victim.at(-1)).toMatchObject({ state: 'replica', address: `${newIp}:6379` });
 });
 
-test('a server that is looked at no longer is gone until its successor answers', () => {
+test('a server that is no longer polled is shown as gone until its successor answers', () => {
   const events: readonly RunEvent[] = scriptRun().events.filter(
     (event) => event.kind !== 'view' || event.view.pod !== 'redis-1' || event.atUs < 20_000_000,
   );

@@ -161,7 +161,7 @@ describe('report.html', () => {
     }
   });
 
-  test('whoever was cut off or frozen is not called down, and its times count from the fault', () => {
+  test('a partitioned or frozen server is not shown as down, and its times count from the fault', () => {
     const { report, ...input } = inputOf();
     const faults = report.faults.map((fault) => ({
       ...fault,

@@ -43,10 +43,10 @@ test('a master that is cut off takes writes for a while', () => {
   expect(partsOf(cut)).toEqual(['well 30.0', 'silent 40.0']);
 });
 
-test('a fault that no client noticed has no red', () => {
+test('a fault that no client noticed has no outage segment', () => {
   expect(partsOf({ redundantMs: 5000 }, { mode: 'restarted' })).toEqual(['short 40.0']);
 });
 
-test('without a write to the end it is all red', () => {
+test('the outage fills the bar when writes never resume', () => {
   expect(partsOf({ lastAckMs: 990 }, { mode: 'unrecovered' })).toEqual(['silent 100.0']);
 });

@@ -33,7 +33,7 @@ test('few dots are as many at the end of a span as at its begin', () => {
   expect(within(15, 20)).toBeGreaterThan(0.8 * within(0, 5));
 });
 
-test('what fits is drawn whole', () => {
+test('every point is drawn when all fit', () => {
   const few = operations.filter((_, index) => index % 4000 === 0);
   expect(requestPoints(historyOf(few), span, 1000)).toMatchObject({ total: 10, drawn: 10 });
 });

@@ -64,7 +64,7 @@ describe('a move', () => {
     expect([trend.verdict, movesOf(trend).length]).toEqual(['pass', 2]);
   });
 
-  test('of the verdict needs one night, and looks past an inconclusive one', () => {
+  test('of the verdict needs one night, and skips an inconclusive one', () => {
     const trend = trendOf(
       nightReport(1),
       nightReport(2, { verdict: 'inconclusive', environment: { redis: '8.2.0' } }),

@@ -110,7 +110,7 @@ describe('a requested size', () => {
 });
 
 describe('the default set', () => {
-  test('is whole without limits', async () => {
+  test('is written in full when there is no limit', async () => {
     expect(await fill([holding(1, {})], undefined)).toEqual({ writtenMib: 10 });
   });
 

@@ -23,7 +23,7 @@ describe('a server asked without a password', () => {
   test('is open when it answers one of two', () => {
     expect(authProbeResult([noauth, ok])).toEqual({ refused: false, answer: 'it answered' });
   });
-  test('is undecided when it is unreachable, full, or lacks the command', () => {
+  test('is inconclusive when it is unreachable, full, or lacks the command', () => {
     const silent = ['timeout', 'closed', 'ECONNREFUSED', 'EHOSTUNREACH', 'ERR_SSL_WRONG_VERSION'];
     expect(authProbeResult(silent.map((name) => error(name)))).toBeNull();
     expect(authProbeResult([error('ERR', "ERR unknown command 'DBSIZE'")])).toBeNull();
@@ -46,7 +46,7 @@ describe('a plain-text probe of a TLS server', () => {
     expect(plaintextProbeResult(noauth, ok)?.refused).toBe(false);
     expect(plaintextProbeResult(error('LOADING'), null)).toBeNull();
   });
-  test('is undecided when TLS gets no answer either, or the connection stays open', () => {
+  test('is inconclusive when TLS gets no answer either, or the connection stays open', () => {
     expect(plaintextProbeResult(error('ECONNRESET'), error('ECONNREFUSED'))).toBeNull();
     expect(plaintextProbeResult(error('closed'), error('ERR_SSL_WRONG_VERSION_NUMBER'))).toBeNull();
     expect(plaintextProbeResult(error('timeout'), ok)).toBeNull();

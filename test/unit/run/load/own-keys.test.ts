@@ -114,7 +114,7 @@ const refusing =
   ([command = '']: readonly string[]) =>
     commands.includes(command) ? { ok: false, error: { message } } : { ok: true };
 
-test('a key that is refused is reported, and the others go all the same', async () => {
+test('a key that is refused is reported, and the others are still removed', async () => {
   const { stage, said, reported } = stageOf(false, false, formed, ([, key]) =>
     key === 'rkc:r1:1' ? { ok: false, error: { message: 'NOREPLICAS' } } : { ok: true },
   );

@@ -50,7 +50,7 @@ test('with one less there is no fault', async () => {
   await expect(awaitBaselineLoad(context, load)).rejects.toThrow(InsufficientLoad);
 });
 
-test('a key whose generator is lost is too little load, and nobody waits for it', async () => {
+test('a key whose generator is lost counts as too little load, and is not waited for', async () => {
   const { stage: context, load } = countingTo(2000);
   (load.acknowledged as Map<string, number>).set('other', 0);
   const withLoss = { ...load, starved: new Set(['other']) };

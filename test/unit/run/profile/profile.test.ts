@@ -21,7 +21,7 @@ describe('readProfile', () => {
     return readProfile({ askAll: async (_, argvs) => argvs.map(answer) }, '127.0.0.1:6379');
   };
 
-  test('leaves unknown what is denied, and takes from INFO what it tells', async () => {
+  test('leaves denied values unknown, and takes what INFO reports', async () => {
     const answers = await read({});
     expect(answers).toMatchObject({ users: null, modules: null, functionLibraries: null });
     expect(answers?.settings).toEqual({ maxmemory: '8' });

@@ -128,7 +128,7 @@ describe('the fast path', () => {
     .array(fc.tuple(operation, rewrite), { minLength: 2, maxLength: 8 })
     .map((lines) => Buffer.from(lines.map(([one, change]) => change(lineOf(one))).join('')));
 
-  test('agrees with JSON.parse on seeded histories, whole or torn', () => {
+  test('agrees with JSON.parse on seeded histories, complete or truncated', () => {
     const seen = { fast: 0, histories: 0, errors: 0 };
     fc.assert(
       fc.property(text, fc.option(fc.nat(), { freq: 2 }), (whole, cut) => {

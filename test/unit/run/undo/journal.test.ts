@@ -49,7 +49,7 @@ test('ignores a truncated last line', async () => {
   expect(findJournals(dir)[0]?.pending.length).toBe(1);
 });
 
-test('the owner of a journal is told apart from a later process with its pid', () => {
+test('the owner of a journal is distinguished from a later process with its pid', () => {
   writeFileSync(
     join(dir, 'r2.ndjson'),
     `${JSON.stringify({ run: 'r2', owner: { pid: process.pid, startTicks: 1 } })}\n`,

@@ -242,7 +242,7 @@ describe('visits that are shared among several keys', () => {
   });
 });
 
-test('a number that grows by ten with each hit: no request can be told from another', async () => {
+test('a number that grows by ten with each hit cannot identify requests', async () => {
   const tens: Page = (_, counters) => {
     const value = (counters.get('hits') ?? 0) + 10;
     counters.set('hits', value);

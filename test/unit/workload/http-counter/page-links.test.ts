@@ -4,7 +4,7 @@ import { addressesIn, linksOf } from '../../../../src/workload/http-counter/page
 /** Goal: a counter is found where the page leads on its own host, however the page writes that. */
 const at = { origin: 'http://10.0.0.1:5000', path: '/shop/', host: 'shop.example' };
 
-test('a script names the app by path, by address, or by the name that the app was told', () => {
+test('a script names the app by path, by address, or by the host name that the app was given', () => {
   const body = `<script>fetch('/api/visits'); fetch("http://10.0.0.1:5000/a");
     fetch('https://shop.example/b?x=1'); fetch('https://elsewhere.example/c')</script>`;
   expect(linksOf(body, at)).toEqual(['/api/visits', '/a', '/b?x=1', 'POST /shop/']);

@@ -75,7 +75,7 @@ describe('the number of a page that counts its hits', () => {
     expect(foundIn(hit((n) => `You are the ${n}${ending(n)} visitor`))).toEqual([41, 42, 43, 44]);
   });
 
-  test('before a clock that is told by more words', () => {
+  test('is preferred to a clock whose label has more words', () => {
     const page = (n: number) => `{"up":${n * 1.7},"visits":${n},"at":${1e9 + n * 77}}`;
     expect(foundIn(hit(page, 8))).toEqual([8, 9, 10, 11]);
   });

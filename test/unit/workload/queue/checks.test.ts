@@ -106,7 +106,7 @@ describe('jobs-processed', () => {
     });
   });
 
-  test('bullmq: a loss is undecided if a stall got the master of its queue replaced', () => {
+  test('bullmq: a loss is inconclusive if a stall got the master of its queue replaced', () => {
     const isGone = (key: string, ms: number) => key === 'k1' && ms > 20_000 && ms < 20_200;
     const { operations } = queueRun({});
     const { check: checkWith } = joinEvidence(queueRun({ workload: 'bullmq', isGone }));

@@ -84,7 +84,7 @@ describe('requests succeed again', () => {
   });
 });
 
-test('a new master is no promotion where slots are moved, or where nobody promotes', () => {
+test('a new master is not a promotion in a reshard, or in a topology without failover', () => {
   const events = [promoted(13_000)];
   expect(timeline(events).promotedMs).toBe(13_000);
   expect(timeline(events, { name: 'reshard' }).promotedMs).toBeNull();

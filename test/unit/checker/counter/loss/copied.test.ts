@@ -48,12 +48,12 @@ describe('a replica had what its master acknowledged', () => {
       by: 'redis-3 had copied up to 8 of the 7 bytes that its master had written by then',
     });
   });
-  test('what the master wrote after it was last asked nobody is known to have had', () => {
+  test('a write after the master’s last offset sample is not known to be replicated', () => {
     expect(copied([master(19_500, 7), offset(20_100, 3, 9)])).toBe('no');
     expect(copied([master(19_501, 7), offset(20_100, 3, 9)])).toBe('yes');
     expect(copied([master(20_000, 7), offset(20_100, 3, 9)])).toBe('yes');
   });
-  test('only a look at it that came later than that at the master counts', () => {
+  test('only a replica sample taken after the master’s counts', () => {
     expect(copied([offset(19_599, 3, 9), master(19_600, 7)])).toBe('unknown');
     // what comes after the death is another process's offset
     const late = [master(19_000, 7), master(20_001, 7), offset(20_100, 3, 9)];
@@ -76,7 +76,7 @@ describe('a replica had what its master acknowledged', () => {
     expect(copied([...stays, offset(20_100, 4, 9)])).toBe('no');
     expect(copied([...stays, offset(20_200, 3, 9, 'master')])).toBe('no');
   });
-  test('where one was promoted its own word counts', () => {
+  test('only the promoted replica’s offset counts after a promotion', () => {
     const both = [master(19_600, 7), offset(20_100, 3, 9), offset(20_100, 4, 6)];
     expect(copied(both, 'uid-4')).toBe('no');
     expect(copied(both, 'uid-3')).toBe('yes');
@@ -96,11 +96,11 @@ describe('a replica had what its master acknowledged', () => {
     expect(copied([master(19_400, 7), offset(19_399, 3, 7)])).toBe('unknown');
     expect(copied([master(19_400, 7), offset(19_400, 3, 7)])).toBe('no');
   });
-  test('without a replica there is nobody to ask', () => {
+  test('is false without a replica', () => {
     const lone = indexedFault({ before });
     expect(copied([], null, lone)).toBe('no');
   });
-  test('each of several replicas must have been looked at', () => {
+  test('is unknown unless every replica was sampled', () => {
     const members = [idOf(0), idOf(3), idOf(4)];
     const shards = expectationOf(before).shards.map((shard) => ({ ...shard, members }));
     const two = indexedFault({ before, expectation: { ...expectationOf(before), shards } });

@@ -160,7 +160,7 @@ describe('eviction', () => {
     ['maxmemory', 'volatile-lru', 'pass'],
     ['maxmemory', 'noeviction', 'fail'],
     ['master-delete', 'volatile-lru', 'fail'],
-  ] as const)('that nobody counted, after %s with %s, is a %s', (name, policy, verdict) => {
+  ] as const)('that was not counted, after %s with %s, is a %s', (name, policy, verdict) => {
     const before = evicting('before', { evictedKeys: 0, maxmemoryPolicy: policy });
     const { run, canaries } = judged([before, master({ missing: 2240 })]);
     const faults = [indexedFault({ name, beginUs: 3e6, targets: [{ ...victim, slots: [shard] }] })];

@@ -178,7 +178,7 @@ describe('an operation is in a window', () => {
   });
 });
 
-describe('what was lost is told apart', () => {
+describe('classifying lost writes', () => {
   const node = 'n@x';
   const operations = [
     request({ id: 'a', startUs: 100, value: 1, node }),
@@ -285,7 +285,7 @@ describe('a dead branch has in common with the ledger', () => {
     expect(kept(['a', 'b'], op('a', 10), op('b', 20))).toEqual([2]);
     expect(kept(['a', 'b', 'c'], op('a', 10), op('b', 200), op('c', 201))).toEqual([2]);
   });
-  test('not what another one acknowledged, nor an unnamed or foreign one', () => {
+  test('no entry that another node acknowledged, nor an unacknowledged or foreign one', () => {
     expect(kept(['a', 'b'], op('a', 10), op('b', 20, { node: 'm@x' }))).toEqual([1]);
     const unknown = op('b', 20, { outcome: 'indeterminate', value: null, error: 'timeout' });
     expect(kept(['a', 'b'], op('a', 10), unknown)).toEqual([1]);

@@ -38,7 +38,7 @@ test.each([
   expect(symptoms?.some((symptom) => 'followed' in symptom)).toBe(expected);
 });
 
-test('its symptom tells that a replica had copied it', () => {
+test('the symptom records that a replica had copied the lost write', () => {
   const run = losing(1);
   const accounts = accountsOf(run);
   const copiedBy = (index: number) => (index === 0 ? 'redis-3 had it' : null);

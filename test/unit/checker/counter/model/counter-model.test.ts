@@ -28,7 +28,7 @@ const words = (
 };
 
 describe('the ledger’s line', () => {
-  test('an entry stands in it once, whoever left it', () => {
+  test('a duplicate entry is a violation, also from an external writer', () => {
     expect(words([op('a', 0, 1, 1)], ['a', 'a'])).toEqual([
       'a is in the ledger of hits more than once',
     ]);

@@ -62,7 +62,7 @@ describe('a server that kept running while the number went from 3 to 1, at 4 s',
     const servers = new Map([[view.uid, [{ fromUs: 3e6, toUs: 4e6 }]]]);
     expect(named({ ...running(2), coverage: { servers, pods: [], observer: [] } })).toBeNull();
   });
-  test('is not named if it never told which process it is', () => {
+  test('is not named if it never reported its process identity', () => {
     const topology = {
       ...standaloneTopology,
       ownerOf: () => ({ pod: podOf(0), view: unreachable(view), address: '', node: '', id: '' }),

@@ -212,7 +212,7 @@ test('a token is for its pod, its account, this API and this run', async () => {
   expect(await asks(`Bearer ${named}`)).toBe(401);
 });
 
-test('a watch tells what enters, changes and leaves its selection, also before it came', () => {
+test('a watch reports objects that enter, change in and leave its selection, also before it began', () => {
   const { store, create, pod } = cluster();
   const watches = new Watches(store);
   const resource = findResource(store, '', 'v1', 'pods');

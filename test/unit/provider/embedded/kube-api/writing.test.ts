@@ -50,7 +50,7 @@ function cluster() {
   return { store, settle, ask };
 }
 
-test('a kind of somebody’s own is there from its definition on, and found by discovery', async () => {
+test('a custom kind is served once it is defined, and found by discovery', async () => {
   const { store, ask } = cluster();
   const cache = { apiVersion: 'example.org/v1', kind: 'Cache', metadata: { name: 'c' }, spec: {} };
   expect(() => applyObjects(store, [cache], addresses)).toThrow('does not know the kind Cache');
@@ -68,7 +68,7 @@ test('a kind of somebody’s own is there from its definition on, and found by d
   });
 });
 
-test('its status is its operator’s: told apart from the rest, and kept when that is applied again', async () => {
+test('the status of a custom resource is separate, and is kept when the resource is applied again', async () => {
   const { store, ask } = cluster();
   const cache = {
     apiVersion: 'example.org/v1',

@@ -50,7 +50,7 @@ describe('the built-in app', () => {
     // A script may compute or replace the master's name, so the Sentinels are asked.
     expect(connection).not.toHaveProperty('REDIS_MASTER_NAME');
   });
-  test.each([true, false])('a single server (topology told: %s)', async (told) => {
+  test.each([true, false])('a single server (topology given: %s)', async (told) => {
     const theirs = await shipped('standalone');
     expect(await connectionTo(theirs, told ? 'standalone' : null)).toMatchObject({
       REDIS_MODE: told ? 'single' : 'auto',

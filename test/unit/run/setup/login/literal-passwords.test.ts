@@ -89,7 +89,7 @@ describe.each(Object.entries(shapes))('a password in %s', (_, shape) => {
   });
 });
 
-test('a password with punctuation is taken and hidden whole', () => {
+test('a password with punctuation is read and redacted in full', () => {
   const objects = file('requirepass ab,cd;ef)gh');
   expect(candidates(objects)).toEqual(['ab,cd;ef)gh']);
   expect(shown(objects)).toContain('requirepass ******\n');

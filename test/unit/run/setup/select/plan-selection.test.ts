@@ -129,7 +129,7 @@ test("lint's command to confirm a finding selects the same objects", async () =>
   expect(findings[0]?.confirm).toContain(' --only-redis --include Deployment/shop');
 });
 
-test('steps are applied whole, and the set-up keeps what their servers need', async () => {
+test('steps are applied in full, and the set-up keeps what their servers need', async () => {
   const steps = [{ manifests: await fileOf([store(), workload('Deployment', 'tool')]) }];
   const plan = await planOf({ steps, manifests: await fileOf([service('store'), ...shop]) });
   const prepared = await prepareSteps(plan, 'r0', where, {});

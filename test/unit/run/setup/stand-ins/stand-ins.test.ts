@@ -120,7 +120,7 @@ describe('a Secret from outside', () => {
     );
   });
 
-  test('that is read whole has the keys that the command shows, or asks for --auth', () => {
+  test('that is read through envFrom has the keys that the command shows, or asks for --auth', () => {
     const envFrom = [{ secretRef: { name: 'login' } }];
     const shown = workload('kv', { envFrom, args: ['--requirepass', '$(WORD)'] });
     expect(valuesOf(complete([shown]))).toEqual({ 'login/WORD': random });
