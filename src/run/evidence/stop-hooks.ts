@@ -49,10 +49,10 @@ async function outputOf(
   { uid, message }: KubeEvent,
   container: string | null,
 ): Promise<string> {
-  const told = message.replace(/^PreStopHook failed:?\s*/, '');
+  const eventOutput = message.replace(/^PreStopHook failed:?\s*/, '');
   const seen = recorder.events.findLast((event) => event.kind === 'pod' && event.pod.uid === uid);
   const node = seen?.kind === 'pod' ? seen.pod.nodeName : null;
-  if (told !== '' || node === null) return told;
+  if (eventOutput !== '' || node === null) return eventOutput;
   const log = await provider.kubeletLog?.(node, signal).catch(() => '');
   return hookErrorIn(log ?? '', uid, container);
 }

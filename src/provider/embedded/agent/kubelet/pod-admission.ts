@@ -26,11 +26,11 @@ export function createOwnedPod(store: ObjectStore, owner: AnyObject, pod: NewPod
     owner.kind === 'StatefulSet'
       ? `create Pod ${name} in StatefulSet ${owner.metadata.name} failed error: ${refusal}`
       : `Error creating: ${refusal.replace(name, `${owner.metadata.name}-`)}`;
-  const told = store
+  const isRecorded = store
     .list('Event')
     .some((event) => event.involvedObject.uid === owner.metadata.uid && event.message === message);
   // There is a pass after every change. Real controllers back off, so the reason is not repeated
   // here either.
-  if (!told) recordEvent(store, owner, 'Warning', 'FailedCreate', message);
+  if (!isRecorded) recordEvent(store, owner, 'Warning', 'FailedCreate', message);
   return null;
 }
