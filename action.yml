@@ -300,6 +300,9 @@ inputs:
   only:
     description: 'with suite, run only these rows (a list)'
     required: false
+  part:
+    description: 'with suite, run one of N shares of the rows, as I/N; `merge` joins them'
+    required: false
   lint:
     description: 'only lint the manifests or the chart, and deploy nothing'
     required: false
