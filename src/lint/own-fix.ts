@@ -15,18 +15,27 @@ export function fixWriter(
     return known.get(server) ?? null;
   };
   const followers = Map.groupBy(subjects, followedName);
+  const namesOf = ({ workload, selectedBy }: Subject) =>
+    [workload, ...selectedBy].map(({ metadata }) => metadata.name);
+  const byName = Map.groupBy(
+    subjects.flatMap((subject) => namesOf(subject).map((name) => ({ name, subject }))),
+    ({ name }) => name,
+  );
   return ({ fix }, { snippet }, subject) => {
     if (snippet !== undefined) return { summary: fix.summary, ...(snippet && { snippet }) };
     const server = factsOf(subject);
     if (server === null) return tailored(fix, null);
-    const names = [subject.workload, ...subject.selectedBy].map(({ metadata }) => metadata.name);
+    const isNear = ({ namespace }: Subject) => namespace === subject.namespace;
+    const followed = byName.get(followedName(subject) ?? '')?.map((one) => one.subject) ?? [];
+    const masters = [subject, ...followed.filter(isNear)];
     const related = new Set([
-      subject,
-      ...subject.sentinels.flatMap((one) => [one, ...one.watched]),
+      ...masters,
+      ...masters.flatMap(({ sentinels }) => sentinels).flatMap((one) => [one, ...one.watched]),
       ...subject.watched.flatMap((one) => [one, ...one.sentinels]),
-      ...names
+      ...masters
+        .flatMap(namesOf)
         .flatMap((name) => followers.get(name) ?? [])
-        .filter(({ namespace }) => namespace === subject.namespace),
+        .filter(isNear),
     ]);
     const servers = [...related].flatMap((one) => factsOf(one) ?? []);
     return tailored(fix, { server, servers, victimWorkloads: [], outageBudgetMs: null });

@@ -136,7 +136,8 @@ export const fence = template(
       const isFenced = Number(ownValue(server, 'min-replicas-to-write')) > 0;
       return isFenced ? nothingToPaste : directives(server, fenceLine);
     }
-    const isOneWorkload = server.replicas === pods && server.nodesConf === null;
+    // More pods of a workload that has only the master would be further masters.
+    const isOneWorkload = pods === 2 && server.replicas === pods && server.nodesConf === null;
     return {
       snippet: isOneWorkload ? inSpecOf(server.workload.kind, 'replicas: 3') : null,
       caveat:

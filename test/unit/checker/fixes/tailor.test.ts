@@ -6,7 +6,10 @@ import * as snippets from '../../../../src/checker/fixes/snippets.ts';
 import { tailoredAdvice } from '../../../../src/checker/fixes/tailor.ts';
 import { parseManifests } from '../../../../src/kube/manifest-text.ts';
 import { serversOf } from '../../../../src/kube/server/server.ts';
+import { lintRules } from '../../../../src/lint/catalogue.ts';
 import { lintObjects } from '../../../../src/lint/findings.ts';
+import { fixWriter } from '../../../../src/lint/own-fix.ts';
+import { subjectsOf } from '../../../../src/lint/subject.ts';
 import { redisConf, type Snippet } from '../../../../src/model/fix.ts';
 import type { KubeObject } from '../../../../src/model/kube-object.ts';
 import { factsOfServers } from '../../../../src/run/setup/server-facts.ts';
@@ -133,6 +136,24 @@ test('with one replica, the write fence waits for a second', () => {
   expect(fix?.summary).toContain('two replicas');
   expect(textIn(cluster(), snippets.fence)).toBeUndefined();
   expect(textIn(watched(3), snippets.fence)).toMatch(/\nmin-replicas-to-write 1$/);
+});
+
+test('the replicas of another workload count for the write fence, whichever has the finding', () => {
+  const fenceFor = (replicas: number, name: string) => {
+    const subjects = subjectsOf([
+      ...ownSetup('command', { name: 'main', conf: ['appendonly yes'] }),
+      ...ownSetup('command', { name: 'copy', conf: ['replicaof main-0.main-pods 6379'], replicas }),
+    ]);
+    const rule = lintRules.find(({ id }) => id === 'no-write-fence');
+    const server = subjects.find(({ workload }) => workload.metadata.name === name);
+    if (!rule || !server) throw new Error('not found');
+    const problem = { origin: server.container.origin, message: '' };
+    return fixWriter(subjects)(rule, problem, server).snippet?.text.split('\n').at(-1);
+  };
+  for (const name of ['main', 'copy']) {
+    expect(fenceFor(2, name)).toBe('min-replicas-to-write 1');
+    expect(fenceFor(1, name)).toBeUndefined();
+  }
 });
 
 test("the same maxmemory is the master's, and a cache stays a cache", () => {
