@@ -6,6 +6,7 @@ import { type Cause, has, relatedSymptoms, symptomsOfKind } from './cause.ts';
 import { isOnlyCopy, writeChecks } from './data-loss.ts';
 import { acknowledgedWithin, lostBeforeMasterEnded, rolledBackAtMasterEnd } from './loss-timing.ts';
 import { missingPersistence } from './persistence.ts';
+import { withoutSurge } from './surge.ts';
 
 const waitForReplica: Advice = {
   summary:
@@ -94,6 +95,7 @@ export const writeLossCauses = [
       snippet: snippets.fence,
       at: inWorkload,
     },
+    narrow: withoutSurge,
   },
   {
     id: 'app-counts-without-redis',
