@@ -10,6 +10,7 @@ import {
   endedByHandover,
   faultsText,
   outcomeName,
+  partlyHitText,
   targetText,
   withoutRefusedUpgrade,
 } from './fault-text.ts';
@@ -108,7 +109,10 @@ function faultTargets(report: Report): Answered {
     const done = [...Map.groupBy(faults, ({ id }) => id).values()];
     return {
       answer,
-      more: done.length === 1 ? traitsOf(first.name).victimWas : inLowerCase(faultsText(done)),
+      more:
+        done.length === 1
+          ? (partlyHitText(faults) ?? traitsOf(first.name).victimWas)
+          : inLowerCase(faultsText(done)),
     };
   }
   return {
@@ -165,12 +169,14 @@ const untested = ', so failure detection was not tested';
 function outcomesText(faults: readonly FaultRecord[]): string {
   if (faults.every(endedByHandover)) return `a planned handover each time${untested}`;
   const [mode, ...others] = new Set(faults.map((fault) => fault.mode));
-  return mode !== undefined && others.length === 0 && !faults.some(endedByHandover)
+  const isSpecial = (fault: FaultRecord) => endedByHandover(fault) || fault.missed;
+  return mode !== undefined && others.length === 0 && !faults.some(isSpecial)
     ? `${modeTexts[mode]} each time`
     : countedText(faults.map(outcomeName));
 }
 
 function outcomeText(fault: FaultRecord): string {
+  if (fault.missed) return outcomeName(fault);
   if (endedByHandover(fault)) return `a planned handover${untested}`;
   const { mode, target, timeline } = fault;
   if (mode === 'promoted' && traitsOf(fault.name).takeover === 'commanded') {

@@ -12,7 +12,7 @@ const outcomes: Readonly<Record<RecoveryMode, string>> = {
   unrecovered: 'not recovered',
 };
 
-type Outcome = Pick<FaultRecord, 'mode' | 'handover'>;
+type Outcome = Pick<FaultRecord, 'mode' | 'handover' | 'missed'>;
 
 /** Whether a planned handover is how the fault ended. */
 export function endedByHandover({ mode, handover }: Outcome): boolean {
@@ -20,11 +20,13 @@ export function endedByHandover({ mode, handover }: Outcome): boolean {
 }
 
 export function outcomeName(fault: Outcome): string {
+  if (fault.missed) return 'not hit';
   return endedByHandover(fault) ? 'planned handover' : outcomes[fault.mode];
 }
 
 /** The recovery mode for a heading. A fault that ends no process restarts nothing. */
 export function modeName(fault: Outcome & Pick<FaultRecord, 'name'>): string {
+  if (fault.missed) return outcomeName(fault);
   if (fault.mode === 'restarted' && traitsOf(fault.name).ends === 'never') return 'kept its role';
   return endedByHandover(fault) ? 'handover' : fault.mode;
 }
@@ -32,9 +34,10 @@ export function modeName(fault: Outcome & Pick<FaultRecord, 'name'>): string {
 /** The predicted promotion, which is for a master that is lost and not for one that hands over. */
 export function shownPrediction({
   handover,
+  missed,
   predictedMs,
 }: FaultRecord): FaultRecord['predictedMs'] {
-  return handover ? null : predictedMs;
+  return handover || missed ? null : predictedMs;
 }
 
 const roles = {
@@ -53,6 +56,8 @@ const fewKinds = 2;
 function faultText(targets: readonly FaultRecord[]): string {
   const [first] = targets;
   if (!first) return '';
+  const partly = partlyHitText(targets);
+  if (partly !== null) return `${targets.length} pods: ${partly}`;
   const pods = [...new Set(targets.map(({ target }) => target.pod))];
   const who =
     pods.length === 1
@@ -62,6 +67,16 @@ function faultText(targets: readonly FaultRecord[]): string {
         : `${pods.length} pods`;
   const zone = zonesText(targets);
   return `${who} ${zone === null ? traitsOf(first.name).victimWas : `lost with ${zone}`}`;
+}
+
+/** `upgrade hit only redis-5`, for one fault's targets; null unless it hit some and missed others. */
+export function partlyHitText(targets: readonly FaultRecord[]): string | null {
+  const hit = targets.filter(({ missed }) => !missed);
+  const [first] = hit;
+  if (!first || hit.length === targets.length) return null;
+  const pods = hit.map(({ target }) => target.pod);
+  const who = pods.length <= fewPods ? pods.join(' and ') : `${pods.length} of them`;
+  return `${first.name} hit only ${who}`;
 }
 
 /** `zone eu-1a`, `zones eu-1a and eu-1b`: what these faults powered off; null when no zone. */

@@ -20,7 +20,7 @@ import { withPersistentErrors } from './outage/persistent-errors.ts';
 import { neverServedAgain } from './outage/served-again.ts';
 import { predictionOf, promotionFinding } from './promotion.ts';
 import { modeOf } from './recovery-mode.ts';
-import { isHandoverOf, type Moments, momentsOf, timelineOf } from './timeline.ts';
+import { isHandoverOf, isMissed, type Moments, momentsOf, timelineOf } from './timeline.ts';
 
 /** Everything that the report says about one fault. */
 export interface FaultAccount {
@@ -149,13 +149,15 @@ function recordOf(
   const { target, moments } = of;
   const successor = successorOf(run.topology, fault.after, target, fault.expectation);
   const zone = lostZone(fault, target.uid);
+  const mode = modeOf(run, fault, of, effects, tookCanaries);
   return {
     id: fault.id,
     name: fault.name,
     hold: fault.hold,
     target,
     ...(zone !== null && { zone }),
-    mode: modeOf(run, fault, of, effects, tookCanaries),
+    mode,
+    ...(mode === 'restarted' && isMissed(fault, target, moments) && { missed: true }),
     ...(isHandoverOf(run, fault, target) ? { handover: true } : {}),
     timeline: timelineOf(moments),
     predictedMs: target.role === 'master' ? predictionOf(run, fault) : null,

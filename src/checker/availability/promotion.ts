@@ -11,7 +11,7 @@ import { shortened } from '../evidence.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { restartedAtUs } from './restarted.ts';
-import { isHandedOver, isHandoverOf, type Moments } from './timeline.ts';
+import { isHandedOver, isHandoverOf, isMissed, type Moments } from './timeline.ts';
 import { unheardSurvivors } from './unheard-survivors.ts';
 
 /**
@@ -247,6 +247,9 @@ function naturalResult(
     : [stoppedUs, answersAgain(run, fault, target, stoppedUs)];
   const awayMs = goneUs !== null && backUs !== null ? (backUs - goneUs) / 1000 : null;
   const away = awayMs === null ? '' : `; the pod was away for ${formatMs(awayMs)}`;
+  if (isMissed(fault, target, moments)) {
+    return { verdict: 'pass', observed: `${target.pod} was not hit, and stayed master` };
+  }
   if (promotedUs === null) {
     return { verdict: 'pass', observed: `nothing was promoted, the master came back${away}` };
   }

@@ -299,3 +299,9 @@ function firstOk(
   });
   return longest.endUs;
 }
+
+/** The fault was not seen to act on this target: its process ran on, and nothing replaced it. */
+export function isMissed(fault: IndexedFault, target: FaultTarget, moments: Moments): boolean {
+  const isUnconfirmed = fault.landing?.landed === false && !fault.confirmed.has(target.uid);
+  return isUnconfirmed && moments.stoppedUs === null && moments.promotedUs === null;
+}

@@ -49,6 +49,17 @@ export function startRefusal(lines: readonly string[], isSentinel: boolean): Log
       },
     };
   }
+  if (lines.some((line) => /Duplicate master name/.test(line))) {
+    return {
+      text: 'finds sentinel monitor twice for one master in its configuration',
+      advice: {
+        summary:
+          'Write each sentinel monitor line once: a start script that appends it must leave alone a file that has it, since the file outlives the container',
+        snippet: null,
+        at: atSentinelSetting('monitor'),
+      },
+    };
+  }
   // config.c quotes the line that it refuses.
   const directive = firstMatch(lines, /^>>> '((?:sentinel )?[\w-]+)/i)?.toLowerCase();
   if (directive === undefined) return null;

@@ -45,8 +45,6 @@ export const pausedHandover = shell(
   'redis-cli -h "$OTHER_POD" -p 26379 sentinel failover mymaster',
 );
 
-export const previousLog = shell('kubectl logs POD --container CONTAINER --previous');
-
 export const commandCounts = shell(
   "redis-cli info commandstats | grep -E '^cmdstat_(flushall|flushdb|del|unlink|set):'",
   "redis-cli info stats | grep -E '^(evicted|expired)_keys'",

@@ -86,6 +86,11 @@ export const fault = object('One victim of one fault', {
       'The master was replaced on purpose when it was told to stop. Failure detection was not tested, and predictedMs does not apply',
     ),
   ),
+  missed: optional(
+    flag(
+      'The fault did not hit this target, as when a rollout stops before it. Its mode does not apply',
+    ),
+  ),
   timeline,
   survivingGap: optional(
     object(
