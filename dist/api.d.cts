@@ -18,7 +18,13 @@ export type CheckResult = {
   readonly verdict: "fail" | "inconclusive" | "pass";
   readonly expected: string;
   readonly observed: string;
+  readonly headline?: string | undefined;
   readonly evidence: ReadonlyArray<string>;
+  readonly diagnostics?: ReadonlyArray<{
+    readonly kind: "address" | "blocked" | "errors" | "exit" | "sync";
+    readonly summary: string;
+    readonly lines: ReadonlyArray<string>;
+  }> | undefined;
   readonly faultId?: string | undefined;
   readonly client?: string | undefined;
   readonly cause?: undefined | {
@@ -29,13 +35,14 @@ export type CheckResult = {
   readonly fix?: undefined | {
     readonly summary: string;
     readonly snippet?: undefined | {
-      readonly language: "redis.conf" | "sentinel.conf" | "shell" | "yaml";
+      readonly language: "go" | "java" | "javascript" | "python" | "redis.conf" | "sentinel.conf" | "shell" | "yaml";
       readonly text: string;
     };
     readonly place?: undefined | {
       readonly object: string;
       readonly file?: string | undefined;
       readonly line?: number | undefined;
+      readonly template?: string | undefined;
       readonly value?: string | undefined;
     };
   };
@@ -46,13 +53,14 @@ export type CheckResult = {
     readonly to: "excused" | "fail" | "inconclusive" | "pass";
   }> | undefined;
   readonly contradiction?: "possible" | "sure" | undefined;
+  readonly dataLoss?: "allowed" | "unexplained" | undefined;
   readonly unanswered?: boolean | undefined;
   readonly starved?: boolean | undefined;
   readonly expectedRed?: boolean | undefined;
   readonly asPlanned?: boolean | undefined;
 };
 
-export type FaultName = "all-delete" | "blackhole" | "bus-partition" | "delete-with-claim" | "dns" | "image-upgrade" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage";
+export type FaultName = "all-delete" | "blackhole" | "bus-partition" | "container-restart" | "delete-with-claim" | "dns" | "failover" | "image-upgrade" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage";
 
 /** A flag's value. A list stands for a repeated flag. */
 export type FlagValue = ReadonlyArray<string> | boolean | number | string;
@@ -70,17 +78,19 @@ export declare class InterruptedError extends ChaosError {
 export type LintFinding = {
   /** The id of the rule. */
   readonly id: string;
+  readonly severity: Severity;
   readonly message: string;
   readonly fix: {
     readonly summary: string;
     readonly snippet?: undefined | {
-      readonly language: "redis.conf" | "sentinel.conf" | "shell" | "yaml";
+      readonly language: "go" | "java" | "javascript" | "python" | "redis.conf" | "sentinel.conf" | "shell" | "yaml";
       readonly text: string;
     };
     readonly place: {
       readonly object: string;
       readonly file?: string | undefined;
       readonly line?: number | undefined;
+      readonly template?: string | undefined;
       readonly value?: string | undefined;
     };
   };
@@ -98,10 +108,12 @@ export type LintResult = {
     /** Its configuration comes from where the manifests do not show it, so most rules say nothing. */
     readonly settingsHidden: boolean;
   }>;
-  /** Ordered by file and line. */
+  /** Errors first, then by file and line. */
   readonly findings: ReadonlyArray<LintFinding>;
   /** The findings that an annotation suppresses. */
   readonly suppressed: ReadonlyArray<LintFinding>;
+  /** What `--only-redis` left out, and the servers that are not supported; one line each. */
+  readonly notes?: ReadonlyArray<string> | undefined;
   /** No source was named, so the default shipped manifests were read. */
   readonly isDefaultSource?: true | undefined;
 };
@@ -142,6 +154,11 @@ export type Report = {
       readonly sha256: string;
     }> | undefined;
     readonly fidelity: ReadonlyArray<string>;
+    readonly standIns?: ReadonlyArray<{
+      readonly kind: "node-label" | "secret" | "storage-class";
+      readonly name: string;
+      readonly text: string;
+    }> | undefined;
     readonly host: {
       readonly platform: string;
       readonly cpus: number;
@@ -170,8 +187,10 @@ export type Report = {
       readonly role: "master" | "proxy" | "sentinel" | "slave";
       readonly slots: ReadonlyArray<string> | null;
     };
+    readonly zone?: string | undefined;
     readonly mode: "drifted" | "promoted" | "restarted" | "unrecovered" | "wiped";
     readonly handover?: boolean | undefined;
+    readonly missed?: boolean | undefined;
     readonly timeline: {
       readonly injectedMs: null | number;
       readonly lastAckMs: null | number;
@@ -185,6 +204,13 @@ export type Report = {
       readonly endpointMs: null | number;
       readonly podReadyMs: null | number;
       readonly redundantMs: null | number;
+    };
+    readonly survivingGap?: undefined | {
+      readonly key: null | string;
+      readonly fromMs: number;
+      readonly ms: number;
+      readonly lost: number;
+      readonly ended: boolean;
     };
     readonly predictedMs: null | {
       readonly lowMs: number;
@@ -218,6 +244,15 @@ export type Report = {
       readonly max: null | number;
     };
     readonly longestOutageMs: null | number;
+    readonly longestSurvivingGap?: undefined | {
+      readonly key: null | string;
+      readonly fromMs: number;
+      readonly ms: number;
+      readonly lost: number;
+      readonly ended: boolean;
+      readonly lossesKnown: boolean;
+      readonly heldMs?: number | undefined;
+    };
     readonly jobs?: undefined | {
       readonly processed: number;
       readonly redelivered: number;
@@ -264,6 +299,9 @@ export type Report = {
       readonly manifests: null | string;
       readonly chart: null | string;
       readonly values: ReadonlyArray<string>;
+      readonly runHelmfile?: boolean | undefined;
+      readonly onlyRedis?: boolean | undefined;
+      readonly include?: ReadonlyArray<string> | undefined;
       readonly images: ReadonlyArray<{
         readonly from: string;
         readonly to: string;
@@ -414,6 +452,7 @@ export type Report = {
       readonly toValues?: ReadonlyArray<string> | undefined;
       readonly toSet?: ReadonlyArray<string> | undefined;
       readonly operator?: null | string | undefined;
+      readonly named?: boolean | undefined;
       readonly keepGoing?: boolean | undefined;
     };
     readonly load: {
@@ -447,7 +486,7 @@ export type Report = {
       readonly greenWithinMs?: null | number | undefined;
       readonly subscribers?: ReadonlyArray<string> | undefined;
       readonly projectToBytes?: number | undefined;
-      readonly loss: "strict" | "window";
+      readonly loss: "any" | "strict" | "window";
       readonly mustFail?: ReadonlyArray<CheckId> | undefined;
     };
     readonly seed: number;
@@ -476,6 +515,10 @@ export type Report = {
     readonly options: {
       readonly [key: string]: unknown;
     };
+    readonly optionsCode?: undefined | {
+      readonly language: "go" | "java" | "javascript" | "python" | "redis.conf" | "sentinel.conf" | "shell" | "yaml";
+      readonly text: string;
+    };
     readonly informational: boolean;
     readonly verdict: "fail" | "inconclusive" | "pass";
     readonly reason: string;
@@ -492,6 +535,8 @@ export type Report = {
       readonly name: string;
       readonly verdict: "fail" | "inconclusive" | "pass";
       readonly budgetMs: null | number;
+      readonly consumerPauseMs?: number | undefined;
+      readonly unprocessed?: number | undefined;
     }>;
     readonly topError: null | {
       readonly error: string;
@@ -505,6 +550,10 @@ export type Report = {
     readonly advice?: string | undefined;
     readonly fix?: null | undefined | {
       readonly [key: string]: unknown;
+    };
+    readonly fixCode?: undefined | {
+      readonly language: "go" | "java" | "javascript" | "python" | "redis.conf" | "sentinel.conf" | "shell" | "yaml";
+      readonly text: string;
     };
   }> | undefined;
   readonly statistics: null | {
@@ -521,6 +570,19 @@ export type Report = {
       readonly upper: number;
     };
     readonly outageMs: {
+      readonly p50: null | {
+        readonly value: number;
+        readonly low: null | number;
+        readonly high: null | number;
+      };
+      readonly p95: null | {
+        readonly value: number;
+        readonly low: null | number;
+        readonly high: null | number;
+      };
+      readonly max: null | number;
+    };
+    readonly survivingGapMs?: undefined | {
       readonly p50: null | {
         readonly value: number;
         readonly low: null | number;
@@ -552,12 +614,14 @@ export type Report = {
       readonly of: number;
     };
     readonly outagesMs: ReadonlyArray<number>;
+    readonly survivingGapsMs?: ReadonlyArray<number> | undefined;
     readonly stages?: ReadonlyArray<{
       readonly stage: "failed" | "promoted" | "served" | "silence" | "suspected";
       readonly samples: ReadonlyArray<{
         readonly number: number;
         readonly ms: number;
       }>;
+      readonly mixed?: boolean | undefined;
     }> | undefined;
   };
   readonly beside?: null | undefined | {
@@ -621,6 +685,7 @@ export type Report = {
   readonly patch?: undefined | {
     readonly file: string;
     readonly files: ReadonlyArray<string>;
+    readonly diff?: string | undefined;
     readonly changes: ReadonlyArray<{
       readonly cause: string;
       readonly summary: string;
@@ -636,6 +701,7 @@ export type Report = {
     };
   };
   readonly untested?: ReadonlyArray<string> | undefined;
+  readonly leftovers?: ReadonlyArray<string> | undefined;
   readonly notApplicable?: ReadonlyArray<CheckId> | undefined;
   readonly evidence: ReadonlyArray<{
     readonly file: string;
@@ -656,11 +722,11 @@ export type Report = {
 
 export type RunOptions = {
   readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
-  readonly fault?: "all-delete" | "blackhole" | "bus-partition" | "delete-with-claim" | "dns" | "image-upgrade" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
+  readonly fault?: "all-delete" | "blackhole" | "bus-partition" | "container-restart" | "delete-with-claim" | "dns" | "failover" | "image-upgrade" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
   readonly failovers?: number | undefined;
   /** Requests per second. */
   readonly rate?: number | undefined;
-  readonly loss?: "strict" | "window" | undefined;
+  readonly loss?: "any" | "strict" | "window" | undefined;
   /** A duration with its unit, such as `10s`. */
   readonly outageBudget?: string | undefined;
   readonly seed?: number | undefined;
@@ -704,6 +770,9 @@ export type SetupOptions = {
   readonly signal?: AbortSignal | undefined;
 };
 
+/** `error`: the set-up cannot start, or fails a default run. */
+export type Severity = "error" | "warning";
+
 /** A wrong flag, plan or manifest: exit 64, and nothing was touched. */
 export declare class UsageError extends ChaosError {
   constructor(message: string, options?: {
@@ -724,13 +793,14 @@ export type Warning = {
   readonly fix?: undefined | {
     readonly summary: string;
     readonly snippet?: undefined | {
-      readonly language: "redis.conf" | "sentinel.conf" | "shell" | "yaml";
+      readonly language: "go" | "java" | "javascript" | "python" | "redis.conf" | "sentinel.conf" | "shell" | "yaml";
       readonly text: string;
     };
     readonly place?: undefined | {
       readonly object: string;
       readonly file?: string | undefined;
       readonly line?: number | undefined;
+      readonly template?: string | undefined;
       readonly value?: string | undefined;
     };
   };
