@@ -190,6 +190,9 @@ function outcomeText(fault: FaultRecord): string {
       : 'a replica took over before it exited';
   }
   if (mode === 'unrecovered' && masteredShard(target) === null) return 'it did not come back';
+  if (mode === 'unrecovered' && timeline.promotedMs !== null) {
+    return 'a replica was promoted, but the set-up did not recover';
+  }
   return modeTexts[mode];
 }
 

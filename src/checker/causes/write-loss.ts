@@ -84,7 +84,7 @@ export const writeLossCauses = [
     evidence:
       'A replaced master acknowledged writes during the same fault, or a lost write was acknowledged while there were two masters',
     explanation:
-      'Two masters accepted writes: clients still reached one that had been replaced. Its writes were discarded when it became a replica',
+      'Two masters accepted writes: clients still reached one that had been replaced. Its writes were discarded when it became a replica or stopped',
     matches: (symptoms, context) =>
       context.findings.some(
         ({ verdict, symptoms = [] }) => verdict === 'fail' && has(symptoms, 'wrote-to-old-master'),

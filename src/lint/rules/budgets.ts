@@ -204,6 +204,7 @@ export const budgetRules: readonly LintRule[] = [
     fix: {
       summary: 'Cover masters and replicas with one PodDisruptionBudget that lets one pod go',
       snippet: yaml(
+        '# in place of the existing budgets',
         'apiVersion: policy/v1',
         'kind: PodDisruptionBudget',
         'metadata: {name: redis}',

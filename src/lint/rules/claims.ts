@@ -172,8 +172,7 @@ export const claimRules: readonly LintRule[] = [
         '  rollingUpdate: null # removes the defaults from a Deployment that exists',
       ),
     },
-    // No fault rolls a Deployment.
-    confirm: '--nodes 3 --fault noop --keep always # then kubectl rollout restart deployment/NAME',
+    confirm: '--fault rolling-restart',
     of: 'data',
     check(server) {
       const claim = startsBeforeStop(server) ? exclusiveClaim(server) : undefined;
@@ -185,7 +184,6 @@ export const claimRules: readonly LintRule[] = [
         : 'on another node it cannot attach the volume, and on the same node two servers use the same files';
       return {
         origin: { object: workload, path: ['spec', 'strategy'] },
-        confirm: `--nodes 3 --fault noop --keep always # then kubectl rollout restart deployment/${workload.metadata.name}`,
         message: `a rollout starts the new pod while the old one has the ${isForOnePod ? 'ReadWriteOncePod' : 'ReadWriteOnce'} claim ${claim.metadata.name}: ${effect}`,
       };
     },

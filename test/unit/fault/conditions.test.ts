@@ -55,7 +55,13 @@ describe('dns', () => {
   test('blocks port 53, verified from the pod against its nameserver', async () => {
     const { done } = await strike('dns', answer('search x\nnameserver 10.96.0.10\n'));
     const witness = { pod: { name: 'a', uid: 'uid-a' }, ip: '10.96.0.10', port: 53 };
-    expect(done[0]).toEqual({ how: 'cut', from: null, ports: [53], witness });
+    expect(done[0]).toEqual({
+      witnessName: 'its connection to the DNS server',
+      how: 'cut',
+      from: null,
+      ports: [53],
+      witness,
+    });
   });
   test('injects nothing when a pod has no nameserver', async () => {
     const { done, holds } = await strike('dns', answer(''));

@@ -55,6 +55,10 @@ const job = (script: string) => ({
   spec: { template: { spec: { containers: [{ name: 'job', ...shell(script).exec }] } } },
 });
 const exporter = { name: 'metrics', image: 'oliver006/redis_exporter:v1' };
+const withoutClaim: Parts = {
+  workload: { volumeClaimTemplates: [] },
+  container: { volumeMounts: mounts.filter(({ name }) => name !== 'data') },
+};
 const password = 'requirepass example';
 /** A script that may add any setting. */
 const opaque = { script: ['exec redis-server /conf/redis.conf $EXTRA_FLAGS'] };
@@ -118,8 +122,8 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
   },
   'data-not-persistent': {
     wrong: [
-      { conf: ['appendonly yes', 'dir /run/redis'] },
-      { conf: ['save 60 1', 'dir /var/lib'] },
+      { ...withoutClaim, conf: ['appendonly yes', 'dir /run/redis'] },
+      { ...withoutClaim, conf: ['save 60 1', 'dir /var/lib'] },
     ],
     right: [{ conf: ['appendonly yes'] }, { conf: ['dir /run/redis'] }],
   },

@@ -62,9 +62,13 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   'npm run bench:lint': ['test/unit/lint/shipped.test.ts', 'bench/lint.ts'],
   init: ['test/unit/cli/init.test.ts', "'init'"],
   'lint --manifests k8s/': ['test/unit/lint/command.test.ts', "'--manifests'"],
-  'lint --chart charts/redis --values prod.yaml --fail-on warning --sarif lint.sarif': [
+  'lint --chart charts/redis --values prod.yaml --fail-on error --sarif lint.sarif': [
     'test/unit/lint/command.test.ts',
     "'--chart'",
+  ],
+  'lint --manifests old/ --to-manifests new/': [
+    'test/unit/lint/next-release.test.ts',
+    "'--to-manifests'",
   ],
   'npm run bench:load': ['test/integration/workload/open-loop-rate.test.ts', 'bench/lateness.ts'],
   'npm run test:known-bad -- --jobs 4': ['test/integration/known-bad.test.ts', 'testKnownBad'],

@@ -2,6 +2,7 @@ import { eachOnce } from '../../../kube/manifest-text.ts';
 import { serversOf } from '../../../kube/server/server.ts';
 import { asList, asMap, asText } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
+import { hasLabels } from '../../../model/label-selector.ts';
 import { accountOf } from '../../../run/setup/select/accounts.ts';
 import { podReferences } from '../../../run/setup/select/named-objects.ts';
 import { isWorkload, podLabelsOf } from '../../../run/setup/select/source-index.ts';
@@ -78,9 +79,8 @@ function selectorOf({ kind, spec }: KubeObject) {
 }
 
 function selects(object: KubeObject, workload: KubeObject): boolean {
-  const labels = podLabelsOf(workload);
-  const wanted = Object.entries(selectorOf(object));
-  return wanted.length > 0 && wanted.every(([key, value]) => labels[key] === value);
+  const wanted = selectorOf(object);
+  return Object.keys(wanted).length > 0 && hasLabels(podLabelsOf(workload), wanted);
 }
 
 /** What an object names, as keys. */

@@ -9,10 +9,8 @@ import type { Snippet } from '../../../../src/model/fix.ts';
 import { adviceOf } from '../causes/build-context.ts';
 
 function snippetsIn(...languages: readonly Snippet['language'][]): readonly string[] {
-  // These two lint rules show an object of their own kind.
-  const ofLint = lintRules.filter(
-    ({ id }) => !['no-disruption-budget', 'labeller-misses-pods'].includes(id),
-  );
+  // This lint rule shows a part of a Role.
+  const ofLint = lintRules.filter(({ id }) => id !== 'labeller-misses-pods');
   const texts = [...everyAdvice, ...ofLint.map(({ fix }) => fix)].flatMap(({ snippet }) =>
     snippet && languages.includes(snippet.language) ? snippet.text : [],
   );
@@ -29,7 +27,8 @@ test('a summary is one sentence', () => {
 /** The object that a snippet's first line names, with the snippet in its place. */
 function embedded(text: string): object {
   const part = parse(text) as object;
-  const where = /^# in the (container|pod|StatefulSet|Service)\b/.exec(text)?.[1];
+  if ('apiVersion' in part) return part;
+  const where = /^# in the (container|pod|StatefulSet|Deployment|Service)\b/.exec(text)?.[1];
   if (where === undefined) throw new Error('the first line does not say where it goes');
   const at = (name: string) => (where === name ? part : {});
   const metadata = { name: 'redis' };
@@ -38,7 +37,12 @@ function embedded(text: string): object {
     return { apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ port: 1 }], ...part } };
   }
   const containers = [{ name: 'redis', image: 'redis', ...at('container') }];
-  const template = { metadata: { labels }, spec: { containers, ...at('pod') } };
+  const volumes = [{ name: 'data', emptyDir: {} }];
+  const template = { metadata: { labels }, spec: { containers, volumes, ...at('pod') } };
+  if (where === 'Deployment') {
+    const spec = { selector: { matchLabels: labels }, template, ...part };
+    return { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec };
+  }
   const spec = { selector: { matchLabels: labels }, template, ...at('StatefulSet') };
   return { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata, spec };
 }

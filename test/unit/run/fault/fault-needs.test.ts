@@ -9,7 +9,7 @@ import {
 /** A fault that does not suit the set-up is refused before anything starts. */
 const planOf = (name: FaultName, existing: boolean) =>
   ({
-    provider: { nodes: 1 },
+    provider: { name: 'kind', nodes: 1 },
     setup: { existing, topology: null as TopologyName | null },
     faults: { name, hold: 'none' },
   }) as Plan;

@@ -8,6 +8,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { podState } from '../../../../../src/kube/pod-state.ts';
 import type { KubeObject } from '../../../../../src/model/kube-object.ts';
 import type { SetupPlan } from '../../../../../src/model/plan.ts';
+import { providerTraits } from '../../../../../src/model/provider-traits.ts';
 import { issueServingCertificate } from '../../../../../src/platform/certificates.ts';
 import { systemClock } from '../../../../../src/platform/clock.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
@@ -152,6 +153,7 @@ async function loggedIn(
     onSetupChange: (now: { setup: Setup }) => told.push(now.setup),
     provider: {
       name: 'embedded',
+      traits: providerTraits.embedded,
       list: async (kind: string) => (kind === 'Secret' ? [secret] : []),
       apply: async (objects: readonly KubeObject[]) => applied.push(...objects),
     },
