@@ -1,18 +1,18 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
-import { everyAdvice } from '../../../src/checker/fixes/catalogue.ts';
-import { tailoredAdvice } from '../../../src/checker/fixes/tailor.ts';
-import { parseManifests } from '../../../src/kube/manifest-text.ts';
-import { serversOf } from '../../../src/kube/server/server.ts';
-import { validateManifests } from '../../../src/kube/validate.ts';
-import { lintRules } from '../../../src/lint/catalogue.ts';
-import { lintObjects } from '../../../src/lint/findings.ts';
-import type { KubeObject } from '../../../src/model/kube-object.ts';
-import { factsOfServers } from '../../../src/run/setup/server-facts.ts';
-import { type Form, forms, type OwnParts, ownSetup } from '../../support/own-setup.ts';
-import { manifestsOf, pasted } from '../../support/paste.ts';
-import { localContainer, localPassword } from '../support/local-container.ts';
-import { freePorts, RedisProcess } from '../support/redis-process.ts';
+import { everyAdvice } from '../../src/checker/fixes/catalogue.ts';
+import { tailoredAdvice } from '../../src/checker/fixes/tailor.ts';
+import { parseManifests } from '../../src/kube/manifest-text.ts';
+import { serversOf } from '../../src/kube/server/server.ts';
+import { validateManifests } from '../../src/kube/validate.ts';
+import { lintRules } from '../../src/lint/catalogue.ts';
+import { lintObjects } from '../../src/lint/findings.ts';
+import type { KubeObject } from '../../src/model/kube-object.ts';
+import { factsOfServers } from '../../src/run/setup/server-facts.ts';
+import { type Form, forms, type OwnParts, ownSetup } from '../support/own-setup.ts';
+import { manifestsOf, pasted } from '../support/paste.ts';
+import { localContainer, localPassword } from './support/local-container.ts';
+import { freePorts, RedisProcess } from './support/redis-process.ts';
 
 /**
  * Goal: a pasted snippet removes its finding, and a real server starts with the result.
