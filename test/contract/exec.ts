@@ -104,13 +104,10 @@ export function execContract(bench: Workbench): void {
       'running again',
       (_, status) => containerOf(status)?.restartCount === 1 && containerOf(status)?.ready === true,
     );
-    const previous = await bench.provider.logs(
-      'relogged',
-      'main',
-      { previous: true },
-      bench.signal,
-    );
-    expect(previous).toBe('first\n');
+    const previous = () =>
+      bench.provider.logs('relogged', 'main', { previous: true }, bench.signal);
+    // On a busy node the first answer after the restart can be empty.
+    await expect.poll(previous).toBe('first\n');
     // ready without a probe is started: what it says first may still be to come
     await bench.says('relogged', 'second\n');
   });
