@@ -2,6 +2,7 @@ import { checkTraits } from '../model/checks.ts';
 import type { Finding } from '../model/finding.ts';
 import type { Symptom } from '../model/symptom.ts';
 import { livePods } from '../topology/state.ts';
+import { diagnose } from './diagnostics/diagnose.ts';
 import { type RunIndex, worldAt } from './run-index.ts';
 import { crashed } from './structure/pod-trouble.ts';
 import { violationHeadline, type WasAddressOf } from './violation-headline.ts';
@@ -12,6 +13,9 @@ import { violationHeadline, type WasAddressOf } from './violation-headline.ts';
  */
 export function withHeadline(run: RunIndex, { headline, ...finding }: Finding): Finding {
   if (finding.verdict !== 'fail') return finding;
+  if (finding.cause?.id === 'removed-master-owned-slots') {
+    return { ...finding, headline: 'A master was removed while it owned slots' };
+  }
   const said = (finding.symptoms ?? []).flatMap((one) => wordsFor(one, run, finding) ?? []);
   return { ...finding, headline: headline ?? said[0] ?? checkTraits[finding.id].failure };
 }
@@ -20,7 +24,7 @@ export function withHeadline(run: RunIndex, { headline, ...finding }: Finding): 
 function wordsFor(symptom: Symptom, run: RunIndex, { id, faultId, cause }: Finding): string | null {
   switch (symptom.kind) {
     case 'crash-loop':
-      return id === 'topology-formed' ? crashHeadline(run) : null;
+      return id === 'topology-formed' ? (severalCrashesHeadline(run) ?? crashHeadline(run)) : null;
     case 'bus-protected':
       return 'Redis refused to start without TLS on its cluster bus';
     case 'crlf-script':
@@ -107,6 +111,18 @@ function addressesBefore({ faults }: RunIndex, faultId: string | undefined): Was
     const host = address.slice(0, address.lastIndexOf(':'));
     return pods.some(({ name, ips }) => name === pod && ips.includes(host));
   };
+}
+
+/** One container may crash for want of another, so naming only the first could blame the wrong one. */
+function severalCrashesHeadline(run: RunIndex): string | null {
+  const crashes = diagnose(run, null).exits.filter(
+    ({ exitCode, runsAgain, restarts }) => exitCode !== 0 && (!runsAgain || restarts >= 2),
+  );
+  const kinds = Map.groupBy(crashes, ({ workload, container }) => `${workload}/${container}`);
+  const names = [...kinds.values()].flatMap(([one]) =>
+    one ? [`${one.container} of ${one.pod}`] : [],
+  );
+  return names.length > 1 ? `Containers ${names.join(' and ')} crashed at the start` : null;
 }
 
 function crashHeadline({ events, faults, endUs }: RunIndex): string {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withHeadline } from '../../../../src/checker/headline.ts';
 import type { Violation } from '../../../../src/model/violation.ts';
 import { victim } from '../script-plan.ts';
 import { indexedFault } from '../small-index.ts';
@@ -20,7 +21,9 @@ test.each([
   'identity-kept',
   'outage-within-budget',
 ] as const)('%s names the removed master and its slots', (check) => {
-  const { cause, explanation } = explained(failed(check), scaleIn([], unclaimed, tooMany));
+  const finding = explained(failed(check), scaleIn([], unclaimed, tooMany));
+  const { cause, explanation, headline } = withHeadline({ faults: [] }, finding);
+  expect(headline).toBe('A master was removed while it owned slots');
   expect(cause?.id).toBe('removed-master-owned-slots');
   expect(explanation).toContain('redis-0 owned 0-5460');
 });

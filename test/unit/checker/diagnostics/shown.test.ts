@@ -85,6 +85,16 @@ function expectEverywhere(shown: Readonly<Record<string, string>>, ...texts: str
   }
 }
 
+test('the headline names each container that crashes, and one of a kind', async () => {
+  const sentinel = pod(2, 'sentinel', { ...crashing, name: 'sentinel' });
+  const servers = [pod(0, 'redis', crashing), pod(1, 'redis', crashing)];
+  const both = await outputs([...servers, sentinel], {});
+  expect(both.terminal).toMatch(
+    /^FAIL {2}Containers (?=.*redis of redis-0)(?=.*sentinel of redis-2)/m,
+  );
+  expect((await outputs(servers, {})).terminal).toMatch(/^FAIL {2}Container redis of redis-0 /m);
+});
+
 describe('with the catalogue of causes switched off, every output shows', () => {
   test('the exit code and the log line of a crashing server', async () => {
     const log = `${'starting\n'.repeat(50)}1:M 02 Jan 2026 03:04:05.678 # Bad file format reading the append only file\n`;
