@@ -27,6 +27,11 @@ const diagnostic = object('Something that Redis or Kubernetes said', {
   lines: list(text('A line without secrets'), 'Log lines, Kubernetes Events or counts'),
 });
 
+const subject = object('A part of the application that a check judges', {
+  kind: oneOf(['page', 'workload', 'probe', 'channel', 'group', 'worker'], 'Kind of subject'),
+  name: text('Its name; KIND/NAME for a workload'),
+});
+
 export const finding = object('What one check found', {
   id: oneOf(checkIds, 'Check'),
   verdict: closedSet(['pass', 'fail', 'inconclusive'], 'Result of the check'),
@@ -40,6 +45,15 @@ export const finding = object('What one check found', {
   faultId: optional(text('The fault that the check is about; left out for the whole run')),
   client: optional(text('The id of the client library that the check is about')),
   probe: optional(text('The name of the probe that the check is about')),
+  subjects: optional(
+    list(subject, 'For a pass: what was shown to work. Otherwise: what failed, or is in doubt'),
+  ),
+  doubt: optional(
+    oneOf(
+      ['stall', 'election', 'unobserved', 'ambiguous'],
+      'Why the check is inconclusive: the run stalled, an election had to be repeated, evidence is missing, or the evidence does not decide',
+    ),
+  ),
   cause: optional(
     object('For a failed check: its cause; left out when it is unknown', {
       id: text('Stable id of the cause, as listed in docs/causes.md'),

@@ -1,0 +1,18 @@
+import type { Finding } from './finding.ts';
+
+/** A part of the user's application that a check judges. */
+export type Subject = NonNullable<Finding['subjects']>[number];
+
+/** Identifies a subject within a run, and names it in messages. */
+export function subjectText({ kind, name }: Subject): string {
+  return kind === 'workload' ? name : `${kind} ${name}`;
+}
+
+/** What the evidence after the last fault says of a subject that worked before the first one. */
+export interface FinalState extends Pick<Finding, 'dependsOnHost' | 'symptoms'> {
+  readonly subject: Subject;
+  /** `works` and `fails` both need evidence. Without any, the state is `unknown`. */
+  readonly state: 'works' | 'fails' | 'unknown';
+  /** What was seen. It follows the subject's name in a sentence. */
+  readonly text: string;
+}
