@@ -36,6 +36,6 @@ export function withEarlierDamage(
     });
     if (!damage) return finding;
     const observed = `${finding.observed}; but the set-up had not recovered from ${damage.faultId}, which the plan does not claim to survive`;
-    return { ...finding, verdict: 'inconclusive', observed };
+    return { ...finding, verdict: 'inconclusive', doubt: 'ambiguous', observed };
   });
 }

@@ -15,7 +15,7 @@ import type { CheckVerdict, Verdict } from '../model/verdict.ts';
 import type { Warning } from '../model/warning.ts';
 import { diagnosisFor } from './applications/diagnosis.ts';
 import { judgeLines } from './applications/event-lines/judge-lines.ts';
-import { judgeApplications } from './applications/judge-applications.ts';
+import { finalStates, judgeApplications } from './applications/judge-applications.ts';
 import { type ProbeResult, probeResults } from './applications/probes/probe-results.ts';
 import { workloadResults } from './applications/workloads/results.ts';
 import { failoverStatistics } from './availability/failover-statistics.ts';
@@ -55,7 +55,7 @@ import { formedFinding } from './structure/formed.ts';
 import { metricsFinding } from './structure/metrics.ts';
 import { leftOutFailovers } from './verdict/left-out.ts';
 import { leftovers, runVerdict } from './verdict/run-verdict.ts';
-import { applyVerdictSteps } from './verdict/steps.ts';
+import { decide } from './verdict/steps.ts';
 import { withSettingWarnings } from './warnings/settings.ts';
 import { warningsOf } from './warnings/warnings.ts';
 import { workloadOf } from './workloads/catalogue.ts';
@@ -157,11 +157,12 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
     ...(injected.length > 0 ? judged.flatMap(({ finding }) => finding ?? []) : []),
     ...(injected.length > 0 ? judgeApplications({ run, perFault }, ofLines?.findings) : []),
   ].filter(({ id }) => !run.notApplicable.includes(id));
-  const after = applyVerdictSteps(observed, {
+  const after = decide(observed, {
     run,
     perFault,
     faultOf: responsibleFault(run, perFault, analysis.rollbacks),
     lossyFaultIds: [...analysis.rollbacks].map(({ id }) => id),
+    finalStates: finalStates({ run, perFault }),
   });
   // A failure that the evidence supports has a cause, whatever the plan then makes of it.
   const weighed = after['missing-evidence'];

@@ -2,6 +2,7 @@ import { traitsOf } from '../fault/catalogue.ts';
 import { checkTraits } from '../model/checks.ts';
 import type { FaultClass, FaultName } from '../model/fault.ts';
 import type { CheckId, Finding } from '../model/finding.ts';
+import { clears, reasonOf } from './excuses.ts';
 
 /** Whether a check is asked for after this fault. */
 export function applies(check: CheckId, name: FaultName): boolean {
@@ -28,12 +29,16 @@ export function withClaims(
   claims: readonly FaultClass[],
 ): Finding {
   if (finding.verdict === 'pass' || !checkTraits[finding.id].excusedByClaims) return finding;
-  const excused = !isClaimed(name, claims) || isByDesign(finding.id, name);
-  if (!excused || finding.contradiction === 'sure') return finding;
-  if (finding.verdict === 'inconclusive' && !finding.unanswered) return finding;
+  const isUnanswered = finding.unanswered && finding.contradiction !== 'sure';
+  const isExcused = clears('claim', isUnanswered ? 'unanswered' : reasonOf(finding), {
+    faultClass: traitsOf(name).class,
+    claims,
+    isByDesign: isByDesign(finding.id, name),
+  });
+  if (!isExcused) return finding;
   if (finding.contradiction === undefined) return { ...finding, expectedRed: true };
   const observed = `${finding.observed}; whether the storage outlived the fault was not recorded`;
-  return { ...finding, verdict: 'inconclusive', observed };
+  return { ...finding, verdict: 'inconclusive', doubt: 'ambiguous', observed };
 }
 
 /** Whether the fault itself makes this check fail, so that its result decides nothing. */

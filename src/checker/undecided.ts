@@ -5,7 +5,7 @@ import { firstAttemptOf, numberOf } from '../model/fault-step.ts';
 import type { CheckId } from '../model/finding.ts';
 import { hostStalls, stalledUs } from '../rules/host-stall.ts';
 import { topologyOf } from '../topology/catalogue.ts';
-import { judgeApplications } from './applications/judge-applications.ts';
+import { finalStates, judgeApplications } from './applications/judge-applications.ts';
 import { isOk, triesOf } from './applications/probes/tries.ts';
 import { faultAccounts } from './availability/fault-account.ts';
 import { indexEvidence } from './index-evidence.ts';
@@ -32,7 +32,13 @@ export function undecidedFaults(evidence: Evidence): readonly UndecidedFault[] {
   const perFault = faultAccounts(run, { rollbacks, wasWiped: () => false }, null);
   const { repeat: findings } = applyVerdictSteps(
     [...perFault.flatMap((account) => account.findings), ...judgeApplications({ run, perFault })],
-    { run, perFault, faultOf: responsibleFault(run, perFault, rollbacks), lossyFaultIds: [] },
+    {
+      run,
+      perFault,
+      faultOf: responsibleFault(run, perFault, rollbacks),
+      lossyFaultIds: [],
+      finalStates: finalStates({ run, perFault }),
+    },
   );
   if (findings.some(({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed)) return [];
   // What came before an irreversible fault was done to a set-up that no longer exists.

@@ -12,7 +12,8 @@ export type Observation =
   | 'counter-values'
   | 'canaries'
   | 'refusals'
-  | 'scrapes';
+  | 'scrapes'
+  | 'subjects'; // the parts of the user's application that were shown to work
 
 /** How the verdict treats a check. No trait is optional, so that a new check has to decide each. */
 export interface CheckTraits {
@@ -468,7 +469,7 @@ const entries = {
     failure: 'A workload did not survive the fault',
     breaks: 'service',
     appliesTo: 'your workloads that use this Redis',
-    passNeeds: 'nothing', // it asks for its own evidence
+    passNeeds: 'subjects',
     canFail: true,
     aboutData: null,
     aboutService: true,
@@ -483,7 +484,7 @@ const entries = {
     failure: 'A probe did not recover in time',
     breaks: 'service',
     appliesTo: 'with `--probe`',
-    passNeeds: 'nothing', // a try succeeded
+    passNeeds: 'subjects',
     canFail: true,
     aboutData: null,
     aboutService: true,
@@ -498,7 +499,7 @@ const entries = {
     failure: 'Work resumed too late',
     breaks: 'service',
     appliesTo: 'pods that print event lines',
-    passNeeds: 'nothing', // a line showed the work
+    passNeeds: 'subjects',
     canFail: true,
     aboutData: null,
     aboutService: true,
@@ -513,7 +514,7 @@ const entries = {
     failure: 'Acknowledged jobs were not done',
     breaks: 'data',
     appliesTo: 'pods that print event lines',
-    passNeeds: 'nothing', // the lines are numbered
+    passNeeds: 'subjects',
     canFail: true,
     aboutData: 'missing',
     aboutService: false,
@@ -528,7 +529,7 @@ const entries = {
     failure: 'A lock had two holders at once',
     breaks: 'data',
     appliesTo: 'pods that print event lines',
-    passNeeds: 'nothing', // the lines are numbered
+    passNeeds: 'subjects',
     canFail: true,
     aboutData: 'wrong',
     aboutService: false,

@@ -20,6 +20,9 @@ export type Contradiction = NonNullable<Finding['contradiction']>;
 /** Something that Redis or Kubernetes said, shown beside a failure. */
 export type Diagnostic = NonNullable<Finding['diagnostics']>[number];
 
+/** Why a finding is inconclusive. */
+export type Doubt = NonNullable<Finding['doubt']>;
+
 export type VerdictStepId = (typeof verdictStepIds)[number];
 
 /** A change that a verdict step made. An `excused` finding keeps its verdict but decides nothing. */

@@ -3,9 +3,13 @@ import type { Finding } from './finding.ts';
 /** A part of the user's application that a check judges. */
 export type Subject = NonNullable<Finding['subjects']>[number];
 
-/** Identifies a subject within a run, and names it in messages. */
+/** Names a subject in a message. */
 export function subjectText({ kind, name }: Subject): string {
   return kind === 'workload' ? name : `${kind} ${name}`;
+}
+
+export function includesSubject(all: readonly Subject[], { kind, name }: Subject): boolean {
+  return all.some((one) => one.kind === kind && one.name === name);
 }
 
 /** What the evidence after the last fault says of a subject that worked before the first one. */

@@ -5,11 +5,12 @@ import { injectedFaults } from './fault-text.ts';
 
 /**
  * junit.xml: one test suite for the run and one for each fault, with a test case for each check. A
- * failed check is a failure, an inconclusive one is skipped with its reason, and an infrastructure
- * error is an error.
+ * failed check is a failure, an inconclusive or superseded one is skipped with its reason, and an
+ * infrastructure error is an error.
  */
 export function junitXml(report: Report): string {
-  const faultIds = [...new Set(report.checks.flatMap(({ faultId }) => faultId ?? []))];
+  const findings = [...report.checks, ...(report.superseded ?? [])];
+  const faultIds = [...new Set(findings.flatMap(({ faultId }) => faultId ?? []))];
   const faults = injectedFaults(report);
   const suites = [
     suite(
@@ -23,7 +24,7 @@ export function junitXml(report: Report): string {
     ...faultIds.map((id) => {
       const fault = faults.find((done) => done.id === id);
       const name = fault ? `${id}: ${fault.text}` : id;
-      return suite(report, name, casesOf(report.checks.filter((f) => f.faultId === id)));
+      return suite(report, name, casesOf(findings.filter((f) => f.faultId === id)));
     }),
   ];
   const all = suites.flatMap(({ cases }) => cases);
@@ -57,7 +58,7 @@ function casesOf(findings: readonly Finding[], report?: Report): readonly TestCa
     const mark = expectedRed
       ? `expected failure (${asPlanned ? 'planned' : 'not claimed'}): `
       : verdict === 'inconclusive'
-        ? 'inconclusive: '
+        ? `inconclusive${finding.decidedBy ? `, and passed in ${finding.decidedBy}` : ''}: `
         : '';
     const text = [
       `expected: ${expected}`,

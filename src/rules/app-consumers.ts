@@ -108,6 +108,35 @@ export function stateAfter(
   return { state: 'absent', text: `${name}: ${most} of ${wanted} subscribers are back`, polls };
 }
 
+/**
+ * What the polls at the end of the run show. A subscriber must be there in the latest one, and a
+ * group must have read an entry: an empty queue may only mean that the whole app has stopped.
+ * @param targets those of all faults
+ */
+export function stateAtEnd(
+  consumer: Consumer,
+  samples: readonly ConsumerSample[],
+  targets: readonly Pick<FaultTarget, 'pod' | 'role'>[],
+): ConsumerState {
+  const { name } = consumer;
+  if (consumer.kind === 'subscription') {
+    // A channel that the plan names must stay, whichever shard the faults hit.
+    const hit = consumer.isNamed ? { ...consumer, pods: targets.map(({ pod }) => pod) } : consumer;
+    const last = samples.findLastIndex(
+      (one) => stateAfter(hit, [one], targets).state === 'resumed',
+    );
+    const since = samples.slice(last + 1);
+    return stateAfter(hit, since.some(({ allListed }) => allListed) ? since : samples, targets);
+  }
+  const positions = samples.flatMap(({ groups }) => named(groups, name) ?? []);
+  if (advances(positions) > 0) return groupState(name, samples);
+  const lastIdle = samples.findLastIndex((one) => groupState(name, [one]).state === 'resumed');
+  if (lastIdle < 0 || lastIdle < samples.length - 1)
+    return groupState(name, samples.slice(lastIdle + 1));
+  const text = `${name}: got no new entry, so nothing shows that it reads; keep its producer running until the run ends`;
+  return { state: 'absent', text, polls: [] };
+}
+
 function groupState(name: string, samples: readonly ConsumerSample[]): ConsumerState {
   const polls = samples.filter(({ groups }) => named(groups, name));
   const positions = polls.flatMap(({ groups }) => named(groups, name) ?? []);

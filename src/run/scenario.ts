@@ -9,7 +9,7 @@ import { assertExisting } from './assert-existing.ts';
 import { watchOnly } from './assert-only.ts';
 import { type Clients, startClients } from './clients/clients.ts';
 import { openLibraryClient } from './clients/library-client.ts';
-import { watchConsumers } from './consumers/watch-consumers.ts';
+import { type ConsumerWatch, watchConsumers } from './consumers/watch-consumers.ts';
 import { type RunContext, SetupBroken, type TopologyContext } from './context.ts';
 import { startChurn } from './data/churn.ts';
 import { emptyDataSet, fillDataSet } from './data/fill.ts';
@@ -124,8 +124,10 @@ async function runPhases(context: RunContext): Promise<void> {
       // A cache goes on evicting while its keys are read.
       await recordKeyspaces(observed, 'verified', faultId);
     };
-    const during = { keys, load, expectation, clients, applications };
+    const consumers = watchConsumers(observed);
+    const during = { keys, load, expectation, clients, applications, consumers };
     await injectFaults(observed, during, verify, load.contradiction);
+    await consumers.finish();
     await applications.finish();
     await phase(context, 'drain', () => Promise.all([load.drain(), clients.drain()]));
     await phase(context, 'audit', () =>
@@ -144,6 +146,7 @@ interface UnderLoad {
   readonly expectation: Expectation;
   readonly clients: Clients;
   readonly applications: Applications;
+  readonly consumers: ConsumerWatch;
 }
 
 type VerifyData = (faultId: string, recovered: boolean) => Promise<void>;
@@ -186,7 +189,7 @@ async function failover(
   number: number,
   verify: VerifyData,
 ): Promise<void> {
-  const { load, expectation, clients, applications } = during;
+  const { load, expectation, clients, applications, consumers } = during;
   const faultId = attemptId(context.recorder.events, number);
   const step = <T>(name: PhaseName, action: () => Promise<T>) =>
     phase(context, name, action, faultId);
@@ -201,7 +204,7 @@ async function failover(
   await awaitLivenessProbes(context, faultId);
   if (faultId === 'f1') await awaitSteadyPods(context); // a probe may have had a server killed meanwhile
   const numbers = [number, ...overlapping(context.plan.faults, number)];
-  const awaitConsumers = await watchConsumers(context, faultId);
+  await consumers.beforeFault(faultId);
   using logs = await keepLogsBeforeFault(context, faultId);
   await record('before', numbers);
   using _transfers = watchTransfers(context);
@@ -226,7 +229,7 @@ async function failover(
     });
     recovered = stayed;
     if (!stayed) await throwIfInfrastructureFailed(context);
-    await awaitConsumers?.(targets, deadlineMs);
+    await consumers.afterRecovery(targets, deadlineMs);
     const victims = targets.map(({ uid }) => uid);
     await awaitLivenessProbes(context, faultId, victims);
     if (stayed) await extendObservation(context, load);

@@ -39,14 +39,17 @@ function withFailure(
   if (first !== undefined && !findings.some(isUnseen)) {
     const expected = checkTraits[first].passesWhen;
     const observed = `the run ${message}`;
-    return [...findings, { id: first, verdict: 'inconclusive', expected, observed, evidence: [] }];
+    return [
+      ...findings,
+      { id: first, verdict: 'inconclusive', doubt: 'unobserved', expected, observed, evidence: [] },
+    ];
   }
   return findings.map((finding): Finding => {
     const { id, verdict, observed } = finding;
     const isProven = verdict === 'fail' && !failByAbsence.includes(id);
     if (!isUnseen(finding) || isProven) return finding;
     return verdict === 'inconclusive'
-      ? { ...finding, observed: `${observed}; the run ${message}` }
+      ? { ...finding, doubt: 'unobserved', observed: `${observed}; the run ${message}` }
       : { ...finding, missingEvidence: `the run ${message}` };
   });
 }

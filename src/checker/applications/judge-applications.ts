@@ -1,4 +1,6 @@
 import type { Finding } from '../../model/finding.ts';
+import type { FinalState } from '../../model/subject.ts';
+import { finalConsumerStates } from '../availability/app-consumers.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
 import type { RunIndex } from '../run-index.ts';
 import { withFailedWatchers } from './failed-watchers.ts';
@@ -25,4 +27,14 @@ export function judgeApplications(
   ];
   const findings = checks.flatMap((check) => check(evidence));
   return withFailedWatchers(evidence.run, [...findings, ...ofLines]);
+}
+
+/**
+ * The state after the last fault of each subject that worked before the first. There is none when
+ * Redis itself did not recover, which its own checks report.
+ */
+export function finalStates({ run, perFault }: ApplicationEvidence): readonly FinalState[] {
+  const last = perFault.findLast(({ fault }) => fault.injectedUs !== null);
+  if (last === undefined || last.recovery.recoveredUs === null) return [];
+  return [...finalConsumerStates(run)];
 }

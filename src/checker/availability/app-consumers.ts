@@ -1,13 +1,18 @@
-import { formatMs } from '../../model/duration.ts';
+import { formatMs, type Span } from '../../model/duration.ts';
+import type { ConsumerSample } from '../../model/event/consumers.ts';
 import type { Finding } from '../../model/finding.ts';
+import type { FinalState, Subject } from '../../model/subject.ts';
 import {
+  type Consumer,
   channelOf,
   covers,
   noSubscribers,
   stateAfter,
+  stateAtEnd,
   steadyConsumers,
 } from '../../rules/app-consumers.ts';
 import { shortened } from '../evidence.ts';
+import { stalledDuring } from '../guards/host-stalls.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
 /** A failure needs polls over at least this share of the time that the consumers had. */
@@ -31,13 +36,19 @@ export function appConsumersFinding(
   const after = events.find(({ stage }) => stage === 'after');
   const consumers = steadyConsumers(before?.samples ?? [], run.plan);
   if (recoveredUs === null) return null;
-  const finding = (verdict: Finding['verdict'], observed: string, lines: readonly string[]) => ({
+  const finding = (
+    verdict: Finding['verdict'],
+    observed: string,
+    lines: readonly string[],
+    about: readonly Consumer[] = [],
+  ) => ({
     id: 'app-consumers-resume' as const,
     verdict,
     expected: 'each consumer group and subscriber that kept up before the fault works again',
     observed,
     evidence: shortened(lines),
     faultId: fault.id,
+    subjects: about.map(subjectOf),
   });
   const declared = run.plan.assert.subscribers;
   // A wrong name would switch the check off. It is reported once.
@@ -52,14 +63,15 @@ export function appConsumersFinding(
     return unseen.length === 0 ? null : finding('inconclusive', unseenText, []);
   }
   if (after?.timeoutMs === undefined) {
-    return finding('inconclusive', 'the consumers were not polled after the fault', []);
+    const text = 'the consumers were not polled after the fault';
+    return { ...finding('inconclusive', text, [], consumers), doubt: 'unobserved' };
   }
   const { samples, timeoutMs } = after;
   const targets = concurrentFaults(run, fault).flatMap((one) => one.targets);
   const states = consumers.map((one) => ({ ...one, ...stateAfter(one, samples, targets) }));
   const absent = states.flatMap((one) => {
     if (one.state !== 'absent') return [];
-    const period = { fromUs: one.polls[0]?.atUs ?? 0, toUs: one.polls.at(-1)?.atUs ?? 0 };
+    const period = periodOf(one.polls);
     return [{ ...one, period, polledMs: (period.toUs - period.fromUs) / 1000 }];
   });
   const lines = [...absent, ...states.filter(({ state }) => state !== 'absent')].map(
@@ -72,21 +84,74 @@ export function appConsumersFinding(
     const { text, period } = worst;
     const since = formatMs((period.toUs - recoveredUs) / 1000);
     return {
-      ...finding('fail', `${since} after Redis recovered, ${text}`, lines),
+      ...finding('fail', `${since} after Redis recovered, ${text}`, lines, absent),
       symptoms: stopped.map(({ kind }) => ({ kind: 'consumer-stopped', consumer: kind })),
       dependsOnHost: [{ kind: 'share', period, share: stalledShare, name: 'that time' }],
     };
   }
   if (gone[0]) {
-    const flag = `--subscribers ${channelOf(gone[0].name)}`;
-    const text = `${gone[0].text}; a subscriber may have failed or left on purpose. If it must stay, run with ${flag}; if not, list only the channels that must, or give --subscribers ${noSubscribers}`;
-    return finding('inconclusive', text, lines);
+    return finding('inconclusive', `${gone[0].text}; ${mayHaveLeft(gone[0])}`, lines, absent);
   }
   if (absent[0]) {
-    return finding('inconclusive', `too few polls were answered; ${absent[0].text}`, lines);
+    const { fromUs, toUs } = periodOf(samples);
+    return {
+      ...finding('inconclusive', `too few polls were answered; ${absent[0].text}`, lines, absent),
+      doubt: stalledDuring(run, fromUs, toUs) && unseen.length === 0 ? 'stall' : 'unobserved',
+    };
   }
   if (unseen.length > 0) return finding('inconclusive', unseenText, lines);
-  const resumed = states.filter(({ state }) => state === 'resumed').length;
-  const unjudged = resumed < states.length ? `; ${states.length - resumed} not judged` : '';
-  return resumed === 0 ? null : finding('pass', `${resumed} resumed${unjudged}`, lines);
+  const resumed = states.filter(({ state }) => state === 'resumed');
+  if (resumed.length === 0) return null;
+  const unjudged = states.length - resumed.length;
+  const text = `${resumed.length} resumed${unjudged > 0 ? `; ${unjudged} not judged` : ''}`;
+  return finding('pass', text, lines, resumed);
+}
+
+/** The consumers that kept up before the first fault, by the polls after the last one. */
+export function finalConsumerStates(run: RunIndex): readonly FinalState[] {
+  const events = ofKind(run.events, 'app-consumers');
+  const before = events.find(({ polledAtEnd }) => polledAtEnd);
+  const { samples = [], timeoutMs = 0 } = events.find(({ stage }) => stage === 'end') ?? {};
+  const targets = run.faults.flatMap((fault) => fault.targets);
+  return steadyConsumers(before?.samples ?? [], run.plan).flatMap((consumer): FinalState[] => {
+    const subject = subjectOf(consumer);
+    if (samples.length === 0) {
+      return [{ subject, state: 'unknown', text: 'was not polled after the last fault' }];
+    }
+    const seen = stateAtEnd(consumer, samples, targets);
+    const text = `at the end of the run${seen.text.slice(consumer.name.length)}`;
+    if (seen.state !== 'absent') {
+      return seen.state === 'resumed' ? [{ subject, state: 'works', text }] : [];
+    }
+    if (consumer.kind === 'subscription' && run.plan.assert.subscribers === undefined) {
+      return [{ subject, state: 'unknown', text: `${text}; ${mayHaveLeft(consumer)}` }];
+    }
+    const period = periodOf(seen.polls);
+    if (period.toUs - period.fromUs < minPolledShare * timeoutMs * 1000) {
+      return [{ subject, state: 'unknown', text }];
+    }
+    return [
+      {
+        subject,
+        state: 'fails',
+        text,
+        symptoms: [{ kind: 'consumer-stopped', consumer: consumer.kind }],
+        dependsOnHost: [{ kind: 'share', period, share: stalledShare, name: 'that time' }],
+      },
+    ];
+  });
+}
+
+function subjectOf({ kind, name }: Consumer): Subject {
+  return kind === 'group'
+    ? { kind, name: name.replace(/^group /, '') }
+    : { kind: 'channel', name: channelOf(name) };
+}
+
+function periodOf(polls: readonly ConsumerSample[]): Span {
+  return { fromUs: polls[0]?.atUs ?? 0, toUs: polls.at(-1)?.atUs ?? 0 };
+}
+
+function mayHaveLeft({ name }: Consumer): string {
+  return `a subscriber may have failed or left on purpose. If it must stay, run with --subscribers ${channelOf(name)}; if not, list only the channels that must, or give --subscribers ${noSubscribers}`;
 }

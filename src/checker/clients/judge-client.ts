@@ -22,6 +22,7 @@ import {
   ofKind,
   type RunIndex,
 } from '../run-index.ts';
+import { withDoubts } from '../verdict/doubts.ts';
 import { weighed } from '../verdict/evidence-steps.ts';
 import { withRepeats } from '../verdict/repeats.ts';
 import { workloadOf } from '../workloads/catalogue.ts';
@@ -95,8 +96,16 @@ export function judgeClient(reference: Reference, evidence: ClientEvidence): Jud
   const guards = reference.perFault
     .flatMap(({ findings }) => findings)
     .map((finding) => requireCoverage(reference.run, weighed(reference.run, finding)));
-  const parts = withRepeats(attempted, reference, guards).filter(({ decidedBy }) => !decidedBy);
-  const untimed = attempted
+  const hasEnded = ({ id, faultId }: Finding): boolean =>
+    id === 'outage-within-budget' &&
+    outages.some(({ finding, figures }) => finding.faultId === faultId && figures.recovered);
+  const repeated = withRepeats(
+    withDoubts(run, attempted, guards),
+    { ...reference, hasEnded },
+    guards,
+  );
+  const parts = repeated.filter(({ decidedBy }) => !decidedBy);
+  const untimed = repeated
     .filter((part) => part.id === 'outage-within-budget' && !parts.includes(part))
     .map(({ faultId }) => faultId);
   const unjudged = unjudgedBecause(evidence, run, outages);

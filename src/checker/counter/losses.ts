@@ -7,6 +7,7 @@ import {
   isDuring,
   type LossWindow,
 } from '../data/loss-window.ts';
+import { clears } from '../excuses.ts';
 import { wideningUs } from '../generators.ts';
 import { describe, type History, isAcknowledged, type OpIndex } from '../history.ts';
 import type { RunIndex } from '../run-index.ts';
@@ -98,7 +99,9 @@ function lossesInWindows(
           `${describe(run.history, index)} and is missing; how much its replicas had copied by then was not recorded`,
         );
       }
-      if (window && !copies.has(index)) windowOf.set(index, window);
+      const reason = copies.has(index) ? 'lost-replicated' : 'lost-unreplicated';
+      const isAllowed = clears('loss-window', reason, { isInWindow: window !== undefined });
+      if (window && isAllowed) windowOf.set(index, window);
       else forbidden.push(index);
     }
   }

@@ -24,7 +24,7 @@ export function withGeneratorStalls<F extends Finding | null>(
   if (lenient !== null && weighed(stalled, lenient).verdict === 'fail') return finding;
   const span = { fromUs: run.faults[0] === fault ? 0 : fault.beginUs, toUs: fault.endUs };
   const [text = 'a generator had stalled before'] = generatorStallTexts(run, span);
-  return { ...finding, missingEvidence: text };
+  return { ...finding, missingEvidence: text, doubt: 'stall' };
 }
 
 /** What kept a generator pod from sending for longest in a period; empty when nothing did. */

@@ -15,7 +15,7 @@ import { spanAt } from './coverage.ts';
  * For one check: which of the servers, shards and keys that it covers were not observed, in a few
  * words each. A check of a single fault gets that fault.
  */
-type Missing = (run: RunIndex, fault: IndexedFault | null) => readonly string[];
+type Missing = (run: RunIndex, fault: IndexedFault | null, finding: Finding) => readonly string[];
 
 const missing: Readonly<Record<Observation, Missing>> = {
   nothing: () => [],
@@ -35,6 +35,8 @@ const missing: Readonly<Record<Observation, Missing>> = {
   canaries: unplanted,
   refusals: missingRefusals,
   scrapes: missingMetrics,
+  subjects: (_run, _fault, { subjects = [] }) =>
+    subjects.length > 0 ? [] : ['any part of the application at work'],
 };
 
 /**
@@ -44,15 +46,21 @@ const missing: Readonly<Record<Observation, Missing>> = {
 export function requireCoverage(run: RunIndex, finding: Finding): Finding {
   if (finding.verdict !== 'pass') return finding;
   const fault = run.faults.find(({ id }) => id === finding.faultId) ?? null;
-  const gaps = missing[checkTraits[finding.id].passNeeds](run, fault);
+  const gaps = missing[checkTraits[finding.id].passNeeds](run, fault, finding);
   const { note: _, ...rest } = finding;
   if (run.eventsIncomplete !== null) {
-    return { ...rest, verdict: 'inconclusive', observed: run.eventsIncomplete };
+    return {
+      ...rest,
+      verdict: 'inconclusive',
+      doubt: 'unobserved',
+      observed: run.eventsIncomplete,
+    };
   }
   if (gaps.length === 0) return finding;
   return {
     ...rest,
     verdict: 'inconclusive',
+    doubt: 'unobserved',
     observed: `no observation of ${gaps[0]}${gaps.length > 1 ? ` (and ${gaps.length - 1} more)` : ''}`,
     evidence: shortened([...gaps.map((gap) => `not observed: ${gap}`), ...finding.evidence]),
   };

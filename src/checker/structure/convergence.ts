@@ -174,7 +174,7 @@ function requireBaseline(run: RunIndex, fault: IndexedFault, judgement: Judgemen
   const unknown = judgement.verdict === 'fail' ? unpolledBefore(run, fault) : null;
   if (unknown === null) return judgement;
   const observed = `no poll of ${unknown} right before the fault; ${judgement.observed}`;
-  return { verdict: 'inconclusive', observed, evidence: judgement.evidence };
+  return { verdict: 'inconclusive', doubt: 'unobserved', observed, evidence: judgement.evidence };
 }
 
 /** The periods after a moment; the first one is cut to begin there. */

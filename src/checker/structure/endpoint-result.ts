@@ -4,7 +4,7 @@ import type { Risk } from '../../model/warning.ts';
 import { shortened } from '../evidence.ts';
 
 /** What the results at one address add to a check. */
-export interface EndpointResult {
+export interface EndpointResult extends Pick<Finding, 'doubt'> {
   readonly id: CheckId;
   readonly verdict: 'pass' | 'fail' | 'inconclusive';
   readonly observed: string;
@@ -19,6 +19,7 @@ export function mergeResult(
   result: EndpointResult,
 ): readonly Finding[] {
   const { id, verdict, observed, symptoms, risks = [], faultId } = result;
+  const doubt = verdict === 'inconclusive' && { doubt: result.doubt ?? 'ambiguous' };
   const at = findings.findIndex((finding) => finding.id === id);
   const old = findings[at];
   if (!old) {
@@ -29,18 +30,27 @@ export function mergeResult(
     };
     return [
       ...findings,
-      { id, verdict, expected, observed, evidence: [observed], faultId, ...more },
+      { id, verdict, expected, observed, evidence: [observed], faultId, ...doubt, ...more },
     ];
   }
   const evidence = shortened([observed, ...old.evidence]);
   const isWorse =
     (verdict === 'fail' && old.verdict !== 'fail') ||
     (verdict === 'inconclusive' && old.verdict === 'pass');
-  const { note: _, ...rest } = old;
+  const { note: _, doubt: __, ...rest } = old;
   const next: Finding = isWorse
-    ? { ...rest, verdict, observed, evidence, ...(symptoms.length > 0 ? { symptoms } : {}) }
+    ? {
+        ...rest,
+        verdict,
+        observed,
+        evidence,
+        ...doubt,
+        ...(symptoms.length > 0 ? { symptoms } : {}),
+      }
     : {
         ...old,
+        // A doubt that no repeat clears outweighs the other.
+        ...(old.verdict === 'inconclusive' && result.doubt === undefined && doubt),
         evidence,
         ...(risks.length > 0 ? { risks: [...(old.risks ?? []), ...risks] } : {}),
       };

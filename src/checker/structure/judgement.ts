@@ -15,6 +15,7 @@ export type Judgement = Pick<
   | 'contradiction'
   | 'unanswered'
   | 'starved'
+  | 'doubt'
 >;
 
 /** By when a check must hold and for how long; times are µs since run start. */
@@ -110,8 +111,15 @@ export function inconclusiveFor(
   stallMs: number,
 ): Judgement {
   return stallMs < minStallMs
-    ? inconclusive(text, violations)
-    : { ...inconclusive(`${text}; ${stallText(stallMs)}`, violations), starved: true };
+    ? {
+        ...inconclusive(text, violations),
+        doubt: violations.every(hidesState) ? 'unobserved' : 'ambiguous',
+      }
+    : {
+        ...inconclusive(`${text}; ${stallText(stallMs)}`, violations),
+        starved: true,
+        doubt: 'stall',
+      };
 }
 
 export function hidesState({ code }: CheckViolation): boolean {
@@ -124,6 +132,7 @@ export function inconclusive(
 ): Judgement {
   const judgement = {
     verdict: 'inconclusive',
+    doubt: 'unobserved',
     observed,
     evidence: violationTexts(violations),
   } as const;

@@ -161,7 +161,11 @@ function judgeEndpoint(
       reached > 0 ||
       after.every(({ stays }) => stays) ||
       stalledDuring(run, settledUs, fault.endUs);
-    return { ...result(id, 'inconclusive', text), needsMore };
+    return {
+      ...result(id, 'inconclusive', text),
+      needsMore,
+      ...(needsMore && { doubt: 'unobserved' }),
+    };
   }
   const text = `${quantity(reached, 'new connection')} to ${address} after the recovery, all to ${term.pod}`;
   const messages = [

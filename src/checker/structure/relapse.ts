@@ -106,7 +106,8 @@ function judgeRelapse(
     return inconclusiveFor(
       text,
       unhealthy.flatMap(({ violations }) => violations),
-      stalledMs(deadlines, unhealthy[0]?.fromUs ?? 0, recoveredUs),
+      // Servers suspect each other for a moment after a stall has ended.
+      stalledMs(deadlines, (unhealthy[0]?.fromUs ?? 0) - relapseUs, recoveredUs),
     );
   }
   return { verdict: 'pass', observed: text, evidence: [], note: text };

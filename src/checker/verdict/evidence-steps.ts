@@ -1,8 +1,9 @@
+import type { Span } from '../../model/duration.ts';
 import type { Finding } from '../../model/finding.ts';
 import type { HostDependency } from '../../model/host-dependency.ts';
+import { clears, reasonOf } from '../excuses.ts';
 import {
   isUnderCpuPressure,
-  stalledDuring,
   stalledMs,
   stallText,
   unexplainedOutageMs,
@@ -14,9 +15,12 @@ type HostEvidence = Pick<RunIndex, 'stalls' | 'events' | 'timing'>;
 /** Makes a failure inconclusive if the host stalled in a period that the failure depends on. */
 export function withHostStall(run: HostEvidence, finding: Finding): Finding {
   if (finding.verdict !== 'fail') return finding;
-  const [reason] = (finding.dependsOnHost ?? []).flatMap((one) => stallReason(run, one) ?? []);
-  if (reason === undefined) return finding;
-  return { ...inconclusive(finding, `${finding.observed}; ${reason}`), starved: true };
+  const stall = (finding.dependsOnHost ?? [])
+    .flatMap((dependency) => stallOf(run, dependency) ?? [])
+    .find((extent) => clears('stall', reasonOf(finding), extent));
+  if (stall === undefined) return finding;
+  const observed = `${finding.observed}; ${stall.text}`;
+  return { ...inconclusive(finding, observed), starved: true, doubt: 'stall' };
 }
 
 /** Makes a finding inconclusive if its check lacked evidence that the result depends on. */
@@ -24,7 +28,7 @@ export function withMissingEvidence(finding: Finding): Finding {
   const { verdict, observed, missingEvidence } = finding;
   if (missingEvidence === undefined || verdict === 'inconclusive') return finding;
   return inconclusive(
-    finding,
+    { doubt: 'unobserved', ...finding },
     verdict === 'fail' ? `${observed}; ${missingEvidence}` : missingEvidence,
   );
 }
@@ -39,29 +43,45 @@ function inconclusive({ symptoms: _, note: __, ...finding }: Finding, observed: 
   return { ...finding, verdict: 'inconclusive', observed };
 }
 
-/** How the host explains a failure; null if it does not. */
-function stallReason(run: HostEvidence, dependency: HostDependency): string | null {
+/** How much time the host took away, and how much would explain the failure. */
+interface Stall {
+  readonly stalledMs: number;
+  readonly neededMs: number;
+  readonly text: string;
+}
+
+const lengthMs = ({ fromUs, toUs }: Span): number => (toUs - fromUs) / 1000;
+
+function stallOf(run: HostEvidence, dependency: HostDependency): Stall | null {
+  const within = ({ fromUs, toUs }: Span, neededMs: number, name?: string): Stall => {
+    const ms = stalledMs(run, fromUs, toUs);
+    return { stalledMs: ms, neededMs, text: stallText(ms, name) };
+  };
   switch (dependency.kind) {
-    case 'deadline': {
-      const { period, slackMs } = dependency;
-      const ms = stalledMs(run, period.fromUs, period.toUs);
-      return ms > slackMs ? stallText(ms) : null;
-    }
+    case 'deadline':
+      return within(dependency.period, dependency.slackMs);
     case 'share': {
       const { period, share, name } = dependency;
-      if (!stalledDuring(run, period.fromUs, period.toUs, share)) return null;
-      return stallText(stalledMs(run, period.fromUs, period.toUs), name);
+      return within(period, share * lengthMs(period), name);
     }
-    case 'cpu-pressure':
-      return isUnderCpuPressure(run, dependency.period)
-        ? `the host was under CPU pressure throughout, which may have starved the ${dependency.process}; give the machine more CPU`
-        : null;
+    case 'cpu-pressure': {
+      const { period, process } = dependency;
+      const text = `the host was under CPU pressure throughout, which may have starved the ${process}; give the machine more CPU`;
+      const ms = lengthMs(period);
+      return { stalledMs: isUnderCpuPressure(run, period) ? ms : 0, neededMs: ms, text };
+    }
     case 'outage': {
       const { gaps, budgetMs, stalls } = dependency;
-      const [longest] = gaps;
       const host = { stalls, timing: run.timing };
-      const fits = gaps.every((gap) => unexplainedOutageMs(host, gap, budgetMs) <= budgetMs);
-      return longest && fits ? stallText(stalledMs(host, longest.fromUs, longest.toUs)) : null;
+      const restMs = (gap: Span): number => unexplainedOutageMs(host, gap, budgetMs);
+      // The longest gap stands for all, unless another one stays over the budget.
+      const gap = gaps.find((one) => restMs(one) > budgetMs) ?? gaps[0];
+      if (gap === undefined) return null;
+      return {
+        stalledMs: lengthMs(gap) - restMs(gap),
+        neededMs: lengthMs(gap) - budgetMs,
+        text: stallText(stalledMs(host, gap.fromUs, gap.toUs)),
+      };
     }
   }
 }

@@ -3,17 +3,16 @@ import { checkTraits } from '../../model/checks.ts';
 import { type FaultTarget, masteredShard } from '../../model/fault.ts';
 import { firstAttemptOf } from '../../model/fault-step.ts';
 import type { CheckId, Finding } from '../../model/finding.ts';
-import { failedElections } from '../availability/elections.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
-import { spansWithin } from '../guards/coverage.ts';
-import { isUnderCpuPressure, stalledMs } from '../guards/host-stalls.ts';
-import { silences } from '../guards/silence.ts';
+import { clears, mayClear, reasonOf } from '../excuses.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
 import { recoveryMs } from '../structure/convergence.ts';
 
 interface Attempts {
   readonly run: RunIndex;
   readonly perFault: readonly FaultAccount[];
+  /** Whether the end of the run shows that a finding's trouble did not last. */
+  hasEnded(finding: Finding): boolean;
 }
 
 /** An attempt decides something for another one only if it passed these. */
@@ -21,12 +20,13 @@ const guards: readonly CheckId[] = ['fault-landed', 'load-sufficient'];
 
 /**
  * Marks each undecided finding that another attempt at the same fault has decided. That attempt must
- * have done the same, with enough evidence, and passed the check. A failure is never marked.
+ * have done the same, with enough evidence, and passed the check for the subjects in doubt. A
+ * failure is never marked.
  * @param weighed the findings of the run's own load, which has the guards
  */
 export function withRepeats(
   findings: readonly Finding[],
-  { run, perFault }: Attempts,
+  { run, perFault, hasEnded }: Attempts,
   weighed: readonly Finding[] = findings,
 ): readonly Finding[] {
   const series = Map.groupBy(perFault, ({ fault }) => firstAttemptOf(fault.id));
@@ -35,19 +35,33 @@ export function withRepeats(
     const attempts = series.get(firstAttemptOf(finding.faultId ?? '')) ?? [];
     const own = attempts.find(({ fault }) => fault.id === finding.faultId);
     if (!own || attempts.length === 1 || !isRepeatable(run, own, finding)) return finding;
-    const deciding = attempts.find(
-      ({ fault }) =>
+    const deciding = attempts.find(({ fault }) => {
+      const passes = passesOf(findings, fault, finding);
+      return (
+        passes.length > 0 &&
         isSameTest(own.fault, fault) &&
-        passed(findings, fault, finding.id) &&
-        guards.every((guard) => passed(weighed, fault, guard)),
-    );
+        guards.every((id) => passesOf(weighed, fault, { id }).length > 0) &&
+        clears('repeat', reasonOf(finding), {
+          inDoubt: finding.subjects ?? [],
+          passed: passes.flatMap(({ subjects = [] }) => subjects),
+          hasEnded: fault.beginUs > own.fault.beginUs || hasEnded(finding),
+        })
+      );
+    });
     return deciding ? { ...finding, decidedBy: deciding.fault.id } : finding;
   });
 }
 
-function passed(findings: readonly Finding[], fault: IndexedFault, check: CheckId): boolean {
-  const found = findings.filter(({ id, faultId }) => id === check && faultId === fault.id);
-  return found.length > 0 && found.every(({ verdict }) => verdict === 'pass');
+/** An attempt's findings of one check, if all of them passed. */
+function passesOf(
+  findings: readonly Finding[],
+  fault: IndexedFault,
+  { id, probe }: Pick<Finding, 'id' | 'probe'>,
+): readonly Finding[] {
+  const found = findings.filter(
+    (one) => one.id === id && one.probe === probe && one.faultId === fault.id,
+  );
+  return found.every(({ verdict }) => verdict === 'pass') ? found : [];
 }
 
 function isSameTest(one: IndexedFault, other: IndexedFault): boolean {
@@ -66,17 +80,10 @@ export function haveSameRoles(one: readonly FaultTarget[], other: readonly Fault
 
 /** Whether a finding is undecided for a reason that another attempt may not have. */
 export function isRepeatable(run: RunIndex, account: FaultAccount, finding: Finding): boolean {
-  const { id, verdict, expectedRed, contradiction, adjustments = [] } = finding;
+  const { id, verdict, expectedRed, contradiction } = finding;
   if (verdict !== 'inconclusive' || expectedRed || contradiction !== undefined) return false;
   if (!checkTraits[id].decidedByRepeat || traitsOf(account.fault.name).irreversible) return false;
-  if (adjustments.some(({ step }) => step === 'earlier-damage')) return false;
-  if (!cameBackSafely(run, account, id)) return false;
-  if (finding.starved) return true;
-  // With a guessed node timeout no deadline is known, however calm the host is.
-  if (!run.timingKnown && checkTraits[id].aboutService) return false;
-  return (
-    wasDisturbed(run, account.fault) || (checkTraits[id].aboutService && lostElection(run, account))
-  );
+  return mayClear('repeat', reasonOf(finding)) && cameBackSafely(run, account, id);
 }
 
 /** Whether the set-up became healthy, and this check saw no second owner once that was due. */
@@ -93,31 +100,4 @@ function cameBackSafely(run: RunIndex, { fault, recovery }: FaultAccount, id: Ch
       ({ check, contradiction, violation }) =>
         check !== id || !(contradiction || violation.kind === 'too-many-masters'),
     );
-}
-
-/** Less than this happens on a calm machine too, ms. */
-const leastStallMs = 500;
-
-/** Whether the host, a generator or the observer fell behind during a fault. */
-function wasDisturbed(run: RunIndex, { beginUs, endUs }: IndexedFault): boolean {
-  const { coverage, generators } = run;
-  const gaps = [
-    ...silences(run),
-    ...(coverage?.observer ?? []),
-    ...(coverage?.pods ?? []),
-    ...[...(coverage?.servers.values() ?? [])].flat(),
-    ...(generators?.stalls ?? []),
-  ];
-  return (
-    stalledMs(run, beginUs, endUs) >= leastStallMs ||
-    spansWithin(gaps, beginUs, endUs).length > 0 ||
-    isUnderCpuPressure(run, { fromUs: beginUs, toUs: endUs })
-  );
-}
-
-function lostElection(run: RunIndex, { fault, victims }: FaultAccount): boolean {
-  return victims.some(
-    ({ moments: { promotedUs } }) =>
-      promotedUs !== null && failedElections(run, fault, promotedUs) > 0,
-  );
 }

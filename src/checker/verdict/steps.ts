@@ -4,13 +4,16 @@ import {
   type VerdictStepId,
   verdictStepIds,
 } from '../../model/finding.ts';
+import type { FinalState } from '../../model/subject.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
 import { withEarlierDamage } from '../earlier-damage.ts';
 import { isByDesign, withClaims, withoutIdleExcuses } from '../expectations.ts';
 import { withExpectedFailure } from '../expected-failure.ts';
 import { requireCoverage } from '../guards/require-coverage.ts';
 import type { RunIndex } from '../run-index.ts';
+import { withDoubts } from './doubts.ts';
 import { withHostStall, withMissingEvidence } from './evidence-steps.ts';
+import { finalFindings, hasEnded } from './final-proof.ts';
 import { withRepeats } from './repeats.ts';
 
 export interface StepContext {
@@ -20,6 +23,7 @@ export interface StepContext {
   readonly faultOf: (finding: Finding) => FaultAccount | undefined;
   /** The ids of the faults that are known to have lost data. */
   readonly lossyFaultIds: readonly string[];
+  readonly finalStates: readonly FinalState[];
 }
 
 /** A step returns the findings in their order, and may append one. */
@@ -31,13 +35,17 @@ const steps: Readonly<Record<VerdictStepId, Step>> = {
   'host-stall': (findings, { run }) => findings.map((finding) => withHostStall(run, finding)),
   // A result that depends on something that was not observed is inconclusive.
   'missing-evidence': (findings, { run }) =>
-    findings.map((finding) => requireCoverage(run, withMissingEvidence(finding))),
+    withDoubts(
+      run,
+      findings.map((finding) => requireCoverage(run, withMissingEvidence(finding))),
+    ),
   // Unavailability after a fault that the plan does not claim to survive is excused.
   claims: applyClaims,
   // A failure that follows from an excused one, before any recovery, is inconclusive.
   'earlier-damage': (findings, { perFault }) => withEarlierDamage(findings, perFault),
   // An undecided result is superseded when another attempt at its fault passed that check.
-  repeat: (findings, context) => withRepeats(findings, context),
+  repeat: (findings, context) =>
+    withRepeats(findings, { ...context, hasEnded: (one) => hasEnded(context.finalStates, one) }),
   // A failure that the plan asks for is excused, and its absence is a failure.
   'expected-failure': (findings, { run, lossyFaultIds }) => {
     const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
@@ -52,6 +60,17 @@ const steps: Readonly<Record<VerdictStepId, Step>> = {
 
 /** The findings after each step. A finding keeps its index throughout. */
 type AfterStep = Readonly<Record<VerdictStepId, readonly Finding[]>>;
+
+/** Applies the steps, and adds a finding for each subject that they would let pass without proof. */
+export function decide(observed: readonly Finding[], context: StepContext): AfterStep {
+  const { run, finalStates } = context;
+  const after = applyVerdictSteps(observed, context);
+  const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
+  const unproven = finalFindings(finalStates, after.repeat, injected).filter(
+    ({ id }) => !run.notApplicable.includes(id),
+  );
+  return unproven.length === 0 ? after : applyVerdictSteps([...observed, ...unproven], context);
+}
 
 /** Applies the steps in order, and records on each finding which of them changed it. */
 export function applyVerdictSteps(observed: readonly Finding[], context: StepContext): AfterStep {
@@ -72,7 +91,8 @@ function withAdjustment(step: VerdictStepId, before: Finding, after: Finding): F
   return { ...after, adjustments: [...(after.adjustments ?? []), { step, from, to }] };
 }
 
-function standingOf({ verdict, expectedRed }: Finding): Adjustment['to'] {
+function standingOf({ verdict, expectedRed, decidedBy }: Finding): Adjustment['to'] {
+  if (decidedBy !== undefined) return 'superseded';
   return expectedRed ? 'excused' : verdict;
 }
 

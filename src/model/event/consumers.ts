@@ -32,7 +32,10 @@ export interface ConsumerSample {
 /** The polls before a fault, or after the recovery, of the consumers that kept up before it. */
 export interface ConsumersEvent {
   readonly kind: 'app-consumers';
-  readonly stage: 'before' | 'after';
+  /** `end` has the first fault's consumers, polled after the last fault. */
+  readonly stage: 'before' | 'after' | 'end';
+  /** Announces the polls at the end, which earlier releases did not make. */
+  readonly polledAtEnd?: true;
   readonly faultId: string;
   readonly samples: readonly ConsumerSample[];
   /** After a fault: how long the consumers had to resume. */

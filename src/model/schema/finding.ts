@@ -3,12 +3,15 @@ import { fix } from './fix.ts';
 import { verdictStepIds } from './names.ts';
 import { closedSet, flag, list, object, oneOf, optional, text } from './nodes.ts';
 
-const standings = ['pass', 'fail', 'inconclusive', 'excused'] as const;
+const standings = ['pass', 'fail', 'inconclusive', 'excused', 'superseded'] as const;
 
 const adjustment = object('A change that one step made', {
   step: oneOf(verdictStepIds, 'Verdict step'),
   from: oneOf(standings, 'Result before the step'),
-  to: oneOf(standings, 'Result after the step; excused: reported, but decides nothing'),
+  to: oneOf(
+    standings,
+    'Result after the step; excused: reported, but decides nothing; superseded: another attempt decided it',
+  ),
 });
 
 export const warning = object('A risk that the run saw but did not provoke', {

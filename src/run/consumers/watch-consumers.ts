@@ -1,7 +1,13 @@
 import { describeError } from '../../model/errors.ts';
 import type { ConsumerSample, GroupSample } from '../../model/event/consumers.ts';
 import type { FaultTarget } from '../../model/fault.ts';
-import { baselineSamples, stateAfter, steadyConsumers } from '../../rules/app-consumers.ts';
+import {
+  baselineSamples,
+  type Consumer,
+  stateAfter,
+  stateAtEnd,
+  steadyConsumers,
+} from '../../rules/app-consumers.ts';
 import type { TopologyContext } from '../context.ts';
 import {
   type DataServer,
@@ -18,17 +24,63 @@ const everyMs = 1000;
 /** Bounds the events. A fault that stops consumers rarely spares the first hundred. */
 const maxConsumers = 100;
 
-/** After the recovery: polls until every consumer has resumed or the time is up, and records that. */
-export type AwaitConsumers = (targets: readonly FaultTarget[], timeoutMs: number) => Promise<void>;
+/** Each wait polls until every consumer has resumed or the time is up, and records the polls. */
+export interface ConsumerWatch {
+  beforeFault(faultId: string): Promise<void>;
+  afterRecovery(targets: readonly FaultTarget[], timeoutMs: number): Promise<void>;
+  /** Polls the first fault's consumers again, since a later baseline lacks those that stopped. */
+  finish(): Promise<void>;
+}
+
+/** Polls the consumers of one baseline until none is awaited, and returns those that still are. */
+type PollConsumers = (
+  stage: 'after' | 'end',
+  timeoutMs: number,
+  isAwaited: (consumer: Consumer, samples: readonly ConsumerSample[]) => boolean,
+) => Promise<readonly Consumer[]>;
+
+export function watchConsumers(context: TopologyContext): ConsumerWatch {
+  const baselines: (PollConsumers | null)[] = [];
+  const allTargets: FaultTarget[] = [];
+  const overdue = new Set<string>();
+  let lastTimeoutMs: number | null = null;
+  return {
+    async beforeFault(faultId) {
+      baselines.push(await findConsumers(context, faultId, baselines.length === 0));
+    },
+    async afterRecovery(targets, timeoutMs) {
+      lastTimeoutMs = timeoutMs;
+      allTargets.push(...targets);
+      const absent = await baselines.at(-1)?.(
+        'after',
+        timeoutMs,
+        (one, samples) => stateAfter(one, samples, targets).state === 'absent',
+      );
+      for (const { name } of absent ?? []) overdue.add(name);
+    },
+    async finish() {
+      if (lastTimeoutMs === null) return;
+      // A consumer that has used up one deadline gets only as long as a baseline takes.
+      await baselines[0]?.(
+        'end',
+        lastTimeoutMs,
+        (one, samples) =>
+          stateAtEnd(one, samples, allTargets).state === 'absent' &&
+          (!overdue.has(one.name) || samples.length < baselineSamples),
+      );
+    },
+  };
+}
 
 /**
  * Finds the consumer groups and subscribers of a user's set-up that keep up right before a fault.
  * Null when there are none. Only their names are recorded.
  */
-export async function watchConsumers(
+async function findConsumers(
   context: TopologyContext,
   faultId: string,
-): Promise<AwaitConsumers | null> {
+  isFirst: boolean,
+): Promise<PollConsumers | null> {
   const { setup, plan, recorder, clock, signal, progress } = context;
   if (setup.shipped) return null;
   const gaps = new Set<string>();
@@ -97,19 +149,26 @@ export async function watchConsumers(
     subscriptions: sample.subscriptions.filter(({ name }) => names.has(name)),
   });
   const event = { kind: 'app-consumers', faultId } as const;
-  recorder.record({ ...event, stage: 'before', samples: baseline.map(steadyOnly) });
+  recorder.record({
+    ...event,
+    stage: 'before',
+    samples: baseline.map(steadyOnly),
+    ...(isFirst && { polledAtEnd: true }),
+  });
 
-  return async (targets, timeoutMs) => {
+  return async (stage, timeoutMs, isAwaited) => {
     const samples: ConsumerSample[] = [];
     for (;;) {
       const sample = steadyOnly(await poll('after'));
       samples.push(sample);
-      const absent = consumers.find((one) => stateAfter(one, samples, targets).state === 'absent');
-      if (!absent || sample.atUs - (samples[0]?.atUs ?? 0) >= timeoutMs * 1000) break;
-      progress.status(`waiting for ${absent.name} to resume`);
+      const absent = consumers.filter((one) => isAwaited(one, samples));
+      if (!absent[0] || sample.atUs - (samples[0]?.atUs ?? 0) >= timeoutMs * 1000) {
+        recorder.record({ ...event, stage, samples, timeoutMs });
+        return absent;
+      }
+      progress.status(`waiting for ${absent[0].name} to resume`);
       await clock.sleep(everyMs, signal);
     }
-    recorder.record({ ...event, stage: 'after', samples, timeoutMs });
   };
 }
 

@@ -7,9 +7,9 @@ import type { ScriptOptions } from '../script.ts';
 type Poll = (second: number) => Partial<ConsumerSample>;
 
 /** Five polls before the scripted fault, and 26 from 50 s on, when the cluster has recovered. */
-function polled(before: Poll, after: Poll | null, options: ScriptOptions = {}) {
+function polled(before: Poll, after: Poll | null, options: ScriptOptions = {}, end?: Poll | null) {
   const event = (
-    stage: 'before' | 'after',
+    stage: 'before' | 'after' | 'end',
     fromS: number,
     count: number,
     poll: Poll,
@@ -25,9 +25,10 @@ function polled(before: Poll, after: Poll | null, options: ScriptOptions = {}) {
       allListed: true,
       ...poll(fromS + at),
     })),
-    ...(stage === 'after' && { timeoutMs: 25_000 }),
+    ...(stage === 'before' ? end !== undefined && { polledAtEnd: true } : { timeoutMs: 25_000 }),
   });
   const own = [event('before', 14, 5, before), ...(after ? [event('after', 50, 26, after)] : [])];
+  if (end) own.push(event('end', 76, 26, end));
   return judge({ ...options, events: (all) => [...(options.events?.(all) ?? all), ...own] });
 }
 const id = 'app-consumers-resume';
@@ -201,5 +202,22 @@ describe('a subscriber', () => {
     expect(finding(one, () => ({ allListed: false }), declaring('news'))?.verdict).toBe(
       'inconclusive',
     );
+  });
+});
+
+describe('at the end of the run', () => {
+  const leaves: Poll = (second) => channel(second < 78 ? 1 : 0);
+  test.each<[string, Poll, Poll | null, ScriptOptions, string, string]>([
+    ['a group that reads', keepsUp, keepsUp, {}, 'pass', '1 resumed'],
+    ['a group that has stopped', keepsUp, stopped, {}, 'fail', 'stays at 20-0'],
+    ['a group without work', keepsUp, () => group(20, 20), {}, 'inconclusive', 'got no new entry'],
+    ['a group that was not polled', keepsUp, null, {}, 'inconclusive', 'group workers of'],
+    ['a subscriber that stays', one, one, {}, 'pass', '1 resumed'],
+    ['a subscriber that leaves', one, leaves, {}, 'inconclusive', '--subscribers news'],
+    ['a declared subscriber that leaves', one, leaves, declaring('news'), 'fail', '0 of 1'],
+  ])('%s', (_, healthy, end, options, verdict, text) => {
+    const evaluation = polled(healthy, healthy, options, end);
+    expect(evaluation.verdict).toBe(verdict);
+    expect(evaluation.findings.findLast((found) => found.id === id)?.observed).toContain(text);
   });
 });

@@ -10,6 +10,7 @@ import { stepsOf } from '../../../../src/model/fault-step.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import type { ServerView } from '../../../../src/model/view.ts';
 import { figuresOf } from '../../../../src/report/compare/figures.ts';
+import { junitXml } from '../../../../src/report/junit-xml.ts';
 import { summaryMarkdown } from '../../../../src/report/summary-markdown.ts';
 import { summaryText } from '../../../../src/report/summary-text.ts';
 import { trendRunOf } from '../../../../src/report/trend/trend-run.ts';
@@ -134,6 +135,60 @@ describe('what a repeat decides', () => {
       expect(text).toContain('f1.2 repeats f1');
       expect(text).toContain('without the undecided outage of f1');
     }
+  });
+
+  test('a superseded finding has its doubt and its adjustment, and is in JUnit', () => {
+    const report = checked(run);
+    const outage = report.superseded?.find(({ id }) => id === 'outage-within-budget');
+    expect(outage?.doubt).toBe('stall');
+    expect(outage?.adjustments?.at(-1)).toEqual({
+      step: 'repeat',
+      from: 'inconclusive',
+      to: 'superseded',
+    });
+    expect(junitXml(report)).toContain('<skipped message="inconclusive, and passed in f1.2: ');
+  });
+
+  test.each([
+    [
+      'stays undecided when the stall does not explain it',
+      undefined,
+      ['orders', 'news'],
+      'inconclusive',
+    ],
+    ['stays undecided when the repeat does not judge it', ['*'], ['news'], 'inconclusive'],
+    [
+      'is decided when a stall explains it and the repeat judges it',
+      ['*'],
+      ['orders', 'news'],
+      'pass',
+    ],
+  ])('a missing subscriber %s', (_, subscribers, inRepeat, verdict) => {
+    const pods = run.report.faults.map(({ target }) => target.pod);
+    const stallEndUs = 20e6;
+    const polls = (faultId: string, stage: 'before' | 'after', names: string[]): RunEvent => ({
+      kind: 'app-consumers',
+      atUs: stallEndUs,
+      faultId,
+      stage,
+      timeoutMs: 4000,
+      samples: [5, 4, 3, 2, 1].map((agoS) => ({
+        atUs: stallEndUs - agoS * 1e6,
+        groups: [],
+        subscriptions: names.map((name) => ({ name: `channel ${name}`, subscribers: 1, pods })),
+        allListed: true,
+      })),
+    });
+    const events = [
+      ...whole.events,
+      polls('f1', 'before', ['orders', 'news']),
+      polls('f1', 'after', ['news']),
+      polls('f1.2', 'before', inRepeat),
+      polls('f1.2', 'after', inRepeat),
+    ]
+      .toSorted((a, b) => a.atUs - b.atUs)
+      .map((event, seq) => ({ ...event, seq }));
+    expect(evaluate(asserting({ ...whole, events }, { subscribers })).verdict).toBe(verdict);
   });
 
   test('the figures count both failovers, and have the times of the decided one', () => {

@@ -329,6 +329,7 @@ describe('after a stable period', () => {
   test('reports a relapse’s start, length and end', () => {
     expect(relapse([23, sl], [60])).toEqual({
       verdict: 'inconclusive',
+      doubt: 'ambiguous',
       observed:
         'healthy after 0ms, then unhealthy for 3.0s from 20.000 s on, healthy again for the last 37.0s',
       evidence: [words('slot-coverage of redis-1')],

@@ -1,0 +1,55 @@
+import { expect, test } from 'vitest';
+import { finalFindings, hasEnded } from '../../../../src/checker/verdict/final-proof.ts';
+import type { Finding } from '../../../../src/model/finding.ts';
+import type { FinalState } from '../../../../src/model/subject.ts';
+
+const cart = { kind: 'probe', name: 'cart' } as const;
+const faults = [{ id: 'f1' }, { id: 'f2' }];
+const ending = (state: FinalState['state']) => [{ subject: cart, state, text: 'was seen so' }];
+const found = (faultId: string, verdict: Finding['verdict'], more = {}): Finding => ({
+  id: 'probe-recovers',
+  verdict,
+  expected: '',
+  observed: '',
+  evidence: [],
+  faultId,
+  subjects: [cart],
+  ...more,
+});
+const excused = found('f1', 'fail', { expectedRed: true });
+
+test.each<[string, FinalState['state'], Finding[], string[]]>([
+  ['a pass', 'works', [found('f2', 'pass')], []],
+  ['a pass', 'fails', [found('f2', 'pass')], ['fail']],
+  ['a pass', 'unknown', [found('f2', 'pass')], ['inconclusive']],
+  ['no finding', 'unknown', [], ['inconclusive']],
+  ['its failure', 'fails', [found('f1', 'fail')], []],
+  ['its doubt', 'unknown', [found('f1', 'inconclusive')], []],
+  ['its doubt', 'fails', [found('f1', 'inconclusive')], ['fail']],
+  [
+    'a superseded doubt',
+    'unknown',
+    [found('f1', 'inconclusive', { decidedBy: 'f1.2' })],
+    ['inconclusive'],
+  ],
+  [
+    "another probe's failure",
+    'fails',
+    [found('f1', 'fail', { subjects: [{ ...cart, name: 'login' }] })],
+    ['fail'],
+  ],
+  ['an excused failure', 'fails', [excused], []],
+  ['an excused failure and a pass', 'fails', [excused, found('f2', 'pass')], ['fail']],
+])('after %s, a subject whose final state is "%s"', (_, state, judged, verdicts) => {
+  expect(finalFindings(ending(state), judged, faults)).toMatchObject(
+    verdicts.map((verdict) => ({ verdict, faultId: 'f2', observed: 'probe cart was seen so' })),
+  );
+});
+
+test('trouble has ended only for a subject that is shown to work', () => {
+  const doubt = found('f1.2', 'inconclusive');
+  expect(hasEnded(ending('works'), doubt)).toBe(true);
+  for (const states of [ending('unknown'), ending('fails'), []]) {
+    expect(hasEnded(states, doubt)).toBe(false);
+  }
+});
