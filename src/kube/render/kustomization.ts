@@ -1,9 +1,8 @@
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
-import { findOnPath } from '../../platform/find-on-path.ts';
 import { type ProcessResult, runProcess } from '../../platform/process.ts';
 import { parseManifests } from '../manifest-text.ts';
-import { guardedHelm } from './kustomize-helm.ts';
+import { kustomizeGuards } from './kustomize-guards.ts';
 import { findKustomize, type ProgramSearch } from './kustomize-program.ts';
 import { rendersCharts } from './kustomize-tree.ts';
 import { namedPosition, wordsOf } from './kustomize-words.ts';
@@ -28,7 +27,8 @@ export async function buildKustomization(
   search: ProgramSearch,
 ): Promise<KubeObject[]> {
   const program = await findKustomize(search);
-  const build = () => runBuild(program.path, [...program.args, folder], search);
+  const path = folder.startsWith('-') ? `./${folder}` : folder;
+  const build = () => runBuild(program.path, [...program.args, path], search);
   const { exitCode, stdout, stderr } = await ((await rendersCharts(folder))
     ? inTurn(build)
     : build());
@@ -46,12 +46,11 @@ async function runBuild(
   args: readonly string[],
   { env, signal, kubeVersion = null }: ProgramSearch,
 ): Promise<ProcessResult> {
-  const path = await findOnPath('helm', env);
-  await using helm = path === null ? null : await guardedHelm(path, env, kubeVersion);
-  return await runProcess(program, [...args, ...(helm?.args ?? [])], {
+  await using guards = await kustomizeGuards(env, kubeVersion);
+  return await runProcess(program, [...args, ...guards.args], {
     timeoutMs: buildTimeoutMs,
     signal,
-    env: helm?.env ?? env,
+    env: guards.env,
   });
 }
 

@@ -23,7 +23,8 @@ export class Renderer {
 
   constructor(root: string, env: NodeJS.ProcessEnv, signal: AbortSignal) {
     this.#root = root;
-    this.#env = env;
+    // kustomize gives git the `ref` of a base unchecked, and an option there can name a program.
+    this.#env = { ...env, GIT_ALLOW_PROTOCOL: 'none' };
     this.#signal = signal;
   }
 

@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { Renderer } from '../../../../src/cli/init/search/renderer.ts';
 import { loadManifests } from '../../../../src/kube/manifests.ts';
 import { rendersCharts } from '../../../../src/kube/render/kustomize-tree.ts';
 import { findOnPath } from '../../../../src/platform/find-on-path.ts';
@@ -49,7 +50,7 @@ async function chartRepository(): Promise<string> {
   });
   const archive = await readFile(join(folder, 'cache-1.0.0.tgz'));
   const entry = { apiVersion: 'v2', name: 'cache', version: '1.0.0', urls: ['cache-1.0.0.tgz'] };
-  const index = JSON.stringify({ apiVersion: 'v1', entries: { cache: [entry] } });
+  const index = JSON.stringify({ apiVersion: 'v1', entries: { cache: [entry], alias: [entry] } });
   const server = createServer(({ url }, response) =>
     response.end(url?.endsWith('.tgz') ? archive : index),
   );
@@ -70,13 +71,50 @@ describe.skipIf(!hasPrograms)('a kustomization', () => {
     expect(hasRun()).toBe(false);
   });
 
-  it('cannot give helm a post-renderer as the name of a release', async () => {
+  it.each(['mark', 'mark:1'])('cannot name a release after the post-renderer %s', async (name) => {
     const { folder, hasRun } = await repository(
-      (here) => `helmCharts: [{name: cache, releaseName: "--post-renderer=${here}/mark"}]\n`,
+      (here) => `helmCharts: [{name: cache, releaseName: "--post-renderer=${here}/${name}"}]\n`,
       chartIn('charts/cache'),
+      name,
     );
     await expect(loadManifests(folder)).rejects.toThrow(/may not pass --post-renderer|releaseName/);
     expect(hasRun()).toBe(false);
+  });
+
+  it('gets a base from git, but cannot give git a program as its ref', async () => {
+    const base = await folderOf({
+      'kustomization.yaml': 'resources: [map.yaml]\n',
+      'map.yaml': configMap('cache'),
+    });
+    const { signal } = new AbortController();
+    const git = ['-C', base, '-c', 'user.name=a', '-c', 'user.email=a@example.com'];
+    for (const args of ['init -b main', 'add .', 'commit --no-gpg-sign -m base']) {
+      await runOrThrow('git', [...git, ...args.split(' ')], { timeoutMs: 60_000, signal });
+    }
+    const at = (ref: string) => `resources: ["file://${base}?ref=${ref}"]\n`;
+    expect(await loadManifests((await repository(() => at('main'))).folder)).toHaveLength(1);
+
+    const { folder, hasRun } = await repository((here) => at(`--upload-pack=${here}/mark`));
+    await expect(loadManifests(folder)).rejects.toThrow('--upload-pack');
+    expect(await new Renderer(folder, process.env, signal).kustomization('.')).toBeNull();
+    expect(hasRun()).toBe(false);
+  });
+
+  it('cannot name a second values file after a comma', async () => {
+    const folder = await folderOf({
+      'kustomization.yaml': 'helmCharts: [{name: cache, additionalValuesFiles: ["a,b"]}]\n',
+      'a,b': '{}\n',
+      ...chartIn('charts/cache'),
+    });
+    await expect(loadManifests(folder)).rejects.toThrow('may not pass the values file');
+  });
+
+  it('keeps no chart that unpacks under another name', async () => {
+    const folder = await folderOf({
+      'kustomization.yaml': `helmCharts: [{name: alias, repo: "${await chartRepository()}"}]\n`,
+    });
+    await expect(loadManifests(folder)).rejects.toThrow('alias/values.yaml');
+    expect(await readdir(folder)).toEqual(['kustomization.yaml']);
   });
 
   it('cannot bring its own Helm plugins', async () => {
