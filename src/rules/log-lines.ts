@@ -13,7 +13,8 @@ const startUpText =
 const errorText =
   /error|exception|fatal|panic|\balert\b|\bemerg\b|fail|unable|can't|cannot|could not|couldn't|denied|refused|invalid|no such|not found|timeout|timed out/i;
 /** These blocks begin with the reason, which a long report or a script's output may follow. */
-const blockStart = /\*\*\* FATAL CONFIG FILE ERROR|=== \w+ BUG REPORT START/;
+const blockStart =
+  /\*\*\* FATAL CONFIG FILE ERROR|Unresolved Configuration\(s\)|=== \w+ BUG REPORT START/;
 const blockLines = 4;
 
 /** The lines that tell why a container ended or does not get ready, the oldest first. */
@@ -30,6 +31,15 @@ export function exitLines(log: string): readonly string[] {
     (line) => !isRoutine(line) && errorText.test(line) && !inTail.has(gistOf(line)),
   );
   return shortened([...distinct(errors).slice(-maxEarlierLines), ...tail]);
+}
+
+/**
+ * The configuration lines that made Redis 8 exit. It keeps an unknown directive for a module, and
+ * lists those that none took. They are sorted here, because its order differs from start to start.
+ */
+export function unresolvedDirectives(log: string): readonly string[] {
+  const listed = /Unresolved Configuration\(s\) Detected:(.*?)aborting/s.exec(log)?.[1] ?? '';
+  return [...listed.matchAll(/>>> '(.*)'/g)].map(([, line = '']) => line).sort();
 }
 
 const syncText =

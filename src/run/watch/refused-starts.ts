@@ -1,9 +1,9 @@
 import type { ContainerState, PodState } from '../../model/pod.ts';
-import { type FatalRefusal, fatalRefusal } from '../../rules/never-starts.ts';
+import { type FatalRefusal, fatalRefusal, mayInputChange } from '../../rules/never-starts.ts';
 import type { RunContext } from '../context.ts';
 
 export interface RefusalContext extends Pick<RunContext, 'signal'> {
-  readonly provider: Pick<RunContext['provider'], 'name' | 'logs'>;
+  readonly provider: Pick<RunContext['provider'], 'name' | 'logs' | 'list'>;
   readonly recorder: Pick<RunContext['recorder'], 'subscribe' | 'record'>;
 }
 
@@ -18,8 +18,9 @@ const refusalExitCode = 1;
 
 /**
  * Reads the log of each failed instance of a server's or Sentinel's container while the kubelet
- * still has it, and records `refused-start` when two in a row end with the same refusal. A log that
- * cannot be read proves nothing, so the waits then keep their deadlines.
+ * still has it, and records `refused-start` when two in a row end with the same refusal and nothing
+ * else can change its files. A log or a pod that cannot be read proves nothing, so the waits then keep
+ * their deadlines.
  */
 export function watchRefusedStarts(context: RefusalContext): Disposable {
   const { provider, recorder } = context;
@@ -39,6 +40,9 @@ export function watchRefusedStarts(context: RefusalContext): Disposable {
     // The logs of two instances may arrive in either order.
     for (const other of [number - 1, number + 1]) {
       if (refusals.get(keyOf(other))?.text !== refusal.text) continue;
+      const pods = await provider.list('Pod', null, signal).catch(() => []);
+      const own = pods.find(({ metadata }) => metadata.name === pod.name);
+      if (!own || mayInputChange(own, container, pods) || signal.aborted) return;
       recorder.record({
         kind: 'refused-start',
         pod: pod.name,

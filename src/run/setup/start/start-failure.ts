@@ -25,6 +25,11 @@ const configFailures: ReadonlySet<string> = new Set([
 /** Two restarts are a crash loop; a single crash at the start is not. */
 const crashLoopRestarts = 2;
 /**
+ * How long the third instance may run before it is ready, ms. It is the first to start after a
+ * back-off, so it may find what the other two lacked.
+ */
+const thirdStartMs = 30_000;
+/**
  * How long an unbound claim may last, ms. The scheduler reports only its last attempt and does not
  * try again while it waits for volumes. So a pod that was created before its claim still shows
  * `persistentvolumeclaim not found` while the provisioner works, which takes 10 s and more on a new
@@ -86,7 +91,8 @@ function containerFailure(container: ContainerState, provider: ProviderName): St
   }
   if (container.restarts >= crashLoopRestarts && !container.ready) {
     const crashed = `${container.name} crashed: ${exitText(container)}`;
-    return { kind: 'crash', text: crashed, next: '', lastsMs: 0 };
+    const mayGetReady = container.state === 'running' && container.restarts === crashLoopRestarts;
+    return { kind: 'crash', text: crashed, next: '', lastsMs: mayGetReady ? thirdStartMs : 0 };
   }
   return null;
 }

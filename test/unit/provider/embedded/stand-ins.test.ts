@@ -89,6 +89,12 @@ describe('a server that does not start', () => {
     expect(outcome(standIn(image), refusalInLog(standIn(image), text))).toBe(expected);
   });
 
+  test('is found in the list of Redis 8', () => {
+    const text =
+      "# Unresolved Configuration(s) Detected:\n#  >>> 'newer yes'\n# no ApplyConfig call: aborting";
+    expect(refusalInLog(standIn('redis'), text)).toEqual({ kind: 'option', name: 'newer' });
+  });
+
   test('is quoted without its value', () => {
     expect(refusalInLog(standIn('redis'), log('requirepas hunter2'))).toEqual({
       kind: 'option',

@@ -7,6 +7,7 @@ import type { NdjsonWriter } from '../../../../src/platform/ndjson/writer.ts';
 import { neverStarts } from '../../../../src/rules/never-starts.ts';
 import type { RunContext } from '../../../../src/run/context.ts';
 import { throwIfNeverStarts } from '../../../../src/run/setup/start/ready.ts';
+import { startFailureOf } from '../../../../src/run/setup/start/start-failure.ts';
 import { openRecorder } from '../../../../src/run/watch/recorder.ts';
 import { watchRefusedStarts } from '../../../../src/run/watch/refused-starts.ts';
 import { podState } from '../../checker/script-cluster.ts';
@@ -15,11 +16,17 @@ import { ipOf } from '../../checker/script-plan.ts';
 const refusal = (line: string) =>
   `*** FATAL CONFIG FILE ERROR ***\n>>> '${line}'\nBad directive or wrong number of arguments\n`;
 const misspelt = refusal('apendonly yes');
+const volumeMounts = [{ name: 'settings' }];
 
 type Status = readonly [state: ContainerState['state'], restarts: number];
 
 /** Shows the watcher these statuses of a container whose instances have these logs. */
-async function watched(name: ProviderName, logs: readonly string[], statuses: readonly Status[]) {
+async function watched(
+  name: ProviderName,
+  logs: readonly string[],
+  statuses: readonly Status[],
+  others: readonly object[] = [],
+) {
   const recorder = openRecorder(systemClock, 0, { write: () => {} } as unknown as NdjsonWriter);
   let pod: PodState = podState(0, ipOf(0));
   const context = {
@@ -27,6 +34,12 @@ async function watched(name: ProviderName, logs: readonly string[], statuses: re
     signal: new AbortController().signal,
     provider: {
       name,
+      list: async () => [
+        {
+          metadata: { name: pod.name },
+          spec: { containers: [{ name: pod.containers[0]?.name, volumeMounts }, ...others] },
+        },
+      ],
       logs: async (_pod: string, _container: string, { previous }: { previous: boolean }) => {
         const { state, restarts = 0 } = pod.containers[0] ?? {};
         const isLast = !previous || (state === 'waiting' && name !== 'embedded');
@@ -65,6 +78,11 @@ test('the second identical exit ends the wait for the start', async () => {
   });
 });
 
+test('identical exits prove nothing while a sidecar can write the settings', async () => {
+  const sidecar = { name: 'writer', volumeMounts };
+  expect((await watched('kind', [misspelt, misspelt], twoExits, [sidecar])).proof).toBeNull();
+});
+
 test('one exit, or two that differ, prove nothing', async () => {
   expect((await watched('kind', [misspelt], [['terminated', 0]])).proof).toBeNull();
   const { context } = await watched('kind', [refusal('port a'), refusal('port b')], twoExits);
@@ -84,4 +102,11 @@ test('the proof lapses with a later start, and does not hold for an operator’s
   const { context, pod } = await watched('kind', logs, twoExits);
   const owned = { ...pod, owner: { kind: 'RedisCluster', name: 'cache' } };
   expect(neverStarts(context.recorder.events, owned)).toBeNull();
+});
+
+test('a third instance has time to get ready, unless it exits too', async () => {
+  const graceMs = async (status: Status) =>
+    startFailureOf((await watched('kind', [], [status])).pod, 'kind')?.lastsMs;
+  expect(await graceMs(['running', 2])).toBeGreaterThan(0);
+  expect(await graceMs(['waiting', 2])).toBe(0);
 });

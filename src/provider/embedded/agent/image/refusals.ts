@@ -1,3 +1,4 @@
+import { unresolvedDirectives } from '../../../../rules/log-lines.ts';
 import { isBefore, knows, type ServerVersion, youngerOptions } from './younger-options.ts';
 
 /** A local server and its redis-cli in the place of an image's. */
@@ -156,11 +157,17 @@ export function refusalInLog(standIn: StandIn, log: string): Refusal | null {
     .replace('|', ' ');
   if (rule !== undefined) return { kind: 'command', name: rule };
   const [, line, reason = ''] = /FATAL CONFIG FILE ERROR[^>]*>>> '(.*)'\r?\n(.*)/.exec(log) ?? [];
-  if (line === undefined) return null;
-  const words = `${line.toLowerCase().replaceAll('"', '').split(/\s+/).join(' ')} `;
-  const listed = younger(standIn, 'option').find((name) => words.startsWith(`${name} `));
   // Any other reason is about the value.
   const isUnknown = /^(Bad directive|Unrecognized sentinel)/.test(reason);
+  if (line !== undefined) return refusedOption(standIn, line, isUnknown);
+  const all = unresolvedDirectives(log).flatMap((one) => refusedOption(standIn, one, true) ?? []);
+  // One option that the image's version refuses too is enough to judge the set-up.
+  return all.find((one) => namedHas(standIn, one) === 'no') ?? all[0] ?? null;
+}
+
+function refusedOption(standIn: StandIn, line: string, isUnknown: boolean): Refusal | null {
+  const words = `${line.toLowerCase().replaceAll('"', '').split(/\s+/).join(' ')} `;
+  const listed = younger(standIn, 'option').find((name) => words.startsWith(`${name} `));
   const name =
     listed ?? (isUnknown ? /^(sentinel )?[a-z][a-z\d-]*(?= )/.exec(line)?.[0] : undefined);
   return name === undefined ? null : { kind: 'option', name };
