@@ -4,10 +4,11 @@ import type { Plan } from '../model/plan.ts';
 import { printable, printableJson } from '../model/printable.ts';
 import { formatPlan } from '../plan/format.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
+import { hiddenValuesComment } from '../report/replay.ts';
+import { withSafeProbeNames } from '../run/applications/probes/hide-secrets.ts';
 import { checkPlan } from '../run/check-plan.ts';
 import { hideChartSecrets } from '../run/evidence/chart-secrets.ts';
-import { redactor } from '../run/evidence/redact.ts';
-import { secretsOf } from '../run/evidence/secrets.ts';
+import { hidingSecretsOf } from '../run/evidence/records.ts';
 import { expectedServerLines } from '../run/find/found-text.ts';
 import { livePlan } from '../run/find/live-plan.ts';
 import { releaseRemarks } from '../run/setup/chart/render-plan-chart.ts';
@@ -48,8 +49,8 @@ export async function planCommand(
   const warnings = [...checked.warnings, ...upgradeWarnings(plan, setup)];
   const objects = setup.applied.map(nameOf);
   const now = setup.existing === null || steps ? [] : await livePlan(plan, setup, signal);
-  const known = [...setup.objects, ...(setup.upgrade?.objects ?? [])];
-  const shown = hideChartSecrets(plan, redactor(secretsOf(known, [])));
+  const redact = hidingSecretsOf(plan, setup);
+  const shown = hideChartSecrets(withSafeProbeNames(plan, redact), redact);
   const { standIns = [] } = setup;
   if (invocation.json) {
     const leftOut = (setup.leftOut ?? []).map(nameOf);
@@ -57,9 +58,7 @@ export async function planCommand(
     return 0;
   }
   const comments = [
-    ...(formatPlan(shown) === formatPlan(plan)
-      ? []
-      : ['# secret values are hidden: put them back before you run this plan']),
+    ...(formatPlan(shown) === formatPlan(plan) ? [] : [hiddenValuesComment]),
     ...(steps === null
       ? [
           '# would search for Redis servers (identified by their replies):',

@@ -1,3 +1,4 @@
+import { hasRedactionMark } from '../model/hidden-values.ts';
 import type { Plan } from '../model/plan.ts';
 
 /** How to run the plan of a report again. */
@@ -13,20 +14,30 @@ interface Source {
   readonly setString?: readonly string[];
 }
 
+function sourcesOf({ setup, faults }: Plan): readonly Source[] {
+  return [setup, ...(setup.steps ?? []), { manifests: faults.toManifests, set: faults.toSet }];
+}
+
+export const hiddenValuesComment =
+  '# secret values are hidden: put them back before you run this plan';
+
+export function hasHiddenValues(plan: Plan): boolean {
+  const values = sourcesOf(plan).flatMap(({ set = [], setString = [] }) => [...set, ...setString]);
+  return values.some((text) => text.includes('=***')) || hasRedactionMark(plan.probes ?? []);
+}
+
 /** The replay writes to a folder of its own, because a run empties its report folder. */
-export function replayOf({ reportDir, seed, setup, faults }: Plan): Replay {
+export function replayOf(plan: Plan): Replay {
+  const { reportDir, seed } = plan;
   const folder = reportDir.replace(/(?<=.)\/+$/, '').replace(/^-/, './-');
-  const upgrade = { manifests: faults.toManifests, set: faults.toSet };
-  const sources: readonly Source[] = [setup, ...(setup.steps ?? []), upgrade];
-  const isPiped = sources.some(({ manifests }) => /^(-|\/dev\/stdin)$/m.test(manifests ?? ''));
-  const hasHidden = sources.some(({ set = [], setString = [] }) =>
-    [...set, ...setString].some((text) => text.includes('=***')),
+  const isPiped = sourcesOf(plan).some(({ manifests }) =>
+    /^(-|\/dev\/stdin)$/m.test(manifests ?? ''),
   );
   return {
     where: [
       'in the folder where this run was started',
       ...(isPiped ? ['with the same manifests on standard input'] : []),
-      ...(hasHidden ? ['after putting the hidden values back into plan.yaml'] : []),
+      ...(hasHiddenValues(plan) ? ['after putting the hidden values back into plan.yaml'] : []),
     ].join(', '),
     command: `redis-k8s-chaos run ${shellWord(`${folder}/plan.yaml`)} --seed ${seed} --report-dir ${shellWord(`${folder}-replay`)}`,
   };

@@ -1,6 +1,7 @@
 import { InterruptedError } from '../model/errors.ts';
+import { withSafeProbeNames } from './applications/probes/hide-secrets.ts';
 import { checkStart } from './check-plan.ts';
-import { openRecords } from './evidence/records.ts';
+import { hidingSecretsOf, openRecords } from './evidence/records.ts';
 import { checkReportFolder } from './evidence/report-folder.ts';
 import { recordSettingFindings } from './profile/lint-settings.ts';
 import type { RunOptions, RunResult } from './run-options.ts';
@@ -19,7 +20,9 @@ import { reportRun } from './stages/5-report.ts';
  */
 export async function runPlan(options: RunOptions): Promise<RunResult> {
   checkReportFolder(options.plan.reportDir);
-  const prepared = await prepareRun(options);
+  const given = await prepareRun(options);
+  const plan = withSafeProbeNames(given.plan, hidingSecretsOf(given.plan, given.setup));
+  const prepared = { ...given, plan };
   const warnings = await checkStart(prepared.plan, prepared.setup, options.signal);
   const { clock, progress, baseline = null } = options;
   const records = openRecords({ ...prepared, clock, progress, baseline });

@@ -2,6 +2,7 @@ import { probeTargetText } from '../../model/application/probes/probe.ts';
 import { formatMs } from '../../model/duration.ts';
 import { faultsText, stepsOf } from '../../model/fault-step.ts';
 import { checkIds, type Finding } from '../../model/finding.ts';
+import { hideSecretsOfUrls } from '../../model/hidden-values.ts';
 import type { Report } from '../../model/report.ts';
 import { formatBytes } from '../../model/size.ts';
 import type { CheckVerdict, Verdict } from '../../model/verdict.ts';
@@ -248,7 +249,8 @@ export function probeTexts({ plan }: Report): readonly string[] {
   return (plan.probes ?? [])
     .map(({ name, target, outageBudgetMs }) => {
       const budget = outageBudgetMs === null ? '' : `, budget ${formatMs(outageBudgetMs)}`;
-      return `${name} (${probeTargetText(target)}${budget})`;
+      // Earlier releases stored a URL's query.
+      return `${name} (${hideSecretsOfUrls(probeTargetText(target))}${budget})`;
     })
     .sort();
 }

@@ -6,7 +6,7 @@ import { redactionMark } from './secret-patterns.ts';
 
 /**
  * The plan to show or store: single values of charts are hidden where their key suggests a secret,
- * and where `redact` knows them as one. So are the probes' header values and bodies.
+ * and where `redact` knows them as one. So are the probes' secrets.
  */
 export function hideChartSecrets(plan: Plan, redact: Redact): Plan {
   const hide = (texts: readonly string[]) => texts.map((text) => hideValues(text, redact));
@@ -21,7 +21,7 @@ export function hideChartSecrets(plan: Plan, redact: Redact): Plan {
     ...plan,
     setup: { ...hidden(plan.setup), ...(steps && { steps: steps.map(hidden) }) },
     faults: { ...plan.faults, ...(toSet && { toSet }) },
-    ...(plan.probes && { probes: plan.probes.map(hideProbeSecrets) }),
+    ...(plan.probes && { probes: plan.probes.map((probe) => hideProbeSecrets(probe, redact)) }),
   };
 }
 

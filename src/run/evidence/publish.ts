@@ -12,6 +12,7 @@ import { compareWithPrevious } from '../../report/compare/previous-run.ts';
 import { junitXml } from '../../report/junit-xml.ts';
 import { commentBytes, withinLimit } from '../../report/markdown.ts';
 import { loadRates } from '../../report/rate-slices.ts';
+import { hasHiddenValues, hiddenValuesComment } from '../../report/replay.ts';
 import { summaryMarkdown } from '../../report/summary-markdown.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import type { Patch } from '../patch/patch.ts';
@@ -102,7 +103,10 @@ async function writeAll(input: PublishInput, report: Report): Promise<readonly s
   const summary = () => summaryMarkdown(report, { rates, lastTime });
   const files: readonly (readonly [string, () => string | Promise<string>])[] = [
     ['report.json', () => `${JSON.stringify(report, null, 2)}\n`],
-    ['plan.yaml', () => formatPlan(plan)],
+    [
+      'plan.yaml',
+      () => formatPlan(plan) + (hasHiddenValues(plan) ? `${hiddenValuesComment}\n` : ''),
+    ],
     ['summary.md', summary],
     // What a workflow can post to a pull request as it is.
     ['comment.md', () => withinLimit(summary(), 'summary.md in the report', commentBytes)],

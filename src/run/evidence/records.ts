@@ -5,7 +5,7 @@ import type { Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { emptyNdjson, type NdjsonWriter, openNdjson } from '../../platform/ndjson/writer.ts';
-import { probeSecrets } from '../applications/probes/hide-secrets.ts';
+import { probeSecrets, redactProbeQueries } from '../applications/probes/hide-secrets.ts';
 import { releasesOf, type Setup } from '../setup/setup.ts';
 import { startHostSampling } from '../watch/host-sampling.ts';
 import type { Progress } from '../watch/progress.ts';
@@ -84,11 +84,14 @@ export function openRecords({ plan, setup, clock, ...options }: RecordsOptions):
   };
 }
 
-function hidingSecretsOf(plan: Plan, setup: Setup): Redact {
+/** Hides every secret that the plan and the set-up have. */
+export function hidingSecretsOf(plan: Plan, setup: Setup): Redact {
   const { before = [], liveSecrets = [], objects, password, sentinelPassword, upgrade } = setup;
   const all = [...before, ...objects, ...liveSecrets, ...(upgrade?.objects ?? [])];
   const releases = [...releasesOf(setup), upgrade?.chart?.release];
   const given = releases.flatMap((release) => release?.passwords ?? []);
   const ofProbes = probeSecrets(plan.probes);
-  return redactor(secretsOf(all, [password, sentinelPassword, ...given, ...ofProbes]));
+  const hide = redactor(secretsOf(all, [password, sentinelPassword, ...given, ...ofProbes]));
+  const hideQueries = redactProbeQueries(plan.probes);
+  return (text) => hideQueries(hide(text));
 }

@@ -1,4 +1,6 @@
+import type { ProbeTry } from '../../model/application/probes/events.ts';
 import type { EventBody } from '../../model/event.ts';
+import { hideSecretsOfUrls } from '../../model/hidden-values.ts';
 import type { Violation } from '../../model/violation.ts';
 import type { Progress } from '../watch/progress.ts';
 import { encodingsOf } from './secret-encodings.ts';
@@ -52,9 +54,23 @@ export function redactEvent<E extends EventBody>(event: E, redact: Redact): E {
       const violations = event.wrong?.map((one) => redactFields(one, redact));
       return { ...redactFields(event, redact), ...(violations && { wrong: violations }) };
     }
+    case 'probe-tries': {
+      const hide: Redact = (text) => hideSecretsOfUrls(redact(text));
+      return { ...event, tries: event.tries.map((one) => redactTry(one, hide)) };
+    }
     default:
       return redactFields(event, redact);
   }
+}
+
+/** The texts of a try that are judged. Any other may come from the user's app. */
+const judgedTryFields: ReadonlySet<string> = new Set(['outcome', 'pod']);
+
+function redactTry(one: ProbeTry, redact: Redact): ProbeTry {
+  const texts = Object.entries(one).flatMap(([name, value]: [string, unknown]) =>
+    typeof value === 'string' && !judgedTryFields.has(name) ? [[name, redact(value)] as const] : [],
+  );
+  return { ...one, ...Object.fromEntries(texts) };
 }
 
 /** The fields of any event that hold sentences. */

@@ -12,11 +12,16 @@ export function encodingsOf(value: string): readonly string[] {
     value.replaceAll("'", "''"), // YAML, single quotes
     value.replaceAll("'", String.raw`'\''`), // a shell's
     value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;'),
-    xml(value),
+    ...['&apos;', '&#39;', '&#039;', '&#x27;'].map((mark) => xml(value).replaceAll('&apos;', mark)),
+    asciiJson(json).replaceAll('/', '\\/'), // PHP's JSON
+    json.replaceAll(/[&<>]/g, (mark) => `\\u00${mark.charCodeAt(0).toString(16)}`), // Go's JSON
     url,
     url.replaceAll(/%[0-9A-F]{2}/g, (code) => code.toLowerCase()),
     url.replaceAll('%20', '+'),
     strictUrl(url),
+    strictUrl(url).replaceAll('%20', '+'),
+    strictUrl(url).replaceAll('%2F', '/'), // Python's quote
+    tryEncode(url), // a URL in the query of another
     ...base64Forms(bytes),
   ];
   return [...new Set(forms)].filter((form) => form !== '');

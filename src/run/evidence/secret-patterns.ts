@@ -4,8 +4,9 @@
  * secret. Each pattern has two groups: what stands before the value, and the value.
  */
 
-/** What replaces a secret. */
-export const redactionMark = '******';
+import { redactionMark } from '../../model/hidden-values.ts';
+
+export { redactionMark };
 
 /** A quoted value, or everything up to the next blank, comma or closing bracket. */
 const value = String.raw`("(?:[^"\\\n]|\\.)+"|'[^'\n]+'|[^\s"',;)}\]]+)`;

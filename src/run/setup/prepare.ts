@@ -12,6 +12,7 @@ import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube-object.ts';
 import { isShipped, type Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
+import { refuseHiddenValues } from '../applications/probes/hide-secrets.ts';
 import { probeObjects } from '../applications/probes/probe-objects.ts';
 import { checkProbes } from '../applications/probes/targets.ts';
 import { refuseUnsuitableFault, withoutUnsupportedHolds } from '../fault/fault-needs.ts';
@@ -152,6 +153,7 @@ async function prepareOne(
   // The probes' pods stay as they are through an upgrade.
   const probes = first === null ? (plan.probes ?? []) : [];
   const probed = { namespace, objects: userObjects, leftOut: source.leftOut };
+  refuseHiddenValues(probes);
   checkProbes(probes, probed);
   const open = openQuestions(setup, userObjects, [...redis, ...sentinels]);
   if (!shipped) requireAccess(userObjects, redis, setup, open);

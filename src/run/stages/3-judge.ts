@@ -7,6 +7,7 @@ import {
 import type { History } from '../../checker/history.ts';
 import { describeError } from '../../model/errors.ts';
 import type { EventBody } from '../../model/event.ts';
+import { hideChartSecrets } from '../evidence/chart-secrets.ts';
 import type { Records } from '../evidence/records.ts';
 import { topologyNow } from '../setup/start/detect-topology.ts';
 import { eventLinesIn } from '../stored/read-event-lines.ts';
@@ -27,7 +28,9 @@ export interface Judgement {
  * Ends the recording and hands the evidence to the checker. A file of the run that could not be
  * written counts for the verdict too.
  */
-export function judgeRun({ plan, setup }: Execution, records: Records): Judgement {
+export function judgeRun({ plan: given, setup }: Execution, records: Records): Judgement {
+  // Results quote the plan, so the checker gets it as it is stored.
+  const plan = hideChartSecrets(given, records.redact);
   const { recorder, folder, history, disk } = records;
   // A sample that arrives after the verdict would describe the time before it, and `check` would
   // then judge by more than the run did.

@@ -8,6 +8,7 @@ import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import type { AwaitedObject, Plan, SetupStep } from '../../../model/plan.ts';
 import { usualCondition } from '../../../plan/codec/setup-steps.ts';
+import { refuseHiddenValues } from '../../applications/probes/hide-secrets.ts';
 import { checkDeclaredProbes } from '../../applications/probes/targets.ts';
 import type { StepChart } from '../chart/release-steps.ts';
 import { renderPlanChart } from '../chart/render-plan-chart.ts';
@@ -97,6 +98,7 @@ export async function prepareSteps(
     },
   );
   const objects = steps.flatMap((step) => step.objects);
+  refuseHiddenValues(probes);
   checkDeclaredProbes(probes, { namespace: runNamespace, objects, leftOut });
   const pending = pendingSetup(plan, { namespace: runNamespace, objects, remarks: [...remarks] });
   const releases = loaded.flatMap(({ rendered }) => rendered?.release ?? []);
