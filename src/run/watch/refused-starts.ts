@@ -26,13 +26,16 @@ export function watchRefusedStarts(context: RefusalContext): Disposable {
   const { provider, recorder } = context;
   const closing = new AbortController();
   const signal = AbortSignal.any([context.signal, closing.signal]);
-  // By `UID/CONTAINER/INSTANCE`; null while the log is being read, or when it has no refusal.
-  const refusals = new Map<string, FatalRefusal | null>();
+  // By `UID/CONTAINER/INSTANCE`.
+  const refusals = new Map<string, FatalRefusal>();
+  const requested = new Set<string>();
 
   const read = async (pod: PodState, container: string, { number, previous }: Instance) => {
     const keyOf = (instance: number) => `${pod.uid}/${container}/${instance}`;
-    if (refusals.has(keyOf(number))) return;
-    refusals.set(keyOf(number), null);
+    // The first restart comes at once and may empty the current log, so the previous one is read too.
+    const request = `${keyOf(number)}/${previous}`;
+    if (refusals.has(keyOf(number)) || requested.has(request)) return;
+    requested.add(request);
     const log = await provider.logs(pod.name, container, { previous }, signal).catch(() => '');
     const refusal = fatalRefusal(log);
     if (refusal === null || signal.aborted) return;
