@@ -1,9 +1,9 @@
 import type { ContainerState, PodState } from '../../model/pod.ts';
-import { type FatalRefusal, fatalRefusal } from '../../rules/never-starts.ts';
+import { type FatalRefusal, fatalRefusal, mayInputChange } from '../../rules/never-starts.ts';
 import type { RunContext } from '../context.ts';
 
 export interface RefusalContext extends Pick<RunContext, 'signal'> {
-  readonly provider: Pick<RunContext['provider'], 'name' | 'logs'>;
+  readonly provider: Pick<RunContext['provider'], 'name' | 'logs' | 'list'>;
   readonly recorder: Pick<RunContext['recorder'], 'subscribe' | 'record'>;
 }
 
@@ -18,20 +18,24 @@ const refusalExitCode = 1;
 
 /**
  * Reads the log of each failed instance of a server's or Sentinel's container while the kubelet
- * still has it, and records `refused-start` when two in a row end with the same refusal. A log that
- * cannot be read proves nothing, so the waits then keep their deadlines.
+ * still has it, and records `refused-start` when two in a row end with the same refusal and nothing
+ * else can change its files. A log or a pod that cannot be read proves nothing, so the waits then keep
+ * their deadlines.
  */
 export function watchRefusedStarts(context: RefusalContext): Disposable {
   const { provider, recorder } = context;
   const closing = new AbortController();
   const signal = AbortSignal.any([context.signal, closing.signal]);
-  // By `UID/CONTAINER/INSTANCE`; null while the log is being read, or when it has no refusal.
-  const refusals = new Map<string, FatalRefusal | null>();
+  // By `UID/CONTAINER/INSTANCE`.
+  const refusals = new Map<string, FatalRefusal>();
+  const requested = new Set<string>();
 
   const read = async (pod: PodState, container: string, { number, previous }: Instance) => {
     const keyOf = (instance: number) => `${pod.uid}/${container}/${instance}`;
-    if (refusals.has(keyOf(number))) return;
-    refusals.set(keyOf(number), null);
+    // The first restart comes at once and may empty the current log, so the previous one is read too.
+    const request = `${keyOf(number)}/${previous}`;
+    if (refusals.has(keyOf(number)) || requested.has(request)) return;
+    requested.add(request);
     const log = await provider.logs(pod.name, container, { previous }, signal).catch(() => '');
     const refusal = fatalRefusal(log);
     if (refusal === null || signal.aborted) return;
@@ -39,6 +43,9 @@ export function watchRefusedStarts(context: RefusalContext): Disposable {
     // The logs of two instances may arrive in either order.
     for (const other of [number - 1, number + 1]) {
       if (refusals.get(keyOf(other))?.text !== refusal.text) continue;
+      const pods = await provider.list('Pod', null, signal).catch(() => []);
+      const own = pods.find(({ metadata }) => metadata.name === pod.name);
+      if (!own || mayInputChange(own, container, pods) || signal.aborted) return;
       recorder.record({
         kind: 'refused-start',
         pod: pod.name,
