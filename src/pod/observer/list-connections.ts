@@ -1,3 +1,4 @@
+import { type ClientName, clientNames } from '../../model/client/library.ts';
 import type { Logins } from '../logins.ts';
 import { ask } from './ask.ts';
 import type { AskReply, ConnectionsReply, ConnectionsRequest } from './observer-protocol.ts';
@@ -19,7 +20,12 @@ export async function listConnections(
     return { failure, lasting: false };
   }
   const [list] = await ask(request, [['CLIENT', 'LIST']], logins);
-  return list?.ok ? { addresses: countByAddress(String(list.reply)) } : failed('CLIENT LIST', list);
+  if (!list?.ok) return failed('CLIENT LIST', list);
+  const libraries = librariesByAddress(String(list.reply));
+  return {
+    addresses: countByAddress(String(list.reply)),
+    ...(Object.keys(libraries).length > 0 && { libraries }),
+  };
 }
 
 /** An error's text may name the user, so only its class is passed on. */
@@ -43,4 +49,18 @@ export function countByAddress(list: string): Readonly<Record<string, number>> {
     counts.set(ip, (counts.get(ip) ?? 0) + 1);
   }
   return Object.fromEntries(counts);
+}
+
+/** A client chooses its `lib-name` and may add to it in parentheses, so only known names are passed on. */
+export function librariesByAddress(list: string): Readonly<Record<string, readonly ClientName[]>> {
+  const byLibrary = Map.groupBy(list.split('\n'), (line) =>
+    / lib-name=([^\s(]+)/.exec(line)?.[1]?.toLowerCase(),
+  );
+  const libraries = new Map<string, readonly ClientName[]>();
+  for (const name of clientNames) {
+    for (const ip of Object.keys(countByAddress(byLibrary.get(name)?.join('\n') ?? ''))) {
+      libraries.set(ip, [...(libraries.get(ip) ?? []), name]);
+    }
+  }
+  return Object.fromEntries(libraries);
 }

@@ -1,3 +1,4 @@
+import type { ClientName } from '../../model/client/library.ts';
 import type { AnnouncedEvent, ServerEvent } from '../../model/event/servers.ts';
 import type { KernelClock } from '../../platform/kernel-clock.ts';
 
@@ -148,7 +149,11 @@ export interface ScrapeReply {
 export type ConnectionsRequest = Pick<AskRequest, 'address' | 'timeoutMs' | 'kind'>;
 
 export type ConnectionsReply =
-  | { readonly addresses: Readonly<Record<string, number>> }
+  | {
+      readonly addresses: Readonly<Record<string, number>>;
+      /** The known client libraries at each address; left out when no client names one. */
+      readonly libraries?: Readonly<Record<string, readonly ClientName[]>>;
+    }
   | {
       /** What the server did instead, to follow its name. */
       readonly failure: string;

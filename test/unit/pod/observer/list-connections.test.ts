@@ -2,7 +2,10 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, test } from 'vitest';
 import { loginsOf } from '../../../../src/pod/logins.ts';
-import { listConnections } from '../../../../src/pod/observer/list-connections.ts';
+import {
+  librariesByAddress,
+  listConnections,
+} from '../../../../src/pod/observer/list-connections.ts';
 
 const bulk = (text: string): string => `$${Buffer.byteLength(text)}\r\n${text}\r\n`;
 
@@ -51,4 +54,11 @@ test('a refusal is passed on without the name of the user', async () => {
     "-NOPERM User shop has no permissions to run 'client|list'\r\n",
   );
   expect(reply).toEqual({ failure: 'refused CLIENT LIST (NOPERM)', lasting: true });
+});
+
+test('passes on only the names of known libraries', () => {
+  const list = ['go-redis(,go1.26)', 'Lettuce', 'hunter2', '']
+    .map((name, at) => `id=${at} addr=10.0.0.${at}:4000 flags=N lib-name=${name} lib-ver=1`)
+    .join('\n');
+  expect(librariesByAddress(list)).toEqual({ '10.0.0.0': ['go-redis'], '10.0.0.1': ['lettuce'] });
 });
