@@ -1,4 +1,6 @@
+import { inApp } from '../fixes/advice.ts';
 import { inAppCode } from '../fixes/shared-advice.ts';
+import { timeoutAdvice } from '../fixes/timeout-advice.ts';
 import { type Cause, hasFailed, symptomsOfKind } from './cause.ts';
 
 function stopped(consumer: 'group' | 'subscription'): Cause['matches'] {
@@ -18,9 +20,13 @@ export const consumerCauses = [
     explanation:
       'Redis has recovered and entries are waiting, but no worker of the group reads them',
     matches: stopped('group'),
-    fix: inAppCode(
-      'Catch errors inside the XREADGROUP loop, reconnect to the current master and go on; give the blocking read a client-side timeout, and create the group again on NOGROUP',
-    ),
+    fix: {
+      ...timeoutAdvice(
+        "the worker's Redis client",
+        'catch errors inside the XREADGROUP loop and go on, keep a read timeout longer than its BLOCK, and create the group again on NOGROUP',
+      ),
+      at: inApp,
+    },
   },
   {
     id: 'queue-consumers-stuck',

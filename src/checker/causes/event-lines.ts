@@ -1,12 +1,19 @@
 import type { LineRole, LineSymptom } from '../../model/application/event-lines/symptoms.ts';
-import type { Advice } from '../fixes/advice.ts';
+import { type Advice, inApp } from '../fixes/advice.ts';
 import { inAppCode } from '../fixes/shared-advice.ts';
+import { timeoutAdvice } from '../fixes/timeout-advice.ts';
 import { type Cause, symptomsOfKind } from './cause.ts';
 import type { CauseContext } from './context.ts';
 
 function stoodStill(...roles: readonly LineRole[]): Cause['matches'] {
-  return (symptoms) =>
-    symptomsOfKind(symptoms, 'work-stood-still').some(({ role }) => roles.includes(role));
+  return (symptoms) => {
+    const still = symptomsOfKind(symptoms, 'work-stood-still').find(({ role }) =>
+      roles.includes(role),
+    );
+    return still?.afterRelease
+      ? 'It resumed only after the silent master was released, so its real outage may be far longer: a node that is lost does not come back'
+      : still !== undefined;
+  };
 }
 
 type How = Extract<LineSymptom, { kind: 'job-not-done' }>['how'];
@@ -30,9 +37,13 @@ function inNamedWorkload({ findings, check }: CauseContext, fix: Advice): Advice
     : { ...fix, workload: workload.split('/').at(-1) };
 }
 
-const reconnectWorker = inAppCode(
-  "Give the worker's blocking read a client-side timeout well below the budget, and let it reconnect to the current master after every error; a short timeout can drop a job whose delivery it cuts off",
-);
+const reconnectWorker: Advice = {
+  ...timeoutAdvice(
+    "the worker's Redis client",
+    'let it block for only a few seconds at a time, and keep any read timeout above that, or it can drop a job whose delivery it cuts off',
+  ),
+  at: inApp,
+};
 
 /** What the event lines of the user's own pods show. */
 export const eventLineCauses = [
@@ -51,9 +62,10 @@ export const eventLineCauses = [
     evidence: 'Redis took writes again, but a workload printed no `enqueued` or `acquired`',
     explanation: 'Redis took writes again, but this workload made no progress',
     matches: stoodStill('producer', 'contender'),
-    fix: inAppCode(
-      'Give its connects and commands a timeout well below the budget, and let it reconnect to the current master after every error; a command that timed out may have been applied',
-    ),
+    fix: {
+      ...timeoutAdvice('its Redis client', 'a command that timed out may have been applied'),
+      at: inApp,
+    },
     narrow: inNamedWorkload,
   },
   {
@@ -83,7 +95,7 @@ export const eventLineCauses = [
     id: 'job-not-redelivered',
     checks: ['jobs-done'],
     evidence:
-      'A job outside the loss windows is not done, though it was started or later ones are done',
+      'A job that is outside the loss windows, or was replicated, is not done, though it was started or later ones are done',
     explanation:
       'The job was started or passed over, and not finished by the end of the run; the queue may still deliver it again',
     matches: notDone('started', 'passed-over'),

@@ -1,25 +1,40 @@
-import type { Advice } from '../fixes/advice.ts';
-import { inAppCode } from '../fixes/shared-advice.ts';
+import { type Advice, inApp } from '../fixes/advice.ts';
+import { timeoutAdvice } from '../fixes/timeout-advice.ts';
 import type { Cause } from './cause.ts';
 import type { CauseContext } from './context.ts';
 
-const timeouts =
-  'a connect and a read timeout on every connection, blocking ones too, and a short delay between reconnections';
+const checkDiscovery = 'check that it discovers the master';
 
 const whatDecides =
   'a --probe for each workload, or event lines from the workers, would show which one stood still';
 
+/** It asks for a probe only where a workload has neither one nor event lines. */
+function nextStep({ libraryUsers = [], probedWorkloads = [], findings }: CauseContext): string {
+  const workers = findings.flatMap(({ subjects = [] }) =>
+    subjects.filter(({ kind }) => kind === 'worker'),
+  );
+  const watched = new Set([...probedWorkloads, ...workers.map(({ name }) => name)]);
+  if (watched.size === 0) return whatDecides;
+  const others = new Set(
+    libraryUsers.map(({ workload }) => workload).filter((name) => !watched.has(name)),
+  );
+  return others.size === 0
+    ? 'the outages and logs of the workloads, side by side, may show which one stood still'
+    : `a --probe or event lines for ${[...others].join(', ')} would show which one stood still`;
+}
+
 /** For an app that already asks the Sentinels, in place of the advice to do so. */
 export function withDiscovery({ standStill }: CauseContext): Advice | null {
   return standStill?.asksSentinels
-    ? inAppCode(`The app already asks the Sentinels; give its client ${timeouts}`)
+    ? { ...timeoutAdvice("the app's client", 'it already asks the Sentinels'), at: inApp }
     : null;
 }
 
 /** A sentence for a cause that names no workload, where several may have stood still. */
-export function undecidedText({ standStill }: CauseContext): string {
+export function undecidedText(context: CauseContext): string {
+  const { standStill } = context;
   return standStill?.where === 'undecided'
-    ? `. The connections do not single out a workload (${standStill.text}); ${whatDecides}`
+    ? `. The connections do not single out a workload (${standStill.text}); ${nextStep(context)}`
     : '';
 }
 
@@ -37,16 +52,14 @@ export const standStillCauses = [
         (standStill?.where === 'front' && check === 'probe-recovers')) &&
       `It is ${standStill.workload} (${standStill.text})`,
     fix: {
-      summary: `Let that workload's Redis client discover the current master, and give it ${timeouts}`,
-      snippet: null,
+      ...timeoutAdvice("that workload's Redis client", checkDiscovery),
       at: ['other-workload'],
     },
     narrow: ({ standStill }, fix) => {
       if (!standStill?.workload) return null;
       const { workload, asksSentinels } = standStill;
-      const summary = asksSentinels
-        ? `${workload} already asks the Sentinels; give its Redis client ${timeouts}`
-        : `Check that the Redis client of ${workload} discovers the current master, and give it ${timeouts}`;
+      const more = asksSentinels ? 'it already asks the Sentinels' : checkDiscovery;
+      const { summary } = timeoutAdvice(`the Redis client of ${workload}`, more);
       return { ...fix, summary, workload: workload.slice(workload.indexOf('/') + 1) };
     },
   },
@@ -65,5 +78,9 @@ export const standStillCauses = [
         : `${standStill.text}; the servers often answered ${errors}`;
     },
     fix: { summary: `Run again: ${whatDecides}`, snippet: null, at: [] },
+    narrow: (context, fix) => {
+      const step = nextStep(context);
+      return step === whatDecides ? null : { ...fix, summary: `Find the workload: ${step}` };
+    },
   },
 ] as const satisfies readonly Cause[];

@@ -26,6 +26,8 @@ export interface LossWindow {
    * when the fault may cost the whole window.
    */
   readonly doubt?: { readonly fromUs: number; readonly text: string };
+  /** Up to when the master still fed its replicas. Left out when the window begins after that. */
+  readonly replicatingUntilUs?: number;
   /** Whether a replica had the writes that were acknowledged by then; these must not be missing. */
   copiedAt(acknowledgedUs: number): Replicated;
 }
@@ -72,14 +74,14 @@ export function lossWindow(
     fromUs: number,
     toUs: number,
     text: string,
-    copied: LossWindow['copiedAt'] = neverCopied,
+    copied: Pick<LossWindow, 'copiedAt' | 'replicatingUntilUs'> = { copiedAt: neverCopied },
   ): LossWindow => ({
     faultId: fault.id,
     fromUs,
     toUs,
     node: acknowledgesAs(target),
     text,
-    copiedAt: copied,
+    ...copied,
   });
   const { losses } = traitsOf(fault.name);
   const demotion = () => demotedUs(run, fault, target) ?? fault.endUs;
@@ -95,12 +97,12 @@ export function lossWindow(
       const text = `in the ${formatMs(suddenDeathMs)} before the sudden death`;
       const promoted = promotionOf(run, fault, target);
       if (losses === 'power' && promoted === null) return window(fromUs, toUs, text);
-      return window(
-        fromUs,
-        toUs,
-        `${text} and copied by no replica`,
-        replicatedAt(run, fault, target, { deathUs, promotedUid: promoted?.uid ?? null }),
-      );
+      const promotedUid = promoted?.uid ?? null;
+      const copied = replicatedAt(run, fault, target, { deathUs, promotedUid });
+      return window(fromUs, toUs, `${text} and copied by no replica`, {
+        copiedAt: copied,
+        replicatingUntilUs: toUs,
+      });
     }
     case 'cut-off': {
       const lengthMs = aloneMs(run, fault, target);
@@ -112,7 +114,10 @@ export function lossWindow(
       const fromUs = fault.beginUs - suddenDeathMs * 1000;
       const promotedUid = promotionOf(run, fault, target)?.uid ?? null;
       const beforeCut = replicatedAt(run, fault, target, { deathUs: injectedUs, promotedUid });
-      const copied = (atUs: number) => (atUs > injectedUs ? neverCopied() : beforeCut(atUs));
+      const copied = {
+        copiedAt: (atUs: number) => (atUs > injectedUs ? neverCopied() : beforeCut(atUs)),
+        replicatingUntilUs: injectedUs,
+      };
       const before = `in the ${formatMs(suddenDeathMs)} before the cut and copied by no replica`;
       const lengthMs = aloneMs(run, fault, target);
       if (lengthMs === null)

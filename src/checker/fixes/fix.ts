@@ -4,6 +4,8 @@ import { workloadOf } from '../../model/pod.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { podUidOf } from '../../topology/state.ts';
+import { supportingWorkloads } from '../applications/connections/reconnections.ts';
+import { frontsOfProbe } from '../applications/probes/fronts.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { hasPassword } from '../structure/auth.ts';
 import type { Advice, Variant } from './advice.ts';
@@ -22,6 +24,8 @@ export interface FixContext extends RecordedSetup {
   readonly victimWorkloads: readonly string[];
   /** The user's workloads that were connected to a master before the fault. */
   readonly libraryUsers?: readonly LibraryUser[];
+  /** The workloads that take the tries of a probe. */
+  readonly probedWorkloads?: readonly string[];
 }
 
 /** @param atUs the moment whose set-up is to be changed: after an upgrade, the new one */
@@ -32,6 +36,7 @@ export function fixContext(
 ): FixContext {
   const topology = run.topologyName === 'unknown' ? null : run.topology;
   const { places = [], servers = [] } = setupAt(run, atUs) ?? {};
+  const supporting = supportingWorkloads(run);
   return {
     hasPassword: hasPassword(run),
     topologyVariant:
@@ -51,7 +56,11 @@ export function fixContext(
     libraryUsers: ofKind(run.events, 'connections-before')
       .filter(({ faultId }) => faultId === (fault?.id ?? faultId))
       .flatMap((look) => look.servers.filter(({ role }) => role === 'master'))
-      .flatMap(({ workloads }) => workloads),
+      .flatMap(({ workloads }) => workloads)
+      .filter(({ workload }) => !supporting.has(workload)),
+    probedWorkloads: (run.plan.probes ?? []).flatMap(({ target }) =>
+      fault ? frontsOfProbe(fault, target) : [],
+    ),
   };
 }
 

@@ -7,7 +7,13 @@ import { isFlawDuring } from './line-index.ts';
 import type { Watch, WorkOutcome } from './work-outcome.ts';
 
 /** With fewer jobs than this, a pod may have got none by chance. */
-const leastJobs = 10;
+export const leastJobs = 10;
+
+/** A worker, and the workloads that do jobs of the same producers. */
+export function peersOf({ workersOf }: LineEvidence['jobs'], worker: number): ReadonlySet<number> {
+  const sharing = workersOf.filter((workers) => workers.has(worker));
+  return new Set([worker, ...sharing.flatMap((workers) => [...workers.keys()])]);
+}
 
 /**
  * The pods of a worker that did jobs shortly before the fault and then none for longer than the budget,
@@ -39,11 +45,7 @@ export function idlePods(
   }
   for (const pod of lastUs.keys()) endPause(pod, span.toUs);
 
-  const peers = new Set(
-    jobs.workersOf.flatMap((workers) =>
-      workers.has(activity.workload) ? [...workers.keys()] : [],
-    ),
-  ).add(activity.workload);
+  const peers = peersOf(jobs, activity.workload);
   return [...longest].flatMap(([pod, pause]): Risk[] => {
     const doneByOthers = [...peers].reduce((sum, peer) => {
       const times = index.linesOf(peer, 'done').atUs;

@@ -5,10 +5,10 @@ import { allOf, quantity, wasOrWere } from '../../../model/quantity.ts';
 import type { JobCounts } from '../../../model/schema/event-line-results.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { allowedByPlan } from '../../data/allowed-loss.ts';
-import { clockErrorUs, type LossWindow } from '../../data/loss-window.ts';
+import { clockErrorUs } from '../../data/loss-window.ts';
 import { shortened } from '../../evidence.ts';
 import { blamedFault, faultOfJob } from './blamed-fault.ts';
-import { spanAround } from './jobs.ts';
+import { canRedisHaveLost, type JobLoss } from './job-loss.ts';
 import type { LineEvidence } from './line-evidence.ts';
 import {
   clockErrorOf,
@@ -19,6 +19,7 @@ import {
   workloadOfLine,
 } from './line-index.ts';
 import { usualPause } from './stand-stills.ts';
+import { printersOf, workerSubjects } from './subjects.ts';
 
 const maxShown = 10;
 
@@ -30,11 +31,11 @@ interface Undone {
   readonly line: number;
   readonly atUs: number;
   readonly how: How;
-  readonly window: LossWindow | undefined;
+  readonly loss: JobLoss;
 }
 
 /** Why a job that is not done decides nothing. */
-interface Doubt extends Pick<Finding, 'unanswered' | 'starved'> {
+interface Doubt extends Pick<Finding, 'unanswered' | 'starved' | 'doubt'> {
   readonly text: string;
 }
 
@@ -63,6 +64,8 @@ export function jobsDone(
     tally.shown.splice(maxShown);
   };
   const suspectIds = new Set<string | undefined>();
+  const unservedProducers = new Set<number>();
+  let doubt: Doubt | null = null;
   let reusedId: number | null = null;
   for (let id = 0; id < lines.idCount; id++) {
     const line = jobs.enqueuedLine[id] ?? -1;
@@ -77,16 +80,26 @@ export function jobsDone(
       continue;
     }
     const errorUs = (clockErrorOf(lines, lines.source[line] ?? 0) ?? 0) + observerErrorUs;
-    const window = spanAround(windows, atUs, errorUs);
-    const how = window ? 'in-loss-window' : howOf(evidence, line);
-    const job: Undone = { line, atUs, window, how };
+    const wasStarted = jobs.startedLine[id] !== -1;
+    const loss = canRedisHaveLost(windows, { atUs, errorUs, wasStarted });
+    const how = loss.possible === 'no' ? howOf(evidence, line) : 'in-loss-window';
+    const job: Undone = { line, atUs, loss, how };
     counts.notDone++;
-    if (window) counts.notDoneInLossWindow++;
-    const tally = isAllowed(job) ? allowed : doubtAbout(job) ? doubted : failed;
+    if (loss.window) counts.notDoneInLossWindow++;
+    const ofJob = doubtAbout(job);
+    const tally = isAllowed(job) ? allowed : ofJob ? doubted : failed;
     add(tally, job);
+    // A doubt that no repeat clears goes before a stall.
+    if (tally === doubted && (doubt === null || doubt.starved)) doubt = ofJob;
+    if (tally !== allowed) unservedProducers.add(workloadOfLine(index, line));
     if (tally === failed) suspectIds.add(faultOfJob(evidence.perFault, atUs)?.id);
   }
 
+  const unserved = [...unservedProducers].flatMap((producer) => {
+    const workers = [...(jobs.workersOf[producer]?.keys() ?? [])];
+    return (workers.length > 0 ? workers : [producer]).map((one) => index.workloads[one]);
+  });
+  const everyone = [...printersOf(index, 'done'), ...printersOf(index, 'enqueued')];
   const result = (verdict: Finding['verdict'], observed: string, more: Partial<Finding> = {}) => ({
     counts,
     finding: {
@@ -95,6 +108,8 @@ export function jobsDone(
       expected: expectedText[run.plan.assert.loss],
       observed,
       evidence: [],
+      subjects: workerSubjects(unserved.length > 0 ? unserved : everyone),
+      ...(verdict === 'inconclusive' && { doubt: 'unobserved' as const }),
       ...more,
     },
   });
@@ -126,14 +141,6 @@ export function jobsDone(
       }),
     });
   }
-  const doubt = doubted.shown[0] && doubtAbout(doubted.shown[0]);
-  if (doubt) {
-    const { text, ...why } = doubt;
-    return result('inconclusive', `${notDone(doubted)}, but ${text}`, {
-      evidence: listed(doubted),
-      ...why,
-    });
-  }
   const hidden = flawsHiding(index, 'enqueued').filter(({ fromUs }) => (fromUs ?? 0) < cutOffUs);
   const missing = [
     ...hidden.map(({ message }) => `${message}; a job may be missing from the count`),
@@ -145,8 +152,20 @@ export function jobsDone(
           `${lines.idText(reusedId)} was enqueued more often than it was done; give each job an ID of its own`,
         ]),
   ];
+  if (doubt && !(doubt.starved && missing.length > 0)) {
+    const { text, ...why } = doubt;
+    return result('inconclusive', `${notDone(doubted)}, but ${text}`, {
+      evidence: listed(doubted),
+      ...why,
+    });
+  }
   if (missing[0] !== undefined) {
     return result('inconclusive', missing[0], { evidence: shortened(missing) });
+  }
+  const working = printersOf(index, 'done', evidence.firstBackUs);
+  if (working.length === 0) {
+    const observed = 'no job was done after a fault; jobs must be enqueued throughout the run';
+    return result('inconclusive', observed, { evidence: listed(allowed), unanswered: true });
   }
   const why = run.plan.assert.loss === 'any' ? allowedByPlan : 'acknowledged inside a loss window';
   const remarks = [
@@ -158,6 +177,8 @@ export function jobsDone(
   const all = `${allOf(counts.enqueued, 'acknowledged job')} ${wasOrWere(counts.enqueued)} done`;
   return result('pass', [...(allowed.count > 0 ? [] : [all]), ...remarks].join('; '), {
     evidence: listed(allowed),
+    subjects: workerSubjects(working),
+    ...(allowed.count > 0 && { dataLoss: 'allowed' }),
     ...(remarks.length > 0 && { note: remarks.join('; ') }),
   });
 }
@@ -173,12 +194,13 @@ function noJobs(): Tally {
 }
 
 /** Whether the plan lets this job go. `--loss any` lets a fault take every job that came before. */
-function allowance({ run, perFault }: LineEvidence): (job: Undone) => boolean {
+function allowance({ run, perFault, index: { lines } }: LineEvidence): (job: Undone) => boolean {
   const { loss } = run.plan.assert;
   const recoveredUs = perFault.at(-1)?.recovery.recoveredUs ?? Infinity;
-  return ({ atUs, window }) => {
-    if (loss === 'any') return window !== undefined || atUs <= recoveredUs;
-    return loss === 'window' && window !== undefined && atUs < (window.doubt?.fromUs ?? Infinity);
+  return (job) => {
+    if (loss === 'any' && job.atUs <= recoveredUs) return true;
+    const isTimed = clockErrorOf(lines, lines.source[job.line] ?? 0) !== null;
+    return loss !== 'strict' && isTimed && job.loss.possible === 'yes';
   };
 }
 
@@ -200,7 +222,7 @@ function doubts(evidence: LineEvidence): (job: Undone) => Doubt | null {
     const slackUs = budgetSlackMs * 1000 + usualPause(run, atUs).longestUs;
     return { slackUs, isWorking: endUs - (atUs.at(-1) ?? -Infinity) <= slackUs };
   });
-  return ({ line, atUs, window }) => {
+  return ({ line, atUs, loss }) => {
     if (lines.end === null) return { text: notReadToTheEnd };
     const source = lines.source[line] ?? 0;
     const errorUs = clockErrorOf(lines, source);
@@ -216,8 +238,10 @@ function doubts(evidence: LineEvidence): (job: Undone) => Doubt | null {
         text: `no pod printed done for any job of ${workloads[producer]}; let its worker print the same IDs`,
       };
     }
-    if (window?.doubt && atUs >= window.doubt.fromUs) {
-      return { text: window.doubt.text, starved: true };
+    if (loss.possible === 'unknown') {
+      const { doubt, text } = loss;
+      if (doubt === 'stall') return { doubt, text, starved: true };
+      if (run.plan.assert.loss !== 'strict') return { doubt, text };
     }
     if (isRedisDown) return { text: 'Redis itself took no writes at the end', unanswered: true };
     const busy = workers.find(([worker, newestUs]) => {
@@ -225,19 +249,23 @@ function doubts(evidence: LineEvidence): (job: Undone) => Doubt | null {
       return pace?.isWorking && newestUs < atUs + pace.slackUs;
     });
     return busy
-      ? { text: `${workloads[busy[0]]} was still working through older jobs; enqueue fewer` }
+      ? {
+          text: `${workloads[busy[0]]} was still working through older jobs; enqueue fewer`,
+          doubt: 'ambiguous',
+        }
       : null;
   };
 }
 
-function undoneText({ index, jobs }: LineEvidence, { line, atUs, window }: Undone): string {
+function undoneText({ index, jobs }: LineEvidence, { line, atUs, loss }: Undone): string {
   const { lines } = index;
   const id = lines.id[line] ?? 0;
   const by = (at: number): string => sourceText(lines.sources[lines.source[at] ?? 0]);
+  const copied = loss.possible === 'no' ? ` but replicated (${loss.copiedBy})` : '';
   const started = jobs.startedLine[id] ?? -1;
   return [
     `${lines.idText(id)} was enqueued at ${momentText(atUs)} by ${by(line)}`,
-    ...(window?.faultId ? [`inside the loss window of ${window.faultId}`] : []),
+    ...(loss.window?.faultId ? [`inside the loss window of ${loss.window.faultId}${copied}`] : []),
     ...(started === -1
       ? []
       : [`started at ${momentText(lines.atUs[started] ?? 0)} by ${by(started)}`]),

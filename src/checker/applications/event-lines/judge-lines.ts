@@ -17,7 +17,7 @@ export function judgeLines(
   const evidence = lineEvidence(run, perFault, lines);
   const work = workResumes(evidence);
   const jobs = jobsDone(evidence);
-  const locks = locksExclusive(run, evidence.index, evidence.holds);
+  const locks = locksExclusive(evidence);
   return {
     findings: [
       ...work.findings,

@@ -15,6 +15,8 @@ export interface LineEvidence {
   readonly perFault: readonly FaultAccount[];
   /** One for each of them. */
   readonly outages: readonly RedisOutage[];
+  /** When Redis first took writes after a fault. Lines from before that test nothing. */
+  readonly firstBackUs: number;
   /** When Redis may have lost a job, whether or not the plan allows that. */
   readonly windows: readonly LossWindow[];
   readonly index: LineIndex;
@@ -35,10 +37,12 @@ export function lineEvidence(
       .flatMap((window) => whileAnswering(fault, window)),
   );
   const index = indexLines(lines);
+  const outages = perFault.map((account) => redisOutageOf(run, account));
   return {
     run,
     perFault,
-    outages: perFault.map((account) => redisOutageOf(run, account)),
+    outages,
+    firstBackUs: Math.min(...outages.map(({ writableUs }) => writableUs ?? Infinity)),
     windows: [...windows, ...stallWindows(run)],
     index,
     jobs: jobsOf(index),

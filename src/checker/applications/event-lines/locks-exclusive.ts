@@ -9,6 +9,7 @@ import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { blamedFault } from './blamed-fault.ts';
 import { eachOverlap, type Holds } from './holds.ts';
 import { spanAround } from './jobs.ts';
+import type { LineEvidence } from './line-evidence.ts';
 import {
   errorBetween,
   flawsHiding,
@@ -17,6 +18,7 @@ import {
   notReadToTheEnd,
   sourceText,
 } from './line-index.ts';
+import { printersOf, workerSubjects } from './subjects.ts';
 
 const maxShown = 10;
 
@@ -25,21 +27,28 @@ interface Overlap {
   readonly later: number;
 }
 
+/** Why an overlap decides nothing. */
+interface Doubt {
+  readonly doubt: 'stall' | 'unobserved';
+  readonly text: string;
+}
+
 /** `locks-exclusive`: no two sources hold one lock at once. Null when no lock was acquired. */
-export function locksExclusive(
-  run: RunIndex,
-  index: LineIndex,
-  holds: Holds,
-): { readonly finding: Finding; readonly counts: LockCounts } | null {
+export function locksExclusive({
+  run,
+  index,
+  holds,
+  firstBackUs,
+}: LineEvidence): { readonly finding: Finding; readonly counts: LockCounts } | null {
   if (holds.size === 0) return null;
   const { lines } = index;
   const sourceOf = (hold: number): number => lines.source[holds.line[hold] ?? 0] ?? 0;
   const flaws = flawsHiding(index, 'acquired', 'released');
   const stalls = stallWindows(run);
-  const doubtAbout = ({ earlier, later }: Overlap): string | undefined => {
+  const doubtAbout = ({ earlier, later }: Overlap): Doubt | undefined => {
     const pair = [sourceOf(earlier), sourceOf(later)] as const;
     const errorUs = errorBetween(lines, ...pair);
-    if (errorUs === null) return unmeasured;
+    if (errorUs === null) return { doubt: 'unobserved', text: unmeasured };
     const grantUs = holds.fromUs[later] ?? 0;
     // A missing release makes a hold look longer than it was.
     const span = { fromUs: holds.fromUs[earlier] ?? 0, toUs: grantUs + errorUs };
@@ -47,17 +56,21 @@ export function locksExclusive(
     const flaw = flaws.find(
       (one) => (one.workload === null || names.includes(one.workload)) && isFlawDuring(one, span),
     );
-    return flaw?.message ?? spanAround(stalls, grantUs, errorUs)?.doubt?.text;
+    if (flaw) return { doubt: 'unobserved', text: flaw.message };
+    const stall = spanAround(stalls, grantUs, errorUs)?.doubt;
+    return stall && { doubt: 'stall', text: stall.text };
   };
   const shown: Overlap[] = [];
-  const doubted: (Overlap & { readonly doubt: string })[] = [];
+  const doubted: (Overlap & Doubt)[] = [];
+  const overlapping = new Set<string | undefined>();
   let overlaps = 0;
   let isContradiction = false;
   const suspectIds = new Set<string | undefined>();
   eachOverlap(index, holds, (earlier, later) => {
+    for (const hold of [earlier, later]) overlapping.add(lines.sources[sourceOf(hold)]?.workload);
     const doubt = doubtAbout({ earlier, later });
     if (doubt !== undefined) {
-      if (doubted.length === 0) doubted.push({ earlier, later, doubt });
+      if (doubted.length === 0) doubted.push({ earlier, later, ...doubt });
       return false;
     }
     if (overlaps++ < maxShown) shown.push({ earlier, later });
@@ -75,6 +88,8 @@ export function locksExclusive(
       expected: 'no two holders of a lock overlap by more than the clock error',
       observed,
       evidence: [],
+      subjects: workerSubjects(overlapping.size > 0 ? overlapping : printersOf(index, 'acquired')),
+      ...(verdict === 'inconclusive' && { doubt: 'unobserved' as const }),
       ...more,
     },
   });
@@ -97,26 +112,32 @@ export function locksExclusive(
         : blamedFault(run.faults, run.plan.faults.claims, suspectIds)),
     });
   }
-  if (doubted[0]) {
-    const text = overlapText(index, holds, doubted[0]);
-    return result('inconclusive', `two holders seem to overlap, but ${doubted[0].doubt}`, {
-      evidence: [text],
-    });
-  }
   const { isShared, isComparable } = contention(index, holds);
   const missing = [
     ...flaws.map(({ message }) => message),
     ...(lines.end === null ? [notReadToTheEnd] : []),
     ...(isComparable ? [] : [unmeasured]),
   ];
+  if (doubted[0]) {
+    return result('inconclusive', `two holders seem to overlap, but ${doubted[0].text}`, {
+      evidence: [overlapText(index, holds, doubted[0])],
+      doubt: missing.length > 0 ? 'unobserved' : doubted[0].doubt,
+    });
+  }
   if (missing[0] !== undefined) {
     return result('inconclusive', `no overlap was seen, but ${missing[0]}`, {
       evidence: shortened(missing),
     });
   }
+  const subjects = workerSubjects(printersOf(index, 'acquired', firstBackUs));
+  if (subjects.length === 0) {
+    const untested =
+      'no lock was acquired or renewed after a fault; it must be used throughout the run';
+    return result('inconclusive', untested, { unanswered: true });
+  }
   const observed = `${quantity(holds.size, 'grant')} ${wasOrWere(holds.size)} seen, and no two holders overlapped`;
   const note = 'no lock was ever granted to a second source, so none could overlap';
-  return result('pass', observed, isShared ? {} : { note });
+  return result('pass', observed, { subjects, ...(!isShared && { note }) });
 }
 
 const unmeasured = "a holder's clock could not be compared with the others";

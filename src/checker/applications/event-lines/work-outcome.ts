@@ -38,6 +38,8 @@ export interface WorkOutcome {
   readonly proven?: Span;
   /** For an inconclusive result: why, as the end of a sentence. */
   readonly doubt?: string;
+  /** It is inconclusive because lines or their times are missing. */
+  readonly isUnobserved?: true;
   /** It is inconclusive because Redis or another workload was down. */
   readonly unanswered?: true;
 }
@@ -50,6 +52,7 @@ export function workOutcome(
   evidence: LineEvidence,
   activity: Activity,
   watch: Watch,
+  isJudged: (still: StandStill) => boolean = () => true,
 ): WorkOutcome | null {
   const { span, backUs, allowance, redis } = watch;
   const { progress, role, usual, usualBusy, errorUs } = activity;
@@ -57,6 +60,7 @@ export function workOutcome(
   if (lastUs === undefined) return null;
   const resumed = (progress.atUs[firstFrom(progress.atUs, backUs, true)] ?? Infinity) <= span.toUs;
   const pauses = standStills(progress, span, Math.min(slackUs, allowance.budgetMs * 1000))
+    .filter(isJudged)
     .map((still) => pauseOf(activity, watch, still))
     .filter((pause) => !(pause.isOpen && resumed && mayFinish(activity)))
     .sort((a, b) => lengthUs(b) - lengthUs(a));
@@ -65,7 +69,11 @@ export function workOutcome(
     const outcome = { activity, verdict: 'inconclusive' as const, pause, resumed, doubt };
     return { ...outcome, ...(unanswered && { unanswered }) };
   };
-  if (errorUs === null) return undecided(longest, 'the clock of its pods could not be measured');
+  const unobserved = (...why: Parameters<typeof undecided>): WorkOutcome => ({
+    ...undecided(...why),
+    isUnobserved: true,
+  });
+  if (errorUs === null) return unobserved(longest, 'the clock of its pods could not be measured');
 
   const earlyUs = span.fromUs - 2 * usual.longestUs - slackUs;
   const stuck = pauses.find(({ waiting }) => (waiting.sinceUs ?? Infinity) < earlyUs);
@@ -106,7 +114,7 @@ export function workOutcome(
         (isUndone || role === 'contender' || (flaw.workload ?? activity.name) === activity.name),
     );
     const proven = cleanParts(pause, flaws).find((part) => isLate(pause, part, usualUs));
-    if (proven === undefined) return undecided(pause, flaws[0]?.message ?? '');
+    if (proven === undefined) return unobserved(pause, flaws[0]?.message ?? '');
     const counted = { fromUs: Math.max(proven.fromUs, allowance.fromUs), toUs: proven.toUs };
     return { activity, verdict: 'fail', pause, resumed, proven: counted };
   });
@@ -117,7 +125,7 @@ export function workOutcome(
     return undecided(longest, 'Redis itself took no writes at the end', true);
   }
   if (!resumed && !wasSpared(evidence, activity, watch, longest)) {
-    return undecided(longest, 'it was not seen to work again', longest.waiting.sinceUs === null);
+    return unobserved(longest, 'it was not seen to work again', longest.waiting.sinceUs === null);
   }
   // A pause that is over the budget passes only because no job is known to have waited.
   const excused = pauses.filter(
@@ -127,9 +135,9 @@ export function workOutcome(
   const hiding = flawsHiding(evidence.index, 'enqueued').find((flaw) =>
     excused.some((pause) => isFlawDuring(flaw, pause)),
   );
-  if (hiding) return undecided(longest, hiding.message);
+  if (hiding) return unobserved(longest, hiding.message);
   if (evidence.index.lines.end === null && span.toUs >= evidence.index.endUs) {
-    return undecided(longest, notReadToTheEnd);
+    return unobserved(longest, notReadToTheEnd);
   }
   const { releaseUs } = watch.account.fault;
   for (const pause of pauses) {
@@ -166,9 +174,14 @@ function hasPace({ run }: LineEvidence, { progress: { atUs }, role }: Activity):
   return count >= 2 && (role === 'worker' || (atUs[count - 1] ?? 0) - (atUs[0] ?? 0) >= burstUs);
 }
 
-/** A Job or a bare pod may end by itself. A worker with jobs waiting has no such excuse. */
+/** A Job or a bare pod may end by itself. */
+export function canEnd(workload: string): boolean {
+  return ['Job/', 'CronJob/', 'Pod/'].some((kind) => workload.startsWith(kind));
+}
+
+/** A worker with jobs waiting has no such excuse. */
 function mayFinish({ name, role }: Activity): boolean {
-  return role !== 'worker' && ['Job/', 'CronJob/', 'Pod/'].some((kind) => name.startsWith(kind));
+  return role !== 'worker' && canEnd(name);
 }
 
 /** Whether its last line came well before the first fault, or it is of a kind that ends. */

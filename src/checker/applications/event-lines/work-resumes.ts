@@ -1,23 +1,18 @@
 import { findFault } from '../../../fault/catalogue.ts';
-import { lineEvents } from '../../../model/application/event-lines/protocol.ts';
-import type { LineRole } from '../../../model/application/event-lines/symptoms.ts';
 import { workloadNameOf } from '../../../model/application/workload.ts';
-import { formatMs, momentText } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
 import type { WorkResult } from '../../../model/schema/event-line-results.ts';
 import type { WorldState } from '../../../topology/state.ts';
-import { withClientStalls } from '../../availability/outage/client-stalls.ts';
-import { unknownTimeout } from '../../availability/promotion.ts';
+import { firstFrom } from '../../ascending.ts';
 import { responsiveSpans } from '../../clients/responsive.ts';
 import { shortened } from '../../evidence.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
 import { weighed } from '../../verdict/evidence-steps.ts';
-import { workloadLostPower } from '../powered-off.ts';
 import { allowanceOf } from '../probes/redis-outage.ts';
-import { idlePods } from './idle-pods.ts';
 import type { LineEvidence } from './line-evidence.ts';
-import { sourceText } from './line-index.ts';
 import { activitiesOf } from './stand-stills.ts';
+import { workerSubjects } from './subjects.ts';
+import { busyUs, findingOf } from './work-finding.ts';
 import { lengthUs, type Watch, type WorkOutcome, workOutcome } from './work-outcome.ts';
 
 const rank = { fail: 0, inconclusive: 1, pass: 2 } as const;
@@ -37,18 +32,27 @@ export function workResumes(evidence: LineEvidence): {
       .map((outcome, _, all) => withoutIdlePass(evidence, watch, outcome, all))
       .map((outcome) => {
         const finding = findingOf({ ...evidence, run }, watch, outcome);
-        return { outcome, finding, verdict: weighed(run, finding).verdict };
+        const standing = weighed(run, finding);
+        return { outcome, finding, verdict: standing.verdict, order: doubtRank(standing) };
       })
       .sort(
         (a, b) =>
           rank[a.verdict] - rank[b.verdict] ||
+          a.order - b.order ||
           rank[a.finding.verdict] - rank[b.finding.verdict] ||
-          Number(a.finding.unanswered ?? false) - Number(b.finding.unanswered ?? false) ||
           busyUs(b.outcome) - busyUs(a.outcome),
       );
     const findings = judged.map(({ finding }) => finding);
+    const open = judged
+      .filter(({ verdict }) => verdict !== 'pass')
+      .map(({ outcome }) => outcome.activity);
+    const resumed = activities.filter(
+      ({ progress: { atUs } }) =>
+        (atUs[firstFrom(atUs, watch.backUs, true)] ?? Infinity) <= watch.span.toUs,
+    );
+    const subjects = workerSubjects((open.length > 0 ? open : resumed).map(({ name }) => name));
     return {
-      findings: combined(evidence, watch, findings),
+      findings: combined(evidence, watch, findings).map((finding) => ({ subjects, ...finding })),
       results: judged.map(({ outcome, verdict }) => resultOf(watch, outcome, verdict)),
     };
   });
@@ -58,7 +62,12 @@ export function workResumes(evidence: LineEvidence): {
   };
 }
 
-function watchesOf({ run, perFault, outages, index }: LineEvidence): readonly Watch[] {
+/** The first doubt speaks for all. A stall must hide none but those that follow from another's outage. */
+function doubtRank({ starved, unanswered }: Finding): number {
+  return unanswered ? 2 : starved ? 1 : 0;
+}
+
+export function watchesOf({ run, perFault, outages, index }: LineEvidence): readonly Watch[] {
   return perFault.flatMap((account, at) => {
     const { fault } = account;
     const redis = outages[at];
@@ -73,7 +82,7 @@ function watchesOf({ run, perFault, outages, index }: LineEvidence): readonly Wa
 }
 
 /** Whether an upgrade, this one or an earlier one, has left a workload without pods. */
-function wasRemoved(run: RunIndex, fault: IndexedFault, name: string): boolean {
+export function wasRemoved(run: RunIndex, fault: IndexedFault, name: string): boolean {
   const hasPods = ({ pods }: WorldState): boolean =>
     [...pods.values()].some(({ pod }) => !pod.terminating && workloadNameOf(pod) === name);
   const isUpgraded = ofKind(run.events, 'workloads').some(({ workloads }) =>
@@ -102,7 +111,9 @@ function combined(
     const faultId = account.fault.id;
     const expected = worst?.expected ?? 'each workload that prints event lines works again';
     const observed = `not every workload's work is known: ${unseen.message}`;
-    return [{ id: 'work-resumes', verdict: 'inconclusive', expected, observed, evidence, faultId }];
+    const subjects = workerSubjects(unseen.workload === null ? index.workloads : [unseen.workload]);
+    const open = { verdict: 'inconclusive', doubt: 'unobserved', subjects } as const;
+    return [{ id: 'work-resumes', ...open, expected, observed, evidence, faultId }];
   }
   if (!worst) return [];
   const notes = findings.flatMap(({ note }) => note ?? []);
@@ -120,7 +131,7 @@ function combined(
  * A producer may wait for each job's result, so the time in which its worker stood still with a job
  * waiting is not held against it.
  */
-function withoutWaitForWorker(
+export function withoutWaitForWorker(
   { index, jobs }: LineEvidence,
   { allowance }: Watch,
   outcome: WorkOutcome,
@@ -163,95 +174,6 @@ function withoutIdlePass(
   return { ...outcome, verdict: 'inconclusive', doubt, unanswered: true };
 }
 
-const idleText: Readonly<Record<LineRole, string>> = {
-  worker: 'did no job',
-  producer: 'enqueued no job',
-  contender: 'got no lock',
-};
-
-function findingOf(evidence: LineEvidence, watch: Watch, outcome: WorkOutcome): Finding {
-  const { run } = evidence;
-  const { account, allowance, redis, span } = watch;
-  const { activity, pause, proven, doubt, unanswered } = outcome;
-  const { name, role } = activity;
-  const budget = formatMs(allowance.budgetMs);
-  const still = `${name} ${idleText[role]} for ${pause.isOpen ? 'at least ' : ''}${formatUs(lengthUs(pause))}`;
-  const ofRedis =
-    redis.writableUs === null
-      ? 'Redis did not become writable'
-      : redis.longestMs === 0
-        ? 'Redis stayed writable'
-        : `Redis was writable after ${formatMs(redis.longestMs)}`;
-  const text = `${ofRedis}; ${still}${waitText(evidence, outcome)}`;
-  const finding = {
-    id: 'work-resumes' as const,
-    expected: `no workload stands still for more than ${budget}${allowance.kind === 'whole' ? '' : ' once Redis is back'}`,
-    observed: text,
-    evidence: evidenceOf(evidence, outcome),
-    faultId: account.fault.id,
-  };
-  if (outcome.verdict === 'inconclusive') {
-    const observed = `${text}; ${doubt}`;
-    return { ...finding, verdict: 'inconclusive', observed, ...(unanswered && { unanswered }) };
-  }
-  if (proven) {
-    const stalls = withClientStalls(run, account.fault, span);
-    const missingEvidence = workloadLostPower(run, account.fault, name) ?? guessedBudget(run);
-    return {
-      ...finding,
-      verdict: 'fail',
-      observed: `${text} (budget ${budget}${allowance.kind === 'whole' ? '' : ' once Redis is back'})`,
-      headline: still,
-      symptoms: [{ kind: 'work-stood-still', workload: name, role }],
-      dependsOnHost: [{ kind: 'outage', gaps: [proven], budgetMs: allowance.budgetMs, stalls }],
-      ...(missingEvidence !== null && { missingEvidence }),
-    };
-  }
-  const isOver = pause.toUs - Math.max(pause.fromUs, allowance.fromUs) > allowance.budgetMs * 1000;
-  return {
-    ...finding,
-    verdict: 'pass',
-    risks: idlePods(evidence, outcome, watch),
-    ...(isOver && role !== 'producer' && { note: `${still}${waitText(evidence, outcome)}` }),
-  };
-}
-
-function guessedBudget(run: RunIndex): string | null {
-  if (run.timingKnown || run.plan.assert.outageBudgetMs !== null) return null;
-  return `${unknownTimeout(run)}; set the budget with --outage-budget`;
-}
-
-/** How much of the pause it had something to do, as the end of a sentence. */
-function waitText({ index, holds }: LineEvidence, outcome: WorkOutcome): string {
-  const { activity, pause } = outcome;
-  const { sinceUs, hold, unknown } = pause.waiting;
-  if (activity.role === 'worker' && unknown === undefined) {
-    if (sinceUs === null) return ', and no job waited for it';
-    return `, and jobs waited for ${formatUs(busyUs(outcome))} of that`;
-  }
-  if (hold === undefined) return '';
-  const lock = index.lines.idText(index.lines.id[holds.line[hold] ?? 0] ?? 0);
-  const blockedUs = lengthUs(pause) - busyUs(outcome);
-  return `, and ${lock} was held or within its lease for ${formatUs(blockedUs)} of that`;
-}
-
-function evidenceOf({ index }: LineEvidence, { activity, pause }: WorkOutcome): readonly string[] {
-  const { lines } = index;
-  const lineText = (line: number | undefined, remark: string): readonly string[] => {
-    if (line === undefined) return [];
-    const source = sourceText(lines.sources[lines.source[line] ?? 0]);
-    const event = lineEvents[lines.event[line] ?? 0];
-    const id = lines.idText(lines.id[line] ?? 0);
-    return [`${momentText(lines.atUs[line] ?? 0)} ${source}: ${event} ${id}, ${remark}`];
-  };
-  const { line } = activity.progress;
-  return [
-    ...lineText(line[pause.next - 1], 'the last before the stand-still'),
-    ...lineText(pause.waiting.job, 'the first job that waited'),
-    ...(pause.isOpen ? [] : lineText(line[pause.next], 'the first after it')),
-  ];
-}
-
 function resultOf(
   { account, redis, allowance }: Watch,
   outcome: WorkOutcome,
@@ -270,12 +192,4 @@ function resultOf(
     redisOutageMs: Math.round(redis.longestMs),
     budgetMs: allowance.kind === 'whole' ? allowance.budgetMs : null,
   };
-}
-
-function busyUs({ pause }: WorkOutcome): number {
-  return pause.toUs - (pause.waiting.sinceUs ?? pause.toUs);
-}
-
-function formatUs(us: number): string {
-  return formatMs(us / 1000);
 }

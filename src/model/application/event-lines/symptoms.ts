@@ -4,7 +4,13 @@ export type LineRole = (typeof lineRoles)[number];
 
 /** What the checks of the event lines saw. `workload` is `KIND/NAME`. */
 export type LineSymptom =
-  | { readonly kind: 'work-stood-still'; readonly workload: string; readonly role: LineRole }
+  | {
+      readonly kind: 'work-stood-still';
+      readonly workload: string;
+      readonly role: LineRole;
+      /** It resumed only after the silent master was released. */
+      readonly afterRelease?: boolean;
+    }
   /**
    * `in-loss-window`: a fault may have cost the job. `started`: a worker began it. `waiting`: no later
    * job of its producer was done either. `passed-over`: later ones were.

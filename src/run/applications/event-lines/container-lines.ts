@@ -121,7 +121,7 @@ export class ContainerLines {
     const clock = clocks.of(this.#pod);
     clock.wasRead(line.timeMs, readUs);
     store.addLine(source.index, line);
-    work.add(this.workload, line, Math.min(readUs, clock.toRunUs(line.timeMs)));
+    work.add(this.workload, this.#pod.name, line, Math.min(readUs, clock.toRunUs(line.timeMs)));
   }
 
   #addSource(line: EventLine, isEarly: boolean): Source {

@@ -3,7 +3,7 @@ import { workloadNameOf } from '../../../model/application/workload.ts';
 import { formatMs } from '../../../model/duration.ts';
 import type { PodState } from '../../../model/pod.ts';
 import type { RunContext } from '../../context.ts';
-import type { ApplicationWatcher } from '../watcher.ts';
+import type { ApplicationWatcher, PendingFault } from '../watcher.ts';
 import { type FollowContext, LogFollower } from './follow-logs.ts';
 import { LineStore, type StoreContext } from './line-store.ts';
 import { type ClockContext, openPodClocks } from './pod-clocks.ts';
@@ -48,6 +48,8 @@ export function watchEventLines(context: LinesContext): ApplicationWatcher | nul
     if (kind === 'fault') isBeforeFaults = false;
   });
   const pods = () => usersPods(context);
+  const unfinished = () =>
+    pods().filter(({ phase }) => phase !== 'Succeeded' && phase !== 'Failed');
   const follower = new LogFollower(
     { ...context, signal, pods, isBeforeFaults: () => isBeforeFaults },
     { store, clocks, work, redact: context.redact },
@@ -82,6 +84,8 @@ export function watchEventLines(context: LinesContext): ApplicationWatcher | nul
   let hasWaited = false;
   let budgetMs = context.plan.assert.outageBudgetMs ?? defaultBudgetMs;
   let earlierHealedUs = -Infinity;
+  /** The first question about the last fault. Later ones ask for newer work than a pod must show. */
+  let lastFault: PendingFault | null = null;
   let end: LinesEnd | null = null;
   let closed: Promise<void> | null = null;
   const close = async (): Promise<void> => {
@@ -107,9 +111,9 @@ export function watchEventLines(context: LinesContext): ApplicationWatcher | nul
     },
     pending(fault) {
       budgetMs = fault.budgetMs;
+      if (lastFault?.faultId !== fault.faultId) lastFault = fault;
       if (store.isEmpty) return [];
-      const unfinished = pods().filter(({ phase }) => phase !== 'Succeeded' && phase !== 'Failed');
-      const running = new Set(unfinished.map(workloadNameOf));
+      const running = new Set(unfinished().map(workloadNameOf));
       return work
         .standing({ ...fault, earlierHealedUs, nowUs: recorder.nowUs() })
         .filter((workload) => running.has(workload) || !/^(Job|Pod)\//.test(workload));
@@ -130,7 +134,12 @@ export function watchEventLines(context: LinesContext): ApplicationWatcher | nul
       if (!store.isEmpty) {
         const cutOffUs = recorder.nowUs();
         await follower.readAll();
-        await until(() => !work.hasOpenJobBefore(cutOffUs), budgetMs);
+        const hasIdlePod = () =>
+          work.hasIdlePod(
+            unfinished().map(({ name }) => name),
+            lastFault?.sinceUs ?? -Infinity,
+          );
+        await until(() => !work.hasOpenJobBefore(cutOffUs) && !hasIdlePod(), budgetMs);
         await clocks.measureNodes();
         const readUs = recorder.nowUs();
         await follower.readAll();

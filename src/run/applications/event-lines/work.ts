@@ -21,18 +21,21 @@ const maxLeaseMs = 60_000;
 /** What the lines so far say about the work, for the run's waits. Verdicts do not use it. */
 export class Work {
   readonly #workloads = new Map<string, Map<LineEvent, Period>>();
+  /** When each pod last did a job. */
+  readonly #lastDoneUs = new Map<string, number>();
   /** The jobs that are not done, with the times at which they were enqueued. */
   readonly #open = new Map<string, number>();
   /** A worker's log may be read before its producer's. */
   readonly #doneFirst = new Set<string>();
 
-  add(workload: string, { event, id, leaseMs = 0 }: EventLine, atUs: number): void {
+  add(workload: string, pod: string, { event, id, leaseMs = 0 }: EventLine, atUs: number): void {
     const periods = this.#workloads.get(workload) ?? new Map<LineEvent, Period>();
     this.#workloads.set(workload, periods);
     const period = periods.get(event) ?? { firstUs: atUs, lastUs: atUs, leaseMs };
     periods.set(event, period);
     period.lastUs = Math.max(period.lastUs, atUs);
     period.leaseMs = Math.max(period.leaseMs, leaseMs);
+    if (event === 'done') this.#lastDoneUs.set(pod, Math.max(atUs, this.#lastDoneUs.get(pod) ?? 0));
     if (event === 'enqueued' && !this.#doneFirst.delete(id)) this.#open.set(copied(id), atUs);
     if (event === 'done' && !this.#open.delete(id)) this.#doneFirst.add(copied(id));
   }
@@ -47,6 +50,12 @@ export class Work {
       const period = periods.get(event);
       return period !== undefined && period.lastUs > period.firstUs;
     });
+  }
+
+  /** Whether one of these pods did jobs only before this moment, while another has done one since. */
+  hasIdlePod(pods: readonly string[], sinceUs: number): boolean {
+    const timesUs = pods.flatMap((pod) => this.#lastDoneUs.get(pod) ?? []);
+    return timesUs.some((us) => us <= sinceUs) && timesUs.some((us) => us > sinceUs);
   }
 
   hasOpenJobBefore(cutOffUs: number): boolean {

@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { check, failedChecks } from '../../judging.ts';
+import { withOffsets } from '../../script-offsets.ts';
 import { gap, judgeLines, type Printed, queue, ticks, withLoss } from './printed.ts';
 
 const done = (...of: Parameters<typeof judgeLines>) => check(judgeLines(...of), 'jobs-done');
 const without = (droppedMs: number) => queue({ isDropped: (ms) => ms === droppedMs });
+const lagging = withOffsets({ copiedMs: 18_000 });
 
 describe('jobs-done', () => {
   it('passes when every job before the cut-off is done', () => {
@@ -32,7 +34,7 @@ describe('jobs-done', () => {
 
   it('counts a job inside the loss window, and fails for it only with --loss strict', () => {
     const name = 'process-kill';
-    const result = judgeLines(without(20_000), { name });
+    const result = judgeLines(without(20_000), { name, events: lagging });
     expect(check(result, 'jobs-done').verdict).toBe('pass');
     expect(check(result, 'jobs-done').note).toContain('inside a loss window');
     expect(result.eventLines?.jobs).toMatchObject({ notDone: 1, notDoneInLossWindow: 1 });
@@ -42,16 +44,51 @@ describe('jobs-done', () => {
     expect(done(without(20_000)).verdict).toBe('fail');
   });
 
+  it.each([
+    'process-kill',
+    'blackhole',
+  ] as const)('excuses no job that the promoted replica had in a %s', (name) => {
+    const options = { name, events: withOffsets() };
+    const subjects = [{ kind: 'worker', name: 'Deployment/worker' }];
+    const finding = done(without(19_800), options);
+    expect(finding).toMatchObject({
+      verdict: 'fail',
+      subjects,
+      cause: { id: 'job-not-redelivered' },
+    });
+    expect(finding.observed).toContain('but replicated');
+    expect(done(queue(), options)).toMatchObject({ verdict: 'pass', subjects });
+  });
+
+  it('is inconclusive where Redis or the worker may have dropped the job', () => {
+    const name = 'process-kill';
+    const started: Printed = [20_005, 'worker-1', 'started', 'job-20000'];
+    expect(done([...without(20_000), started], { name, events: lagging }).doubt).toBe('ambiguous');
+    expect(done(without(20_000), { name }).doubt).toBe('unobserved');
+  });
+
+  it('gives no pass for jobs that were all done before the fault', () => {
+    expect(done(queue().filter(([ms]) => ms < 15_100)).verdict).toBe('inconclusive');
+  });
+
   it('excuses no job that was acknowledged while the old master was silent', () => {
-    const silenced = { name: 'blackhole', releasedMs: 34_000, backMs: 40_000 } as const;
+    const silenced = {
+      name: 'blackhole',
+      releasedMs: 34_000,
+      backMs: 40_000,
+      events: lagging,
+    } as const;
     expect(done(without(20_000), silenced).verdict).toBe('pass');
     expect(done(without(28_000), silenced).verdict).toBe('fail');
   });
 
   it("widens the window by the producer's clock error", () => {
     const withError = (errorUs: number) =>
-      done(without(19_000), { name: 'process-kill', clocks: [{ errorUs, withinUs: 1000 }] })
-        .verdict;
+      done(without(19_000), {
+        name: 'process-kill',
+        events: lagging,
+        clocks: [{ errorUs, withinUs: 1000 }],
+      }).verdict;
     expect([withError(1000), withError(300_000)]).toEqual(['fail', 'pass']);
   });
 

@@ -22,6 +22,15 @@ describe('locks-exclusive', () => {
     expect(eventLines?.locks).toEqual({ grants: 412, overlaps: 0 });
   });
 
+  it('gives no pass for a lock that was used only before the fault', () => {
+    const finding = check(judgeLines(turns().filter(([ms]) => ms < 12_100)), 'locks-exclusive');
+    expect(finding).toMatchObject({
+      verdict: 'inconclusive',
+      doubt: 'unobserved',
+      subjects: [{ kind: 'worker', name: 'Deployment/locker' }],
+    });
+  });
+
   it('fails for a second grant, with both holders and their times', () => {
     const result = judgeLines([...turns(), first, ...second(31_000)]);
     expect(failedChecks(result)).toEqual(['locks-exclusive']);

@@ -47,6 +47,29 @@ describe('work-resumes for jobs', () => {
     expect(resumes(judgeLines(queue({ workerBackMs: 31_500 }))).verdict).toBe('inconclusive');
   });
 
+  it('says when a worker resumed only after the silent master was released', () => {
+    const silenced = { name: 'blackhole', releasedMs: 38_000, backMs: 44_000 } as const;
+    const late = resumes(judgeLines(queue({ workerBackMs: 38_200 }), silenced));
+    expect(late.headline).toContain('only after the silent master was released');
+    expect(late.why).not.toContain('budget');
+    expect(late.subjects).toEqual([{ kind: 'worker', name: 'Deployment/worker' }]);
+    expect(resumes(judgeLines(queue({ workerBackMs: 36_000 }), silenced)).headline).not.toContain(
+      'released',
+    );
+  });
+
+  it("shows the tuned options of the worker's library", () => {
+    const workloads = [
+      { workload: 'Deployment/worker', pods: 1, connections: 1, libraries: ['ioredis'] as const },
+    ];
+    const servers = [{ pod: 'redis-0', role: 'master', workloads, unknownAddresses: 0 }] as const;
+    const look: RunEvent = { atUs: 19e6, kind: 'connections-before', faultId: 'f1', servers };
+    const { fix } = resumes(
+      judgeLines(queue({ workerBackMs: 69_000 }), { events: (all) => [...all, look] }),
+    );
+    expect(fix?.snippet?.text).toContain('slotsRefreshInterval: 1000');
+  });
+
   it('fails a worker that never resumes', () => {
     const result = judgeLines(queue({ workerBackMs: Infinity }));
     expect(resumes(result).headline).toMatch(/^Deployment\/worker did no job for at least 1m/);

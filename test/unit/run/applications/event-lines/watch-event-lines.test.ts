@@ -260,6 +260,19 @@ describe('the waits', () => {
     expect(read().end?.cutOffUs).toBe(1_200_000);
   });
 
+  test('the end waits for a pod that has done no job since the fault', async () => {
+    const { add, worker, watcher, pass, read } = await afterInjection();
+    watcher.pending(fault);
+    add('worker-1').print('done b');
+    await pass(100);
+    const finished = watcher.finish();
+    await pass(2000);
+    worker.print('done c');
+    await pass(1000);
+    await finished;
+    expect(textsOf(read())).toContain('done c');
+  });
+
   test('a job that is never done ends the wait with the budget', async () => {
     const { add, pass, finish, read } = await afterInjection();
     add('web-0').print('enqueued b');

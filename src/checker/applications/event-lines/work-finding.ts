@@ -1,0 +1,122 @@
+import { lineEvents } from '../../../model/application/event-lines/protocol.ts';
+import type { LineRole } from '../../../model/application/event-lines/symptoms.ts';
+import { formatMs, momentText } from '../../../model/duration.ts';
+import type { Finding } from '../../../model/finding.ts';
+import { withClientStalls } from '../../availability/outage/client-stalls.ts';
+import { unknownTimeout } from '../../availability/promotion.ts';
+import type { RunIndex } from '../../run-index.ts';
+import { workloadLostPower } from '../powered-off.ts';
+import { rescuedByRelease } from '../rescued.ts';
+import { idlePods } from './idle-pods.ts';
+import type { LineEvidence } from './line-evidence.ts';
+import { sourceText } from './line-index.ts';
+import { lengthUs, type Watch, type WorkOutcome } from './work-outcome.ts';
+
+export const idleText: Readonly<Record<LineRole, string>> = {
+  worker: 'did no job',
+  producer: 'enqueued no job',
+  contender: 'got no lock',
+};
+
+/** What `work-resumes` says of one workload in one role and fault. */
+export function findingOf(evidence: LineEvidence, watch: Watch, outcome: WorkOutcome): Finding {
+  const { run } = evidence;
+  const { account, allowance, redis, span } = watch;
+  const { activity, pause, proven, doubt, unanswered } = outcome;
+  const { name, role } = activity;
+  const budget = formatMs(allowance.budgetMs);
+  const still = `${name} ${idleText[role]} for ${pause.isOpen ? 'at least ' : ''}${formatUs(lengthUs(pause))}`;
+  const ofRedis =
+    redis.writableUs === null
+      ? 'Redis did not become writable'
+      : redis.longestMs === 0
+        ? 'Redis stayed writable'
+        : `Redis was writable after ${formatMs(redis.longestMs)}`;
+  const text = `${ofRedis}; ${still}${waitText(evidence, outcome)}`;
+  const finding = {
+    id: 'work-resumes' as const,
+    expected: `no workload stands still for more than ${budget}${allowance.kind === 'whole' ? '' : ' once Redis is back'}`,
+    observed: text,
+    evidence: evidenceOf(evidence, outcome),
+    faultId: account.fault.id,
+  };
+  if (outcome.verdict === 'inconclusive') {
+    const observed = `${text}; ${doubt}`;
+    const kind = outcome.isUnobserved ? 'unobserved' : 'ambiguous';
+    return {
+      ...finding,
+      verdict: 'inconclusive',
+      observed,
+      doubt: kind,
+      ...(unanswered && { unanswered }),
+    };
+  }
+  if (proven) {
+    const stalls = withClientStalls(run, account.fault, span);
+    const missingEvidence = workloadLostPower(run, account.fault, name) ?? guessedBudget(run);
+    const outage = { fromUs: pause.fromUs, recoveredUs: pause.toUs };
+    const afterRelease =
+      !pause.isOpen && redis.silent !== null && rescuedByRelease(run, account, outage) !== null;
+    const ending = afterRelease ? 'resumed only after the silent master was released' : null;
+    return {
+      ...finding,
+      verdict: 'fail',
+      observed: `${text} (budget ${budget}${allowance.kind === 'whole' ? '' : ' once Redis is back'})${ending ? `; it ${ending}` : ''}`,
+      headline: ending ? `${still}, and ${ending}` : still,
+      symptoms: [{ kind: 'work-stood-still', workload: name, role, afterRelease }],
+      dependsOnHost: [{ kind: 'outage', gaps: [proven], budgetMs: allowance.budgetMs, stalls }],
+      ...(missingEvidence !== null && { missingEvidence }),
+    };
+  }
+  const isOver = pause.toUs - Math.max(pause.fromUs, allowance.fromUs) > allowance.budgetMs * 1000;
+  return {
+    ...finding,
+    verdict: 'pass',
+    risks: idlePods(evidence, outcome, watch),
+    ...(isOver && role !== 'producer' && { note: `${still}${waitText(evidence, outcome)}` }),
+  };
+}
+
+function guessedBudget(run: RunIndex): string | null {
+  if (run.timingKnown || run.plan.assert.outageBudgetMs !== null) return null;
+  return `${unknownTimeout(run)}; set the budget with --outage-budget`;
+}
+
+/** How much of the pause it had something to do, as the end of a sentence. */
+function waitText({ index, holds }: LineEvidence, outcome: WorkOutcome): string {
+  const { activity, pause } = outcome;
+  const { sinceUs, hold, unknown } = pause.waiting;
+  if (activity.role === 'worker' && unknown === undefined) {
+    if (sinceUs === null) return ', and no job waited for it';
+    return `, and jobs waited for ${formatUs(busyUs(outcome))} of that`;
+  }
+  if (hold === undefined) return '';
+  const lock = index.lines.idText(index.lines.id[holds.line[hold] ?? 0] ?? 0);
+  const blockedUs = lengthUs(pause) - busyUs(outcome);
+  return `, and ${lock} was held or within its lease for ${formatUs(blockedUs)} of that`;
+}
+
+function evidenceOf({ index }: LineEvidence, { activity, pause }: WorkOutcome): readonly string[] {
+  const { lines } = index;
+  const lineText = (line: number | undefined, remark: string): readonly string[] => {
+    if (line === undefined) return [];
+    const source = sourceText(lines.sources[lines.source[line] ?? 0]);
+    const event = lineEvents[lines.event[line] ?? 0];
+    const id = lines.idText(lines.id[line] ?? 0);
+    return [`${momentText(lines.atUs[line] ?? 0)} ${source}: ${event} ${id}, ${remark}`];
+  };
+  const { line } = activity.progress;
+  return [
+    ...lineText(line[pause.next - 1], 'the last before the stand-still'),
+    ...lineText(pause.waiting.job, 'the first job that waited'),
+    ...(pause.isOpen ? [] : lineText(line[pause.next], 'the first after it')),
+  ];
+}
+
+export function busyUs({ pause }: WorkOutcome): number {
+  return pause.toUs - (pause.waiting.sinceUs ?? pause.toUs);
+}
+
+function formatUs(us: number): string {
+  return formatMs(us / 1000);
+}
