@@ -23,7 +23,8 @@ export function headline(report: Report): string {
 }
 
 /** At most one thing that broke in the set-up, and one that its users noticed. */
-function failureText({ faults }: Report, failed: readonly Finding[]): string {
+function failureText(report: Report, failed: readonly Finding[]): string {
+  const { faults } = report;
   const first = (...kinds: readonly CheckTraits['breaks'][]) =>
     kinds.flatMap((kind) => failed.filter(({ id }) => checkTraits[id].breaks === kind))[0];
   const wordsOf = (finding: Finding) => {
@@ -45,7 +46,23 @@ function failureText({ faults }: Report, failed: readonly Finding[]): string {
   );
   const hit = faults.filter(({ id }) => named.some((one) => (one?.faultId ?? id) === id));
   const zones = zonesText(hit);
-  return zones === null ? text : `${text} (outage of ${zones})`;
+  const all = `${text}${otherWorkersText(report, failed, text)}`;
+  return zones === null ? all : `${all} (outage of ${zones})`;
+}
+
+/** Names the workloads that failed `work-resumes` and that the headline so far leaves out. */
+function otherWorkersText(
+  { eventLines }: Report,
+  failed: readonly Finding[],
+  text: string,
+): string {
+  const faultIds = failed.filter(({ id }) => id === 'work-resumes').map(({ faultId }) => faultId);
+  const words = text.split(' ');
+  const others = (eventLines?.work ?? [])
+    .filter(({ verdict, faultId }) => verdict === 'fail' && faultIds.includes(faultId))
+    .map(({ workload }) => workload)
+    .filter((workload) => !words.includes(workload));
+  return others.length === 0 ? '' : `; ${[...new Set(others)].join(', ')} also stood still`;
 }
 
 /** Only with a single victim is it certain that the loss came with it. */

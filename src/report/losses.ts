@@ -1,6 +1,7 @@
 import type { CheckId, Finding } from '../model/finding.ts';
 import type { Report } from '../model/report.ts';
 import { lostWrites } from './compare/figures.ts';
+import { plural } from './plural.ts';
 import { lostTally, type Tally } from './tally.ts';
 
 /** The check if it found data missing, whatever its verdict made of that. */
@@ -17,11 +18,19 @@ export function lostWritesText({ count, exact }: Tally): string {
   return `${exact ? '' : 'at least '}${writes} lost`;
 }
 
+/** `2 jobs lost`, for the application's jobs that `jobs-done` let go; null without any. */
+export function allowedJobLoss({ checks, eventLines }: Report): string | null {
+  const count = eventLines?.jobs?.notDone ?? 0;
+  const isAllowed = checks.some(({ id, verdict }) => id === 'jobs-done' && verdict === 'pass');
+  return isAllowed && count > 0 ? `${plural(count, 'job')} lost` : null;
+}
+
 /** What a run lost although it passed, for its headline; null for a clean pass and any other verdict. */
 export function lossOfPass(report: Report): string | null {
   if (report.verdict !== 'pass') return null;
-  if (lostWrites(report)) return lostWritesText(lostTally(report));
-  return findingOfLoss(report.checks, 'data-kept') ? 'keys lost' : null;
+  const keys = findingOfLoss(report.checks, 'data-kept') ? 'keys lost' : null;
+  const data = lostWrites(report) ? lostWritesText(lostTally(report)) : keys;
+  return [data, allowedJobLoss(report)].filter((loss) => loss !== null).join(', ') || null;
 }
 
 /** `PASS`, `FAIL` or `PASS, 84 writes lost`. */

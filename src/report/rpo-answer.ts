@@ -1,6 +1,6 @@
 import type { Report } from '../model/report.ts';
 import { lostWrites } from './compare/figures.ts';
-import { findingOfLoss } from './losses.ts';
+import { allowedJobLoss, findingOfLoss } from './losses.ts';
 import { amount, duplicateTally, lostTally, tallyText } from './tally.ts';
 
 interface Rpo {
@@ -11,8 +11,20 @@ interface Rpo {
 
 /** The RPO on the first screen: what the load lost, and what `data-kept` says of all other keys. */
 export function writesLost(report: Report): Rpo {
-  const rpo = measuredLoss(report);
+  const rpo = withJobLoss(report, measuredLoss(report));
   return report.probes ? { ...rpo, more: `${rpo.more}; what probes wrote is not checked` } : rpo;
+}
+
+function withJobLoss(report: Report, rpo: Rpo): Rpo {
+  const jobs = allowedJobLoss(report);
+  if (jobs === null) return rpo;
+  return rpo.tone === 'good'
+    ? {
+        answer: jobs,
+        tone: 'open',
+        more: `of your application${allowedText(report)}; of the load, ${rpo.more}`,
+      }
+    : { ...rpo, more: `${rpo.more}; ${jobs} (jobs-done)` };
 }
 
 function measuredLoss(report: Report): Rpo {

@@ -7,9 +7,13 @@ import type { Evidence } from '../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
 import { buildReport } from '../../../src/report/build.ts';
 import { headline } from '../../../src/report/headline.ts';
+import { lossOfPass } from '../../../src/report/losses.ts';
+import { writesLost } from '../../../src/report/rpo-answer.ts';
 import { summaryText } from '../../../src/report/summary-text.ts';
 import { findingOf, reportOf } from '../action/report.ts';
+import { linesOf, queue, turns } from '../checker/applications/event-lines/printed.ts';
 import { type ScriptOptions, scriptRun } from '../checker/script.ts';
+import { withOffsets } from '../checker/script-offsets.ts';
 import { checked, runOfFiles, storedRun } from '../checker/stored/stored-run.ts';
 
 function recorded(name: string) {
@@ -113,4 +117,23 @@ test('a stall says that nothing was promoted, and that the prediction did not ap
   expect(summaryText(checked(storedRun('clients')), 'out')).toMatch(
     /stall of .*\n {2}promoted +no \(predicted had it stayed down: /,
   );
+});
+
+describe('with event lines', () => {
+  test('names every workload that stood still', () => {
+    const eventLines = linesOf([...queue({ workerBackMs: 69_000 }), ...turns(50_000)]);
+    expect(headline(built({ ...scriptRun(), eventLines }))).toBe(
+      'Deployment/worker did no job for 49.0s; Deployment/locker also stood still',
+    );
+  });
+
+  test('a pass names the jobs that it let go', () => {
+    const run = scriptRun({ name: 'process-kill', events: withOffsets({ copiedMs: 18_000 }) });
+    const lossy = built({
+      ...run,
+      eventLines: linesOf(queue({ isDropped: (ms) => ms === 20_000 })),
+    });
+    expect([lossOfPass(lossy), writesLost(lossy).answer]).toEqual(['1 job lost', '1 job lost']);
+    expect(lossOfPass(built({ ...run, eventLines: linesOf(queue()) }))).toBeNull();
+  });
 });
