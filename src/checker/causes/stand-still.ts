@@ -58,8 +58,9 @@ export const standStillCauses = [
     narrow: ({ standStill }, fix) => {
       if (!standStill?.workload) return null;
       const { workload, asksSentinels } = standStill;
-      const more = asksSentinels ? 'it already asks the Sentinels' : checkDiscovery;
-      const { summary } = timeoutAdvice(`the Redis client of ${workload}`, more);
+      const summary = asksSentinels
+        ? `${workload} already asks the Sentinels. ${timeoutAdvice('its Redis client').summary}`
+        : timeoutAdvice(`the Redis client of ${workload}`, checkDiscovery).summary;
       return { ...fix, summary, workload: workload.slice(workload.indexOf('/') + 1) };
     },
   },

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { CauseContext } from '../../../../src/checker/causes/context.ts';
+import { undecidedText } from '../../../../src/checker/causes/stand-still.ts';
 import { forLibraryInUse, timeoutAdvice } from '../../../../src/checker/fixes/timeout-advice.ts';
 
 const advice = timeoutAdvice('the client');
@@ -23,4 +25,12 @@ describe('advice on timeouts', () => {
       expect(forLibraryInUse(advice, users, 'sentinel').summary).toContain('docs/clients.md');
     }
   });
+});
+
+it('advises a probe only for a workload that has none', () => {
+  const known = { standStill: { where: 'undecided' }, findings: [], libraryUsers: [chat, mail] };
+  const text = (...probedWorkloads: string[]) =>
+    undecidedText({ ...known, probedWorkloads } as unknown as CauseContext);
+  expect(text(chat.workload)).toContain('a --probe or event lines for Deployment/mail would');
+  expect(text(chat.workload, mail.workload)).not.toContain('--probe');
 });
