@@ -4,10 +4,13 @@ import { workloadOf } from '../../model/pod.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { podUidOf } from '../../topology/state.ts';
+import { supportingWorkloads } from '../applications/connections/reconnections.ts';
+import { frontsOfProbe } from '../applications/probes/fronts.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { hasPassword } from '../structure/auth.ts';
 import type { Advice, Variant } from './advice.ts';
 import { type RecordedSetup, tailoredAdvice } from './tailor.ts';
+import { forLibraryInUse, type LibraryUser } from './timeout-advice.ts';
 
 /** What a run adds to the catalogue's advice. */
 export interface FixContext extends RecordedSetup {
@@ -19,6 +22,10 @@ export interface FixContext extends RecordedSetup {
   readonly places: readonly AnchoredPlace[];
   /** The workloads of the fault's victims. */
   readonly victimWorkloads: readonly string[];
+  /** The user's workloads that were connected to a master before the fault. */
+  readonly libraryUsers?: readonly LibraryUser[];
+  /** The workloads that take the tries of a probe. */
+  readonly probedWorkloads?: readonly string[];
 }
 
 /** @param atUs the moment whose set-up is to be changed: after an upgrade, the new one */
@@ -29,6 +36,7 @@ export function fixContext(
 ): FixContext {
   const topology = run.topologyName === 'unknown' ? null : run.topology;
   const { places = [], servers = [] } = setupAt(run, atUs) ?? {};
+  const supporting = supportingWorkloads(run);
   return {
     hasPassword: hasPassword(run),
     topologyVariant:
@@ -45,6 +53,14 @@ export function fixContext(
       const pod = fault?.before.pods.get(podUidOf(uid))?.pod;
       return pod ? workloadOf(pod) : [];
     }),
+    libraryUsers: ofKind(run.events, 'connections-before')
+      .filter(({ faultId }) => faultId === (fault?.id ?? faultId))
+      .flatMap((look) => look.servers.filter(({ role }) => role === 'master'))
+      .flatMap(({ workloads }) => workloads)
+      .filter(({ workload }) => !supporting.has(workload)),
+    probedWorkloads: (run.plan.probes ?? []).flatMap(({ target }) =>
+      fault ? frontsOfProbe(fault, target) : [],
+    ),
   };
 }
 
@@ -56,6 +72,8 @@ function setupAt({ events }: RunIndex, atUs: number): PlacesEvent | undefined {
   return ofKind(events, 'places').findLast(({ upgraded = false }) => upgraded === isUpgraded);
 }
 
+const modeOfVariant = { inCluster: 'cluster', withSentinels: 'sentinel' } as const;
+
 /** The variant of the advice that fits the set-up, with its place. */
 export function fixOf(general: Advice, context: FixContext): Fix {
   const { hasPassword, hasJobs, topologyVariant } = context;
@@ -65,7 +83,9 @@ export function fixOf(general: Advice, context: FixContext): Fix {
     (topologyVariant && general[topologyVariant]) ||
     general;
   const place = placeOf(advice, context);
-  return { ...tailoredAdvice(advice, context), ...(place && { place }) };
+  const mode = topologyVariant ? modeOfVariant[topologyVariant] : 'single';
+  const tuned = forLibraryInUse(advice, context.libraryUsers ?? [], mode);
+  return { ...tailoredAdvice(tuned, context), ...(place && { place }) };
 }
 
 /** The first anchor that the set-up has in exactly one place: of several, any might be wrong. */
