@@ -55,6 +55,16 @@ export interface CountedError {
   readonly pods: readonly string[];
 }
 
+/**
+ * The error replies that come from a server's role, limits or logins, however fast the host is.
+ * MOVED and NOSCRIPT are normal, and a slow host can cause NOREPLICAS, LOADING and CLUSTERDOWN.
+ */
+const refusals = ['READONLY', 'OOM', 'MISCONF', 'WRONGPASS', 'NOAUTH', 'NOPERM'];
+
+export function isRefusal(error: string): boolean {
+  return refusals.includes(error);
+}
+
 /** An address to which servers send clients, and which is no pod's. */
 export interface ForeignAddress {
   readonly address: string;

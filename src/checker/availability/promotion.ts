@@ -8,8 +8,10 @@ import { selfInflictedTilts } from '../../rules/host-stall.ts';
 import { successorOf } from '../../topology/successor.ts';
 import { isFailoverImpossible } from '../causes/votes.ts';
 import { shortened } from '../evidence.ts';
+import { type Doubt, doubtOfMissing } from '../guards/doubt.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+import { failedElections } from './elections.ts';
 import { restartedAtUs } from './restarted.ts';
 import { isHandedOver, isHandoverOf, isMissed, type Moments } from './timeline.ts';
 import { unheardSurvivors } from './unheard-survivors.ts';
@@ -117,7 +119,14 @@ export function unknownTimeout({ timing: { silenceMs } }: Pick<RunIndex, 'timing
 
 type Result = Pick<
   Finding,
-  'verdict' | 'observed' | 'headline' | 'note' | 'symptoms' | 'dependsOnHost' | 'missingEvidence'
+  | 'verdict'
+  | 'observed'
+  | 'headline'
+  | 'note'
+  | 'symptoms'
+  | 'dependsOnHost'
+  | 'missingEvidence'
+  | 'doubt'
 >;
 
 function heldResult(
@@ -140,26 +149,38 @@ function heldResult(
         : undefined;
     return { verdict: 'pass', observed, ...(note ? { note } : {}) };
   }
-  if (fromUs === null) return { verdict: 'inconclusive', observed: 'the fault was not injected' };
+  if (fromUs === null)
+    return { verdict: 'inconclusive', observed: 'the fault was not injected', doubt: 'unobserved' };
   const downMs = (downUntilUs - fromUs) / 1000;
   const isHopeless = isFailoverImpossible(fault);
   const neededMs = (isHopeless ? prediction?.highMs : null) ?? run.timing.leastHoldMs;
   const observed = `nothing was promoted in the ${formatMs(downMs)} that the master was down`;
-  if (downMs < neededMs) return tooShort(observed, neededMs);
   const down = { fromUs, toUs: downUntilUs };
+  if (downMs < neededMs) return tooShort(observed, neededMs, doubtOfShort(run, fault, down));
   const unseen = unheardSurvivors(run, fault, downUntilUs);
   return {
     ...notPromoted(run, observed, down),
     headline: `No replica took over in ${formatMs(downMs)}`,
     ...dependencies(run, down, downMs - neededMs),
     ...(unseen.length > 0
-      ? { missingEvidence: `${unseen.join(', ')} could not be observed then` }
+      ? {
+          missingEvidence: `${unseen.join(', ')} could not be observed then`,
+          doubt: doubtOfMissing(run, down),
+        }
       : {}),
   };
 }
 
-function tooShort(observed: string, neededMs: number): Result {
+function doubtOfShort(run: RunIndex, fault: IndexedFault, period: Span): Doubt {
+  if (!run.timingKnown) return 'unobserved';
+  // Nothing was promoted, so no victim accounts for an election that was won.
+  const failed = failedElections(run, { ...fault, targets: [] }, period.toUs);
+  return failed > 0 ? 'election' : doubtOfMissing(run, period);
+}
+
+function tooShort(observed: string, neededMs: number, doubt: Doubt): Result {
   return {
+    doubt,
     verdict: 'inconclusive',
     observed: `${observed}; one failed election alone may take until ${formatMs(neededMs)}`,
   };
@@ -207,12 +228,16 @@ function startedAgainResult(
   const hadMs = silentMs - stalledMs(run, fault.beginUs, againUs);
   const { promotion, leastHoldMs } = run.timing;
   if (promotion === null || hadMs <= promotion.highMs) return { verdict: 'pass', observed };
+  const period = { fromUs: fault.beginUs, toUs: againUs };
   if (silentMs < leastHoldMs) {
     return run.timingKnown
-      ? tooShort(observed, leastHoldMs)
-      : { verdict: 'inconclusive', observed: `${observed}; ${unknownTimeout(run)}` };
+      ? tooShort(observed, leastHoldMs, doubtOfShort(run, fault, period))
+      : {
+          verdict: 'inconclusive',
+          observed: `${observed}; ${unknownTimeout(run)}`,
+          doubt: 'unobserved',
+        };
   }
-  const period = { fromUs: fault.beginUs, toUs: againUs };
   return { verdict: 'fail', observed, ...dependencies(run, period, silentMs - leastHoldMs) };
 }
 

@@ -23,6 +23,14 @@ export interface Cause {
   narrow?(context: CauseContext, fix: Advice): Advice | null;
 }
 
+/** The checks that fail when Redis does not serve the app, whatever the reason. */
+export const checksOfService = [
+  'outage-within-budget',
+  'probe-recovers',
+  'work-resumes',
+  'app-consumers-resume',
+] as const satisfies readonly CheckId[];
+
 export function symptomsOfKind<T extends Symptom, K extends T['kind']>(
   symptoms: readonly T[],
   kind: K,

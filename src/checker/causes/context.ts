@@ -148,7 +148,8 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     killedLoading: fault && killedWhileLoading(run, fault),
     app: fault && appDisruption(run, fault),
     standStill: account ? standStillOf(run, account, finding) : null,
-    atMaxClients: fault !== null && reachedMaxClients(run, fault),
+    atMaxClients:
+      (fault !== null && reachedMaxClients(run, fault)) || namesMaxClients(finding, diagnosis),
     clusterDown: fault !== null && wasClusterDown(run, fault),
     writableReplica:
       ofKind(run.events, 'ledger').length === 0 && snapshots.some((one) => one.writableReplica),
@@ -178,6 +179,20 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
 
 /** How a server rejects a connection beyond `maxclients` (networking.c, acceptCommonHandler). */
 const maxClientsError = /max number of clients/;
+
+/** Whether a line that is shown with the failure quotes that rejection. */
+function namesMaxClients(
+  { observed, evidence }: Finding,
+  { exits, blocked, syncs }: Diagnosis,
+): boolean {
+  return [
+    observed,
+    ...evidence,
+    ...[...exits, ...blocked, ...syncs].flatMap(({ lines }) => lines),
+    ...exits.flatMap(({ warnings }) => warnings),
+    ...blocked.flatMap(({ reasons }) => reasons),
+  ].some((line) => maxClientsError.test(line));
+}
 
 /** Whether a read of the keys was rejected between the start of this fault and of the next. */
 export function reachedMaxClients(

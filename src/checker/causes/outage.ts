@@ -4,10 +4,10 @@ import { redisConf } from '../../model/fix.ts';
 import { type Advice, atSentinelSetting, atSetting, inApp, inWorkload } from '../fixes/advice.ts';
 import { inAppCode } from '../fixes/shared-advice.ts';
 import * as snippets from '../fixes/snippets.ts';
-import { anySymptom, type Cause, hasFailed, symptomsOfKind } from './cause.ts';
+import { anySymptom, type Cause, has, hasFailed, symptomsOfKind } from './cause.ts';
 import type { CauseContext } from './context.ts';
 import { promotedReplicaCauses } from './promoted-replica.ts';
-import { serverErrorCauses } from './server-errors.ts';
+import { refusedWith, serverErrorCauses } from './server-errors.ts';
 import { standStillCauses, withDiscovery } from './stand-still.ts';
 import { wasSignalled } from './terminations.ts';
 import { tooFewMasters } from './votes.ts';
@@ -164,11 +164,14 @@ export const outageCauses = [
   },
   {
     id: 'app-writes-to-replica',
-    checks,
-    evidence: 'After Redis recovered, a share of the requests keeps failing with READONLY',
-    explanation:
-      "Redis recovered, but some of the app's connections lead to a replica, which rejects writes (READONLY)",
-    matches: persistentErrors('replica'),
+    checks: [...checks, 'topology-formed'],
+    evidence:
+      'A share of the requests keeps failing, and the app or Redis reports READONLY for them',
+    explanation: "Some of the app's connections lead to a replica, which rejects writes (READONLY)",
+    matches: (symptoms, context) =>
+      persistentErrors('replica')(symptoms, context) ||
+      (has(symptoms, 'persistent-errors', 'requests-refused') &&
+        refusedWith('READONLY')(symptoms, context)),
     fix: reconnectOnReadOnly,
   },
   ...promotedReplicaCauses,

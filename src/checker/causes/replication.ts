@@ -3,7 +3,7 @@ import type { WorldState } from '../../topology/state.ts';
 import { type Advice, atSetting, inScript, inWorkload } from '../fixes/advice.ts';
 import { addReplica } from '../fixes/shared-advice.ts';
 import * as snippets from '../fixes/snippets.ts';
-import { anySymptom, type Cause, has, symptomsOfKind } from './cause.ts';
+import { anySymptom, type Cause, checksOfService, has, symptomsOfKind } from './cause.ts';
 import type { CauseContext } from './context.ts';
 import { syncRefusal } from './server-log.ts';
 
@@ -104,8 +104,15 @@ export const replicationCauses = [
   },
   {
     id: 'maxclients-reached',
-    checks: [...checks, 'outage-within-budget'],
-    evidence: 'After the fault began, a server answered "max number of clients reached"',
+    checks: [
+      ...checks,
+      ...checksOfService,
+      'topology-formed',
+      'topology-converged',
+      'app-survives',
+      'metrics',
+    ],
+    evidence: 'A server answered "max number of clients reached"',
     explanation:
       'The servers are at maxclients, so they reject every new connection, from replicas too',
     matches: (_, { atMaxClients }) => atMaxClients,

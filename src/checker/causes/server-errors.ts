@@ -1,5 +1,5 @@
 import { inAppCode } from '../fixes/shared-advice.ts';
-import { type Cause, has } from './cause.ts';
+import { type Cause, has, symptomsOfKind } from './cause.ts';
 
 /** Matches an app that kept failing while Redis answered with one of these errors. */
 function appFailsWith(...names: readonly string[]): Cause['matches'] {
@@ -11,6 +11,13 @@ function appFailsWith(...names: readonly string[]): Cause['matches'] {
       `Redis counted ${error.count.toLocaleString('en-US')} ${error.name} errors since the fault`
     );
   };
+}
+
+/** Matches requests that Redis refused with one of these errors, before or after a fault. */
+export function refusedWith(...names: readonly string[]): Cause['matches'] {
+  return (symptoms, context) =>
+    appFailsWith(...names)(symptoms, context) ||
+    symptomsOfKind(symptoms, 'requests-refused').some(({ error }) => names.includes(error));
 }
 
 const checks = ['outage-within-budget'] as const;
@@ -38,6 +45,16 @@ export const serverErrorCauses = [
     matches: appFailsWith('NOAUTH'),
     fix: inAppCode(
       "Give the password in the client's options, so that it logs in on every new connection and not only on the first",
+    ),
+  },
+  {
+    id: 'app-login-refused',
+    checks: [...checks, 'topology-formed'],
+    evidence: 'The app kept failing, and Redis answered WRONGPASS, NOAUTH or NOPERM',
+    explanation: "Redis rejects the app's login, or a command that its user may not run",
+    matches: refusedWith('WRONGPASS', 'NOAUTH', 'NOPERM'),
+    fix: inAppCode(
+      'Give the app a user and password that every server accepts; ACL LOG on the server says what it rejected',
     ),
   },
 ] as const satisfies readonly Cause[];

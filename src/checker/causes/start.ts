@@ -1,16 +1,28 @@
+import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { WritesRefusedEvent } from '../../model/event/counter.ts';
 import { redisConf, shell } from '../../model/fix.ts';
 import { atSetting, inConfig, inWorkload } from '../fixes/advice.ts';
 import { patientProbes } from '../fixes/shared-advice.ts';
 import * as snippets from '../fixes/snippets.ts';
-import { anySymptom, type Cause, has, relatedSymptoms, symptomsOfKind } from './cause.ts';
+import {
+  anySymptom,
+  type Cause,
+  checksOfService,
+  has,
+  relatedSymptoms,
+  symptomsOfKind,
+} from './cause.ts';
 import { crashCauses } from './crashes.ts';
+import { refusedWith } from './server-errors.ts';
 
 const checks = ['topology-formed'] as const;
 
+/** These errors meet every client that writes, so what one check saw explains the others too. */
 function writesRefused(error: WritesRefusedEvent['error']): Cause['matches'] {
-  return (symptoms) => symptomsOfKind(symptoms, 'writes-refused')[0]?.error === error;
+  return (symptoms, context) =>
+    symptomsOfKind(symptoms, 'writes-refused')[0]?.error === error ||
+    refusedWith(error)([...symptoms, ...relatedSymptoms(context)], context);
 }
 
 /** Servers that do not start, do not keep running, or reject every write. */
@@ -47,10 +59,14 @@ export const startCauses = [
   },
   {
     id: 'maxmemory-reached',
-    checks,
-    evidence: 'Writes fail with OOM before the fault',
+    checks: [...checks, ...checksOfService],
+    evidence: 'Writes keep failing with OOM',
     explanation: 'Redis is at its maxmemory and may evict nothing, so it rejects every write',
-    matches: writesRefused('OOM'),
+    // A limit that the fault sets, or that only the promoted replica has, is another cause.
+    matches: (symptoms, context) =>
+      !(context.fault && traitsOf(context.fault.name).refusesWrites) &&
+      !context.promotedDifferences.some(({ rejected }) => rejected) &&
+      writesRefused('OOM')(symptoms, context),
     fix: {
       summary:
         'Raise maxmemory (replication buffers count too), or choose a maxmemory-policy that evicts',
@@ -60,8 +76,8 @@ export const startCauses = [
   },
   {
     id: 'cannot-save',
-    checks,
-    evidence: 'Writes fail with MISCONF before the fault',
+    checks: [...checks, ...checksOfService],
+    evidence: 'Writes keep failing with MISCONF',
     explanation: 'Redis cannot save to its data directory, so it rejects every write',
     matches: writesRefused('MISCONF'),
     fix: {

@@ -1,10 +1,17 @@
-import type { CountedError, FailedSync, ForeignAddress } from '../../model/diagnosis.ts';
+import {
+  type CountedError,
+  type FailedSync,
+  type ForeignAddress,
+  isRefusal,
+} from '../../model/diagnosis.ts';
+import type { Span } from '../../model/duration.ts';
 import type { RunEvent } from '../../model/event.ts';
+import { quantity } from '../../model/quantity.ts';
 import type { NodeView } from '../../model/view.ts';
 import { isOfReplica } from '../../rules/log-lines.ts';
 import { isName } from '../../topology/host.ts';
 import type { WorldState } from '../../topology/state.ts';
-import { type IndexedFault, ofKind } from '../run-index.ts';
+import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
 const byPod = (a: NodeView, b: NodeView) => a.pod.localeCompare(b.pod, 'en', { numeric: true });
 
@@ -55,6 +62,37 @@ export function countedErrors(
       return { name, pod, count: now < earlier ? now : now - earlier }; // CONFIG RESETSTAT
     });
   });
+  return summed(rises);
+}
+
+/** The refusals that the servers counted from their last reading before a period to the last in it. */
+export function countedRefusals(
+  { events, plan }: Pick<RunIndex, 'events' | 'plan'>,
+  { fromUs, toUs }: Span,
+): readonly CountedError[] {
+  const readings = [...ofKind(events, 'error-counts'), ...ofKind(events, 'server-profile')]
+    .filter(({ atUs }) => atUs <= toUs)
+    .sort((a, b) => a.atUs - b.atUs);
+  const rises = [...Map.groupBy(readings, ({ runId }) => runId).values()].flatMap((same) => {
+    const first = same.findLast(({ atUs }) => atUs <= fromUs);
+    const { pod = '', errorCounts = {} } = same.at(-1) ?? {};
+    const hasRestarted = readings.some((one) => one.pod === pod && one.atUs <= fromUs);
+    // The errors of a server that is older than the run may be of any age.
+    if (!first && plan.setup.existing && !hasRestarted) return [];
+    return Object.entries(errorCounts)
+      .filter(([name]) => isRefusal(name))
+      .map(([name, now]) => ({ name, pod, count: now - (first?.errorCounts?.[name] ?? 0) }));
+  });
+  return summed(rises);
+}
+
+export function countedText({ name, count, pods }: CountedError): string {
+  return `Redis counted ${quantity(count, `${name} error`)} on ${pods.join(', ')}`;
+}
+
+function summed(
+  rises: readonly { readonly name: string; readonly pod: string; readonly count: number }[],
+): readonly CountedError[] {
   const risen = rises.filter(({ count }) => count > 0);
   return [...Map.groupBy(risen, ({ name }) => name)]
     .map(([name, same]) => ({

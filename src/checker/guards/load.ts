@@ -4,11 +4,15 @@ import type { Plan } from '../../model/plan.ts';
 import { quantity, wasOrWere } from '../../model/quantity.ts';
 import { firstFrom } from '../ascending.ts';
 import { type LoadCounts, loadCounts } from '../availability/load-counts.ts';
+import { failures, refusalIn, requestsIn } from '../availability/outage/failed-requests.ts';
 import { errorsInGap } from '../availability/outage/gap-errors.ts';
+import { countedRefusals, countedText } from '../diagnostics/servers.ts';
 import { unloadedKeys } from '../generators.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { type Recovery, recoveryMs } from '../structure/convergence.ts';
 import { gaveUpOn } from '../structure/given-up.ts';
+import { type Doubt, doubtOfFailing, doubtOfMissing } from './doubt.ts';
+import { failingBaseline } from './failing-baseline.ts';
 import { generatorStallTexts } from './generator-stalls.ts';
 import { stalledDuring, stalledMs, stallText } from './host-stalls.ts';
 import { maxBlindMs, observerGuards, silences } from './silence.ts';
@@ -47,14 +51,20 @@ export function loadNeeds(plan: Plan, keys: number): LoadNeeds {
 export function loadFinding(run: RunIndex, fault: IndexedFault, recovery: Recovery): Finding {
   const needs = loadNeeds(run.plan, run.keys.length);
   const counts = loadCounts(run, fault, recovery);
-  const unmet = [
-    ...unloadedGuards(run, fault.endUs),
-    ...beforeGuards(counts.before, needs),
-    ...duringGuards(counts, needs),
-    ...afterGuards(run, fault, recovery, counts, needs),
-    ...generatorGuards(run),
-    ...observerGuards(run, fault, recovery.recoveredUs),
+  const baseline = run.faults[0] === fault ? failingBaseline(run) : null;
+  const missing = (fromUs: number, toUs: number) => () => doubtOfMissing(run, { fromUs, toUs });
+  const guards: readonly (readonly [unmet: readonly string[], doubt: () => Doubt])[] = [
+    [unloadedGuards(run, fault.endUs), () => 'unobserved'],
+    [beforeGuards(counts.before, needs), missing(run.load?.fromUs ?? 0, fault.beginUs)],
+    [baseline ? [baseline.text] : [], () => baseline?.doubt ?? 'ambiguous'],
+    [duringGuards(counts, needs), missing(fault.beginUs, recovery.recoveredUs ?? fault.endUs)],
+    [afterGuards(run, fault, recovery, counts, needs), () => doubtAfter(run, fault, recovery)],
+    [generatorGuards(run), () => 'unobserved'],
+    [observerGuards(run, fault, recovery.recoveredUs), missing(fault.beginUs, fault.endUs)],
   ];
+  const unmet = guards.flatMap(([texts]) => texts);
+  const doubts = guards.flatMap(([texts, doubtOf]) => (texts.length > 0 ? doubtOf() : []));
+  const doubt = doubts.find((one) => one !== 'stall') ?? doubts[0];
   const acknowledged = run.keys.reduce((sum, key) => sum + run.acknowledgedUs(key).length, 0);
   const untried = untriedText(run);
   return {
@@ -66,6 +76,7 @@ export function loadFinding(run: RunIndex, fault: IndexedFault, recovery: Recove
       unmet.length > 0
         ? [...unmet, ...answersBefore(run, fault)]
         : loadEvidence(run, recovery, counts),
+    ...(doubt && { doubt }),
     ...beforeSymptoms(counts.before, needs),
     ...(untried === null || unmet.length > 0 ? {} : { note: untried }),
     faultId: fault.id,
@@ -103,6 +114,7 @@ export function loadWithoutFault(run: RunIndex): Finding | null {
     ...unloadedGuards(run, toUs),
     ...(starved ? [stallText(stallMs)] : generatorStallTexts(run, run.load)),
     ...answers,
+    ...countedRefusals(run, { fromUs: run.load.fromUs, toUs: run.endUs }).map(countedText),
   ];
   return {
     id: 'load-sufficient',
@@ -110,6 +122,7 @@ export function loadWithoutFault(run: RunIndex): Finding | null {
     expected: `${needs.beforePerKey} acknowledged requests a key before anything is broken`,
     observed: [unmet[0], 'nothing was broken', ...reason].join('; '),
     evidence: [...unmet, ...answers],
+    doubt: starved ? 'stall' : answers.length > 0 ? 'ambiguous' : 'unobserved',
     ...(starved ? { starved } : {}),
     ...beforeSymptoms(before, needs),
   };
@@ -217,6 +230,8 @@ function afterGuards(
   const few = `after recovery only ${quantity(after, 'request')} ${wasOrWere(after)} acknowledged, ${needs.after} are needed`;
   const span = { fromUs: recovery.recoveredUs ?? fault.endUs, toUs: run.load?.toUs ?? fault.endUs };
   const answers = errorsInGap(run, { key: null, ...span });
+  const refusal = refusalIn(run, fault, span);
+  if (refusal) return [`${few}; the others got ${answers}; ${refusal.text}`];
   const isStarved = stalledDuring(run, span.fromUs, span.toUs);
   return [
     [
@@ -227,6 +242,16 @@ function afterGuards(
         : generatorStallTexts(run, span)),
     ].join('; '),
   ];
+}
+
+/** Too few requests were acknowledged after the recovery, because most failed or too few were sent. */
+function doubtAfter(run: RunIndex, fault: IndexedFault, { recoveredUs }: Recovery): Doubt {
+  const period = { fromUs: recoveredUs ?? fault.endUs, toUs: fault.endUs };
+  if (refusalIn(run, fault, period)) return 'ambiguous';
+  const requests = requestsIn(run.history, period.fromUs, period.toUs);
+  return failures(requests, () => true) > Math.max(floor, requests.asked / 2)
+    ? doubtOfFailing(run, period)
+    : doubtOfMissing(run, { fromUs: fault.beginUs, toUs: fault.endUs });
 }
 
 /**

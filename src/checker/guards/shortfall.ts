@@ -1,5 +1,5 @@
 import { formatMs } from '../../model/duration.ts';
-import { concurrentFaults, type RunIndex, worldAt } from '../run-index.ts';
+import { concurrentFaults, isOwnApp, type RunIndex, worldAt } from '../run-index.ts';
 import { convergenceFindings, recoveryOf, stabilityWindowMs } from '../structure/convergence.ts';
 import { objectionToStart } from '../structure/formed.ts';
 import { connectionShortfall } from '../structure/plain-clients.ts';
@@ -32,6 +32,10 @@ export interface RunningLoad {
 /** A load without an acknowledged request for this long is an outage, and not a slow load, µs. */
 const servedWithinUs = 5_000_000;
 
+/** An outage may have begun after this long, µs, and this many requests. Generator pods report later. */
+const leastSilentUs = 500_000;
+const leastMissed = 10;
+
 /** What the checks of the latest fault still need to see; null for nothing. */
 export function observationShortfall(run: RunIndex, load: RunningLoad | null): string | null {
   const latest = run.faults.at(-1);
@@ -54,6 +58,17 @@ export function observationShortfall(run: RunIndex, load: RunningLoad | null): s
   const needed = loadNeeds(run.plan, load.keyCount).after;
   if (acknowledged < needed && load.acknowledgedSince(run.endUs - servedWithinUs) > 0) {
     return `${acknowledged} of ${needed} acknowledged requests after the recovery`;
+  }
+  // An outage that has only just begun is neither a pass nor a failure yet.
+  const silentUs = Math.max(leastSilentUs, (leastMissed * 1e6) / run.plan.load.rate);
+  const wasServed = (withinUs: number) => load.acknowledgedSince(run.endUs - withinUs) > 0;
+  if (
+    !isOwnApp(run) &&
+    run.generators === null &&
+    wasServed(servedWithinUs) &&
+    !wasServed(silentUs)
+  ) {
+    return 'the latest requests were not acknowledged';
   }
   return connectionShortfall(run, fault, recoveredUs);
 }

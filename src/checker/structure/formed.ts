@@ -11,6 +11,7 @@ import { livePods, type WorldState } from '../../topology/state.ts';
 import { violationText } from '../../topology/violation-text/violation-text.ts';
 import { shortened } from '../evidence.ts';
 import { noCoverage, spansWithin } from '../guards/coverage.ts';
+import { failingBaseline } from '../guards/failing-baseline.ts';
 import { loadWithoutFault } from '../guards/load.ts';
 import { phaseUs } from '../phases.ts';
 import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
@@ -53,7 +54,7 @@ interface StartPeriod {
 export function formedFinding(run: RunIndex): Finding | null {
   const [fault] = run.faults;
   const start = startPeriod(run);
-  const aborted = refusingWrites(start) ?? timedOut(start);
+  const aborted = refusingWrites(start) ?? refusingApp(start) ?? timedOut(start);
   if (aborted) return aborted;
   if (!fault && run.events.some(({ kind }) => kind === 'infrastructure')) return null;
   const crashed = crashing(start);
@@ -136,6 +137,20 @@ function refusingWrites(start: StartPeriod): Finding | null {
     refused.map(({ pod, message }) => `${pod} refuses all writes: ${message}`),
     refused.map(({ kind, error }) => ({ kind, error })),
   );
+}
+
+/** Redis refuses the app's commands, although it may take those of others. */
+function refusingApp({ run }: StartPeriod): Finding | null {
+  const [event] = ofKind(run.events, 'requests-refused');
+  const baseline = failingBaseline(run);
+  const error = event?.error ?? baseline?.refusal?.symptom.error;
+  if (error === undefined) return null;
+  const text = event?.message ?? baseline?.text ?? '';
+  return {
+    ...finding('fail', text, [text], [{ kind: 'requests-refused', error }]),
+    expected: "Redis serves the app's requests before any fault",
+    headline: `Redis refused the app's requests with ${error} before any fault`,
+  };
 }
 
 /** The run gave up waiting for the set-up. */

@@ -9,6 +9,8 @@ export type CounterEvent =
   | LedgerEvent
   | IdleGrowthEvent
   | WritesRefusedEvent
+  | RequestsRefusedEvent
+  | ErrorCountsEvent
   | KeyspaceEvent;
 
 /**
@@ -27,6 +29,21 @@ export interface WritesRefusedEvent {
   readonly pod: string;
   readonly error: 'OOM' | 'MISCONF' | 'NOREPLICAS';
   readonly message: string;
+}
+
+/** The app served no page, and Redis counted this error only while the page was requested. */
+interface RequestsRefusedEvent {
+  readonly kind: 'requests-refused';
+  readonly error: string;
+  readonly message: string;
+}
+
+/** INFO errorstats of one server, read before and after a user's app is requested. */
+interface ErrorCountsEvent {
+  readonly kind: 'error-counts';
+  readonly pod: string;
+  readonly runId: string;
+  readonly errorCounts: Readonly<Record<string, number>>;
 }
 
 /**

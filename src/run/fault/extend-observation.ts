@@ -1,10 +1,11 @@
+import { failingBaseline } from '../../checker/guards/failing-baseline.ts';
 import {
   baselineShortfall,
   observationShortfall,
   type RunningLoad,
 } from '../../checker/guards/shortfall.ts';
 import { indexEvidence } from '../../checker/index-evidence.ts';
-import type { RunIndex } from '../../checker/run-index.ts';
+import type { Evidence, RunIndex } from '../../checker/run-index.ts';
 import { formatMs } from '../../model/duration.ts';
 import { maxExtensionMs } from '../../rules/observation-windows.ts';
 import type { TopologyContext } from '../context.ts';
@@ -64,6 +65,18 @@ export async function awaitBaseline(context: TopologyContext, load: CountedLoad)
   remainingMs.delete(context.recorder);
 }
 
+const maxWarmUpMs = 20_000;
+
+/** Gives a user's app whose requests still fail more time to warm up before the first fault. */
+export async function awaitWarmUp(context: TopologyContext): Promise<void> {
+  if (context.setup.app.own) return;
+  await waitWhile(context, 'postponing the fault', maxWarmUpMs, () =>
+    failingBaseline(indexSoFar(context, context.history.soFar())) === null
+      ? null
+      : 'requests to the app keep failing',
+  );
+}
+
 /** Waits until nothing is lacking or the limit is reached, and notes it. Returns the ms waited. */
 async function waitWhile(
   { clock, signal, progress, recorder }: TopologyContext,
@@ -91,10 +104,13 @@ async function waitWhile(
 }
 
 /** The checker's view of the events, as if the run ended now. */
-function indexSoFar({ plan, setup, recorder }: TopologyContext): RunIndex {
+function indexSoFar(
+  { plan, setup, recorder }: TopologyContext,
+  operations: Evidence['operations'] = [],
+): RunIndex {
   const now = { kind: 'note', text: '', atUs: recorder.nowUs() } as const;
   const topology = topologyNow(setup.topology, recorder.events);
-  return indexEvidence({ plan, topology, events: [...recorder.events, now], operations: [] });
+  return indexEvidence({ plan, topology, events: [...recorder.events, now], operations });
 }
 
 function runningLoad({ acknowledged, acknowledgedSince }: CountedLoad): RunningLoad | null {

@@ -5,12 +5,14 @@ import { budgetSlackMs } from '../../rules/outage-budget.ts';
 import type { Session } from '../../workload/driver.ts';
 import { InsufficientLoad, type RunContext, type TopologyContext } from '../context.ts';
 import { writeCanaries } from '../evidence/audit.ts';
+import { awaitWarmUp } from '../fault/extend-observation.ts';
 import { timingOf } from '../fault/fault-timing.ts';
 import { startGeneratorPods } from '../setup/start/generator-pods.ts';
 import { awaitSteadyPods } from '../setup/start/settle.ts';
 import { announceOutages, startPulse } from '../watch/pulse.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
 import { tallyAcknowledged } from './acknowledged-tally.ts';
+import { recordErrorCounts } from './error-counts.ts';
 import { startPodLoad } from './generators/pod-load.ts';
 import { armKeyCleanup, type RunKeys } from './keys.ts';
 import type { Generators } from './load-route.ts';
@@ -43,16 +45,21 @@ export async function steadyLoad(
   const { promotion } = timingOf(context);
   const budgetMs =
     context.plan.assert.outageBudgetMs ?? (promotion && promotion.highMs + budgetSlackMs);
+  await recordErrorCounts(context);
   const load = await startLoad(context, session, budgetMs);
   try {
     await awaitBaselineLoad(context, load);
+    await awaitWarmUp(context);
     await awaitSteadyPods(context);
   } catch (error) {
     await load.drain();
-    if (error instanceof InsufficientLoad) await throwIfWritesRefused(context);
+    if (error instanceof InsufficientLoad) {
+      await recordErrorCounts(context);
+      await throwIfWritesRefused(context);
+    }
     throw error;
   }
-  return load;
+  return { ...load, drain: () => load.drain().then(() => recordErrorCounts(context)) };
 }
 
 /** Starts the plan's load and writes its history into the report folder. */

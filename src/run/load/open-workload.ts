@@ -5,6 +5,7 @@ import type { TopologyContext } from '../context.ts';
 import { readServices } from '../evidence/audit.ts';
 import { awaitOtherPods } from '../setup/start/ready.ts';
 import { readyAfterForming, restartApps } from './apps-after-forming.ts';
+import { recordErrorCounts, withRefusals } from './error-counts.ts';
 import { chooseLoadRoute, type Generators } from './load-route.ts';
 import { throwIfWritesRefused } from './refused-writes.ts';
 import { untriedApps } from './untried-apps.ts';
@@ -30,10 +31,12 @@ export async function openWorkload(
   const open = drivers[workloadFor(app, context.plan).name];
   using route = await chooseLoadRoute(context);
   const routed = { ...context, provider: route };
+  await recordErrorCounts(context);
+  const sinceUs = context.recorder.nowUs();
   const session = await open(routed, { ...readServices(context), restartApp }).catch(
     async (error: unknown) => {
       if (!own) await throwIfWritesRefused(context);
-      throw error;
+      throw await withRefusals(context, error, sinceUs);
     },
   );
   const untried =

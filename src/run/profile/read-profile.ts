@@ -57,7 +57,7 @@ export async function readProfile(
 type InfoFields = ReadonlyMap<string, string>;
 
 /** A script may reply with any text as its error, even data, so only names in capitals are kept. */
-function errorCountsOf(info: InfoFields): Readonly<Record<string, number>> {
+export function errorCountsOf(info: InfoFields): Readonly<Record<string, number>> {
   return Object.fromEntries(
     [...info].flatMap(([field, value]) => {
       const name = /^errorstat_([A-Z][A-Z_-]{1,31})$/.exec(field)?.[1];

@@ -3,9 +3,12 @@ import type { Finding } from '../../../model/finding.ts';
 import { notReported, notSent, rateLimited } from '../../../model/operation.ts';
 import { firstFrom } from '../../ascending.ts';
 import { loadedUntilUs, unloadedKeys } from '../../generators.ts';
+import { doubtOfFailing } from '../../guards/doubt.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
+import { weighed } from '../../verdict/evidence-steps.ts';
+import { type Refusal, refusalIn } from './failed-requests.ts';
 import { errorsInGap } from './gap-errors.ts';
-import type { Gap } from './longest-gaps.ts';
+import { type Gap, refusedBy } from './longest-gaps.ts';
 
 /** A key without an answer for less than this may only have waited for one, µs. */
 const briefUs = 2_000_000;
@@ -14,21 +17,55 @@ const leastFailures = 5;
 
 /**
  * If the app serves no request when the load ends, the length of that outage is not known. A passing
- * `outage-within-budget` of the last fault then lacks evidence. Other findings stay as they are.
+ * `outage-within-budget` of the last fault then lacks evidence, and it fails if Redis refuses them.
  */
 export function withOpenEnd(
   run: RunIndex,
   fault: IndexedFault,
   finding: Finding | null,
 ): Finding | null {
-  if (finding?.verdict !== 'pass' || run.faults.at(-1) !== fault) return finding;
-  if (finding.missingEvidence !== undefined) return finding;
+  const end = finding && run.faults.at(-1) === fault ? openEnd(run, fault) : null;
+  if (finding === null || end === null || weighed(run, finding).verdict === 'fail') return finding;
+  if (end.refusal) {
+    return {
+      id: finding.id,
+      verdict: 'fail',
+      expected: 'requests are served again once Redis has recovered',
+      observed: end.text,
+      evidence: [end.text, finding.observed],
+      symptoms: [end.refusal.symptom],
+      faultId: fault.id,
+    };
+  }
+  if (finding.verdict !== 'pass' || finding.missingEvidence !== undefined) return finding;
+  const text = `${end.text}, and the length of that outage is unknown`;
+  const doubt = doubtOfFailing(run, end.gap);
+  return { ...finding, missingEvidence: text, doubt, evidence: [text, finding.observed] };
+}
+
+/** An outage that had not ended when the load did. */
+interface OpenEnd {
+  readonly gap: Gap;
+  readonly text: string;
+  /** The error of Redis that makes it a failure, whatever its length. */
+  readonly refusal: Refusal | null;
+}
+
+/** Null when every key was still served at the end. `fault` is the last one. */
+export function openEnd(run: RunIndex, fault: IndexedFault): OpenEnd | null {
   const gaps = openGaps(run);
-  const [worst] = gaps;
-  if (!worst) return finding;
+  const [gap] = gaps;
+  if (!gap) return null;
   const keys = gaps.map(({ key }) => key).join(', ');
-  const text = `when the load ended, no request for ${keys} had been served for ${formatMs((worst.toUs - worst.fromUs) / 1000)} (answers: ${errorsInGap(run, worst)}), and the length of that outage is unknown`;
-  return { ...finding, missingEvidence: text, evidence: [text, finding.observed] };
+  const text = `when the load ended, no request for ${keys} had been served for ${formatMs((gap.toUs - gap.fromUs) / 1000)} (answers: ${errorsInGap(run, gap)})`;
+  const fromUs = Math.max(gap.fromUs, refusedBy(run, fault)?.toUs ?? fault.beginUs);
+  const refusal = refusalIn(run, fault, { fromUs, toUs: gap.toUs });
+  return {
+    gap,
+    text: refusal ? `${text}; ${refusal.text}` : text,
+    // A client gets READONLY for a while in any failover, and one may be under way.
+    refusal: refusal?.symptom.error === 'READONLY' ? null : refusal,
+  };
 }
 
 /** The keys that were not served any more when the load ended, since when; the longest first. */

@@ -1,8 +1,10 @@
+import { isRefusal } from '../../../model/diagnosis.ts';
 import { formatMs, type Span } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { shortened } from '../../evidence.ts';
 import { clockSlackUs, loadEntryText, lostGenerators } from '../../generators.ts';
+import { type Doubt, doubtOfMissing } from '../../guards/doubt.ts';
 import { stalledMs, unexplainedOutageMs } from '../../guards/host-stalls.ts';
 import { isNumbered } from '../../guards/whole-events.ts';
 import { phaseUs } from '../../phases.ts';
@@ -42,14 +44,14 @@ export function outageFinding(
     return again && { id: 'outage-within-budget', ...again, faultId: fault.id };
   }
   const budget = { fault, budgetMs };
-  if (span === null) return finding(budget, 'inconclusive', 'there was no load');
+  if (span === null) return withoutLoad(budget, 'there was no load');
   const spared = unaffectedKeys(run, fault);
   if (spared?.size === 0) return null;
   const gaps = longestGaps(run, span.fromUs, span.toUs, refusedBy(run, fault))
     .filter(({ key }) => spared === null || (key !== null && spared.has(key)))
     .sort((a, b) => lengthMs(b) - lengthMs(a));
   const [worst] = gaps;
-  if (!worst) return finding(budget, 'inconclusive', 'no key was under load');
+  if (!worst) return withoutLoad(budget, 'no key was under load');
   // A plan cannot ask for 0; it stands for a stored run that released its victim at the promotion.
   const away = run.plan.faults.awayMs === 0 ? null : victimDowntimeOf(run, fault, moments);
   const outage = { ...budget, run, moments, span, gaps, worst, away };
@@ -92,6 +94,17 @@ function finding(
   };
 }
 
+function withoutLoad(budget: Budget, observed: string): Finding {
+  return { ...finding(budget, 'inconclusive', observed), doubt: 'unobserved' };
+}
+
+/** What a result lacks, and why. */
+type Lack = Required<Pick<Finding, 'missingEvidence' | 'doubt'>>;
+
+function lack(doubt: Doubt, missingEvidence: string): Lack {
+  return { doubt, missingEvidence };
+}
+
 /**
  * A shard that takes no writes while its victim is away fails whatever the budget, because its
  * outage lasts as long as the victim is away.
@@ -120,7 +133,6 @@ function silentAllAlong(outage: Outage): Finding | null {
 /** No outage exceeded the budget. */
 function withinBudget(outage: Outage): Finding {
   const { run, gaps, worst } = outage;
-  const missingEvidence = unprovenBecause(outage);
   return {
     ...finding(
       outage,
@@ -128,24 +140,31 @@ function withinBudget(outage: Outage): Finding {
       `longest: ${gapText(run, worst)}`,
       shortened(gaps.map((gap) => gapText(run, gap))),
     ),
-    ...(missingEvidence === null ? {} : { missingEvidence }),
+    ...unprovenBecause(outage),
   };
 }
 
 /** Why short outages prove nothing; null when they do. */
-function unprovenBecause({ run, fault, away, worst }: Outage): string | null {
+function unprovenBecause({ run, fault, away, worst }: Outage): Lack | null {
+  const period = { fromUs: fault.beginUs, toUs: fault.endUs };
   const short = away === null ? null : downtimeTooShort(run, fault, away);
-  if (short !== null) return short;
+  if (short !== null) return lack(doubtOfMissing(run, period), short);
   const silent = away === null ? [] : unwritableKeys(run, fault, away);
   if (away !== null && silent.length > 0) {
-    return `no write of ${silent.join(', ')} was acknowledged while the victim stayed away for ${formatMs(lengthMs(away))} after the promotion, so perhaps only its return ended the outage; a longer --away tells`;
+    return lack(
+      doubtOfMissing(run, away),
+      `no write of ${silent.join(', ')} was acknowledged while the victim stayed away for ${formatMs(lengthMs(away))} after the promotion, so perhaps only its return ended the outage; a longer --away tells`,
+    );
   }
   if (run.faults.at(-1) === fault && phaseUs(run.events, 'drain', 'begin') === null) {
-    return `the load did not run to its end; so far ${gapText(run, worst)}`;
+    return lack('unobserved', `the load did not run to its end; so far ${gapText(run, worst)}`);
   }
   const refused = [...fault.after.probes.values()].find(({ ok }) => !ok);
   return refused
-    ? `the load was acknowledged again, but the observer's own writes to ${refused.key} were not, up to the end: ${refused.error ?? 'no answer'}`
+    ? lack(
+        isRefusal(refused.error ?? '') ? 'ambiguous' : doubtOfMissing(run, period),
+        `the load was acknowledged again, but the observer's own writes to ${refused.key} were not, up to the end: ${refused.error ?? 'no answer'}`,
+      )
     : null;
 }
 
@@ -166,15 +185,17 @@ function overBudget(outage: Outage): Finding {
     ),
   );
   if (election !== null)
-    return finding(outage, 'inconclusive', `${longest}, but ${election}`, lines);
+    return {
+      ...finding(outage, 'inconclusive', `${longest}, but ${election}`, lines),
+      doubt: 'election',
+    };
   const symptom = outageSymptomOf(outage);
-  const missingEvidence = unmeasuredBecause(outage, excessMs);
   return {
     ...finding(outage, 'fail', `longest: ${longest}`, lines),
     headline: `A write outage of ${formatMs(lengthMs(worst))} exceeded the budget of ${formatMs(budgetMs)}`,
     ...(symptom ? { symptoms: [symptom] } : {}),
     dependsOnHost: [{ kind: 'outage', gaps, budgetMs, stalls }],
-    ...(missingEvidence === null ? {} : { missingEvidence }),
+    ...unmeasuredBecause(outage, excessMs),
   };
 }
 
@@ -182,19 +203,26 @@ function overBudget(outage: Outage): Finding {
 function unmeasuredBecause(
   { run, gaps, worst }: Outage,
   excessMs: (gap: Span) => number,
-): string | null {
-  if (isNumbered(run.events) && run.historyIncomplete !== null) return run.historyIncomplete;
+): Lack | null {
+  if (isNumbered(run.events) && run.historyIncomplete !== null)
+    return lack('unobserved', run.historyIncomplete);
   if (clockSlackUs(run) > 0 && gaps.every((gap) => excessMs(gap) <= 0)) {
-    return `the generators' clocks may have added ${formatMs(clockSlackUs(run) / 1000)} to it`;
+    return lack(
+      doubtOfMissing(run, worst),
+      `the generators' clocks may have added ${formatMs(clockSlackUs(run) / 1000)} to it`,
+    );
   }
   if (gaps.every((gap) => excessMs(gap) <= seldomMs(run, gap))) {
-    return `a key had a request only every ${formatMs(everyMs(run, worst))}, and its outage may have been that much shorter at both ends; run again with a higher --rate`;
+    return lack(
+      'unobserved',
+      `a key had a request only every ${formatMs(everyMs(run, worst))}, and its outage may have been that much shorter at both ends; run again with a higher --rate`,
+    );
   }
   if (gaps.every((gap) => excessMs({ ...gap, ...admittedPartOfGap(run, gap) }) <= 0)) {
-    return 'requests were rate-limited; run again with a lower --rate';
+    return lack('ambiguous', 'requests were rate-limited; run again with a lower --rate');
   }
   return run.plan.assert.outageBudgetMs === null && !run.timingKnown
-    ? `${unknownTimeout(run)}; set the budget with --outage-budget`
+    ? lack('unobserved', `${unknownTimeout(run)}; set the budget with --outage-budget`)
     : null;
 }
 

@@ -1,19 +1,13 @@
 import { formatMs, type Span } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/finding.ts';
 import type { HostDependency } from '../../../model/host-dependency.ts';
-import {
-  isTimeout,
-  notReported,
-  notSent,
-  rateLimited,
-  serviceUnavailable,
-} from '../../../model/operation.ts';
+import { isTimeout, rateLimited, serviceUnavailable } from '../../../model/operation.ts';
 import type { Symptom } from '../../../model/symptom.ts';
-import { firstFrom } from '../../ascending.ts';
-import { type History, isAcknowledged } from '../../history.ts';
+import { isUnderCpuPressure, stalledMs } from '../../guards/host-stalls.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import type { Recovery } from '../../structure/convergence.ts';
 import { weighed } from '../../verdict/evidence-steps.ts';
+import { failures, type RequestCounts, refusalIn, requestsIn } from './failed-requests.ts';
 
 /** A smaller share of failures is only an occasional error. */
 const leastShare = 0.1;
@@ -85,15 +79,33 @@ export function withPersistentErrors(
   const isPlain = isRefused && (errors.includes('READONLY') || lasts(refuses, leastShare));
   const limit =
     'they were before the first fault too, as under a rate limit; run again with a lower --rate';
+  const period = { fromUs: recoveredUs, toUs };
+  const refusal = refusalIn(run, fault, period);
+  const isCertain = refusal !== null || (isPlain && isCalm(run, { fromUs: middleUs, toUs }));
   return {
     ...common,
     verdict: 'fail',
-    observed,
+    observed:
+      refusal && !errors.includes(refusal.symptom.error)
+        ? `${observed}; ${refusal.text}`
+        : observed,
     headline: `Requests were still ${what} after Redis had recovered (${errors.join(', ')})`,
-    symptoms: [symptomOf(errors)],
-    dependsOnHost: hostDependencies({ fromUs: recoveredUs, toUs }, isPlain),
-    ...(isLimited ? { missingEvidence: limit } : {}),
+    symptoms: [symptomOf(errors), ...(refusal ? [refusal.symptom] : [])],
+    dependsOnHost: isCertain ? [] : hostDependencies(period, isPlain),
+    ...(isLimited && !refusal ? { missingEvidence: limit, doubt: 'ambiguous' } : {}),
   };
+}
+
+/** Errors that last through this much time without a stall do not come from an earlier one, µs. */
+const calmUs = 5_000_000;
+
+function isCalm(run: RunIndex, period: Span): boolean {
+  const { fromUs, toUs } = period;
+  return (
+    toUs - fromUs >= calmUs &&
+    stalledMs(run, fromUs, toUs) === 0 &&
+    !isUnderCpuPressure(run, period)
+  );
 }
 
 /** A busy host makes requests late, and an app may answer with an error when its own are. */
@@ -110,29 +122,6 @@ function symptomOf(errors: readonly string[]): Symptom {
 
 /** Both an outage and a rate limit are answered with it. */
 const unavailable = 'http-503';
-
-interface RequestCounts {
-  readonly asked: number;
-  /** How often each error was the answer. */
-  readonly errors: ReadonlyMap<string, number>;
-}
-
-function failures({ errors }: RequestCounts, counts: (error: string) => boolean): number {
-  return [...errors].reduce((sum, [error, count]) => sum + (counts(error) ? count : 0), 0);
-}
-
-function requestsIn(history: History, fromUs: number, toUs: number): RequestCounts {
-  const errors = new Map<string, number>();
-  let asked = 0;
-  for (let index = firstFrom(history.startUs, fromUs); index < history.size; index++) {
-    if ((history.startUs[index] ?? 0) >= toUs) break;
-    const error = history.errors[history.error[index] ?? 0] ?? 'refused';
-    if (error === notSent || error === notReported) continue;
-    asked++;
-    if (!isAcknowledged(history, index)) errors.set(error, (errors.get(error) ?? 0) + 1);
-  }
-  return { asked, errors };
-}
 
 function oftenFailed({ asked, errors }: RequestCounts): ReadonlySet<string> {
   const often = [...errors].filter(

@@ -27,6 +27,22 @@ describe('an app that fails 2,000 requests after Redis is back', () => {
   });
 });
 
+test.each([
+  ['READONLY', 'app-writes-to-replica'],
+  ['OOM', 'maxmemory-reached'],
+  ['MISCONF', 'cannot-save'],
+  ['WRONGPASS', 'app-login-refused'],
+])('requests refused with %s have one cause before and after a fault', (error, id) => {
+  for (const check of ['topology-formed', 'outage-within-budget'] as const) {
+    expect(explained(failed(check, { kind: 'requests-refused', error }), {}).cause?.id).toBe(id);
+  }
+});
+
+test('maxclients explains a server that is not ready', () => {
+  const { cause } = explained(failed('topology-converged'), { atMaxClients: true });
+  expect(cause?.id).toBe('maxclients-reached');
+});
+
 describe('a failed sync between servers with a password', () => {
   const whyWith = (...lines: readonly string[]) =>
     explained(

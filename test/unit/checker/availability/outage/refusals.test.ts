@@ -96,8 +96,12 @@ describe('503 may be a rate limit', () => {
 });
 
 test('a host stall explains refusals when it took more than a tenth of the time', () => {
-  expect(judged(half, { stalls: [still(20, 22)] })?.verdict).toBe('fail');
-  expect(judged(half, { stalls: [still(20, 22.001)] })?.verdict).toBe('inconclusive');
+  expect(judged(half, { stalls: [still(30, 32)] })?.verdict).toBe('fail');
+  expect(judged(half, { stalls: [still(30, 32.001)] })?.verdict).toBe('inconclusive');
+});
+
+test('a stall does not explain refusals that last through the calm time after it', () => {
+  expect(judged(half, { stalls: [still(20, 25)] })?.verdict).toBe('fail');
 });
 
 test('a replica’s refusal among timeouts points to the replica', () => {
