@@ -1,4 +1,5 @@
 import { redisConf, shell } from '../../model/fix.ts';
+import type { Symptom } from '../../model/symptom.ts';
 import type { WorldState } from '../../topology/state.ts';
 import { type Advice, atSetting, inScript, inWorkload } from '../fixes/advice.ts';
 import { addReplica } from '../fixes/shared-advice.ts';
@@ -22,6 +23,12 @@ function syncLines({ diagnosis }: CauseContext): readonly string[] {
 /** A replica logs a refused login at every attempt, so a log with other failures rules that out. */
 function hasReplicaLog({ diagnosis }: CauseContext): boolean {
   return diagnosis.syncs.some(({ role, lines }) => role === 'replica' && lines.length > 0);
+}
+
+/** A readiness probe may require the link, so a refused sync explains a replica that is not ready. */
+function isUnreadyWithoutSync(symptoms: readonly Symptom[], { diagnosis }: CauseContext): boolean {
+  const unready = symptomsOfKind(symptoms, 'pod-not-ready').map(({ pod }) => pod);
+  return diagnosis.syncs.some(({ pod, lines }) => unready.includes(pod) && syncRefusal(lines));
 }
 
 const unreplicated = ['lonely-slots', 'lonely-master', 'no-replicas'] as const;
@@ -137,12 +144,13 @@ export const replicationCauses = [
   },
   {
     id: 'replica-cannot-sync',
-    checks: [...checks, 'topology-formed'],
+    checks: [...checks, 'topology-formed', 'topology-converged'],
     evidence: "A replica's link to its master stays down",
     explanation: 'A replica cannot sync from its master, so it cannot replace it',
     matches: (symptoms, context) => {
       const isDown =
         has(symptoms, 'link-down') ||
+        isUnreadyWithoutSync(symptoms, context) ||
         (has(symptoms, ...unreplicated) &&
           replicasIn(context.world).some(({ masterLink }) => masterLink === 'down'));
       if (!isDown) return false;
