@@ -63,7 +63,10 @@ test('recognises a rate limit that answers 503 from the time before the first fa
 test('also fails on timeouts, and on an error page that looks like a normal one', () => {
   const symptoms = (error: string) => judged((index) => index % 2 === 0, error)?.symptoms;
   expect(symptoms('timeout')).toEqual([{ kind: 'persistent-errors', by: 'silence' }]);
-  expect(symptoms('READONLY')).toEqual([{ kind: 'persistent-errors', by: 'replica' }]);
+  expect(symptoms('READONLY')).toEqual([
+    { kind: 'persistent-errors', by: 'replica' },
+    { kind: 'requests-refused', error: 'READONLY' },
+  ]);
   expect(symptoms('no-number')).toEqual([{ kind: 'persistent-errors' }]);
 });
 test('one connection of twelve is enough where there was no refusal before, but no silence', () => {
@@ -75,7 +78,7 @@ test('one connection of twelve is enough where there was no refusal before, but 
   expect(judged(since, 'timeout', late)?.verdict).toBe('fail');
   expect(judged((index) => index >= 100 && index % 11 === 0, 'timeout', late)).toBeNull();
 });
-test('a constantly busy host explains timeouts, and a stalled host explains any failure', () => {
+test('a constantly busy host explains timeouts, and a stalled host any failure but a refusal', () => {
   const half = (index: number) => index % 2 === 0;
   const seconds = Array.from({ length: 30 }, (_, second) => second + 11);
   const host = (loopLagMs: number) =>
@@ -90,7 +93,8 @@ test('a constantly busy host explains timeouts, and a stalled host explains any 
   expect(few('http-500', host(0))?.verdict).toBe('inconclusive');
   expect(few('http-500', [])?.verdict).toBe('fail');
   expect(few('READONLY', host(0))?.verdict).toBe('fail');
-  expect(judged(half, 'READONLY', fault, host(400))).toMatchObject({
+  expect(judged(half, 'READONLY', fault, host(400))?.verdict).toBe('fail');
+  expect(judged(half, 'http-500', fault, host(400))).toMatchObject({
     verdict: 'inconclusive',
     starved: true,
   });
