@@ -19,6 +19,10 @@ export function podState(pod: KubeObject): PodState {
   const spec = asMap(pod.spec);
   const owners = pod.metadata.ownerReferences ?? [];
   const owner = owners.find((reference) => reference.controller === true) ?? owners[0];
+  const sidecars = asList(spec.initContainers)
+    .map(asMap)
+    .filter(({ restartPolicy }) => restartPolicy === 'Always')
+    .map(({ name }) => name);
   return {
     name: pod.metadata.name,
     uid: pod.metadata.uid ?? '',
@@ -33,7 +37,7 @@ export function podState(pod: KubeObject): PodState {
     ...graceOf(pod),
     finalizers: pod.metadata.finalizers ?? [],
     containers: [...asList(status.initContainerStatuses), ...asList(status.containerStatuses)].map(
-      (entry) => containerState(asMap(entry)),
+      (entry) => containerState(asMap(entry), sidecars),
     ),
     reason: reasonOf(status),
   };
@@ -74,7 +78,7 @@ function sentence(reason: unknown, message: unknown): string | null {
   return [asText(reason), asText(message)].filter(Boolean).join(': ') || null;
 }
 
-function containerState(entry: JsonMap): ContainerState {
+function containerState(entry: JsonMap, sidecars: readonly unknown[]): ContainerState {
   const current = asMap(entry.state);
   const state = isMap(current.running)
     ? 'running'
@@ -90,6 +94,7 @@ function containerState(entry: JsonMap): ContainerState {
     name: asText(entry.name) ?? '',
     image: asText(entry.image) ?? '',
     ...(imageDigest && { imageDigest }),
+    ...(sidecars.includes(entry.name) && { sidecar: true }),
     state,
     reason: state === 'running' ? null : asText(detail.reason) || null,
     message: (neverRan && asText(asMap(last).message)) || asText(detail.message) || null,

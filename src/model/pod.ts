@@ -24,6 +24,8 @@ export interface ContainerState {
   readonly image: string;
   /** `sha256:…`, once the runtime has the image. It shows that a tag has moved. */
   readonly imageDigest?: string;
+  /** An init container with `restartPolicy: Always`, which the kubelet stops after the others. */
+  readonly sidecar?: true;
   readonly state: 'waiting' | 'running' | 'terminated';
   /** `CrashLoopBackOff`, `ErrImagePull`, `OOMKilled`, `Completed`…; null while it runs. */
   readonly reason: string | null;

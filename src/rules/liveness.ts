@@ -18,6 +18,9 @@ export interface PendingProbe {
 const defaultPeriodSeconds = 10;
 const defaultTimeoutSeconds = 1;
 const defaultGraceSeconds = 30;
+const defaultFailureThreshold = 3;
+/** After this many Events about one pod, the kubelet sends one in five minutes (client-go's spam filter). */
+const eventBurst = 25;
 /** The kubelet's timestamps are whole seconds, and its events arrive a moment later, ms. */
 const slackMs = 2000;
 
@@ -32,7 +35,7 @@ export function pendingLiveness(
   events: readonly KubeObject[],
   nowMs: number,
 ): readonly PendingProbe[] {
-  const failures = lastFailures(events);
+  const failures = lastFailures(events, 'Liveness');
   return pods.flatMap((pod) => {
     const { name, uid = '', deletionTimestamp, ownerReferences = [] } = pod.metadata;
     if (deletionTimestamp !== undefined || ownerReferences.some(({ kind }) => kind === 'Job')) {
@@ -43,21 +46,54 @@ export function pendingLiveness(
       'terminationGracePeriodSeconds',
       defaultGraceSeconds,
     );
-    return probedContainers(pod).flatMap(({ container, startedMs, probe }): PendingProbe[] => {
-      const delayMs = secondsFieldMs(probe, 'initialDelaySeconds', 0);
-      const periodMs = secondsFieldMs(probe, 'periodSeconds', defaultPeriodSeconds);
-      const timeoutMs = secondsFieldMs(probe, 'timeoutSeconds', defaultTimeoutSeconds);
-      const beginsMs = startedMs + delayMs + periodMs;
-      if (delayMs > 0 && nowMs < beginsMs) {
-        return [{ pod: name, container, state: 'delayed', untilMs: beginsMs }];
-      }
-      const failed = failures.get(`${uid}/${container}`) ?? failures.get(`${uid}/`);
-      if (failed === undefined || failed.atMs < startedMs) return [];
-      const waitMs = failed.kills ? graceMs : periodMs + timeoutMs;
-      const untilMs = failed.atMs + waitMs + slackMs;
-      return nowMs < untilMs ? [{ pod: name, container, state: 'failing', untilMs }] : [];
-    });
+    return probedContainers(pod, 'livenessProbe').flatMap(
+      ({ container, startedMs, probe }): PendingProbe[] => {
+        const delayMs = secondsFieldMs(probe, 'initialDelaySeconds', 0);
+        const periodMs = secondsFieldMs(probe, 'periodSeconds', defaultPeriodSeconds);
+        const timeoutMs = secondsFieldMs(probe, 'timeoutSeconds', defaultTimeoutSeconds);
+        const beginsMs = startedMs + delayMs + periodMs;
+        if (delayMs > 0 && nowMs < beginsMs) {
+          return [{ pod: name, container, state: 'delayed', untilMs: beginsMs }];
+        }
+        const failed = failures.get(`${uid}/${container}`) ?? failures.get(`${uid}/`);
+        if (failed === undefined || failed.atMs < startedMs) return [];
+        const waitMs = failed.kills ? graceMs : periodMs + timeoutMs;
+        const untilMs = failed.atMs + waitMs + slackMs;
+        return nowMs < untilMs ? [{ pod: name, container, state: 'failing', untilMs }] : [];
+      },
+    );
   });
+}
+
+/**
+ * When a pod that is still ready has shown that its readiness probes pass, Unix ms. The kubelet
+ * reports only failures, so the proof is an attempt without an Event. Where Events may be missing,
+ * it is the time in which a failing probe would have made the pod unready.
+ * @param events null when they could not be listed
+ * @param sinceMs only attempts after this moment count
+ * @param waitedFromMs bounds the wait for a probe that fails now and then
+ */
+export function readinessProvenMs(
+  pod: KubeObject,
+  events: readonly KubeObject[] | null,
+  sinceMs: number,
+  waitedFromMs: number,
+): number {
+  const { uid } = pod.metadata;
+  const own = (events ?? []).filter(({ involvedObject }) => asMap(involvedObject).uid === uid);
+  const sent = own.reduce((sum, { count }) => sum + (typeof count === 'number' ? count : 1), 0);
+  const failures = lastFailures(own, 'Readiness');
+  const moments = probedContainers(pod, 'readinessProbe').map(({ container, probe }) => {
+    const timeoutMs = secondsFieldMs(probe, 'timeoutSeconds', defaultTimeoutSeconds);
+    const periodMs = secondsFieldMs(probe, 'periodSeconds', defaultPeriodSeconds);
+    const attemptsMs = (count: number): number =>
+      count * Math.max(periodMs, timeoutMs) + timeoutMs + slackMs;
+    const giveUpMs = attemptsMs(Number(probe.failureThreshold ?? defaultFailureThreshold));
+    const failed = failures.get(`${uid}/${container}`) ?? failures.get(`${uid}/`);
+    const quietMs = events === null || sent >= eventBurst ? giveUpMs : attemptsMs(1);
+    return Math.min(Math.max(sinceMs, failed?.atMs ?? sinceMs) + quietMs, waitedFromMs + giveUpMs);
+  });
+  return Math.max(...moments);
 }
 
 interface ProbedContainer {
@@ -66,8 +102,11 @@ interface ProbedContainer {
   readonly probe: JsonMap;
 }
 
-/** The running containers of a pod that have a liveness probe, sidecars included. */
-function probedContainers({ spec, status }: KubeObject): readonly ProbedContainer[] {
+/** The running containers of a pod that have this probe, sidecars included. */
+function probedContainers(
+  { spec, status }: KubeObject,
+  field: 'livenessProbe' | 'readinessProbe',
+): readonly ProbedContainer[] {
   const { initContainers, containers } = asMap(spec);
   const { initContainerStatuses, containerStatuses } = asMap(status);
   const started = new Map(
@@ -77,11 +116,11 @@ function probedContainers({ spec, status }: KubeObject): readonly ProbedContaine
     }),
   );
   return [...asList(initContainers), ...asList(containers)].flatMap((entry) => {
-    const { name, livenessProbe } = asMap(entry);
+    const { name, [field]: probe } = asMap(entry);
     const startedMs = started.get(name) ?? Number.NaN;
-    return livenessProbe === undefined || Number.isNaN(startedMs)
+    return probe === undefined || Number.isNaN(startedMs)
       ? []
-      : [{ container: String(name), startedMs, probe: asMap(livenessProbe) }];
+      : [{ container: String(name), startedMs, probe: asMap(probe) }];
   });
 }
 
@@ -93,14 +132,17 @@ interface Failure {
 }
 
 /**
- * The last failure of each liveness probe, by `PODUID/CONTAINER`; without a container where the event
+ * The last failure of each such probe, by `PODUID/CONTAINER`; without a container where the event
  * names none.
  */
-function lastFailures(events: readonly KubeObject[]): ReadonlyMap<string, Failure> {
+function lastFailures(
+  events: readonly KubeObject[],
+  kind: 'Liveness' | 'Readiness',
+): ReadonlyMap<string, Failure> {
   const last = new Map<string, Failure>();
   for (const { reason, message, involvedObject, lastTimestamp, eventTime } of events) {
     const kills = reason === 'Killing';
-    const marker = kills ? 'failed liveness probe' : 'Liveness probe';
+    const marker = kills ? `failed ${kind.toLowerCase()} probe` : `${kind} probe`;
     if (!(kills || reason === 'Unhealthy') || !asText(message)?.includes(marker)) continue;
     const { uid, fieldPath } = asMap(involvedObject);
     // `spec.containers{redis}` (core/v1 ObjectReference)

@@ -41,7 +41,7 @@ export interface JobEvent {
   readonly cronJob?: string;
 }
 
-/** The end of the wait for the workloads after a fault. */
+/** The end of a wait for the workloads: after a fault, and again before the next one or the drain. */
 export interface WorkloadsWatchedEvent {
   readonly kind: 'workloads-watched';
   readonly faultId: string;
@@ -49,6 +49,10 @@ export interface WorkloadsWatchedEvent {
   readonly deadlineUs: number;
   /** Why the Jobs could not be listed at this moment; left out when they were. */
   readonly failure?: string;
+  /** The workloads that were shown to work. Releases that did not wait for that proof left it out. */
+  readonly working?: readonly string[];
+  /** It was the last wait of the run. */
+  readonly final?: true;
 }
 
 /** The last lines of a container that ended or was not ready after a fault, without secrets. */

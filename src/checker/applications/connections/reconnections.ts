@@ -1,3 +1,4 @@
+import { traitsOf } from '../../../fault/catalogue.ts';
 import { connectedPods, type ServerConnections } from '../../../model/application/connections.ts';
 import { workloadNameOf } from '../../../model/application/workload.ts';
 import { formatMs } from '../../../model/duration.ts';
@@ -105,7 +106,10 @@ function reconnection(workload: string, fault: IndexedFault, seen: Seen): Reconn
     if (absentUs === null && connectedPods(asReplica, workload) > 0) {
       return unknown(`it was connected to ${pod} before that became the master`);
     }
-    const text = `reached the new master within ${after(reached.atUs)}`;
+    const how = neededRelease(fault, answered, reached)
+      ? ', only after the silent master was released'
+      : '';
+    const text = `reached the new master within ${after(reached.atUs)}${how}`;
     return { workload, state: 'reached', text, reachedUs: reached.atUs, absentUs };
   }
   if (lasting === 0) return untimed('not-applicable', 'was connected; its pods have ended');
@@ -122,6 +126,17 @@ function reconnection(workload: string, fault: IndexedFault, seen: Seen): Reconn
   const who = most === 0 ? 'not seen' : `only ${most} of ${wanted} pods seen`;
   const text = `${who} connected to the new master in ${after(latest.askedUs)}`;
   return { workload, state: 'missing', text, reachedUs: null, absentUs: latest.askedUs };
+}
+
+/** Whether a workload stayed away from the new master for as long as the old one was silent. */
+function neededRelease(
+  { name, held, releaseUs }: IndexedFault,
+  looks: readonly Look[],
+  reached: Look,
+): boolean {
+  if (!held || releaseUs === null || traitsOf(name).ends === 'exit') return false;
+  const promotedUs = (looks[0] ?? reached).askedUs;
+  return releaseUs - promotedUs >= shortestWatchUs && reached.askedUs > releaseUs;
 }
 
 /** Proxies, operators and exporters, whose connections are no application's. */

@@ -7,6 +7,8 @@ import type { ContainerState, PodState } from '../../../model/pod.ts';
 /** A container ended, and not because its work was done or its pod was deleted. */
 export interface Exit {
   readonly atUs: number;
+  /** When the run that ended had begun. */
+  readonly startedUs: number;
   readonly pod: string;
   readonly container: string;
   readonly exitCode: number | null;
@@ -25,6 +27,11 @@ export interface Course {
   /** The periods with fewer serving pods than before. One that lasts ends at infinity. */
   readonly down: readonly Span[];
   readonly pods: readonly PodState[];
+  /** When each running container was started, by `POD/CONTAINER`. */
+  readonly startedUs: ReadonlyMap<string, number>;
+  /** The longest of its crashed runs, without the time in which it is known to have worked, µs. */
+  readonly longestCrashedUs: number;
+  readonly lastFaultUs: number;
   readonly jobBefore: JobEvent | null;
   readonly job: (JobEvent & { readonly atUs: number }) | null;
 }
@@ -36,6 +43,10 @@ interface Replay {
   exitBefore: Exit | null;
   readonly exits: Exit[];
   readonly down: { fromUs: number; toUs: number }[];
+  readonly startedUs: Map<string, number>;
+  longestCrashedUs: number;
+  /** It needs at most this long from its start until it uses Redis, µs. */
+  bootUs: number;
   jobBefore: Course['jobBefore'];
   job: Course['job'];
 }
@@ -49,7 +60,14 @@ export function coursesOf(events: readonly RunEvent[], { fromUs, toUs }: Span): 
     replays.set(name, replay);
     return replay;
   };
+  let injectedUs = Number.NEGATIVE_INFINITY;
   const apply = (event: RunEvent): Replay | undefined => {
+    if (event.kind === 'fault' && event.stage === 'inject') injectedUs = event.atUs;
+    if (event.kind === 'connections-before') {
+      for (const { workload } of event.servers.flatMap(({ workloads }) => workloads)) {
+        trackConnected(replays.get(workload), event.atUs);
+      }
+    }
     if (event.kind === 'job') return Object.assign(replayOf(`Job/${event.name}`), { job: event });
     if (event.kind === 'pod-gone') {
       byUid.get(event.uid)?.pods.delete(event.uid);
@@ -59,7 +77,9 @@ export function coursesOf(events: readonly RunEvent[], { fromUs, toUs }: Span): 
     if (!isWorkloadPod && event.kind !== 'client-pod') return undefined;
     const { pod, atUs } = event;
     const replay = replayOf(workloadNameOf(pod));
-    const exits = exitsBetween(replay.pods.get(pod.uid), pod, atUs);
+    const exits = exitsOf(replay, pod, atUs);
+    for (const exit of exits) trackCrash(replay, exit, injectedUs, fromUs);
+    trackStarts(replay, pod, atUs);
     if (atUs < fromUs) replay.exitBefore = exits.at(-1) ?? replay.exitBefore;
     else replay.exits.push(...exits);
     replay.pods.set(pod.uid, pod);
@@ -78,6 +98,7 @@ export function coursesOf(events: readonly RunEvent[], { fromUs, toUs }: Span): 
   }
   return [...replays.values()].map((replay) => ({
     ...replay,
+    lastFaultUs: injectedUs,
     servingBefore: replay.podsBefore.filter(serves).length,
     pods: livePodsOf(replay),
   }));
@@ -91,6 +112,9 @@ function emptyReplay(name: string): Replay {
     exitBefore: null,
     exits: [],
     down: [],
+    startedUs: new Map(),
+    longestCrashedUs: 0,
+    bootUs: Number.POSITIVE_INFINITY,
     jobBefore: null,
     job: null,
   };
@@ -109,6 +133,33 @@ export function serves(pod: PodState): boolean {
   const runs = ({ state }: ContainerState): boolean => state === 'running';
   const isDone = ({ exitCode }: ContainerState): boolean => exitCode === 0;
   return pod.containers.some(runs) && pod.containers.every((one) => runs(one) || isDone(one));
+}
+
+function trackStarts({ pods, startedUs }: Replay, pod: PodState, atUs: number): void {
+  for (const { name, state, restarts } of pod.containers) {
+    const earlier = pods.get(pod.uid)?.containers.find((one) => one.name === name);
+    const isNew = earlier?.state !== 'running' || earlier.restarts !== restarts;
+    if (state !== 'running') startedUs.delete(`${pod.name}/${name}`);
+    else if (isNew) startedUs.set(`${pod.name}/${name}`, atUs);
+  }
+}
+
+function trackConnected(replay: Replay | undefined, atUs: number): void {
+  if (replay === undefined || replay.startedUs.size === 0) return;
+  replay.bootUs = Math.min(replay.bootUs, atUs - Math.min(...replay.startedUs.values()));
+}
+
+/** Of a run's time before a fault only its boot counts, or every fault would need a longer proof. */
+function trackCrash(
+  replay: Replay,
+  { startedUs, atUs }: Exit,
+  injectedUs: number,
+  fromUs: number,
+): void {
+  const workedUs = Math.max(0, injectedUs - startedUs - replay.bootUs);
+  const ranUs = atUs - startedUs - workedUs;
+  if (atUs >= fromUs) replay.longestCrashedUs = Math.max(replay.longestCrashedUs, ranUs);
+  else if (startedUs < injectedUs) replay.bootUs = Math.min(replay.bootUs, ranUs);
 }
 
 function trackDowntime(replay: Replay, atUs: number): void {
@@ -145,14 +196,23 @@ function timesEnded({ state, restarts, exitCode, reason }: ContainerState): numb
   return restarts + Number(hasEnded);
 }
 
-function exitsBetween(before: PodState | undefined, pod: PodState, atUs: number): readonly Exit[] {
+/** The kubelet stops a sidecar once the other containers have ended, so its exit code says nothing. */
+function wasStopped({ sidecar, state }: ContainerState, { phase, containers }: PodState): boolean {
+  const haveEnded = containers.every((one) => one.sidecar || one.state === 'terminated');
+  return state === 'terminated' && (phase === 'Succeeded' || (sidecar === true && haveEnded));
+}
+
+function exitsOf(replay: Replay, pod: PodState, atUs: number): readonly Exit[] {
   if (pod.terminating) return [];
+  const before = replay.pods.get(pod.uid);
   return pod.containers.flatMap((container) => {
     const earlier = before?.containers.find(({ name }) => name === container.name);
-    const count = timesEnded(container) - (earlier ? timesEnded(earlier) : 0);
+    const ended = wasStopped(container, pod) ? container.restarts : timesEnded(container);
+    const count = ended - (earlier ? timesEnded(earlier) : 0);
     const { exitCode = null, reason = null } =
       (container.state === 'terminated' ? container : container.lastExit) ?? {};
-    const exit = { atUs, pod: pod.name, container: container.name, exitCode, reason };
+    const startedUs = replay.startedUs.get(`${pod.name}/${container.name}`) ?? atUs;
+    const exit = { atUs, startedUs, pod: pod.name, container: container.name, exitCode, reason };
     return Array.from({ length: Math.max(0, count) }, () => exit);
   });
 }
@@ -162,11 +222,51 @@ export function isDown({ down }: Course): boolean {
 }
 
 /** Without a readiness probe a container is ready between two crashes, so it must last this long. */
-export const steadyMs = 5000;
+const steadyUs = 5_000_000;
+/** One boot may take this many times as long as another. */
+const bootSpread = 1.25;
 
-/** Whether it serves, but has exited too recently to say that it has recovered. */
+/** Whether it serves, but has not yet clearly outlived its longest crashed run. */
 export function isUnproven(course: Course, nowUs: number): boolean {
-  const lastExit = course.exits.at(-1);
+  const { exits, pods, startedUs, longestCrashedUs } = course;
+  const lastExit = exits.at(-1);
   if (!lastExit || isDown(course) || course.job?.state === 'complete') return false;
-  return nowUs - Math.max(lastExit.atUs, course.down.at(-1)?.toUs ?? 0) < steadyMs * 1000;
+  const starts = pods.flatMap(({ name }) =>
+    exits.flatMap(({ container }) => startedUs.get(`${name}/${container}`) ?? []),
+  );
+  // A Job's proof is its completion.
+  const crashedUs = isJob(course) || starts.length === 0 ? 0 : longestCrashedUs;
+  return nowUs - Math.max(lastExit.atUs, ...starts) < crashedUs * bootSpread + steadyUs;
+}
+
+/**
+ * Whether it was down between the deadline and the end of a wait. Trouble that only began after the
+ * deadline is left to the next wait.
+ */
+export function missedDeadline(
+  { down, exits }: Course,
+  { deadlineUs, atUs }: { readonly deadlineUs: number; readonly atUs: number },
+): boolean {
+  const troubleUs = Math.min(down[0]?.fromUs ?? Infinity, exits[0]?.atUs ?? Infinity);
+  if (atUs < deadlineUs || troubleUs > deadlineUs) return false;
+  return down.some(({ fromUs, toUs }) => fromUs <= atUs && toUs > deadlineUs);
+}
+
+/** Whether a container that was restarted since the last fault exited after Redis had recovered. */
+export function crashedAgain({ exits, lastFaultUs }: Course, recoveredUs: number): boolean {
+  const last = exits.at(-1);
+  if (last === undefined || last.atUs < recoveredUs || last.startedUs < lastFaultUs) return false;
+  return exits.filter((one) => one.pod === last.pod && one.container === last.container).length > 1;
+}
+
+/** Whether it has had no chance to work since Redis recovered, because it was not started again. */
+export function awaitsRestart({ exits, pods }: Course, recoveredUs: number): boolean {
+  const waits = ({ phase, containers }: PodState): boolean =>
+    phase !== 'Failed' && containers.some((one) => timesEnded(one) > one.restarts);
+  return exits.every(({ atUs }) => atUs < recoveredUs) && pods.some(waits);
+}
+
+export function exitText({ pod, container, exitCode, reason }: Exit): string {
+  const how = reason === null || reason === 'Error' || reason === 'Completed' ? '' : ` (${reason})`;
+  return `${pod}/${container} exited${exitCode === null ? '' : ` with code ${exitCode}`}${how}`;
 }

@@ -3,7 +3,8 @@ import type { Finding } from '../../../model/finding.ts';
 import { connectionOf } from '../connections/rows.ts';
 import type { ApplicationEvidence } from '../judge-applications.ts';
 import { isJob } from './course.ts';
-import { severities, type WorkloadOutcome, workloadOutcomes } from './survives.ts';
+import { type WorkloadOutcome, workloadOutcomes } from './outcomes.ts';
+import { severities } from './survives.ts';
 
 interface InFault extends WorkloadOutcome {
   readonly faultId: string;

@@ -14,6 +14,8 @@ export interface ScopedWorkload {
   readonly declared: DeclaredWorkload | undefined;
   /** Why it is not judged in this fault; null when it is. */
   readonly exemption: string | null;
+  /** The fault itself takes or replaces its pods. */
+  readonly isDisplaced: boolean;
 }
 
 interface Scope {
@@ -39,21 +41,28 @@ export function workloadsInFault(
   const lostNode = lostNodes(events, faults);
   const targets = new Set(faults.flatMap((fault) => fault.targets.map(({ uid }) => podUidOf(uid))));
   const isUpgrade = faults.some(({ name }) => findFault(name).rollsTo === 'to-setup');
-  const calmUs = calmSinceUs(events, fromUs);
 
+  const displacementOf = (
+    course: Course,
+    declared: DeclaredWorkload | undefined,
+  ): string | null => {
+    if (isUpgrade && declared?.upgraded) return 'the upgrade replaces or removes it';
+    if (course.podsBefore.some(({ uid }) => targets.has(uid))) return 'the fault aimed at it';
+    return course.podsBefore.some(lostNode) ? 'the fault hit its node' : null;
+  };
   const exemptionOf = (course: Course, declared: DeclaredWorkload | undefined): string | null => {
     if (isExisting) return 'for information only with --existing';
     if (declared === undefined) return 'it is not in the manifests';
     if (declared.names === null && !connected.has(course.name)) {
       return 'it was not seen connected to this Redis, and names neither its Service nor its Secret';
     }
-    if (isUpgrade && declared.upgraded) return 'the upgrade replaces or removes it';
-    if (course.podsBefore.some(({ uid }) => targets.has(uid))) return 'the fault aimed at it';
-    if (course.podsBefore.some(lostNode)) return 'the fault hit its node';
+    const displacement = displacementOf(course, declared);
+    if (displacement !== null) return displacement;
     if (course.servingBefore === 0) {
       return `it was not ${isJob(course) ? 'running' : 'ready'} at the fault`;
     }
-    const hasCrashed = course.exitBefore !== null && course.exitBefore.atUs >= calmUs;
+    const hasCrashed =
+      course.exitBefore !== null && course.exitBefore.atUs >= calmSinceUs(events, course, fromUs);
     return hasCrashed ? 'it was already exiting before the fault' : null;
   };
 
@@ -65,13 +74,42 @@ export function workloadsInFault(
     // A CronJob makes many Jobs that no fault concerns.
     if (!isListed || (cronJob !== undefined && course.servingBefore === 0)) return [];
     if (declared === undefined && !isExisting && !connected.has(course.name)) return [];
-    return { course, declared, exemption: exemptionOf(course, declared) };
+    const isDisplaced = displacementOf(course, declared) !== null;
+    return { course, declared, exemption: exemptionOf(course, declared), isDisplaced };
   });
 }
 
+/**
+ * The workloads that must work at the end of the run. Each course reaches from the first fault that
+ * judged the workload to the last event, so what one fault broke is not the next one's baseline.
+ */
+export function workloadsInRun(
+  events: readonly RunEvent[],
+  isExisting: boolean,
+): readonly ScopedWorkload[] {
+  const found = new Map<string, ScopedWorkload>();
+  const recorded = ofKind(events, 'workloads');
+  for (const [at, { faultId }] of recorded.entries()) {
+    const untilUs = recorded[at + 1]?.atUs ?? Infinity;
+    const toEnd = workloadsInFault(events, { faultId, untilUs: Infinity, isExisting });
+    for (const workload of workloadsInFault(events, { faultId, untilUs, isExisting })) {
+      const { name } = workload.course;
+      if (workload.isDisplaced) found.delete(name);
+      if (workload.exemption !== null || found.has(name)) continue;
+      const { course } = toEnd.find((one) => one.course.name === name) ?? workload;
+      found.set(name, { ...workload, course });
+    }
+  }
+  return [...found.values()];
+}
+
 /** Since when Redis has served undisturbed, so that an exit is the workload's own trouble. */
-function calmSinceUs(events: readonly RunEvent[], faultUs: number): number {
-  const watched = ofKind(events, 'workloads-watched').findLast(({ atUs }) => atUs < faultUs);
+function calmSinceUs(events: readonly RunEvent[], course: Course, faultUs: number): number {
+  const earlier = ofKind(events, 'workloads-watched').filter(({ atUs }) => atUs < faultUs);
+  const last = earlier.at(-1);
+  const watched = last?.working?.includes(course.name)
+    ? last
+    : earlier.find(({ faultId }) => faultId === last?.faultId);
   const load = ofKind(events, 'phase').find(({ name }) => name === 'load-before');
   return (watched ?? load)?.atUs ?? 0;
 }

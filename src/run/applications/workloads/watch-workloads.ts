@@ -1,34 +1,24 @@
-import {
-  type Exit,
-  isDown,
-  isUnproven,
-  steadyMs,
-} from '../../../checker/applications/workloads/course.ts';
+import { awaitsRestart, type Exit } from '../../../checker/applications/workloads/course.ts';
 import {
   type ScopedWorkload,
   workloadsInFault,
+  workloadsInRun,
 } from '../../../checker/applications/workloads/scope.ts';
 import { describeError } from '../../../model/errors.ts';
 import { exitLines, withoutColours } from '../../../rules/log-lines.ts';
 import { startAllowance } from '../../../rules/start-allowance.ts';
+import { isRedisError } from '../../../rules/workloads/redis-error.ts';
 import { liveServerPods } from '../../../topology/state.ts';
 import type { RunContext } from '../../context.ts';
-import { stallExtension } from '../../watch/stall-aware-wait.ts';
 import type { ApplicationWatcher, HealedFault } from '../watcher.ts';
+import { awaitProof, everyMs, type WorkloadContext, withTimeout } from './await-proof.ts';
 import { type Declaration, declareWorkloads } from './declare.ts';
 import { jobState } from './job-state.ts';
 
-export interface WorkloadContext
-  extends Pick<RunContext, 'recorder' | 'clock' | 'signal' | 'progress' | 'redact'> {
-  readonly provider: Pick<RunContext['provider'], 'list' | 'logs'>;
-}
-
-const everyMs = 500;
-const requestTimeoutMs = 5000;
 /** What is down when the wait begins gets at least the first back-off of 10 s, and time to start. */
 const minWaitMs = 15_000;
 
-/** Records the user's workloads and Jobs, and waits after a fault while one of them is down. */
+/** Records the user's workloads and Jobs, and waits after a fault until each was shown to work. */
 export function watchWorkloads(context: RunContext): ApplicationWatcher | null {
   const { setup, recorder } = context;
   if (setup.shipped) return null;
@@ -54,6 +44,9 @@ export function followWorkloads(
   const logged = new Set<string>();
   let faultId: string | null = null;
   let cached = { changes: -1, workloads: [] as readonly ScopedWorkload[] };
+  let healed: HealedFault | null = null;
+  let isLastWait = false;
+  const overdue = new Set<string>();
   let scanned = 0;
   let changes = 0;
 
@@ -66,7 +59,9 @@ export function followWorkloads(
     scanned = events.length;
     if (faultId !== null && cached.changes !== changes) {
       const all = workloadsInFault(events, { faultId, untilUs: Infinity, isExisting });
-      cached = { changes, workloads: all.filter(({ exemption }) => exemption === null) };
+      const own = all.filter(({ exemption }) => exemption === null);
+      const earlier = isLastWait ? workloadsInRun(events, isExisting) : [];
+      cached = { changes, workloads: [...own, ...earlier] };
     }
     return cached.workloads;
   };
@@ -101,43 +96,47 @@ export function followWorkloads(
     const own = declarations.filter(({ workload }) => !workload.supportsRedis);
     const leastMs = minWaitMs + startAllowance(own.map(({ object }) => object)).podMs;
     const waitMs = Math.max(leastMs, fault.deadlineMs - (startUs - fault.healedUs) / 1000);
-    const stalledMs = stallExtension(context, waitMs);
-    const hasRecovered = recorder.events.some(
-      (event) =>
-        event.kind === 'phase' && event.name === 'window' && event.faultId === fault.faultId,
+    const recoveredUs =
+      recorder.events.find(
+        (event) =>
+          event.kind === 'phase' && event.name === 'window' && event.faultId === fault.faultId,
+      )?.atUs ?? null;
+    const missed = await awaitProof(
+      { ...context, signal },
+      {
+        faultId: fault.faultId,
+        recoveredUs,
+        waitMs,
+        look,
+        overdue,
+        courses: () => judged().map(({ course }) => course),
+        ...(isLastWait && { jobsMs: fault.deadlineMs }),
+      },
     );
-    let deadlineUs = startUs + waitMs * 1000;
-    for (;;) {
-      const failure = await look();
-      const nowUs = recorder.nowUs();
-      if (nowUs - deadlineUs < everyMs * 2000) deadlineUs = startUs + (waitMs + stalledMs()) * 1000;
-      const awaited = judged().filter(({ course }) => {
-        if (course.job !== null && course.job.state !== 'running') return false;
-        if (isDown(course)) return nowUs < deadlineUs;
-        return isUnproven(course, nowUs) && nowUs < deadlineUs + steadyMs * 1000;
-      });
-      if (awaited.length === 0 || !hasRecovered) {
-        const watched = { kind: 'workloads-watched', faultId: fault.faultId, deadlineUs } as const;
-        recorder.record({ ...watched, ...(failure !== null && { failure }) });
-        return;
-      }
-      context.progress.status(`waiting for ${awaited.map(({ course }) => course.name).join(', ')}`);
-      await clock.sleep(everyMs, signal);
+    for (const course of missed) {
+      if (!awaitsRestart(course, recoveredUs ?? 0)) overdue.add(course.name);
     }
   };
 
   return {
     async beforeFault(id) {
-      await look();
+      // What went down since the last wait, as by its liveness probe, is the last fault's result.
+      await (healed?.faultId === faultId ? awaitWorkloads(healed) : look());
       faultId = id;
       const workloads = declarations.map(({ workload }) => workload);
       recorder.record({ kind: 'workloads', faultId: id, workloads });
     },
     // Their deadline counts from the release, so they never prolong a hold.
     pending: () => [],
-    afterFault: awaitWorkloads,
+    afterFault(fault) {
+      healed = fault;
+      overdue.clear();
+      return awaitWorkloads(fault);
+    },
     async finish() {
-      await look();
+      isLastWait = true;
+      changes++;
+      await (healed === null ? look() : awaitWorkloads(healed));
     },
     async [Symbol.asyncDispose]() {
       closing.abort();
@@ -172,10 +171,6 @@ function jobPoller({ provider, recorder, signal }: WorkloadContext): () => Promi
   };
 }
 
-function withTimeout(signal: AbortSignal): AbortSignal {
-  return AbortSignal.any([signal, AbortSignal.timeout(requestTimeoutMs)]);
-}
-
 /** What the kubelet answers instead of a log when it has removed the container. */
 const removedInstance = /^unable to retrieve container logs/;
 
@@ -191,7 +186,11 @@ async function recordLog(
       .logs(pod, container, { previous }, withTimeout(signal))
       .catch(() => ''); // the finding stands without it
     if (text.trim() === '' || removedInstance.test(text)) continue;
-    const lines = exitLines(redact(withoutColours(text)));
+    const log = redact(withoutColours(text));
+    const last = exitLines(log);
+    // A test suite prints much after the error that ties its failure to Redis.
+    const error = last.some(isRedisError) ? undefined : log.split('\n').findLast(isRedisError);
+    const lines = [...exitLines(error ?? ''), ...last];
     recorder.record({ kind: 'workload-log', faultId, pod, container, lines });
     return;
   }

@@ -1,0 +1,76 @@
+import type { FinalState } from '../../../model/subject.ts';
+import type { FaultAccount } from '../../availability/fault-account.ts';
+import { spanAt } from '../../guards/coverage.ts';
+import { ofKind, type RunIndex } from '../../run-index.ts';
+import { awaitsRestart, coursesOf, isDown, isJob } from './course.ts';
+import { stalledIn, unfinishedText, withoutProof } from './outcomes.ts';
+import { type ScopedWorkload, workloadsInRun } from './scope.ts';
+import { symptomOf } from './survives.ts';
+
+type State = Omit<FinalState, 'subject'>;
+
+const unseen: State = { state: 'unknown', text: 'was not observed at the end of the run' };
+
+/** What became of each workload that a fault judged. None has to work unless Redis has recovered. */
+export function finalWorkloadStates(
+  run: RunIndex,
+  perFault: readonly FaultAccount[],
+): readonly FinalState[] {
+  const last = perFault.findLast(({ fault }) => fault.injectedUs !== null);
+  const recoveredUs = last?.recovery.recoveredUs ?? null;
+  if (recoveredUs === null) return [];
+  const states = new Map<string, State | null>(unrecorded(run).map((name) => [name, unseen]));
+  for (const workload of workloadsInRun(run.events, run.plan.setup.existing === true)) {
+    states.set(workload.course.name, stateOf(run, workload, recoveredUs));
+  }
+  return [...states].flatMap(([name, state]) =>
+    state ? { subject: { kind: 'workload', name }, ...state } : [],
+  );
+}
+
+/** The workloads that the run waited for, although the evidence lacks their manifests or pods. */
+function unrecorded({ events }: RunIndex): readonly string[] {
+  const names = ofKind(events, 'workloads-watched').flatMap(({ working = [] }) => working);
+  if (names.length === 0 || ofKind(events, 'workloads').length === 0) return names;
+  const courses = coursesOf(events, { fromUs: 0, toUs: Infinity });
+  return names.filter((name) => !courses.some((course) => course.name === name));
+}
+
+function stateOf(run: RunIndex, workload: ScopedWorkload, recoveredUs: number): State | null {
+  const { course } = workload;
+  if (isJob(course)) {
+    const hasEnded = course.job !== null && course.job.state !== 'running';
+    return hasEnded ? null : { state: 'unknown', text: unfinishedText };
+  }
+  const faultId = ofKind(run.events, 'workloads').findLast((one) =>
+    run.faults.some(({ id, injectedUs }) => id === one.faultId && injectedUs !== null),
+  )?.faultId;
+  const waits = ofKind(run.events, 'workloads-watched');
+  const last = waits.findLast((one) => one.faultId === faultId);
+  if (last === undefined || spanAt(run.coverage?.pods ?? [], last.atUs)) return unseen;
+  const waitedForProof = last.working !== undefined;
+  if (isDown(course) && awaitsRestart(course, recoveredUs)) {
+    const text = 'was still in the back-off of Kubernetes when the run ended; raise --green-within';
+    return waitedForProof ? { state: 'unknown', text } : null;
+  }
+  const healthy = { fromUs: recoveredUs, toUs: run.endUs };
+  const outcome = withoutProof(course, last, healthy);
+  if (outcome === null) {
+    const isOver = ofKind(run.events, 'phase').some(({ name }) => name === 'drain');
+    return waitedForProof && isOver && !last.final
+      ? unseen
+      : { state: 'works', text: 'was ready at the end of the run' };
+  }
+  const failure = (how: 'crashing' | 'not-ready', text: string): State => ({
+    state: 'fails',
+    text,
+    symptoms: symptomOf({ ...workload, how }),
+    dependsOnHost: stalledIn(healthy),
+  });
+  if (outcome.verdict === 'fail') return failure('crashing', outcome.text);
+  const downUs = isDown(course) ? (course.down.at(-1)?.fromUs ?? Infinity) : Infinity;
+  if (waits.some(({ deadlineUs, atUs }) => downUs <= deadlineUs && deadlineUs <= atUs)) {
+    return failure('not-ready', 'missed its deadline, and was still down at the end of the run');
+  }
+  return { state: 'unknown', text: outcome.text };
+}

@@ -1,0 +1,268 @@
+import type { WorkloadSymptom } from '../../../model/application/workload.ts';
+import { formatMs, type Span } from '../../../model/duration.ts';
+import type { Finding } from '../../../model/finding.ts';
+import { quantity } from '../../../model/quantity.ts';
+import { isErrorReply, isRedisError } from '../../../rules/workloads/redis-error.ts';
+import type { FaultAccount } from '../../availability/fault-account.ts';
+import { spanAt } from '../../guards/coverage.ts';
+import { stalledDuring } from '../../guards/host-stalls.ts';
+import { type EventOf, ofKind, type RunIndex } from '../../run-index.ts';
+import { weighed } from '../../verdict/evidence-steps.ts';
+import {
+  type Course,
+  coursesOf,
+  crashedAgain,
+  exitText,
+  isDown,
+  isJob,
+  isUnproven,
+  missedDeadline,
+  serves,
+} from './course.ts';
+import { type ScopedWorkload, workloadsInFault } from './scope.ts';
+
+/** What one workload did in one fault. */
+export interface WorkloadOutcome extends ScopedWorkload, Outcome {}
+
+interface Outcome extends Pick<Finding, 'dependsOnHost' | 'doubt'> {
+  /** Null when it is not judged. */
+  readonly verdict: Finding['verdict'] | null;
+  /** Follows the workload's name in a sentence; for one that is not judged, the reason. */
+  readonly text: string;
+  readonly how?: WorkloadSymptom['how'];
+}
+
+interface Setting {
+  readonly run: RunIndex;
+  readonly account: FaultAccount;
+  readonly recoveredUs: number;
+  readonly waits: readonly EventOf<'workloads-watched'>[];
+  /** `outage-within-budget`, after host stalls; undefined where no budget applies. */
+  readonly outage: Finding | undefined;
+}
+
+/** Stalls for this share of the time that a workload had may explain why it was not back. */
+const stalledShare = 0.5;
+
+export function workloadOutcomes(run: RunIndex, account: FaultAccount): readonly WorkloadOutcome[] {
+  const { fault, recovery, findings } = account;
+  if (fault.injectedUs === null) return [];
+  const isExisting = run.plan.setup.existing === true;
+  const scoped = workloadsInFault(run.events, {
+    faultId: fault.id,
+    untilUs: fault.endUs,
+    isExisting,
+  });
+  const { recoveredUs } = recovery;
+  const waits = ofKind(run.events, 'workloads-watched').filter((one) => one.faultId === fault.id);
+  const ofRedis = findings.find(({ id }) => id === 'outage-within-budget');
+  const outage = ofRedis && weighed(run, ofRedis);
+  return scoped.map((workload) => {
+    const { course, exemption } = workload;
+    if (exemption !== null) return { ...workload, verdict: null, text: exemption };
+    if (recoveredUs === null) return { ...workload, verdict: null, text: 'Redis did not recover' };
+    const outcome = outcomeOf(course, { run, account, recoveredUs, waits, outage });
+    return { ...workload, ...afterStalls(run, unlessUnrelated(run, course, outcome)) };
+  });
+}
+
+/** Each workload is weighed alone, so that a stall that explains one failure hides no other. */
+function afterStalls(run: RunIndex, outcome: Outcome): Outcome {
+  const { verdict, text, dependsOnHost } = outcome;
+  if (verdict !== 'fail' || dependsOnHost === undefined) return outcome;
+  const failure = {
+    id: 'app-survives',
+    verdict,
+    expected: '',
+    observed: text,
+    evidence: [],
+  } as const;
+  const { starved, observed } = weighed(run, { ...failure, dependsOnHost });
+  return starved ? { verdict: 'inconclusive', text: observed, doubt: 'stall' } : outcome;
+}
+
+/** A Job may share a Secret with Redis, and fail for a reason of its own. */
+function unlessUnrelated({ events }: RunIndex, course: Course, outcome: Outcome): Outcome {
+  if (outcome.verdict !== 'fail' || !isJob(course)) return outcome;
+  const wasConnected = [
+    ...ofKind(events, 'connections-before').flatMap(({ servers }) => servers),
+    ...ofKind(events, 'connections-after').map(({ server }) => server),
+  ].some(({ workloads }) => workloads.some(({ workload }) => workload === course.name));
+  const hasError = ofKind(events, 'workload-log').some(
+    ({ pod, lines }) => course.exits.some((exit) => exit.pod === pod) && lines.some(isRedisError),
+  );
+  if (wasConnected || hasError) return outcome;
+  const why =
+    'it was not seen connected to Redis, and its log has no Redis error; if it does not use Redis, leave it out of the manifests';
+  return { verdict: 'inconclusive', text: `${outcome.text}, but ${why}`, doubt: 'ambiguous' };
+}
+
+function unobserved(text: string): Outcome {
+  return { verdict: 'inconclusive', text, doubt: 'unobserved' };
+}
+
+function outcomeOf(course: Course, setting: Setting): Outcome {
+  const { run, account, waits, recoveredUs } = setting;
+  if (course.job?.state === 'failed') return ofFailedJob(course, course.job, setting);
+  if (course.job?.state === 'suspended') return { verdict: null, text: 'it was suspended' };
+  const unknown = (why: string): Outcome => unobserved(`was not observed: ${why}`);
+  const missed = waits.find((wait) => missedDeadline(course, wait));
+  const watched = missed ?? waits.at(-1);
+  if (watched === undefined) return unknown('the run ended before it had waited for it');
+  if (isJob(course) && watched.failure !== undefined) return unknown(watched.failure);
+  const unlistedUs = [account.fault.beginUs, watched.atUs].find((us) =>
+    spanAt(run.coverage?.pods ?? [], us),
+  );
+  if (unlistedUs !== undefined) {
+    const period = spanAt(run.coverage?.pods ?? [], unlistedUs);
+    const isStall = period && stalledDuring(run, period.fromUs, period.toUs, stalledShare);
+    const outcome = unknown(
+      'the pods were not listed right before the fault or after the recovery',
+    );
+    return isStall ? { ...outcome, doubt: 'stall' } : outcome;
+  }
+  if (missed) return ofDowntime(course, missed, setting);
+  if (isJob(course)) return ofJob(course, setting);
+  return (
+    withoutProof(course, watched, { fromUs: recoveredUs, toUs: account.fault.endUs }) ?? {
+      verdict: 'pass',
+      text: passText(course),
+    }
+  );
+}
+
+/**
+ * What keeps a workload that is no Job from passing; null when it was shown to work.
+ * @param healthy from the recovery of Redis to the end of the course
+ */
+export function withoutProof(
+  course: Course,
+  { working, atUs }: EventOf<'workloads-watched'>,
+  healthy: Span,
+): Outcome | null {
+  const exit = course.exits.at(-1);
+  const isLooping = crashedAgain(course, healthy.fromUs);
+  if (isDown(course)) {
+    if (!exit || !isLooping) return unobserved('was down when the run stopped watching it');
+    const text = `kept crashing after Redis had recovered: ${exitText(exit)}, the last of ${course.exits.length} exits`;
+    return { verdict: 'fail', text, how: 'crashing', dependsOnHost: stalledIn(healthy) };
+  }
+  // A release that did not wait for the proof is asked for it only where a restart did not help.
+  if ((working !== undefined || isLooping) && isUnproven(course, Math.max(atUs, healthy.toUs))) {
+    return unobserved(
+      `was restarted, and had not clearly outlived its longest crashed run (${formatMs(course.longestCrashedUs / 1000)}) when the run stopped watching it; raise --green-within`,
+    );
+  }
+  if (working === undefined || working.includes(course.name)) return null;
+  return unobserved(
+    'was not shown to stay ready before the run stopped waiting; if its readiness probe takes minutes to give up, raise --green-within',
+  );
+}
+
+export function stalledIn(period: Span): Finding['dependsOnHost'] {
+  return [{ kind: 'share', period, share: stalledShare, name: 'that time' }];
+}
+
+export const unfinishedText =
+  'had not finished when the run ended, so it may still fail; raise --green-within or shorten the Job, and make it a Deployment if it never ends';
+
+/** A test suite reports its failures only at its end, which may come after later faults. */
+function ofJob(course: Course, { run, account }: Setting): Outcome {
+  const toEnd = coursesOf(run.events, { fromUs: account.fault.beginUs, toUs: Infinity });
+  const state = toEnd.find(({ name }) => name === course.name)?.job?.state;
+  if (state === 'complete') return { verdict: 'pass', text: passText(course) };
+  if (state !== 'failed') return unobserved(unfinishedText);
+  return {
+    verdict: 'inconclusive',
+    text: 'ran through this fault, and failed later',
+    doubt: 'ambiguous',
+  };
+}
+
+function ofFailedJob(course: Course, job: NonNullable<Course['job']>, setting: Setting): Outcome {
+  const { account } = setting;
+  const exit = course.exits.at(-1);
+  const endUs = exit?.atUs ?? job.atUs;
+  const after = formatMs((endUs - account.fault.beginUs) / 1000);
+  const details = [job.reason, exit && exitText(exit)].filter(Boolean).join(': ');
+  const text = `failed ${after} after the fault began${details && ` (${details})`}`;
+  if (job.reason === 'DeadlineExceeded' && exit === undefined) {
+    const advice = 'it may have run out of time without the fault too: raise activeDeadlineSeconds';
+    return { verdict: 'inconclusive', text: `${text}; ${advice}`, how: 'job-failed' };
+  }
+  // It had no deadline to miss, and a stall that prolonged the outage shows in Redis's own result.
+  return unlessRedisWasLate({ verdict: 'fail', text, how: 'job-failed' }, setting);
+}
+
+function ofDowntime(
+  course: Course,
+  watched: EventOf<'workloads-watched'>,
+  setting: Setting,
+): Outcome {
+  const { recoveredUs, outage } = setting;
+  const period = { fromUs: recoveredUs, toUs: watched.deadlineUs };
+  if (period.toUs <= period.fromUs) return { verdict: null, text: 'Redis recovered too late' };
+  const down = `was still down ${formatMs((period.toUs - recoveredUs) / 1000)} after Redis had recovered`;
+  const dependsOnHost = hasErrorReply(setting.run, course, recoveredUs)
+    ? undefined
+    : stalledIn(period);
+  const failure = (how: WorkloadSymptom['how'], why: string): Outcome => ({
+    verdict: 'fail',
+    text: `${down}: ${why}`,
+    how,
+    dependsOnHost,
+  });
+  const exits = course.exits.filter(({ atUs }) => atUs <= watched.atUs);
+  const exit = exits.at(-1);
+  const pods = podsAt(setting.run, course, watched.deadlineUs).filter((pod) => !serves(pod));
+  const unready = pods.find(({ containers }) =>
+    containers.every(({ state, exitCode }) => state === 'running' || exitCode === 0),
+  );
+  if (exit === undefined || (unready && !isJob(course) && exit.atUs < recoveredUs)) {
+    return failure('not-ready', `${(unready ?? pods[0])?.name ?? 'a pod'} was not ready`);
+  }
+  const how = `${exitText(exit)}${exits.length > 1 ? `, the last of ${exits.length} exits` : ''}`;
+  if (exit.atUs >= recoveredUs) return failure('crashing', `${how}, when Redis was healthy again`);
+  const isFinal =
+    !isJob(course) && pods.length > 0 && pods.every(({ phase }) => phase === 'Failed');
+  const why = isFinal ? 'its restartPolicy is Never' : 'the back-off of Kubernetes was not over';
+  const waiting = failure(isFinal ? 'crashing' : 'back-off', `${how}, and ${why}`);
+  if (outage !== undefined || isFinal) return unlessRedisWasLate(waiting, setting);
+  // A back-off grows with the outage, which here lasts as long as the run holds the fault.
+  return { verdict: null, text: `it ${waiting.text}, but no budget limits this outage` };
+}
+
+/** No stall explains an error that Redis answered after it had recovered. */
+function hasErrorReply({ events }: RunIndex, { exits }: Course, recoveredUs: number): boolean {
+  const exit = exits.findLast(({ startedUs }) => startedUs >= recoveredUs);
+  return ofKind(events, 'workload-log').some(
+    ({ pod, atUs, lines }) => pod === exit?.pod && atUs >= exit.atUs && lines.some(isErrorReply),
+  );
+}
+
+function podsAt({ events }: RunIndex, { pods }: Course, atUs: number): Course['pods'] {
+  const states = ofKind(events, 'pod');
+  return pods.flatMap(
+    ({ uid }) => states.findLast((one) => one.pod.uid === uid && one.atUs <= atUs)?.pod ?? [],
+  );
+}
+
+/** A workload need not outlast an outage that is over its budget. */
+function unlessRedisWasLate(failure: Outcome, { outage }: Setting): Outcome {
+  if (outage === undefined || outage.verdict === 'pass') return failure;
+  if (outage.verdict === 'fail') {
+    return { verdict: null, text: `it ${failure.text}, but the write outage was over its budget` };
+  }
+  return {
+    verdict: 'inconclusive',
+    text: `${failure.text}, but whether the write outage fit its budget is not known`,
+    doubt: outage.starved ? 'stall' : outage.doubt,
+  };
+}
+
+function passText(course: Course): string {
+  const { exits, down } = course;
+  const exited = exits.length === 0 ? '' : `exited ${quantity(exits.length, 'time')} and `;
+  if (isJob(course)) return `${exited}completed`;
+  return exited || down.length > 0 ? `${exited}was ready again` : 'stayed ready';
+}

@@ -1,0 +1,114 @@
+/** The rule by which the run stops waiting for the user's workloads. */
+import {
+  type Course,
+  isDown,
+  isJob,
+  isUnproven,
+  missedDeadline,
+} from '../../../checker/applications/workloads/course.ts';
+import { readinessProvenMs } from '../../../rules/liveness.ts';
+import type { RunContext } from '../../context.ts';
+import { stallExtension } from '../../watch/stall-aware-wait.ts';
+
+export interface WorkloadContext
+  extends Pick<RunContext, 'recorder' | 'clock' | 'signal' | 'progress' | 'redact'> {
+  readonly provider: Pick<RunContext['provider'], 'list' | 'logs'>;
+}
+
+interface Wait {
+  readonly faultId: string;
+  /** When Redis had recovered; null when it did not, and nothing is awaited. */
+  readonly recoveredUs: number | null;
+  /** How long a workload may stay down. */
+  readonly waitMs: number;
+  /** How long a Job may take to finish. Only the last wait has it, so that a Job meets every fault. */
+  readonly jobsMs?: number;
+  /** Brings the evidence up to date, and returns why the Jobs could not be listed. */
+  readonly look: () => Promise<string | null>;
+  readonly courses: () => readonly Course[];
+  /** The workloads that have had their time already. */
+  readonly overdue: ReadonlySet<string>;
+}
+
+export const everyMs = 500;
+const requestTimeoutMs = 5000;
+/** How long after the deadline a workload that is ready may take to show that it stays so. */
+const maxProofUs = 300_000_000;
+
+/** Waits until each workload was shown to work or has missed its deadline, and returns the latter. */
+export async function awaitProof(context: WorkloadContext, wait: Wait): Promise<readonly Course[]> {
+  const { recorder, clock, signal, progress } = context;
+  const { faultId, recoveredUs, waitMs, jobsMs, overdue } = wait;
+  const startUs = recorder.nowUs();
+  const stalledMs = stallExtension(context, waitMs);
+  let deadlineUs = startUs + waitMs * 1000;
+  for (;;) {
+    const failure = await wait.look();
+    const isProbed = wait.courses().every(isJob)
+      ? () => false
+      : await readinessProof(context, recoveredUs ?? startUs, startUs, stalledMs());
+    const atUs = recorder.nowUs();
+    if (atUs - deadlineUs < everyMs * 2000) deadlineUs = startUs + (waitMs + stalledMs()) * 1000;
+    const works = (course: Course): boolean =>
+      !isDown(course) && !isUnproven(course, atUs) && (isJob(course) || isProbed(course));
+    const courses = wait.courses();
+    const missed = courses.filter((course) => missedDeadline(course, { deadlineUs, atUs }));
+    const awaited = courses.filter((course) => {
+      if (course.job !== null && course.job.state !== 'running') return false;
+      if (missed.includes(course) || overdue.has(course.name)) return false;
+      if (isDown(course)) return atUs < deadlineUs;
+      if (!works(course)) return atUs < deadlineUs + maxProofUs;
+      return isJob(course) && atUs < startUs + (jobsMs ?? 0) * 1000;
+    });
+    if (awaited.length === 0 || recoveredUs === null) {
+      const working = namesOf(courses.filter(works));
+      recorder.record({
+        kind: 'workloads-watched',
+        faultId,
+        deadlineUs,
+        working,
+        ...(failure !== null && { failure }),
+        ...(jobsMs !== undefined && { final: true }),
+      });
+      return missed;
+    }
+    progress.status(`waiting for ${namesOf(awaited).join(', ')}`);
+    await clock.sleep(everyMs, signal);
+  }
+}
+
+function namesOf(courses: readonly Course[]): readonly string[] {
+  return [...new Set(courses.map(({ name }) => name))];
+}
+
+/** Tells whether the readiness probes of a workload's ready pods have passed since the recovery. */
+async function readinessProof(
+  { provider, recorder, clock, signal }: WorkloadContext,
+  recoveredUs: number,
+  startUs: number,
+  stalledMs: number,
+): Promise<(course: Course) => boolean> {
+  const askedMs = clock.wallMs();
+  const zeroMs = askedMs - recorder.nowUs() / 1000;
+  const list = (kind: 'Pod' | 'Event') =>
+    provider.list(kind, null, withTimeout(signal)).catch(() => null);
+  const [pods, events] = await Promise.all([list('Pod'), list('Event')]);
+  signal.throwIfAborted();
+  const isProven = (uid: string): boolean => {
+    const pod = pods?.find(({ metadata }) => metadata.uid === uid);
+    if (pod === undefined) return false;
+    const provenMs = readinessProvenMs(
+      pod,
+      events,
+      zeroMs + recoveredUs / 1000,
+      zeroMs + startUs / 1000,
+    );
+    // A kubelet that stalled has reported no failures meanwhile.
+    return askedMs - stalledMs >= provenMs;
+  };
+  return (course) => course.pods.every(({ ready, uid }) => !ready || isProven(uid));
+}
+
+export function withTimeout(signal: AbortSignal): AbortSignal {
+  return AbortSignal.any([signal, AbortSignal.timeout(requestTimeoutMs)]);
+}
