@@ -110,6 +110,17 @@ describe("a workload's connection", () => {
     expect(missingConnections(run)).toHaveLength(state === 'missing' ? 1 : 0);
   });
 
+  test.each([
+    ['blackhole', 41, true],
+    ['blackhole', 30, false],
+    ['master-delete', 41, false],
+  ] as const)('after %s at %i s is put down to the release at 40 s: %s', (name, web, isSaid) => {
+    const run = indexEvidence(evidence({ reach: { web } }));
+    const faults = run.faults.map((fault) => ({ ...fault, name, releaseUs: 40e6 }));
+    const { connection } = connectionOf({ ...run, faults }, 'StatefulSet/web');
+    expect(connection?.text.includes('only after the silent master was released')).toBe(isSaid);
+  });
+
   test('that is missing is a warning and no failure, and with --existing neither', () => {
     const idle = evidence({ reach: { web: 29, idle: never }, outUntilS: 29 });
     const { findings, warnings } = evaluate(idle);

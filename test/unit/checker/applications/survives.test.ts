@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { podState } from '../../../../src/kube/pod-state.ts';
 import type { DeclaredWorkload } from '../../../../src/model/application/workload.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
 import { check, failedChecks, judge } from '../judging.ts';
@@ -41,10 +42,14 @@ const crashLoop: readonly Step[] = [
   [21, workerPod(runs(1))],
   [22, workerPod(backingOff(1))],
 ];
-const jobStarted: readonly Step[] = [
-  [2, jobPod('test-a')],
-  [5, job('running')],
-];
+const master = {
+  pod: 'redis-1',
+  role: 'master',
+  unknownAddresses: 0,
+  workloads: [{ workload: 'Job/test', pods: 1, connections: 1 }],
+} as const;
+const jobConnected: Step = [19, { kind: 'connections-before', faultId: 'f1', servers: [master] }];
+const jobStarted: readonly Step[] = [jobConnected, [2, jobPod('test-a')], [5, job('running')]];
 const jobFailsAt = (second: number): readonly Step[] => [
   ...jobStarted,
   [second, jobPod('test-a', ended(1))],
@@ -97,6 +102,13 @@ describe('a Deployment', () => {
   test('fails when it is ready at the deadline only between two crashes', () => {
     const steps: Step[] = [...crashLoop, [69, workerPod(runs(2))], [71, workerPod(backingOff(2))]];
     expect(failedChecks(judged(steps, { watchedS: 71.5 }))).toEqual([id]);
+  });
+
+  test('never passes when it is down after the wait', () => {
+    const again: Step[] = [...crashLoop, [40, workerPod(runs(2))], [52, workerPod(backingOff(2))]];
+    expect(check(judged(again, { watchedS: 50 }), id).cause?.id).toBe('workload-exited');
+    const late = judged([started, [99, workerPod(unready)]], { watchedS: 50 });
+    expect(check(late, id)).toMatchObject({ verdict: 'inconclusive', doubt: 'unobserved' });
   });
 
   test('fails when one of two pods stays down, and passes when one was scaled in', () => {
@@ -201,9 +213,7 @@ describe('a Job', () => {
     [31, jobPod('test-b')],
   ];
   test.each<[string, readonly Step[]]>([
-    ['kept running', jobStarted],
     ['completed', [...jobStarted, [40, jobPod('test-a', ended(0))], [41, job('complete')]]],
-    ['exited 1 time and runs again', retried],
     [
       'exited 1 time and completed',
       [...retried, [40, jobPod('test-b', ended(0))], [41, job('complete')]],
@@ -213,6 +223,52 @@ describe('a Job', () => {
       verdict: 'pass',
       observed: `Job/test ${text}`,
     });
+  });
+
+  test('that has not finished is inconclusive', () => {
+    for (const steps of [jobStarted, retried]) {
+      expect(check(judged(steps), id)).toMatchObject({
+        verdict: 'inconclusive',
+        doubt: 'unobserved',
+        subjects: [{ kind: 'workload', name: 'Job/test' }],
+        observed: expect.stringContaining('--green-within'),
+      });
+    }
+  });
+
+  test.each([
+    ['could not connect to db.example:5432', 'inconclusive'],
+    ['using the cache at redis:6379', 'inconclusive'],
+    ['redis.exceptions.ConnectionError: Connection closed by server.', 'fail'],
+    ['Error: connect ECONNREFUSED 10.0.0.4:6379', 'fail'],
+    ['CLUSTERDOWN The cluster is down', 'fail'],
+  ])('that was not seen connected and fails with "%s" gives %s', (line, verdict) => {
+    const log = { kind: 'workload-log', faultId: 'f1', pod: 'test-a', container: 'main' } as const;
+    const steps = jobFailsAt(21).filter((step) => step !== jobConnected);
+    expect(check(judged([...steps, [22, { ...log, lines: [line] }]]), id).verdict).toBe(verdict);
+  });
+
+  test.each([
+    ['is stopped after the work', { terminated: { exitCode: 0 } }, 0],
+    ['crashes during the work', { running: {} }, 1],
+  ])('whose sidecar %s', (_, state, exits) => {
+    const owner = { apiVersion: 'batch/v1', kind: 'Job', name: 'test', uid: 'test' };
+    const pod = podState({
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: 'test-a', uid: 'test-a', ownerReferences: [owner] },
+      spec: { initContainers: [{ name: 'proxy', restartPolicy: 'Always' }] },
+      status: {
+        phase: 'Running',
+        initContainerStatuses: [{ name: 'proxy', state: { terminated: { exitCode: 137 } } }],
+        containerStatuses: [{ name: 'main', state }],
+      },
+    });
+    const steps: Step[] = [
+      [40, { kind: 'pod', part: 'other', pod }],
+      [41, job('complete')],
+    ];
+    expect(judged([...jobStarted, ...steps]).workloads).toMatchObject([{ verdict: 'pass', exits }]);
   });
 
   test('fails when its retries still fail at the deadline', () => {

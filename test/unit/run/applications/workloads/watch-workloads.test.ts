@@ -2,13 +2,10 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import type { EventBody } from '../../../../../src/model/event.ts';
 import type { KubeObject } from '../../../../../src/model/kube-object.ts';
-import type { Clock } from '../../../../../src/platform/clock.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
+import type { WorkloadContext } from '../../../../../src/run/applications/workloads/await-proof.ts';
 import { jobState } from '../../../../../src/run/applications/workloads/job-state.ts';
-import {
-  followWorkloads,
-  type WorkloadContext,
-} from '../../../../../src/run/applications/workloads/watch-workloads.ts';
+import { followWorkloads } from '../../../../../src/run/applications/workloads/watch-workloads.ts';
 import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
 import {
   backingOff,
@@ -17,6 +14,7 @@ import {
   runs,
   workerPod,
 } from '../../../checker/applications/workload-pods.ts';
+import { steppedClock } from './stepped-clock.ts';
 
 const jobWith = (...types: readonly string[]): KubeObject =>
   ({
@@ -31,28 +29,19 @@ interface Script {
   /** By the second after the fault. The wait begins at once, and its deadline is at 30 s. */
   readonly after: Readonly<Record<number, EventBody>>;
   readonly jobFailsAtS?: number;
+  readonly isLastFault?: boolean;
   readonly recovered?: boolean;
 }
 
 /** Runs one fault on a clock that jumps, and returns the events and how long the wait took, s. */
-async function watched({ before, after, jobFailsAtS = Infinity, recovered = true }: Script) {
-  let nowMs = 0;
-  const sleepers = new Set<{ readonly atMs: number; readonly wake: () => void }>();
-  const clock: Clock = {
-    nowUs: () => nowMs * 1000,
-    wallMs: () => nowMs,
-    sleep: (ms, signal) =>
-      new Promise((wake, reject) => {
-        signal?.throwIfAborted();
-        const onAbort = () => reject(signal?.reason);
-        signal?.addEventListener('abort', onAbort);
-        const done = () => {
-          signal?.removeEventListener('abort', onAbort);
-          wake();
-        };
-        sleepers.add({ atMs: nowMs + ms, wake: done });
-      }),
-  };
+async function watched({
+  before,
+  after,
+  jobFailsAtS = Infinity,
+  recovered = true,
+  isLastFault,
+}: Script) {
+  const clock = steppedClock();
   const recorder = openRecorder(clock, -1e6, { write() {} } as unknown as NdjsonWriter);
   const context: WorkloadContext = {
     recorder,
@@ -61,7 +50,10 @@ async function watched({ before, after, jobFailsAtS = Infinity, recovered = true
     progress: { status() {} } as unknown as WorkloadContext['progress'],
     redact: (text) => text.replaceAll('hunter2', '***'),
     provider: {
-      list: async () => [nowMs >= jobFailsAtS * 1000 ? jobWith('Failed') : jobWith()],
+      list: async (kind) =>
+        kind === 'Pod'
+          ? [{ ...jobWith(), kind, metadata: { name: 'worker-5d-a', uid: 'worker-5d-a' } }]
+          : [clock.wallMs() >= jobFailsAtS * 1000 ? jobWith('Failed') : jobWith()],
       logs: async () => 'Error: redis://:hunter2@redis refused\n',
     },
   };
@@ -78,14 +70,17 @@ async function watched({ before, after, jobFailsAtS = Infinity, recovered = true
   if (after[0]) recorder.record(after[0]);
   let waitedS: number | null = null;
   const healed = { faultId: 'f1', injectedUs: 1e6, healedUs: 1e6, deadlineMs: 30_000 };
-  const waiting = watcher.afterFault(healed).finally(() => {
-    waitedS = nowMs / 1000;
-  });
+  const waiting = watcher
+    .afterFault(healed)
+    .then(() => (isLastFault ? watcher.finish() : undefined))
+    .finally(() => {
+      waitedS = clock.wallMs() / 1000;
+    });
   for (await setImmediate(); waitedS === null; await setImmediate()) {
-    nowMs += 500;
-    const event = after[nowMs / 1000];
+    clock.advance(500);
+    const event = after[clock.wallMs() / 1000];
     if (event) recorder.record(event);
-    for (const one of sleepers) if (one.atMs <= nowMs && sleepers.delete(one)) one.wake();
+    clock.wake();
   }
   await waiting;
   return { waitedS, events: recorder.events };
@@ -96,9 +91,9 @@ const crashed = workerPod(backingOff(0));
 test.each<[string, Omit<Script, 'before'>, number]>([
   ['not at all for a workload that is ready', { after: {} }, 0],
   [
-    'until a restarted one has run for a while',
+    'until a restarted one has outlived its crashed run',
     { after: { 0: crashed, 10: workerPod(runs(1)) } },
-    15,
+    16.5,
   ],
   ['until the deadline for one that stays down', { after: { 0: crashed } }, 30],
   [
@@ -122,6 +117,15 @@ test("ends the wait when a Job has failed, and keeps its pod's last lines withou
     { pod: 'test-a', lines: ['Error: redis://:***@redis refused'] },
     { state: 'failed', reason: 'Why' },
   ]);
+});
+
+test.each<[string, Partial<Script>, number]>([
+  ['not while faults are to come', {}, 0],
+  ['until it ends', { isLastFault: true, jobFailsAtS: 12 }, 12],
+  ['no longer than the recovery deadline', { isLastFault: true }, 30],
+])('waits for a running Job %s', async (_, script, seconds) => {
+  const { waitedS } = await watched({ before: jobPod('test-a'), after: {}, ...script });
+  expect(waitedS).toBe(seconds);
 });
 
 test.each([
