@@ -159,7 +159,7 @@ export function withoutProof(
   );
 }
 
-export function stalledIn(period: Span): Finding['dependsOnHost'] {
+export function stalledIn(period: Span): NonNullable<Finding['dependsOnHost']> {
   return [{ kind: 'share', period, share: stalledShare, name: 'that time' }];
 }
 
@@ -203,9 +203,7 @@ function ofDowntime(
   const period = { fromUs: recoveredUs, toUs: watched.deadlineUs };
   if (period.toUs <= period.fromUs) return { verdict: null, text: 'Redis recovered too late' };
   const down = `was still down ${formatMs((period.toUs - recoveredUs) / 1000)} after Redis had recovered`;
-  const dependsOnHost = hasErrorReply(setting.run, course, recoveredUs)
-    ? undefined
-    : stalledIn(period);
+  const dependsOnHost = hasErrorReply(setting.run, course, recoveredUs) ? [] : stalledIn(period);
   const failure = (how: WorkloadSymptom['how'], why: string): Outcome => ({
     verdict: 'fail',
     text: `${down}: ${why}`,
@@ -256,7 +254,7 @@ function unlessRedisWasLate(failure: Outcome, { outage }: Setting): Outcome {
   return {
     verdict: 'inconclusive',
     text: `${failure.text}, but whether the write outage fit its budget is not known`,
-    doubt: outage.starved ? 'stall' : outage.doubt,
+    doubt: outage.starved ? 'stall' : (outage.doubt ?? 'ambiguous'),
   };
 }
 
