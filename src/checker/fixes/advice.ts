@@ -23,6 +23,8 @@ export interface Advice extends Readonly<Partial<Record<Variant, Advice>>> {
   readonly inVictim?: true;
   /** The workload that the evidence points at. No other one's place is named. */
   readonly workload?: string | undefined;
+  /** It points to tuned options, which a run fills in for the client library in use. */
+  readonly tunes?: true;
 }
 
 export const inConfig = ['server-config', 'server-workload'] as const;

@@ -8,6 +8,7 @@ import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { hasPassword } from '../structure/auth.ts';
 import type { Advice, Variant } from './advice.ts';
 import { type RecordedSetup, tailoredAdvice } from './tailor.ts';
+import { forLibraryInUse, type LibraryUser } from './timeout-advice.ts';
 
 /** What a run adds to the catalogue's advice. */
 export interface FixContext extends RecordedSetup {
@@ -19,6 +20,8 @@ export interface FixContext extends RecordedSetup {
   readonly places: readonly AnchoredPlace[];
   /** The workloads of the fault's victims. */
   readonly victimWorkloads: readonly string[];
+  /** The user's workloads that were connected to a master before the fault. */
+  readonly libraryUsers?: readonly LibraryUser[];
 }
 
 /** @param atUs the moment whose set-up is to be changed: after an upgrade, the new one */
@@ -45,6 +48,10 @@ export function fixContext(
       const pod = fault?.before.pods.get(podUidOf(uid))?.pod;
       return pod ? workloadOf(pod) : [];
     }),
+    libraryUsers: ofKind(run.events, 'connections-before')
+      .filter(({ faultId }) => faultId === (fault?.id ?? faultId))
+      .flatMap((look) => look.servers.filter(({ role }) => role === 'master'))
+      .flatMap(({ workloads }) => workloads),
   };
 }
 
@@ -56,6 +63,8 @@ function setupAt({ events }: RunIndex, atUs: number): PlacesEvent | undefined {
   return ofKind(events, 'places').findLast(({ upgraded = false }) => upgraded === isUpgraded);
 }
 
+const modeOfVariant = { inCluster: 'cluster', withSentinels: 'sentinel' } as const;
+
 /** The variant of the advice that fits the set-up, with its place. */
 export function fixOf(general: Advice, context: FixContext): Fix {
   const { hasPassword, hasJobs, topologyVariant } = context;
@@ -65,7 +74,9 @@ export function fixOf(general: Advice, context: FixContext): Fix {
     (topologyVariant && general[topologyVariant]) ||
     general;
   const place = placeOf(advice, context);
-  return { ...tailoredAdvice(advice, context), ...(place && { place }) };
+  const mode = topologyVariant ? modeOfVariant[topologyVariant] : 'single';
+  const tuned = forLibraryInUse(advice, context.libraryUsers ?? [], mode);
+  return { ...tailoredAdvice(tuned, context), ...(place && { place }) };
 }
 
 /** The first anchor that the set-up has in exactly one place: of several, any might be wrong. */
