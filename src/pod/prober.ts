@@ -1,6 +1,6 @@
 import { type IncomingMessage, request } from 'node:http';
 import { isIP } from 'node:net';
-import type { TryOutcome } from '../model/application/probes/events.ts';
+import { answerText, isRedirect, type ProbeTry } from '../model/application/probes/events.ts';
 import { formatMs } from '../model/duration.ts';
 import { describeError } from '../model/errors.ts';
 import { afterSockets } from '../platform/after-sockets.ts';
@@ -23,12 +23,12 @@ export interface ProbeRequest {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | null;
   readonly expect: string | null;
+  readonly status?: number | undefined;
   readonly timeoutMs: number;
 }
 
 /** The answer to `POST /try/INDEX`. */
-export interface RequestResult {
-  readonly outcome: TryOutcome;
+export interface RequestResult extends Pick<ProbeTry, 'outcome' | 'status' | 'location'> {
   readonly reason?: string;
   /** The start of the response's body, not yet redacted. */
   readonly output?: string;
@@ -40,25 +40,30 @@ const outputBytes = 32 * 1024;
 
 /**
  * Sends the requests of URL probes from inside the cluster, one for each `POST /try/INDEX`. It knows
- * them from its environment, so no caller can choose an address.
+ * them from its environment, so the apps' token chooses no address. `POST /try/INDEX/IP/PORT` sends
+ * the request to one pod, and needs a token that only the run and this pod have.
  */
 export function startProber(env: Environment, host?: string): Promise<HttpService> {
   const hasToken = tokenCheck(env.RKC_TOKEN);
+  const hasProberToken = tokenCheck(env.RKC_PROBER_TOKEN);
   return serveHttp(
     async (incoming, response) => {
       if (incoming.url === '/healthz') return sendText(response, 200, 'ok\n');
-      if (!hasToken(incoming)) return sendUnauthorized(response);
-      const index = /^\/try\/(\d+)$/.exec(incoming.url ?? '')?.[1];
+      const [, index, ip, port] =
+        /^\/try\/(\d+)(?:\/([\da-f.:]+)\/(\d+))?$/.exec(incoming.url ?? '') ?? [];
+      const isAllowed = hasProberToken(incoming) || (ip === undefined && hasToken(incoming));
+      if (!isAllowed) return sendUnauthorized(response);
       const json = index === undefined ? undefined : env[requestVariable(index)];
       if (incoming.method !== 'POST' || !json) return sendText(response, 404, 'no such probe\n');
-      sendJson(response, await sendRequest(JSON.parse(json) as ProbeRequest));
+      const endpoint = ip !== undefined && { host: ip, port: Number(port) };
+      sendJson(response, await sendRequest({ ...(JSON.parse(json) as ProbeRequest), ...endpoint }));
     },
     integer(env, 'PORT', proberPort, { low: 0, high: 65_535 }),
     host,
   );
 }
 
-/** One try. It has a new connection, so that the tries reach every pod, and follows no redirect. */
+/** One try. It has a new connection, and follows no redirect. */
 function sendRequest(probe: ProbeRequest): Promise<RequestResult> {
   const { host, port, path, method, body, timeoutMs } = probe;
   const length = body === null ? {} : { 'content-length': Buffer.byteLength(body) };
@@ -85,11 +90,12 @@ function sendRequest(probe: ProbeRequest): Promise<RequestResult> {
     outgoing.on('error', (error) => end(resultOfError(error)));
     outgoing.on('upgrade', (_, socket) => {
       socket.destroy();
-      end({ outcome: 'ok' });
+      const isExpected = probe.status === undefined;
+      end({ status: 101, outcome: isExpected ? 'ok' : 'failed', reason: 'status 101' });
     });
     outgoing.on('response', (response) => {
       awaited = `status ${response.statusCode}, but the body did not end`;
-      readResponse(response, probe.expect, end);
+      readResponse(response, probe, end);
     });
     outgoing.end(body ?? undefined);
   });
@@ -103,12 +109,24 @@ function resultOfError(error: NodeJS.ErrnoException): RequestResult {
   return { outcome: ourErrors.includes(error.code) ? 'untried' : 'failed', reason };
 }
 
+/** A redirect's user part, path parameters, query and fragment may hold credentials. */
+function shownLocation(location: string): string {
+  const base = 'http://relative.invalid';
+  if (!URL.canParse(location, base)) return 'an invalid URL';
+  const { origin, protocol, host, pathname } = new URL(location, base);
+  const shown = origin === base ? location : `${protocol}//${host}${pathname}`;
+  return shown.replace(/[;?#].*/s, '') || 'the same path';
+}
+
 function readResponse(
   response: IncomingMessage,
-  expect: string | null,
+  { expect, status: expectedStatus }: ProbeRequest,
   end: (result: RequestResult) => void,
 ): void {
   const status = response.statusCode ?? 0;
+  const location = isRedirect({ status }) ? response.headers.location : undefined;
+  const answer = { status, ...(location !== undefined && { location: shownLocation(location) }) };
+  const isExpected = expectedStatus === undefined ? status < 400 : status === expectedStatus;
   const chunks: Buffer[] = [];
   const wanted = Buffer.from(expect ?? '');
   let bytes = 0;
@@ -116,18 +134,20 @@ function readResponse(
   let recent = Buffer.alloc(0);
   const fail = (reason: string): void => {
     const output = Buffer.concat(chunks).subarray(0, outputBytes).toString();
-    end({ outcome: 'failed', reason, output });
+    // A redirect's body often repeats its whole target.
+    end({ ...answer, outcome: 'failed', reason, ...(!isRedirect(answer) && { output }) });
   };
   const judge = (): void => {
-    if (status >= 400) fail(`status ${status}`);
-    else if (expect !== null) fail(`status ${status} without the expected text`);
-    else end({ outcome: 'ok' });
+    const instead = expectedStatus === undefined ? '' : ` instead of ${expectedStatus}`;
+    if (!isExpected) fail(`${answerText(answer)}${instead}`);
+    else if (expect !== null) fail(`${answerText(answer)} without the expected text`);
+    else end({ ...answer, outcome: 'ok' });
   };
   response.on('data', (chunk: Buffer) => {
     if (bytes < outputBytes) chunks.push(chunk);
     bytes += chunk.length;
     recent = Buffer.concat([recent.subarray(Math.max(0, recent.length - wanted.length)), chunk]);
-    if (status < 400 && expect !== null && recent.includes(wanted)) end({ outcome: 'ok' });
+    if (isExpected && expect !== null && recent.includes(wanted)) end({ ...answer, outcome: 'ok' });
     else if (bytes >= maxBodyBytes) judge();
   });
   response.on('end', judge);

@@ -34,19 +34,25 @@ export function probeOutageText({ outageMs, outageAtMostMs, intermittent }: Prob
 
 /** The cells after a probe's name and result. Their text is not escaped. */
 export function probeCells(result: ProbeResult): readonly string[] {
-  const { budgetMs, afterRedis, redisOutageMs } = result;
+  const { budgetMs, afterRedis, redisOutageMs, statuses, pods = [] } = result;
   const isAllowed =
     result.verdict === 'pass' &&
     !afterRedis &&
     (result.outageAtMostMs ?? 0) > (budgetMs ?? Infinity);
   const target = result.target.replaceAll(/\s+/g, ' ');
+  const shown =
+    target.length > maxTargetLength
+      ? `${target.slice(0, maxTargetLength).toWellFormed()}…`
+      : target;
+  const seen = [
+    ...(statuses ? [`status ${statuses.join(', ')}`] : []),
+    ...(pods.length > 1 ? [`${pods.length} pods`] : []),
+  ];
   return [
     `${probeOutageText(result)}${isAllowed ? ', less the time of its tries' : ''}`,
     budgetMs === null ? '–' : `${formatMs(budgetMs)}${afterRedis ? ' after Redis' : ''}`,
     redisOutageMs === null ? '–' : formatMs(redisOutageMs),
-    target.length > maxTargetLength
-      ? `${target.slice(0, maxTargetLength).toWellFormed()}…`
-      : target,
+    seen.length > 0 ? `${shown} (${seen.join('; ')})` : shown,
   ];
 }
 
@@ -61,7 +67,11 @@ export function probeLines(probes: readonly ProbeResult[] = []): readonly string
     `${one.verdict}${excusedText(one)}`,
     ...probeCells(one),
   ]);
-  return [...terminalTable(probeHeads, rows), probesNote];
+  return [
+    ...terminalTable(probeHeads, rows),
+    
+    probesNote,
+  ];
 }
 
 export function probesMarkdown(probes: readonly ProbeResult[] = []): string {

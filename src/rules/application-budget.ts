@@ -1,4 +1,4 @@
-import type { ProbePlan } from '../model/application/probes/probe.ts';
+import { maxProbedPods, type ProbePlan, podPeriodMs } from '../model/application/probes/probe.ts';
 import type { Prediction } from '../model/fault.ts';
 import { budgetSlackMs } from './outage-budget.ts';
 
@@ -38,9 +38,10 @@ export function longestApplicationWaitMs(
   budgetMs: number,
   probes: readonly ProbePlan[] = [],
 ): number {
-  const ofProbes = probes.map(
-    ({ outageBudgetMs, timeoutMs, everyMs }) =>
-      (outageBudgetMs ?? budgetMs) + 3 * (timeoutMs + everyMs),
-  );
+  const ofProbes = probes.map((probe) => {
+    const { outageBudgetMs, timeoutMs, everyMs } = probe;
+    const turnMs = podPeriodMs(probe, maxProbedPods) - everyMs;
+    return (outageBudgetMs ?? budgetMs) + 3 * (timeoutMs + everyMs) + turnMs;
+  });
   return Math.max(budgetMs, ...ofProbes) + applicationGraceMs;
 }

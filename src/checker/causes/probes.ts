@@ -1,5 +1,6 @@
 import type { ProbeSymptom } from '../../model/application/probes/symptom.ts';
 import type { Advice } from '../fixes/advice.ts';
+import { timeoutAdvice } from '../fixes/timeout-advice.ts';
 import { type Cause, symptomsOfKind } from './cause.ts';
 import { undecidedText } from './stand-still.ts';
 
@@ -21,6 +22,8 @@ function advice(summary: string): Advice {
   return { summary, snippet: null, at: [] };
 }
 
+const clients = 'each Redis client behind the probe, those of workers too,';
+
 /** Probes that stay out for too long. Their tries show when that happened, but not where. */
 export const probeCauses = [
   {
@@ -40,9 +43,7 @@ export const probeCauses = [
     explanation:
       'A new master took writes, but the probe recovered only when the silent one was released; a node that is lost does not come back',
     matches: recovered('at-release'),
-    fix: advice(
-      'Give every Redis connection behind the probe, those of workers too, a connect and a read timeout, and look up the master again after one',
-    ),
+    fix: timeoutAdvice(clients),
   },
   {
     id: 'probe-fails-intermittently',
@@ -61,9 +62,7 @@ export const probeCauses = [
     evidence: 'A probe had not succeeded again when the watch ended',
     explanation: 'The probe did not succeed again while it was watched',
     matches: recovered('never'),
-    fix: advice(
-      'Find the process behind the probe that gives this error; it must outlive a Redis error, time out on a silent connection and reconnect to the current master',
-    ),
+    fix: timeoutAdvice(clients, 'the process that gives this error must outlive a Redis error'),
   },
   {
     id: 'probe-recovered-late',
@@ -71,8 +70,9 @@ export const probeCauses = [
     evidence: 'A probe succeeded again, but after its budget',
     explanation: 'The probe succeeded again, but too late',
     matches: recovered('late'),
-    fix: advice(
-      'Check the timeouts and reconnect delays of the Redis clients behind the probe, those of workers too, and whether their pods restarted; if this outage is acceptable, give the probe its own budget',
+    fix: timeoutAdvice(
+      clients,
+      'check whether their pods restarted, and if this outage is acceptable, give the probe its own budget',
     ),
   },
 ] as const satisfies readonly Cause[];

@@ -18,6 +18,8 @@ export interface UrlTarget {
   readonly body: string | null;
   /** Text that the response's body must contain. */
   readonly expect: string | null;
+  /** The only status that is a success. */
+  readonly status?: number;
 }
 
 /** A command in a container of the user's. */

@@ -1,4 +1,4 @@
-import { closedSet, flag, number, object, optional, orNull, text } from './nodes.ts';
+import { closedSet, flag, list, number, object, optional, orNull, text } from './nodes.ts';
 
 export const probeResult = object(
   'What one probe did in its worst fault. A probe shows availability only',
@@ -19,6 +19,8 @@ export const probeResult = object(
     budgetMs: orNull(number('Outage budget, ms')),
     afterRedis: optional(flag('The budget counts only from when Redis was back')),
     redisOutageMs: orNull(number('Longest time in which Redis took no writes, ms')),
+    statuses: optional(list(number('HTTP status'), 'The statuses that a URL answered with')),
+    pods: optional(list(text('Name of a pod'), 'The pods that were tried')),
     lastError: optional(text('What its last failed try said')),
   },
 );

@@ -6,7 +6,7 @@ import {
 } from '../../model/application/probes/probe.ts';
 import { isMap, type JsonMap } from '../../model/json-value.ts';
 import { didYouMean } from '../../model/suggestion.ts';
-import { type Codec, choice, duration, text } from './codec.ts';
+import { type Codec, choice, duration, integer, text } from './codec.ts';
 import { type Parsed, parseProbeText, parseUrl, parseWorkload } from './probe-text.ts';
 import { dnsLabel } from './setup.ts';
 
@@ -98,6 +98,11 @@ const keys = {
   headers: { codec: headers, description: 'Headers of the request', only: ['url'] },
   body: { codec: body, description: 'Body of the request', only: ['url'] },
   expect: { codec: text(), description: "Text in the response's first MiB", only: ['url'] },
+  status: {
+    codec: integer(200, 499),
+    description: 'The only status that is a success, such as 302 for a sign-in',
+    only: ['url'],
+  },
   workload: { codec: text(), description: 'KIND/NAME of the workload that runs the command' },
   container: { codec: dnsLabel, description: 'By default as for kubectl exec', only: ['exec'] },
   image: {
@@ -159,10 +164,10 @@ function targetOf(kind: Kind, values: Values): Parsed<ProbeTarget> {
   if (kind === 'url') {
     const url = parseUrl(values.url ?? '');
     if ('wrong' in url) return url;
-    const { headers: given = {}, body: sent = null, expect = null } = values;
+    const { headers: given = {}, body: sent = null, expect = null, status } = values;
     const method = values.method ?? (sent === null ? 'GET' : 'POST');
     if (method === 'HEAD' && expect !== null) return { wrong: 'HEAD gets no text to expect' };
-    return { ...url, method, headers: given, body: sent, expect };
+    return { ...url, method, headers: given, body: sent, expect, ...(status && { status }) };
   }
   if (values.command === undefined) return { wrong: 'it needs a command' };
   if (kind === 'image') return { kind, image: values.image ?? '', command: values.command };
@@ -225,6 +230,7 @@ function targetToYaml(target: ProbeTarget): JsonMap {
     headers: Object.keys(target.headers).length > 0 ? target.headers : null,
     body: target.body,
     expect: target.expect,
+    status: target.status ?? null,
   };
 }
 

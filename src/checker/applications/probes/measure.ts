@@ -1,19 +1,23 @@
 import type { ProbeTry } from '../../../model/application/probes/events.ts';
-import type { ProbePlan } from '../../../model/application/probes/probe.ts';
+import { type ProbePlan, podPeriodMs } from '../../../model/application/probes/probe.ts';
 import type { Span } from '../../../model/duration.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { concurrentFaults, type RunIndex } from '../../run-index.ts';
 import { longest, outagesOf, type ProbeOutage } from './outages.ts';
+import { type ProbedPod, probedPods } from './pods.ts';
 import { type Allowance, allowanceOf, type RedisOutage, redisOutageOf } from './redis-outage.ts';
 import { type Relapses, relapsesOf } from './relapses.ts';
 import {
   type Baseline,
   baselineOf,
+  errorOfTry,
   isFailure,
   isOk,
-  lastErrorOf,
+  isRateLimited,
+  recentTries,
   triesOf,
   unsteadyBecause,
+  wasTried,
 } from './tries.ts';
 
 export interface ProbeEvidence {
@@ -21,22 +25,28 @@ export interface ProbeEvidence {
   readonly perFault: readonly FaultAccount[];
 }
 
-interface Subject {
+interface Scope {
   readonly probe: ProbePlan;
   readonly account: FaultAccount;
+  /** The pod whose tries are meant; null for all tries together. */
+  readonly pod: ProbedPod | null;
 }
 
 /** A fault that shows nothing about a probe. */
-export interface Unmeasured extends Subject {
+export interface Unmeasured extends Scope {
   /** Completes "probe NAME …". */
   readonly because: string;
+  /** The failed tries that are the reason, if any. */
+  readonly failures: readonly ProbeTry[];
 }
 
-/** What the tries of one probe show about one fault. */
-export interface Measured extends Subject {
+/** What the tries of one probe, or of one of its pods, show about one fault. */
+export interface Measured extends Scope {
   readonly baseline: Baseline;
   /** From the last success before the fault on. */
   readonly tries: readonly ProbeTry[];
+  /** How often they were due, ms. */
+  readonly periodMs: number;
   readonly outages: readonly ProbeOutage[];
   /** The one with the highest lower bound. */
   readonly worst: ProbeOutage;
@@ -47,52 +57,162 @@ export interface Measured extends Subject {
   readonly lastError: string | null;
 }
 
-/** Each probe in each injected fault. Faults that overlap are measured once, from the first on. */
-export function measureProbes(
-  run: RunIndex,
-  perFault: readonly FaultAccount[],
-): readonly (Measured | Unmeasured)[] {
-  const accounts = perFault.filter(
+/** One probe in one fault. */
+export interface ProbeMeasures {
+  readonly whole: Measured | Unmeasured;
+  /** Each pod that was one of several, since the others' successes hide its outage. */
+  readonly pods: readonly (Measured | Unmeasured)[];
+}
+
+export function isMeasured(one: Measured | Unmeasured): one is Measured {
+  return !('because' in one);
+}
+
+/** The injected faults. Those that overlap are measured once, from the first on. */
+function measuredFaults({ run, perFault }: ProbeEvidence): readonly FaultAccount[] {
+  return perFault.filter(
     ({ fault }) =>
       fault.injectedUs !== null &&
       concurrentFaults(run, fault).every(({ beginUs }) => beginUs >= fault.beginUs),
   );
-  return (run.plan.probes ?? []).flatMap((probe) => {
-    const tries = triesOf(run, probe.name);
-    const baseline = baselineOf(tries, run.faults[0]?.beginUs ?? 0);
-    return accounts.map((account) => measure(run, { probe, account }, tries, baseline));
+}
+
+/** Each fault that a probe went through. */
+export function measureProbe(evidence: ProbeEvidence, probe: ProbePlan): readonly ProbeMeasures[] {
+  const { run } = evidence;
+  const { tries, pods, firstBaseline } = historyOf(evidence, probe);
+  return measuredFaults(evidence).map((account) => {
+    const { fault, findings } = account;
+    const scope = { probe, account, pod: null };
+    const wasHitBefore = firstBaseline !== null && fault !== run.faults[0];
+    const baseline = firstBaseline ?? baselineOf(tries, fault.beginUs);
+    const unsteady = unsteadyBecause(tries, fault.beginUs, wasHitBefore);
+    const failuresOf = (some: readonly ProbeTry[]): readonly ProbeTry[] =>
+      some
+        .filter(({ endUs }) => endUs <= fault.beginUs)
+        .slice(-recentTries)
+        .filter(isFailure);
+    if (unsteady !== null || baseline === null) {
+      return {
+        whole: { ...scope, because: unsteady ?? 'never succeeded', failures: failuresOf(tries) },
+        pods: [],
+      };
+    }
+    if (!findings.some(({ id, verdict }) => id === 'fault-landed' && verdict === 'pass')) {
+      const because = 'was not tested: the fault is not known to have hit its target';
+      return { whole: { ...scope, because, failures: [] }, pods: [] };
+    }
+    const common = { ...scope, ...budgetOf(run, account, probe), baseline };
+    const untilUs = fault.endUs;
+    const ofPod = (pod: ProbedPod): Measured | Unmeasured => {
+      const last = pod.tries.filter((one) => wasTried(one) && one.endUs <= fault.beginUs).slice(-2);
+      if (last[1] === undefined || last.some(isOk))
+        return measure(run, { ...common, pod }, pod.tries, untilUs);
+      return {
+        ...scope,
+        pod,
+        because: `was failing before the fault: ${errorOfTry(last[1])}`,
+        failures: failuresOf(pod.tries),
+      };
+    };
+    return {
+      whole: measure(run, common, tries, untilUs),
+      pods: pods.filter(({ fromUs, toUs }) => fromUs < untilUs && toUs > fault.beginUs).map(ofPod),
+    };
   });
+}
+
+/**
+ * The probe and its remaining pods from the last fault to the end of the recording, whatever earlier
+ * faults left of them. None for a probe that did not work before the first fault.
+ */
+export function measureEnd(
+  evidence: ProbeEvidence,
+  probe: ProbePlan,
+): readonly (Measured | Unmeasured)[] {
+  const { run } = evidence;
+  const { tries, pods, firstBaseline: baseline } = historyOf(evidence, probe);
+  const account = measuredFaults(evidence).at(-1);
+  const firstUs = run.faults[0]?.beginUs ?? 0;
+  if (!account || !baseline || unsteadyBecause(tries, firstUs, false) !== null) return [];
+  const common = { probe, account, ...budgetOf(run, account, probe), baseline };
+  const remaining = pods.filter((pod) => {
+    const before = pod.tries.filter((one) => wasTried(one) && one.endUs <= firstUs).slice(-2);
+    return pod.toUs === Infinity && (before.length < 2 || before.some(isOk));
+  });
+  return [null, ...remaining].map((pod) =>
+    measure(run, { ...common, pod }, pod?.tries ?? tries, run.endUs),
+  );
+}
+
+function budgetOf(
+  run: RunIndex,
+  account: FaultAccount,
+  probe: ProbePlan,
+): Pick<Measured, 'redis' | 'allowance'> {
+  const redis = redisOutageOf(run, account);
+  return { redis, allowance: allowanceOf(run, account, redis, probe) };
+}
+
+interface History {
+  readonly tries: readonly ProbeTry[];
+  readonly pods: readonly ProbedPod[];
+  readonly firstBaseline: Baseline | null;
+}
+
+function historyOf(evidence: ProbeEvidence, { name }: ProbePlan): History {
+  const { run } = evidence;
+  const tries = withoutRateLimit(evidence, triesOf(run, name));
+  return {
+    tries,
+    pods: probedPods(run, name, tries).filter(({ together }) => together > 1),
+    firstBaseline: baselineOf(tries, run.faults[0]?.beginUs ?? 0),
+  };
+}
+
+/** Where 429s began after the probe had recovered, they show nothing about Redis and count as untried. */
+function withoutRateLimit(
+  evidence: ProbeEvidence,
+  tries: readonly ProbeTry[],
+): readonly ProbeTry[] {
+  if (!tries.some(isRateLimited)) return tries;
+  const [fromUs = Infinity] = measuredFaults(evidence).flatMap((account) => {
+    const { beginUs, endUs } = account.fault;
+    const first = tries.find(
+      (one) => isRateLimited(one) && one.endUs > beginUs && one.endUs <= endUs,
+    );
+    const writableUs = redisOutageOf(evidence.run, account).writableUs ?? Infinity;
+    const recovery = tries.find((one) => isOk(one) && one.endUs >= writableUs);
+    return first && recovery && recovery.startUs < first.startUs ? first.startUs : [];
+  });
+  return tries.map((one) =>
+    one.startUs >= fromUs && isRateLimited(one) ? { ...one, outcome: 'untried' } : one,
+  );
 }
 
 function measure(
   run: RunIndex,
-  subject: Subject,
+  given: Scope & Pick<Measured, 'baseline' | 'redis' | 'allowance'>,
   all: readonly ProbeTry[],
-  firstBaseline: Baseline | null,
+  endUs: number,
 ): Measured | Unmeasured {
-  const { probe, account } = subject;
-  const { fault, findings } = account;
-  const wasHitBefore = firstBaseline !== null && fault !== run.faults[0];
-  const unsteady = unsteadyBecause(all, fault.beginUs, wasHitBefore);
-  const baseline = firstBaseline ?? baselineOf(all, fault.beginUs);
+  const { probe, account, pod, baseline, redis, allowance } = given;
+  const { fault } = account;
   const from = all.findLastIndex((one) => isOk(one) && one.endUs <= fault.beginUs);
-  const success = all[from];
-  if (unsteady !== null || !baseline || !success) {
-    return { ...subject, because: unsteady ?? 'never succeeded' };
-  }
-  if (!findings.some(({ id, verdict }) => id === 'fault-landed' && verdict === 'pass')) {
-    return { ...subject, because: 'was not tested: the fault is not known to have hit its target' };
-  }
-  const later = all.slice(from + 1).filter(({ endUs }) => endUs <= fault.endUs);
-  const untilUs = Math.min(fault.endUs, run.load?.toUs ?? fault.endUs);
-  const pace = { ...baseline, everyUs: probe.everyMs * 1000 };
-  const outages = outagesOf([success, ...later], untilUs, pace);
+  // The time of a new pod runs from when it became ready.
+  const readyUs = pod?.fromUs ?? fault.beginUs;
+  const start: ProbeTry = all[from] ?? { startUs: readyUs, endUs: readyUs, outcome: 'ok' };
+  const later = all.slice(from + 1).filter((one) => one.endUs <= endUs);
+  const untilUs = Math.min(endUs, run.load?.toUs ?? endUs, pod?.toUs ?? endUs);
+  const periodMs = podPeriodMs(probe, pod?.together ?? 1);
+  const everyUs = periodMs * 1000;
+  const pace = { ...baseline, everyUs, turnUs: pod ? everyUs : 0 };
+  const outages = outagesOf([start, ...later], untilUs, pace);
   const failed = outages.filter(({ proven }) => proven !== null);
   const worst =
     longest(failed, ({ proven }) => proven) ?? longest(outages, ({ between }) => between);
-  if (!worst) return { ...subject, because: 'was not tried during the fault' };
-  const redis = redisOutageOf(run, account);
-  const allowance = allowanceOf(run, account, redis, probe);
+  if (!worst)
+    return { probe, account, pod, because: 'was not tried during the fault', failures: [] };
   const { calmUs } = redis;
   const firstUs = failed[0]?.proven?.fromUs ?? fault.beginUs;
   const budgetUs = allowance.budgetMs * 1000;
@@ -102,15 +222,13 @@ function measure(
   );
   const lastFailure = later.findLast(isFailure);
   return {
-    ...subject,
-    baseline,
-    tries: [success, ...later],
+    ...given,
+    tries: from < 0 ? later : [start, ...later],
+    periodMs,
     outages,
     worst,
     relapses: relapsesOf(calm, { dueUs, budgetUs }, baseline),
-    redis,
-    allowance,
-    lastError: lastFailure ? lastErrorOf(all, lastFailure) : null,
+    lastError: lastFailure ? errorOfTry(lastFailure) : null,
   };
 }
 

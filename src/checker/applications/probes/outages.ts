@@ -20,6 +20,8 @@ export interface ProbeOutage {
 /** The pace of a probe's tries. */
 export interface Pace extends Pick<Baseline, 'usualUs' | 'slowestUs'> {
   readonly everyUs: number;
+  /** After a try, a pod may wait this long for its next turn. */
+  readonly turnUs: number;
 }
 
 /** A try that starts this much later than it was due leaves a gap, µs. */
@@ -102,6 +104,6 @@ function provenSpan(tries: readonly ProbeTry[], pace: Pace): Span | null {
   return longest(spans, (span) => span) ?? null;
 }
 
-function follows(previous: ProbeTry, next: ProbeTry, { everyUs }: Pace): boolean {
-  return next.startUs <= Math.max(previous.endUs, previous.startUs + everyUs) + lateUs;
+function follows(previous: ProbeTry, next: ProbeTry, { everyUs, turnUs }: Pace): boolean {
+  return next.startUs <= Math.max(previous.endUs + turnUs, previous.startUs + everyUs) + lateUs;
 }

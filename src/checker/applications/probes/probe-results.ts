@@ -2,8 +2,9 @@ import { probeTargetText } from '../../../model/application/probes/probe.ts';
 import type { Finding } from '../../../model/finding.ts';
 import type { TypeOf } from '../../../model/schema/nodes.ts';
 import type { probeResult } from '../../../model/schema/probe-results.ts';
-import { type Measured, measureProbes, type ProbeEvidence } from './measure.ts';
-import { lengthMs } from './outages.ts';
+import { isMeasured, type Measured, measureProbe, type ProbeEvidence } from './measure.ts';
+import { lengthMs, longest } from './outages.ts';
+import { triesOf } from './tries.ts';
 
 export type ProbeResult = TypeOf<typeof probeResult>;
 type Figures = Omit<ProbeResult, 'name' | 'target' | 'verdict' | 'reason'>;
@@ -17,18 +18,28 @@ const unmeasured: Figures = {
 
 /** One result for each probe of the plan, from the findings after all verdict steps. */
 export function probeResults(
-  { run, perFault }: ProbeEvidence,
+  evidence: ProbeEvidence,
   findings: readonly Finding[],
 ): readonly ProbeResult[] {
-  const measures = measureProbes(run, perFault);
-  return (run.plan.probes ?? []).map(({ name, target }): ProbeResult => {
-    const about = { name, target: probeTargetText(target) };
-    const [worst] = measures
-      .filter(({ probe }) => probe.name === name)
-      .flatMap((measure) => {
-        const faultId = measure.account.fault.id;
-        const finding = findings.find((one) => one.probe === name && one.faultId === faultId);
-        const figures = 'because' in measure ? unmeasured : figuresOf(measure);
+  return (evidence.run.plan.probes ?? []).map((probe): ProbeResult => {
+    const { name, target } = probe;
+    const tries = triesOf(evidence.run, name);
+    const statuses = [...new Set(tries.flatMap(({ status }) => status ?? []))];
+    const tried = [...new Set(tries.flatMap(({ pod }) => pod ?? []))].sort();
+    const about = {
+      name,
+      target: probeTargetText(target),
+      ...(statuses.length > 0 && { statuses }),
+      ...(tried.length > 0 && { pods: tried }),
+    };
+    const [worst] = measureProbe(evidence, probe)
+      .flatMap(({ whole, pods }) => {
+        const faultId = whole.account.fault.id;
+        const measure = longest([whole, ...pods].filter(isMeasured), (one) => one.worst.proven);
+        const [finding] = findings
+          .filter((one) => one.probe === name && one.faultId === faultId)
+          .sort((a, b) => rankOf(a) - rankOf(b));
+        const figures = measure ? figuresOf(measure) : unmeasured;
         return finding ? [{ finding, figures: { faultId, ...figures } }] : [];
       })
       .sort(

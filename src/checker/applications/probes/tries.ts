@@ -1,4 +1,4 @@
-import type { ProbeTry } from '../../../model/application/probes/events.ts';
+import { answerText, isRedirect, type ProbeTry } from '../../../model/application/probes/events.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 
@@ -9,11 +9,13 @@ export interface Baseline {
   /** The median and the longest duration of a successful try. */
   readonly usualUs: number;
   readonly slowestUs: number;
+  /** The different answers of its successes if all were redirects; otherwise none. */
+  readonly redirects: readonly string[];
 }
 
 /** The tries that make a baseline, and those that show whether a probe works right before a fault. */
 const baselineTries = 30;
-const recentTries = 10;
+export const recentTries = 10;
 /** With more failures among its recent tries, a probe cannot show an outage. */
 const maxFailedShare = 0.2;
 
@@ -21,20 +23,31 @@ export const isOk = ({ outcome }: ProbeTry): boolean => outcome === 'ok';
 export const isFailure = ({ outcome }: ProbeTry): boolean =>
   outcome === 'failed' || outcome === 'timeout';
 export const wasTried = ({ outcome }: ProbeTry): boolean => outcome !== 'untried';
+/** Earlier releases recorded the status only in the detail. */
+export const isRateLimited = (one: ProbeTry): boolean =>
+  !isOk(one) &&
+  (one.status === undefined ? /^status 429\b/.test(one.detail ?? '') : one.status === 429);
 
-/** All tries of a probe, in order. */
+export const tryLessOften = 'if the tries use up a rate limit, try less often (every, in the plan)';
+
+/** All tries of a probe by their start. Each has its detail, which is recorded only when it changes. */
 export function triesOf({ events }: Pick<RunIndex, 'events'>, name: string): readonly ProbeTry[] {
+  const latest = new Map<string | undefined, ProbeTry>();
   return ofKind(events, 'probe-tries')
     .filter(({ probe }) => probe === name)
-    .flatMap(({ tries }) => tries);
+    .flatMap(({ tries }) => tries)
+    .map((one) => {
+      const { outcome, detail } = latest.get(one.pod) ?? one;
+      const filled = outcome === one.outcome && detail !== undefined ? { detail, ...one } : one;
+      latest.set(one.pod, filled);
+      return filled;
+    })
+    .sort((a, b) => a.startUs - b.startUs);
 }
 
-/** What the last of some unsuccessful tries said. A detail is recorded only when it changes. */
-export function lastErrorOf(all: readonly ProbeTry[], last: ProbeTry): string {
-  for (let index = all.lastIndexOf(last); all[index]?.outcome === last.outcome; index--) {
-    const detail = all[index]?.detail;
-    if (detail !== undefined) return detail.trim().replaceAll('\n', ' ');
-  }
+/** What an unsuccessful try said. */
+export function errorOfTry(last: ProbeTry): string {
+  if (last.detail !== undefined) return last.detail.trim().replaceAll('\n', ' ');
   return last.outcome === 'timeout'
     ? `no answer within ${formatMs((last.endUs - last.startUs) / 1000)}`
     : 'its output was not recorded';
@@ -50,10 +63,8 @@ function sinceFirstSuccess(tries: readonly ProbeTry[], untilUs: number): readonl
 /** Null when no try succeeded before that moment. */
 export function baselineOf(tries: readonly ProbeTry[], untilUs: number): Baseline | null {
   const last = sinceFirstSuccess(tries, untilUs).slice(-baselineTries);
-  const durationsUs = last
-    .filter(isOk)
-    .map(({ startUs, endUs }) => endUs - startUs)
-    .sort((a, b) => a - b);
+  const successes = last.filter(isOk);
+  const durationsUs = successes.map(({ startUs, endUs }) => endUs - startUs).sort((a, b) => a - b);
   const slowestUs = durationsUs.at(-1);
   if (slowestUs === undefined) return null;
   return {
@@ -61,6 +72,7 @@ export function baselineOf(tries: readonly ProbeTry[], untilUs: number): Baselin
     failures: last.length - durationsUs.length,
     usualUs: durationsUs[Math.floor((durationsUs.length - 1) / 2)] ?? slowestUs,
     slowestUs,
+    redirects: successes.every(isRedirect) ? [...new Set(successes.map(answerText))] : [],
   };
 }
 
@@ -78,7 +90,7 @@ export function unsteadyBecause(
   if (lastBad === undefined) {
     return before.length === 0 ? 'finished no try before the fault' : null;
   }
-  const error = lastErrorOf(tries, lastBad);
+  const error = `${errorOfTry(lastBad)}${isRateLimited(lastBad) ? `; ${tryLessOften}` : ''}`;
   const recent = sinceFirstSuccess(tries, beginUs).slice(-recentTries);
   if (recent.length === 0) {
     return wasTried(lastBad)

@@ -12,6 +12,14 @@ export type {
 /** Something of the user's that is tried again and again through the faults. */
 export type ProbePlan = TypeOf<typeof probePlan>;
 
+/** A probe tries at most this many pods at a time. */
+export const maxProbedPods = 10;
+
+/** How often each pod is tried, ms. A URL's pods take turns, so that its total rate stays the same. */
+export function podPeriodMs({ target, everyMs }: ProbePlan, pods: number): number {
+  return target.kind === 'url' ? everyMs * Math.max(1, pods) : everyMs;
+}
+
 export function probeUrl({ service, port, path }: UrlTarget): string {
   return `http://${service}${port === null ? '' : `:${port}`}${path}`;
 }

@@ -1,5 +1,6 @@
 /** The pods that the run adds for probes: one that sends all URLs' requests, and one for each image. */
 
+import { createHmac } from 'node:crypto';
 import { withoutSidecars } from '../../../kube/no-sidecars.ts';
 import { observerManifests } from '../../../kube/shipped.ts';
 import type { ProbePlan, UrlTarget } from '../../../model/application/probes/probe.ts';
@@ -22,6 +23,11 @@ export const probeContainer = 'probe';
 /** The value of `probeLabel` on the pod that tries the plan's probe number `index`. */
 export function podIdOf({ target }: ProbePlan, index: number): string {
   return target.kind === 'url' ? 'urls' : `image-${index}`;
+}
+
+/** Whoever has it can send a probe's request anywhere. It does not reveal the observer's token. */
+export function proberToken(observerToken: string): string {
+  return createHmac('sha256', observerToken).update('prober').digest('hex');
 }
 
 /** Replaces the image's entry point. As PID 1 the shell also reaps the commands that were killed. */
@@ -69,11 +75,13 @@ function proberObjects(pod: JsonMap, input: ProbeInput): readonly KubeObject[] {
     value: JSON.stringify(requestOf(probe, target, input)),
   }));
   const withToken = withAccess([prober], input.access).filter(isNoSecret);
-  return withSecret(withToken, 'rkc-probe-requests', requests);
+  const value = proberToken(input.access.observerToken);
+  const ownToken = { variable: 'RKC_PROBER_TOKEN', key: 'prober-token', value };
+  return withSecret(withToken, 'rkc-probe-requests', [...requests, ownToken]);
 }
 
 function requestOf(probe: ProbePlan, target: UrlTarget, setup: ProbedSetup): ProbeRequest {
-  const { service, port, path, method, body, expect } = target;
+  const { service, port, path, method, body, expect, status } = target;
   const hasHost = Object.keys(target.headers).some((name) => name.toLowerCase() === 'host');
   const host = port === null ? service : `${service}:${port}`;
   return {
@@ -83,6 +91,7 @@ function requestOf(probe: ProbePlan, target: UrlTarget, setup: ProbedSetup): Pro
     headers: { ...(!hasHost && { host }), ...target.headers },
     body,
     expect,
+    status,
     timeoutMs: probe.timeoutMs,
   };
 }

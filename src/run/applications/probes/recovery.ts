@@ -1,9 +1,12 @@
 /** When the run has seen enough of a probe's tries to go on. Pure. */
 
 import type { ProbeTry } from '../../../model/application/probes/events.ts';
-import type { ProbePlan } from '../../../model/application/probes/probe.ts';
+import { type ProbePlan, podPeriodMs } from '../../../model/application/probes/probe.ts';
+import type { TryLoop } from './try-loop.ts';
 
-/** One success proves little: only some of an app's pods may be stuck. */
+type Tried = Pick<TryLoop, 'tries' | 'triesByPod'>;
+
+/** One success proves little: only some of an app's connections may be stuck. */
 const steadyTries = 3;
 const triesAfterRelapse = 5;
 /** Of a slow probe, two successes in a row are enough when they took this long. */
@@ -19,8 +22,15 @@ function latest(tries: readonly ProbeTry[], test: (one: ProbeTry) => boolean): r
   return tries.slice(tries.findLastIndex((one) => !test(one)) + 1);
 }
 
+/** Whether the probe has worked steadily since a moment, and in each of its pods. */
+export function worksSince({ tries, triesByPod }: Tried, sinceUs: number): boolean {
+  return (
+    endsWell(tries, sinceUs, steadyTries) && triesByPod.every((own) => endsWell(own, sinceUs, 1))
+  );
+}
+
 /** Whether the tries that began since a moment end with enough successes in a row. */
-export function worksSince(tries: readonly ProbeTry[], sinceUs: number): boolean {
+function endsWell(tries: readonly ProbeTry[], sinceUs: number, leastTries: number): boolean {
   const since = latest(tries, ({ startUs }) => startUs >= sinceUs).filter(
     ({ outcome }) => outcome !== 'untried',
   );
@@ -28,14 +38,16 @@ export function worksSince(tries: readonly ProbeTry[], sinceUs: number): boolean
   const hasRelapsed = since.findIndex(isOk) < since.length - row.length;
   const spanUs = (row.at(-1)?.endUs ?? 0) - (row[0]?.startUs ?? 0);
   return (
-    row.length >= (hasRelapsed ? triesAfterRelapse : steadyTries) ||
+    row.length >= (hasRelapsed ? triesAfterRelapse : leastTries) ||
     (row.length >= 2 && spanUs >= steadyUs)
   );
 }
 
 /** The longest that it can take for enough tries to end. */
-export function triesTakeUs({ timeoutMs, everyMs }: ProbePlan): number {
-  return steadyTries * Math.max(timeoutMs, everyMs) * 1000 + marginUs;
+export function triesTakeUs(probe: ProbePlan, { triesByPod }: Tried): number {
+  return (
+    steadyTries * Math.max(probe.timeoutMs, podPeriodMs(probe, triesByPod.length)) * 1000 + marginUs
+  );
 }
 
 interface Wait {
@@ -52,18 +64,24 @@ interface Wait {
  * Whether further tries can still decide if the probe recovers within a budget. The budget is used up
  * only when a try that began after it has failed, because nothing less proves it.
  */
-export function isUndecided(
-  probe: ProbePlan,
+export function isUndecided(probe: ProbePlan, tried: Tried, wait: Wait): boolean {
+  const isOpen = (tries: readonly ProbeTry[], leastTries: number): boolean =>
+    !endsWell(tries, wait.sinceUs, leastTries) &&
+    hasTimeLeft(tries, wait, triesTakeUs(probe, tried));
+  return isOpen(tried.tries, steadyTries) || tried.triesByPod.some((own) => isOpen(own, 1));
+}
+
+function hasTimeLeft(
   tries: readonly ProbeTry[],
   { fromUs, graceMs, sinceUs, budgetMs, nowUs }: Wait,
+  triesUs: number,
 ): boolean {
-  if (worksSince(tries, sinceUs)) return false;
   const failures = presentOutage(latest(tries, ({ endUs }) => endUs >= fromUs));
   const dueUs = Math.max(failures[0]?.endUs ?? 0, fromUs + graceMs * 1000) + budgetMs * 1000;
   const last = tries.at(-1);
   if (last && isFailure(last) && last.startUs > dueUs) return false;
   // Tries that cannot be made decide nothing, however long the run waits.
-  return nowUs < Math.max(dueUs, sinceUs) + triesTakeUs(probe);
+  return nowUs < Math.max(dueUs, sinceUs) + triesUs;
 }
 
 /** The failures since the probe last worked steadily. */

@@ -17,8 +17,15 @@ export interface CommandPlace {
   readonly container: string;
   /** Added to the container's environment. They are arguments, so none may be a secret. */
   readonly variables?: Readonly<Record<string, string>>;
-  /** The pod for the next try, or why there is none. `unreached`: the last exec into it failed. */
-  pod(unreached: PodState | null, signal: AbortSignal): Promise<PodState | TryResult>;
+  /**
+   * The pod for the next try, or why there is none. `unreached`: the last exec into it failed.
+   * `wanted`: the name of the pod whose turn it is.
+   */
+  pod(
+    unreached: PodState | null,
+    signal: AbortSignal,
+    wanted?: string,
+  ): Promise<PodState | TryResult>;
 }
 
 const outputBytes = 4096;
@@ -101,7 +108,7 @@ export function commandTries(
       const text = describeError(error).replaceAll(argv.join(' '), 'the command');
       const unstarted = unstartedProgram(text);
       if (unstarted === null) return { outcome: 'untried', reason: text };
-      if (!hasShell || unstarted.name !== 'sh') {
+      if (argv === program || unstarted.name !== 'sh') {
         return { outcome: 'failed', reason: `cannot run ${unstarted.name}: ${unstarted.why}` };
       }
       if (typeof command === 'string') {
@@ -113,8 +120,8 @@ export function commandTries(
     }
   };
 
-  return async (signal) => {
-    const pod = await place.pod(unreached, signal);
+  return async (signal, wanted) => {
+    const pod = await place.pod(unreached, signal, wanted);
     if ('outcome' in pod) return pod;
     const startUs = recorder.nowUs();
     const result = await run(pod, signal);
@@ -129,9 +136,16 @@ function hasTimedOut(error: unknown, timeoutMs: number): boolean {
   return error instanceof DeadlineError && error.waitedMs === timeoutMs;
 }
 
+/** The names of a workload's ready pods. */
+export function readyPodsOf(workload: string, pods: readonly PodState[]): readonly string[] {
+  return pods
+    .filter((pod) => pod.ready && !pod.terminating && referencesOf(pod).includes(workload))
+    .map(({ name }) => name);
+}
+
 /**
- * Chooses a pod of the user's workload in which the container runs. It keeps to one pod while that is
- * as good as any, so that a healthy pod hides no stuck one half of the time.
+ * Finds the wanted pod of the user's workload. While no pod is ready, it chooses one in which the
+ * container runs, and keeps to it while that is as good as any.
  */
 export function workloadPods(
   workload: string,
@@ -139,8 +153,12 @@ export function workloadPods(
   allPods: (signal: AbortSignal) => Promise<readonly PodState[]>,
 ): CommandPlace['pod'] {
   let currentUid = '';
-  return async (unreached, signal) => {
+  return async (unreached, signal, wanted) => {
     const pods = (await allPods(signal)).filter((pod) => referencesOf(pod).includes(workload));
+    if (wanted !== undefined) {
+      const pod = pods.find(({ name }) => name === wanted);
+      return pod ?? { outcome: 'untried', reason: `pod ${wanted} is gone` };
+    }
     const stateIn = (pod: PodState) => pod.containers.find(({ name }) => name === container);
     const rank = (pod: PodState): number =>
       8 * Number(pod.uid === unreached?.uid) +

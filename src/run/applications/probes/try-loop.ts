@@ -1,11 +1,14 @@
-import type { ProbeTry, TryOutcome } from '../../../model/application/probes/events.ts';
-import type { ProbePlan } from '../../../model/application/probes/probe.ts';
+import { answerText, isRedirect, type ProbeTry } from '../../../model/application/probes/events.ts';
+import {
+  maxProbedPods,
+  type ProbePlan,
+  podPeriodMs,
+} from '../../../model/application/probes/probe.ts';
 import { describeError } from '../../../model/errors.ts';
 import { printable } from '../../../model/printable.ts';
 import type { RunContext } from '../../context.ts';
 
-export interface TryResult {
-  readonly outcome: TryOutcome;
+export interface TryResult extends Pick<ProbeTry, 'outcome' | 'status' | 'location'> {
   readonly reason?: string;
   /** What the user's program said, not yet redacted. */
   readonly output?: string;
@@ -16,12 +19,23 @@ export interface TryResult {
 }
 
 /** Makes one try, within the probe's timeout. If it throws, the probe was not tried. */
-export type TryOnce = (signal: AbortSignal) => Promise<TryResult>;
+export type TryOnce = (signal: AbortSignal, pod?: string) => Promise<TryResult>;
 
-/** Tries one probe again and again, one try at a time, and records the tries. */
+/** How a probe is tried. */
+export interface Trier {
+  readonly tryOnce: TryOnce;
+  /** The names of the pods to try. While there is none, `tryOnce` is called without a pod. */
+  readonly readyPods?: (signal: AbortSignal) => Promise<readonly string[]>;
+}
+
+/** Tries one probe again and again, one try at a time in each pod, and records the tries. */
 export interface TryLoop {
-  /** Oldest first. */
+  /** In the order in which they ended. */
   readonly tries: readonly ProbeTry[];
+  /** The tries of each pod that is tried now. */
+  readonly triesByPod: readonly (readonly ProbeTry[])[];
+  /** From now on a redirect is a failure, if the page has been answering without one. */
+  endBaseline(): void;
   /** The last moment at which our pod was still starting, or else when the loop began. */
   readonly startedUs: number;
   /** Why the latest try that was no success was none; null when there is none. */
@@ -40,8 +54,35 @@ const batchUs = 1_000_000;
 const maxOutputLength = 400;
 /** Of tries in a row with one outcome, so many have a detail of their own. */
 const maxDetails = 20;
+const maxLocationLength = 200;
 
-export function startTryLoop(context: LoopContext, probe: ProbePlan, tryOnce: TryOnce): TryLoop {
+/** One pod's tries, or those that are made without a pod. */
+interface Lane {
+  readonly pod: string | undefined;
+  readonly tries: ProbeTry[];
+  isBusy: boolean;
+  /** When its latest try began. */
+  beganUs: number;
+  lastDetail: string | null;
+  details: number;
+}
+
+function newLane(pod?: string): Lane {
+  return {
+    pod,
+    tries: [],
+    isBusy: false,
+    beganUs: Number.NEGATIVE_INFINITY,
+    lastDetail: null,
+    details: 0,
+  };
+}
+
+export function startTryLoop(
+  context: LoopContext,
+  probe: ProbePlan,
+  { tryOnce, readyPods }: Trier,
+): TryLoop {
   const { recorder, clock } = context;
   const stopping = new AbortController();
   const signal = AbortSignal.any([context.signal, stopping.signal]);
@@ -49,45 +90,114 @@ export function startTryLoop(context: LoopContext, probe: ProbePlan, tryOnce: Tr
   let recorded = 0;
   let startedUs = recorder.nowUs();
   let lastDetail: string | null = null;
-  let details = 0;
+  let refusesRedirects = false;
+  /** The pod whose turn is next comes first. */
+  let lanes: readonly Lane[] = [];
+  let podsLeftOut = 0;
+  const withoutPod = newLane();
+  const inProgress = new Set<Promise<void>>();
 
   const flush = (): void => {
     if (recorded === tries.length) return;
     recorder.record({ kind: 'probe-tries', probe: probe.name, tries: tries.slice(recorded) });
     recorded = tries.length;
   };
-  const add = (result: TryResult, startUs: number): void => {
-    const { outcome } = result;
+  const add = (lane: Lane, result: TryResult, startUs: number): void => {
+    const { outcome, status, location } = result;
     const nowUs = recorder.nowUs();
     // Killing the command takes time too, which is not the user's.
     const endUs = outcome === 'timeout' ? Math.min(nowUs, startUs + probe.timeoutMs * 1000) : nowUs;
-    const hasChanged = outcome !== tries.at(-1)?.outcome;
-    if (hasChanged) details = 0;
+    const hasChanged = outcome !== lane.tries.at(-1)?.outcome;
+    if (hasChanged) lane.details = 0;
     const detail = outcome === 'ok' ? null : detailOf(context, probe, result);
-    const isNew = detail !== null && (hasChanged || detail !== lastDetail) && details < maxDetails;
-    if (isNew) details++;
+    const isNew =
+      detail !== null && (hasChanged || detail !== lane.lastDetail) && lane.details < maxDetails;
+    if (isNew) lane.details++;
+    lane.lastDetail = detail;
     lastDetail = detail ?? lastDetail;
     if (result.isStarting) startedUs = nowUs;
-    tries.push({ startUs, endUs, outcome, ...(isNew && { detail }) });
+    const one: ProbeTry = {
+      startUs,
+      endUs,
+      outcome,
+      ...(lane.pod && { pod: lane.pod }),
+      ...(status && { status }),
+      ...(location && {
+        location: printable(context.redact(location)).slice(0, maxLocationLength),
+      }),
+      ...(isNew && { detail }),
+    };
+    tries.push(one);
+    lane.tries.push(one);
     if (hasChanged || nowUs - (tries[recorded]?.startUs ?? nowUs) >= batchUs) flush();
+  };
+  const tryIn = async (lane: Lane): Promise<void> => {
+    const beginUs = recorder.nowUs();
+    const result = await tryOnce(signal, lane.pod).catch(
+      (error: unknown): TryResult => ({ outcome: 'untried', reason: describeError(error) }),
+    );
+    if (signal.aborted) return;
+    add(lane, refusesRedirects ? failingRedirect(result) : result, result.startUs ?? beginUs);
+  };
+  const start = (lane: Lane): void => {
+    if (lane !== withoutPod) lanes = [...lanes.filter((one) => one !== lane), lane];
+    const running: Promise<void> = tryIn(lane).then(() => {
+      lane.isBusy = false;
+      inProgress.delete(running);
+    });
+    running.catch(() => {}); // it stays in progress, so the loop throws it
+    lane.isBusy = true;
+    inProgress.add(running);
+  };
+  const updateLanes = async (): Promise<void> => {
+    // While the pods cannot be listed, those that are known are tried.
+    const ready = await readyPods?.(signal).catch(() => undefined);
+    if (ready === undefined) return;
+    const kept = lanes.filter(({ pod = '' }) => ready.includes(pod));
+    const others = ready.filter((name) => !kept.some(({ pod }) => pod === name)).sort();
+    const added = others.slice(0, maxProbedPods - kept.length).map(newLane);
+    if (added.length === 0 && kept.length === lanes.length && others.length === podsLeftOut) return;
+    lanes = [...kept, ...added];
+    podsLeftOut = others.length - added.length;
+    const pods = lanes.flatMap(({ pod }) => pod ?? []).sort();
+    recorder.record({ kind: 'probe-tries', probe: probe.name, tries: [], pods, podsLeftOut });
   };
   const loop = async (): Promise<void> => {
     while (!signal.aborted) {
       const beginUs = recorder.nowUs();
-      const result = await tryOnce(signal).catch(
-        (error: unknown): TryResult => ({ outcome: 'untried', reason: describeError(error) }),
-      );
-      if (signal.aborted) return;
-      add(result, result.startUs ?? beginUs);
-      const leftMs = probe.everyMs - (recorder.nowUs() - beginUs) / 1000;
+      await updateLanes();
+      const all = lanes.length > 0 ? lanes : [withoutPod];
+      const idle = all.find(({ isBusy }) => !isBusy);
+      if (idle === undefined) {
+        await Promise.race(inProgress);
+        continue;
+      }
+      // A pod that hangs leaves its turns to the others, but none is tried more often than planned.
+      const earlyMs = probe.everyMs - (beginUs - idle.beganUs) / 1000;
+      if (earlyMs > 0) await clock.sleep(earlyMs, signal).catch(() => {});
+      if (signal.aborted) break;
+      idle.beganUs = beginUs + Math.max(0, earlyMs) * 1000;
+      start(idle);
+      const leftMs =
+        podPeriodMs(probe, all.length) / all.length - (recorder.nowUs() - idle.beganUs) / 1000;
       await clock.sleep(Math.max(0, leftMs), signal).catch(() => {});
     }
+    await Promise.all(inProgress);
   };
   const running = loop();
   running.catch(() => {}); // `stop` throws it
 
   return {
     tries,
+    get triesByPod() {
+      return lanes.map((lane) => lane.tries);
+    },
+    endBaseline() {
+      // An app may redirect while it starts.
+      const successes = tries.filter(({ outcome }) => outcome === 'ok');
+      const first = successes.findIndex((one) => !isRedirect(one));
+      refusesRedirects = first >= 0 && !successes.slice(first).some(isRedirect);
+    },
     get startedUs() {
       return startedUs;
     },
@@ -101,6 +211,12 @@ export function startTryLoop(context: LoopContext, probe: ProbePlan, tryOnce: Tr
       flush();
     },
   };
+}
+
+function failingRedirect(result: TryResult): TryResult {
+  if (result.outcome !== 'ok' || !isRedirect(result)) return result;
+  const reason = `${answerText(result)}, but the page did not redirect before the fault`;
+  return { ...result, outcome: 'failed', reason };
 }
 
 /** It is redacted before it is cut, or a part of a secret could remain. */

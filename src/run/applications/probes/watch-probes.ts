@@ -8,8 +8,8 @@ import { findOwnPod } from './own-pod.ts';
 import { podIdOf, probeContainer } from './probe-objects.ts';
 import { isUndecided, triesTakeUs, worksSince } from './recovery.ts';
 import { containerOf } from './targets.ts';
-import { commandTries, workloadPods } from './try-command.ts';
-import { type LoopContext, startTryLoop, type TryLoop, type TryOnce } from './try-loop.ts';
+import { commandTries, readyPodsOf, workloadPods } from './try-command.ts';
+import { type LoopContext, startTryLoop, type Trier, type TryLoop } from './try-loop.ts';
 import { urlTries } from './try-url.ts';
 
 /** Tries the plan's probes from now until the last fault is over. */
@@ -18,21 +18,33 @@ export function watchProbes(context: TopologyContext): ApplicationWatcher | null
   if (probes.length === 0) return null;
   return watchTries(
     { ...context, podStartMs: context.provider.traits.podStartMs },
-    probes.map((probe, index) => ({ probe, tryOnce: triesOf(context, probe, index) })),
+    probes.map((probe, index) => ({ probe, ...trierOf(context, probe, index) })),
   );
 }
 
-function triesOf(context: TopologyContext, probe: ProbePlan, index: number): TryOnce {
+function trierOf(context: TopologyContext, probe: ProbePlan, index: number): Trier {
   const { target } = probe;
-  if (target.kind === 'url') return urlTries(context, probe, index);
+  if (target.kind === 'url') return urlTries(context, probe, target, index);
   const { command } = target;
   if (target.kind === 'exec') {
     const container = containerOf(probe, target, context.setup);
-    const pod = workloadPods(target.workload, container, (signal) => podsOf(context, signal));
-    return commandTries(context, probe, { command, container, pod });
+    let listed: readonly PodState[] | null = null;
+    const pod = workloadPods(
+      target.workload,
+      container,
+      async (signal) => listed ?? podsOf(context, signal),
+    );
+    return {
+      tryOnce: commandTries(context, probe, { command, container, pod }),
+      async readyPods(signal) {
+        listed = null;
+        listed = await podsOf(context, signal);
+        return readyPodsOf(target.workload, listed);
+      },
+    };
   }
   let known: PodState | null = null;
-  return commandTries(context, probe, {
+  const tryOnce = commandTries(context, probe, {
     command,
     container: probeContainer,
     variables: observedSettings(context),
@@ -43,6 +55,7 @@ function triesOf(context: TopologyContext, probe: ProbePlan, index: number): Try
       return found;
     },
   });
+  return { tryOnce };
 }
 
 /** Of an existing set-up the run watches only the servers' pods, so the others have to be listed. */
@@ -89,13 +102,13 @@ const pollMs = 50;
 
 export function watchTries(
   context: WatchContext,
-  probes: readonly { readonly probe: ProbePlan; readonly tryOnce: TryOnce }[],
+  probes: readonly (Trier & { readonly probe: ProbePlan })[],
 ): ApplicationWatcher {
   const { recorder, clock, signal, progress } = context;
   const all = probes.map(
-    ({ probe, tryOnce }): Watched => ({
+    ({ probe, ...trier }): Watched => ({
       probe,
-      loop: startTryLoop(context, probe, tryOnce),
+      loop: startTryLoop(context, probe, trier),
       worked: null,
     }),
   );
@@ -112,6 +125,17 @@ export function watchTries(
   };
   /** A probe that failed in the last fault's wait has had its time. */
   const stuck = new Set<Watched>();
+  let lastHealedUs: number | null = null;
+  const awaitRecovery = (sinceUs: number): Promise<void> => {
+    // Where no replica took over, a probe's time only began to run when Redis returned.
+    const wait = { fromUs: recorder.nowUs(), graceMs: 0, sinceUs, budgetMs: servedAgainMs };
+    return awaitAll(
+      (one) =>
+        one.worked === true &&
+        !stuck.has(one) &&
+        isUndecided(one.probe, one.loop, { ...wait, nowUs: recorder.nowUs() }),
+    );
+  };
 
   return {
     async beforeFault() {
@@ -119,11 +143,14 @@ export function watchTries(
       const latestStartUs = nowUs + context.podStartMs * 1000;
       await awaitAll((one) => {
         const { probe, loop, worked } = one;
-        if (worksSince(loop.tries, 0)) return false;
+        if (worksSince(loop, 0)) return false;
         const hasFailed = worked === false || stuck.has(one);
-        if (hasFailed && loop.tries.at(-1)?.outcome !== 'ok') return false;
+        const isOut = [loop.tries, ...loop.triesByPod].some(
+          (tries) => tries.at(-1)?.outcome !== 'ok',
+        );
+        if (hasFailed && isOut) return false;
         const fromUs = worked === null ? Math.min(loop.startedUs, latestStartUs) : nowUs;
-        return recorder.nowUs() < fromUs + Math.max(firstSuccessUs, triesTakeUs(probe));
+        return recorder.nowUs() < fromUs + Math.max(firstSuccessUs, triesTakeUs(probe, loop));
       });
       for (const one of all) {
         const { probe, loop } = one;
@@ -133,6 +160,7 @@ export function watchTries(
           const why = loop.lastDetail ?? 'no try has ended';
           progress.say(`probe ${probe.name} does not succeed before the fault: ${why}`);
         }
+        if (one.worked === null) loop.endBaseline();
         one.worked = works;
       }
     },
@@ -146,21 +174,20 @@ export function watchTries(
             budgetMs: probe.outageBudgetMs ?? budgetMs,
             nowUs: recorder.nowUs(),
           };
-          return worked === true && isUndecided(probe, loop.tries, wait);
+          return worked === true && isUndecided(probe, loop, wait);
         })
         .map(({ probe }) => `probe ${probe.name}`),
     async afterFault({ healedUs }) {
-      // Where no replica took over, a probe's time only began to run when Redis returned.
-      const fromUs = recorder.nowUs();
-      await awaitAll(({ probe, loop, worked }) => {
-        const budgetMs = servedAgainMs;
-        const wait = { fromUs, graceMs: 0, sinceUs: healedUs, budgetMs, nowUs: recorder.nowUs() };
-        return worked === true && isUndecided(probe, loop.tries, wait);
-      });
+      lastHealedUs = healedUs;
       stuck.clear();
-      for (const one of all) if (!worksSince(one.loop.tries, healedUs)) stuck.add(one);
+      await awaitRecovery(healedUs);
+      for (const one of all) if (!worksSince(one.loop, healedUs)) stuck.add(one);
     },
-    finish: stop,
+    async finish() {
+      // A probe that has just begun to fail gets the time to show whether that lasts.
+      if (lastHealedUs !== null) await awaitRecovery(lastHealedUs);
+      await stop();
+    },
     [Symbol.asyncDispose]: stop,
   };
 }

@@ -1,0 +1,132 @@
+import type { ProbeTry } from '../../../model/application/probes/events.ts';
+import type { ProbeSymptom } from '../../../model/application/probes/symptom.ts';
+import type { Finding } from '../../../model/finding.ts';
+import { budgetSlackMs } from '../../../rules/outage-budget.ts';
+import { withClientStalls } from '../../availability/outage/client-stalls.ts';
+import { unknownTimeout } from '../../availability/promotion.ts';
+import { responsiveSpans } from '../../clients/responsive.ts';
+import type { RunIndex } from '../../run-index.ts';
+import { counted, type Measured } from './measure.ts';
+import { lengthMs, type ProbeOutage } from './outages.ts';
+import { baselineText, budgetText, nameOf, redisText, relapseText, sideBySide } from './texts.ts';
+import { errorOfTry, isFailure, isRateLimited, tryLessOften } from './tries.ts';
+
+export type Outcome = Pick<Finding, 'verdict' | 'observed'> & Partial<Finding>;
+
+/** A probe that succeeds only once may change something that its next try needs. */
+const leastSuccesses = 2;
+/** Stalls for this share of the time may explain failures that come and go. */
+const stalledShare = 0.2;
+/** A recovery this soon after a release is always put down to it, µs. */
+const rescueUs = 5_000_000;
+
+/** Whether a try passed on a refusal by Redis, which no stall explains. */
+export function wasRefused({ detail = '' }: ProbeTry): boolean {
+  return /\b(READONLY|OOM|WRONGPASS|NOAUTH|NOPERM|MISCONF)\b/.test(detail);
+}
+
+/** Only a lower bound fails a probe. */
+export function overBudget(run: RunIndex, measured: Measured): Outcome | null {
+  const { probe, account, outages, allowance, baseline } = measured;
+  const { budgetMs } = allowance;
+  const over = outages
+    .filter(({ proven }) => lengthMs(counted(proven, allowance)) > budgetMs)
+    .sort((a, b) => lengthMs(b.proven) - lengthMs(a.proven));
+  const [worst] = over;
+  if (!worst) return null;
+  const recovered = recoveryOf(measured, worst);
+  const headline = sideBySide(measured, worst);
+  const rescue =
+    recovered === 'at-release' ? ', and recovered only when the silent master was released' : '';
+  const gaps = over.flatMap(({ proven }) => counted(proven, allowance) ?? []);
+  const { fault } = account;
+  const stalls = withClientStalls({ ...run, responsive: responsiveSpans(run, run) }, fault, {
+    fromUs: fault.beginUs,
+    toUs: fault.endUs,
+  });
+  const isRefused = over.some(({ failures }) => failures.slice(-1).some(wasRefused));
+  const isGuessed =
+    !run.timingKnown && probe.outageBudgetMs === null && run.plan.assert.outageBudgetMs === null;
+  const missingEvidence = isGuessed
+    ? `${unknownTimeout(run)}; set the budget with --outage-budget`
+    : baseline.successes < leastSuccesses && !worst.recovered
+      ? 'it succeeded only once before the fault, so it may fail whenever it is repeated'
+      : null;
+  return {
+    verdict: 'fail',
+    headline,
+    observed: `${headline}${rescue} (${budgetText(measured)})${errorText(measured, worst)}`,
+    symptoms: [symptom(measured, recovered, errorOf(measured, worst))],
+    dependsOnHost: isRefused ? [] : [{ kind: 'outage', gaps, budgetMs, stalls }],
+    ...(missingEvidence !== null && { missingEvidence }),
+  };
+}
+
+export function lastingFailures(measured: Measured): Outcome | null {
+  const { tries, relapses, lastError } = measured;
+  if (relapses?.kind !== 'lasting') return null;
+  const headline = `${redisText(measured)}; ${nameOf(measured)} ${relapseText(relapses)}`;
+  return {
+    verdict: 'fail',
+    headline,
+    observed: `${headline} (${baselineText(measured)}); last error: ${lastError}`,
+    symptoms: [symptom(measured, 'partly', lastError)],
+    dependsOnHost: tries.filter(isFailure).slice(-1).some(wasRefused)
+      ? []
+      : [{ kind: 'share', period: relapses.span, share: stalledShare, name: 'that time' }],
+  };
+}
+
+/** Whether it was still out when a master that had long been replaced returned, and not for long. */
+function endsAtRelease(
+  { redis: { silent }, periodMs, baseline }: Measured,
+  outage: ProbeOutage,
+): boolean {
+  const { proven, possible, failures, recovered } = outage;
+  if (silent === null || proven === null || !recovered) return false;
+  // The lower bound leaves out the time of the last failed try, and the next may ask Redis at its end.
+  const failedUs = Math.max(proven.toUs, failures.at(-1)?.endUs ?? 0);
+  return (
+    proven.fromUs < silent.toUs &&
+    failedUs + periodMs * 1000 + baseline.slowestUs >= silent.toUs &&
+    possible.toUs >= silent.toUs &&
+    // TCP backs off, so a retransmission may come as long after the release as the silence lasted.
+    proven.toUs <= silent.toUs + Math.max(rescueUs, silent.toUs - proven.fromUs)
+  );
+}
+
+function recoveryOf(measured: Measured, outage: ProbeOutage): ProbeSymptom['recovered'] {
+  const { redis, allowance } = measured;
+  if (!outage.recovered) return 'never';
+  const afterRedisMs = ((outage.proven?.toUs ?? 0) - (redis.writableUs ?? Infinity)) / 1000;
+  if (afterRedisMs <= budgetSlackMs) {
+    return redis.longestMs > allowance.budgetMs ? 'with-redis' : 'late';
+  }
+  return endsAtRelease(measured, outage) ? 'at-release' : 'late';
+}
+
+function symptom(
+  { probe }: Measured,
+  recovered: ProbeSymptom['recovered'],
+  lastError: string | null,
+): ProbeSymptom {
+  return { kind: 'probe-outage', recovered, probe: probe.name, lastError };
+}
+
+function errorOf(measured: Measured, outage: ProbeOutage): string | null {
+  const { redis } = measured;
+  const { failures } = outage;
+  const last = failures.at(-1);
+  // What the returned master answered is not what kept the probe waiting.
+  const held = failures.findLast(({ endUs }) => endUs <= (redis.silent?.toUs ?? 0));
+  if (held && endsAtRelease(measured, outage)) {
+    return `${errorOfTry(held)} (before the release)`;
+  }
+  return last ? errorOfTry(last) : null;
+}
+
+function errorText(measured: Measured, outage: ProbeOutage): string {
+  const error = errorOf(measured, outage);
+  const advice = outage.failures.some(isRateLimited) ? `; ${tryLessOften}` : '';
+  return error === null ? '; one try hung, and then succeeded' : `; last error: ${error}${advice}`;
+}
