@@ -69,7 +69,7 @@ export function probeLines(probes: readonly ProbeResult[] = []): readonly string
   ]);
   return [
     ...terminalTable(probeHeads, rows),
-    
+
     probesNote,
   ];
 }

@@ -22,7 +22,12 @@ async function proberOf(app: RequestListener, given: Partial<ProbeRequest> = {})
     timeoutMs: 20_000,
     ...given,
   };
-  const env = { PORT: '0', RKC_TOKEN: 'token', RKC_PROBE_0: JSON.stringify(request) };
+  const env = {
+    PORT: '0',
+    RKC_TOKEN: 'token',
+    RKC_PROBER_TOKEN: 'own',
+    RKC_PROBE_0: JSON.stringify(request),
+  };
   const prober = await startProber(env, '127.0.0.1');
   onTestFinished(async () => {
     server.closeAllConnections();
@@ -59,7 +64,7 @@ test('it sends the method, headers and body, and never the token', async () => {
     },
     { method: 'DELETE', headers: { host: 'web' }, body: 'é' },
   );
-  expect(result).toEqual({ outcome: 'ok' });
+  expect(result).toEqual({ outcome: 'ok', status: 200 });
   expect(seen).toEqual(['DELETE', '/page', 'web', undefined, 'é']);
 });
 
@@ -80,9 +85,33 @@ test('a redirect is a success and is not followed', async () => {
   expect([result.outcome, paths]).toEqual(['ok', ['/page']]);
 });
 
+test("only the prober's own token chooses a pod", async () => {
+  let requests = 0;
+  const pod = createServer((_, response) => response.writeHead(201).end(String(++requests)));
+  await listen(pod, 0, '127.0.0.1');
+  onTestFinished(() => void pod.close());
+  const call = await proberOf((_, response) => response.end());
+  const path = `/try/0/127.0.0.1/${(pod.address() as AddressInfo).port}`;
+  expect([(await call(path)).status, requests]).toEqual([401, 0]);
+  expect(await (await call(path, 'own')).json()).toEqual({ outcome: 'ok', status: 201 });
+});
+
+test.each([
+  ['https://ann:secret@shop.example/in?code=secret#secret', 'https://shop.example/in'],
+  ['//ann:secret@shop.example/in', 'http://shop.example/in'],
+  ['/in;jsessionid=secret', '/in'],
+  ['?secret', 'the same path'],
+])('a redirect to %s is shown as %s', async (location, shown) => {
+  const app: RequestListener = (_, response) => response.writeHead(302, { location }).end(location);
+  const result = await tryOf(app, { status: 200 });
+  expect(result.reason).toBe(`status 302 (a redirect to ${shown}) instead of 200`);
+  expect(JSON.stringify(result)).not.toContain('secret');
+  expect((await tryOf(app, { status: 302 })).outcome).toBe('ok');
+});
+
 test('status 400 fails with its body, even if that has the expected text', async () => {
   const result = await tryOf((_, response) => response.writeHead(400).end('hi'), { expect: 'hi' });
-  expect(result).toEqual({ outcome: 'failed', reason: 'status 400', output: 'hi' });
+  expect(result).toEqual({ outcome: 'failed', status: 400, reason: 'status 400', output: 'hi' });
 });
 
 test('the expected text is found across chunks, and missed where it is absent', async () => {

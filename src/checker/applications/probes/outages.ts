@@ -58,8 +58,10 @@ export function outagesOf(
   const close = (after: ProbeTry | null): void => {
     const endUs = after?.endUs ?? Math.max(untilUs, (unserved.at(-1) ?? before).endUs);
     const waited = after && hasHung(after, pace) ? [after] : [];
+    // A try in another pod may outlast the success that ends the outage.
+    const within = unserved.map((one) => ({ ...one, endUs: Math.min(one.endUs, endUs) }));
     outages.push({
-      proven: provenSpan([...unserved, ...waited], pace),
+      proven: provenSpan([...within, ...waited], pace),
       possible: { fromUs: before.startUs, toUs: endUs },
       between: {
         fromUs: before.endUs,

@@ -204,6 +204,13 @@ describe('a silent master', () => {
     });
   });
 
+  test('is named for a slow command whose last failure ended just before the release', () => {
+    const slow: App = (second) => [second >= 20 && second < 44 ? 'failed' : 'ok', 2];
+    const { cause, fix } = finding(slow, silent);
+    expect(cause?.id).toBe('probe-waited-for-old-master');
+    expect(fix?.summary).not.toContain('budget');
+  });
+
   test('is not blamed for a recovery long before or after its release', () => {
     for (const toS of [40, 80]) {
       expect(finding(outFor(20, toS), silent).cause?.id).toBe('probe-recovered-late');

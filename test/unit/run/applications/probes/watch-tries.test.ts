@@ -12,7 +12,11 @@ const ok: TryResult = { outcome: 'ok' };
 const failed: TryResult = { outcome: 'failed', reason: 'exit code 1', output: 'no master' };
 
 /** A probe that is tried each second, and whose result depends on the second. */
-function watching(resultAt: (second: number) => TryResult, own: Partial<ProbePlan> = {}) {
+function watching(
+  resultAt: (second: number, pod?: string) => TryResult,
+  own: Partial<ProbePlan> = {},
+  pods: string[] = [],
+) {
   const target = { kind: 'image', image: 'tests', command: 'true' } as const;
   const probe = { name: 'p', timeoutMs: 1000, everyMs: 1000, outageBudgetMs: null, target, ...own };
   const tries: ProbeTry[] = [];
@@ -29,7 +33,13 @@ function watching(resultAt: (second: number) => TryResult, own: Partial<ProbePla
         record: (event) => void (event.kind === 'probe-tries' && tries.push(...event.tries)),
       },
     },
-    [{ probe, tryOnce: async () => resultAt(Math.floor(Date.now() / 1000)) }],
+    [
+      {
+        probe,
+        readyPods: async () => pods,
+        tryOnce: async (_, pod) => resultAt(Math.floor(Date.now() / 1000), pod),
+      },
+    ],
   );
   onTestFinished(() => watcher.finish());
   const fault = { faultId: 'f1', injectedUs: 5e6, sinceUs: 5e6, budgetMs: 10_000, graceMs: 0 };
@@ -93,6 +103,13 @@ test.each<[string, (second: number) => TryResult, number]>([
 ])('a probe is pending until %s', async (_, inFault, second) => {
   const { released } = watching((now) => (now < 5 ? ok : inFault(now)));
   expect(await released()).toBe(second);
+});
+
+test('one stuck pod among many keeps a probe pending until its budget is over', async () => {
+  const { released } = watching((second, pod) => (second >= 5 && pod === 'c' ? failed : ok), {}, [
+    ...'abcdefgh',
+  ]);
+  expect(await released()).toBe(16);
 });
 
 test('its own budget and the grace extend the wait', async () => {
