@@ -55,7 +55,7 @@ function scene({ worksAt = () => false, name = 'blackhole', promoted = true, ...
   };
   const recorder = openRecorder(clock, 0, { write: () => {} } as unknown as NdjsonWriter);
   const probe = { outageBudgetMs: given.ownBudgetMs ?? null, timeoutMs: 2000, everyMs: 250 };
-  const plan = { ...basePlan, probes: [probe] };
+  const plan = { ...basePlan, probes: [{ ...probe, target: { kind: 'url' } }] };
   const { signal } = new AbortController();
   const context = { plan, clock, recorder, signal, progress: { status: () => {} } };
   const applications = {

@@ -92,7 +92,8 @@ test('URLs go to their Service in the namespace, at the port that leads to its p
   const { applied } = await prepare(planOf(['"http://web.shop/a"', '"http://pods"']));
   const requests = applied
     .filter(({ metadata }) => metadata.name === 'rkc-probe-requests')
-    .flatMap((secret) => [...secretEntries(secret).values()].map((json) => JSON.parse(json)));
+    .flatMap((secret) => [...secretEntries(secret)])
+    .flatMap(([key, json]) => (key.startsWith('request-') ? JSON.parse(json) : []));
   expect(requests).toMatchObject([
     { host: 'web.shop.svc', port: 8080, path: '/a', headers: { host: 'web.shop' } },
     { host: 'pods.shop.svc', port: 8000, path: '/' },
