@@ -20,6 +20,8 @@ export interface ProbeOutage {
 /** The pace of a probe's tries. */
 export interface Pace extends Pick<Baseline, 'usualUs' | 'slowestUs'> {
   readonly everyUs: number;
+  /** After a try, a pod may wait this long for its next turn. */
+  readonly turnUs: number;
 }
 
 /** A try that starts this much later than it was due leaves a gap, µs. */
@@ -56,8 +58,10 @@ export function outagesOf(
   const close = (after: ProbeTry | null): void => {
     const endUs = after?.endUs ?? Math.max(untilUs, (unserved.at(-1) ?? before).endUs);
     const waited = after && hasHung(after, pace) ? [after] : [];
+    // A try in another pod may outlast the success that ends the outage.
+    const within = unserved.map((one) => ({ ...one, endUs: Math.min(one.endUs, endUs) }));
     outages.push({
-      proven: provenSpan([...unserved, ...waited], pace),
+      proven: provenSpan([...within, ...waited], pace),
       possible: { fromUs: before.startUs, toUs: endUs },
       between: {
         fromUs: before.endUs,
@@ -102,6 +106,6 @@ function provenSpan(tries: readonly ProbeTry[], pace: Pace): Span | null {
   return longest(spans, (span) => span) ?? null;
 }
 
-function follows(previous: ProbeTry, next: ProbeTry, { everyUs }: Pace): boolean {
-  return next.startUs <= Math.max(previous.endUs, previous.startUs + everyUs) + lateUs;
+function follows(previous: ProbeTry, next: ProbeTry, { everyUs, turnUs }: Pace): boolean {
+  return next.startUs <= Math.max(previous.endUs + turnUs, previous.startUs + everyUs) + lateUs;
 }
