@@ -162,7 +162,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
     perFault,
     faultOf: responsibleFault(run, perFault, analysis.rollbacks),
     lossyFaultIds: [...analysis.rollbacks].map(({ id }) => id),
-    finalStates: finalStates({ run, perFault }),
+    finalStates: finalStates({ run, perFault }, eventLines),
   });
   // A failure that the evidence supports has a cause, whatever the plan then makes of it.
   const weighed = after['missing-evidence'];

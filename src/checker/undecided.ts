@@ -9,6 +9,7 @@ import { finalStates, judgeApplications } from './applications/judge-application
 import { isOk, triesOf } from './applications/probes/tries.ts';
 import { faultAccounts } from './availability/fault-account.ts';
 import { indexEvidence } from './index-evidence.ts';
+import { phaseUs } from './phases.ts';
 import { responsibleFault } from './responsible-fault.ts';
 import { type Evidence, type IndexedFault, ofKind, type RunIndex } from './run-index.ts';
 import { isRepeatable } from './verdict/repeats.ts';
@@ -80,7 +81,10 @@ export function mayBeUndecided({
   );
   const sinceUs = faults[0]?.atUs;
   if (sinceUs === undefined) return false;
-  if (stalledUs(hostStalls(events), sinceUs, Number.POSITIVE_INFINITY) > 0) return true;
+  // A stall may also have spoilt the first fault's baseline.
+  const loadUs =
+    faults.length === injections.length ? phaseUs(events, 'load-before', 'begin') : null;
+  if (stalledUs(hostStalls(events), loadUs ?? sinceUs, Number.POSITIVE_INFINITY) > 0) return true;
   const isLate = (event: RunEvent): boolean =>
     event.kind === 'blind' || (event.kind === 'generator' && event.maxLagUs > lateUs);
   if (events.some((event) => event.atUs > sinceUs && isLate(event))) return true;

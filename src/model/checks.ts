@@ -465,7 +465,7 @@ const entries = {
     decidedByRepeat: false,
   },
   'app-survives': {
-    passesWhen: 'no Job of yours fails, and your workloads are ready again',
+    passesWhen: 'your Jobs complete, and your other workloads are ready again and stay so',
     failure: 'A workload did not survive the fault',
     breaks: 'service',
     appliesTo: 'your workloads that use this Redis',

@@ -65,6 +65,10 @@ export function isRefusal(error: string): boolean {
   return refusals.includes(error);
 }
 
+export function quotesRefusal(text: string): boolean {
+  return text.split(/\W+/).some(isRefusal);
+}
+
 /** An address to which servers send clients, and which is no pod's. */
 export interface ForeignAddress {
   readonly address: string;

@@ -1,10 +1,15 @@
+import type { EventLines } from '../../model/application/event-lines/event-lines.ts';
 import type { Finding } from '../../model/finding.ts';
 import type { FinalState } from '../../model/subject.ts';
 import { finalConsumerStates } from '../availability/app-consumers.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
+import { finalPageStates } from '../availability/outage/final-page.ts';
 import type { RunIndex } from '../run-index.ts';
+import { finalWorkerStates } from './event-lines/final-states.ts';
 import { withFailedWatchers } from './failed-watchers.ts';
+import { finalProbeStates } from './probes/final-states.ts';
 import { probeFindings } from './probes/probe-recovers.ts';
+import { finalWorkloadStates } from './workloads/final-states.ts';
 import { survivesFindings } from './workloads/survives.ts';
 
 /** What the checks of the user's own application are judged against. */
@@ -33,8 +38,17 @@ export function judgeApplications(
  * The state after the last fault of each subject that worked before the first. There is none when
  * Redis itself did not recover, which its own checks report.
  */
-export function finalStates({ run, perFault }: ApplicationEvidence): readonly FinalState[] {
+export function finalStates(
+  { run, perFault }: ApplicationEvidence,
+  eventLines?: EventLines,
+): readonly FinalState[] {
   const last = perFault.findLast(({ fault }) => fault.injectedUs !== null);
   if (last === undefined || last.recovery.recoveredUs === null) return [];
-  return [...finalConsumerStates(run)];
+  return [
+    ...finalPageStates(run, perFault),
+    ...finalConsumerStates(run),
+    ...finalWorkloadStates(run, perFault),
+    ...finalProbeStates(run, perFault),
+    ...finalWorkerStates(run, perFault, eventLines),
+  ];
 }

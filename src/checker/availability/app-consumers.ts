@@ -144,7 +144,7 @@ export function finalConsumerStates(run: RunIndex): readonly FinalState[] {
 
 function subjectOf({ kind, name }: Consumer): Subject {
   return kind === 'group'
-    ? { kind, name: name.replace(/^group /, '') }
+    ? { kind, name: name.slice('group '.length) }
     : { kind: 'channel', name: channelOf(name) };
 }
 

@@ -61,7 +61,7 @@ export function startRefusal(lines: readonly string[], isSentinel: boolean): Log
     };
   }
   // config.c quotes the line that it refuses.
-  const directive = firstMatch(lines, /^>>> '((?:sentinel )?[\w-]+)/i)?.toLowerCase();
+  const directive = firstMatch(lines, /(?:^|# +)>>> '((?:sentinel )?[\w-]+)/i)?.toLowerCase();
   if (directive === undefined) return null;
   return {
     text: `refuses the directive ${directive}`,

@@ -1,12 +1,10 @@
 import type { Span } from '../../model/duration.ts';
-import type { Finding } from '../../model/finding.ts';
+import type { Doubt } from '../../model/finding.ts';
 import { merged } from '../../rules/host-stall.ts';
 import type { RunIndex } from '../run-index.ts';
 import { spansWithin } from './coverage.ts';
 import { isUnderCpuPressure, stalledDuring, stalledMs } from './host-stalls.ts';
 import { silences } from './silence.ts';
-
-export type Doubt = NonNullable<Finding['doubt']>;
 
 /** Less than this happens on a calm machine too, ms. */
 const leastStallMs = 500;

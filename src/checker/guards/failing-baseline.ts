@@ -1,4 +1,5 @@
 import { formatMs } from '../../model/duration.ts';
+import type { Doubt } from '../../model/finding.ts';
 import {
   failures,
   isFailure,
@@ -9,7 +10,7 @@ import {
 import { errorsInGap } from '../availability/outage/gap-errors.ts';
 import { countedRefusals, countedText } from '../diagnostics/servers.ts';
 import type { RunIndex } from '../run-index.ts';
-import { type Doubt, doubtOfFailing } from './doubt.ts';
+import { doubtOfFailing } from './doubt.ts';
 
 /** A smaller share of failures is only an occasional error. */
 const leastShare = 0.05;

@@ -1,5 +1,5 @@
 import { formatMs, momentText } from '../../model/duration.ts';
-import type { Finding } from '../../model/finding.ts';
+import type { Doubt, Finding } from '../../model/finding.ts';
 import type { Plan } from '../../model/plan.ts';
 import { quantity, wasOrWere } from '../../model/quantity.ts';
 import { firstFrom } from '../ascending.ts';
@@ -11,7 +11,7 @@ import { unloadedKeys } from '../generators.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { type Recovery, recoveryMs } from '../structure/convergence.ts';
 import { gaveUpOn } from '../structure/given-up.ts';
-import { type Doubt, doubtOfFailing, doubtOfMissing } from './doubt.ts';
+import { doubtOfFailing, doubtOfMissing } from './doubt.ts';
 import { failingBaseline } from './failing-baseline.ts';
 import { generatorStallTexts } from './generator-stalls.ts';
 import { stalledDuring, stalledMs, stallText } from './host-stalls.ts';

@@ -1,9 +1,7 @@
 import { checkTraits } from '../../model/checks.ts';
 import type { CheckId, Doubt, Finding } from '../../model/finding.ts';
-import { spansWithin } from '../guards/coverage.ts';
-import { isUnderCpuPressure, stalledMs } from '../guards/host-stalls.ts';
-import { silences } from '../guards/silence.ts';
-import type { IndexedFault, RunIndex } from '../run-index.ts';
+import { doubtOfMissing } from '../guards/doubt.ts';
+import type { RunIndex } from '../run-index.ts';
 
 /**
  * Gives each inconclusive finding the reason for its doubt, where its check could not tell.
@@ -24,8 +22,8 @@ export function withDoubts(
 function doubtOf(run: RunIndex, finding: Finding, ofLoad: readonly Finding[]): Doubt {
   const { id, faultId, doubt, starved, unanswered } = finding;
   const fault = run.faults.find((one) => one.id === faultId);
-  if (doubt === 'unobserved' && fault && isPolled(run, id) && werePollsLate(run, fault)) {
-    return 'stall';
+  if (doubt === 'unobserved' && fault && isPolled(run, id)) {
+    return doubtOfMissing(run, { fromUs: fault.beginUs, toUs: fault.endUs });
   }
   if (doubt !== undefined) return doubt;
   if (starved) return 'stall';
@@ -37,23 +35,4 @@ function doubtOf(run: RunIndex, finding: Finding, ofLoad: readonly Finding[]): D
 /** Whether a check rests on the observer's polls of the servers. */
 function isPolled({ topology }: RunIndex, id: CheckId): boolean {
   return checkTraits[id].breaks === 'structure' || topology.checks.some((one) => one.id === id);
-}
-
-/** Shorter stalls happen on a calm machine too. */
-const leastStallMs = 500;
-
-/** Whether the host or the observer fell behind during a fault. */
-function werePollsLate(run: RunIndex, { beginUs, endUs }: IndexedFault): boolean {
-  const { coverage } = run;
-  const gaps = [
-    ...silences(run),
-    ...(coverage?.observer ?? []),
-    ...(coverage?.pods ?? []),
-    ...[...(coverage?.servers.values() ?? [])].flat(),
-  ];
-  return (
-    stalledMs(run, beginUs, endUs) >= leastStallMs ||
-    spansWithin(gaps, beginUs, endUs).length > 0 ||
-    isUnderCpuPressure(run, { fromUs: beginUs, toUs: endUs })
-  );
 }

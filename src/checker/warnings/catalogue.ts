@@ -232,7 +232,7 @@ const entries = {
     detect: missingConnections,
     fix: {
       summary:
-        'Use --probe or event lines to see whether it works; if not, give its client a read timeout and let it discover the master',
+        "Use --probe or event lines to see whether it works; if not, give its client its library's tuned options (docs/clients.md) and let it discover the master",
       snippet: null,
       at: [],
     },

@@ -1,3 +1,4 @@
+import type { ClientName } from '../client/library.ts';
 import type { PodState } from '../pod.ts';
 
 /** The connections from one of the user's workloads to one server. */
@@ -7,6 +8,8 @@ export interface WorkloadConnections {
   /** How many of its pods have one. */
   readonly pods: number;
   readonly connections: number;
+  /** The known client libraries that they name; left out without any, as before Redis 7.2. */
+  readonly libraries?: readonly ClientName[];
 }
 
 /** Who is connected to one server, according to its CLIENT LIST. It has only counts. */

@@ -1,8 +1,8 @@
 import { assignmentPattern, suggestsSecret, unescaped } from '../../kube/helm/chart-values.ts';
+import { redactionMark } from '../../model/hidden-values.ts';
 import type { Plan } from '../../model/plan.ts';
 import { hideProbeSecrets } from '../applications/probes/hide-secrets.ts';
 import type { Redact } from './redact.ts';
-import { redactionMark } from './secret-patterns.ts';
 
 /**
  * The plan to show or store: single values of charts are hidden where their key suggests a secret,

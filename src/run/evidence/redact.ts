@@ -1,10 +1,10 @@
 import type { ProbeTry } from '../../model/application/probes/events.ts';
 import type { EventBody } from '../../model/event.ts';
-import { hideSecretsOfUrls } from '../../model/hidden-values.ts';
+import { hideSecretsOfUrls, redactionMark } from '../../model/hidden-values.ts';
 import type { Violation } from '../../model/violation.ts';
 import type { Progress } from '../watch/progress.ts';
 import { encodingsOf } from './secret-encodings.ts';
-import { escaped, redactByPattern, redactionMark } from './secret-patterns.ts';
+import { escaped, redactByPattern } from './secret-patterns.ts';
 import type { Secrets } from './secrets.ts';
 import { redactWeak } from './weak-passwords.ts';
 

@@ -6,8 +6,6 @@
 
 import { redactionMark } from '../../model/hidden-values.ts';
 
-export { redactionMark };
-
 /** A quoted value, or everything up to the next blank, comma or closing bracket. */
 const value = String.raw`("(?:[^"\\\n]|\\.)+"|'[^'\n]+'|[^\s"',;)}\]]+)`;
 /** Excludes prose after a directive's name, as in `requirepass is not set`. */

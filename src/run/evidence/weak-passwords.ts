@@ -1,4 +1,5 @@
-import { escaped, redactionMark } from './secret-patterns.ts';
+import { redactionMark } from '../../model/hidden-values.ts';
+import { escaped } from './secret-patterns.ts';
 
 /** A password that cannot be hidden wherever it appears, such as `redis`. */
 export interface WeakPassword {

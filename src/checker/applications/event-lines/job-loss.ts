@@ -1,5 +1,6 @@
 import type { Finding } from '../../../model/finding.ts';
 import type { LossWindow } from '../../data/loss-window.ts';
+import { clears } from '../../excuses.ts';
 import { spanAround } from './jobs.ts';
 
 /** Whether Redis can have lost a job. `window` is the loss window in which it was acknowledged. */
@@ -31,7 +32,10 @@ export function canRedisHaveLost(windows: readonly LossWindow[], job: Acknowledg
 
 function lossIn(window: LossWindow, { atUs, errorUs, wasStarted }: AcknowledgedJob): JobLoss {
   const copy = window.copiedAt(atUs + errorUs);
-  if (copy.copied === 'yes') return { possible: 'no', window, copiedBy: copy.by };
+  const reason = copy.copied === 'yes' ? 'lost-replicated' : 'lost-unreplicated';
+  if (!clears('loss-window', reason, { isInWindow: true })) {
+    return { possible: 'no', window, ...('by' in copy && { copiedBy: copy.by }) };
+  }
   const unknown = { possible: 'unknown', window } as const;
   if (copy.copied === 'unknown') {
     const text = 'how much the replicas had copied by then was not recorded';

@@ -2,7 +2,7 @@
 
 import { answerText, isRedirect, type ProbeTry } from '../../../model/application/probes/events.ts';
 import type { Span } from '../../../model/duration.ts';
-import type { CheckId, Finding } from '../../../model/finding.ts';
+import type { CheckId, Doubt } from '../../../model/finding.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { stalledDuring, unexplainedOutageMs } from '../../guards/host-stalls.ts';
 import type { RunIndex } from '../../run-index.ts';
@@ -13,8 +13,6 @@ import { counted, type Measured, type Unmeasured } from './measure.ts';
 import { hasHung, lengthMs, longest, type ProbeOutage } from './outages.ts';
 import { baselineText, boundsText, nameOf, relapseText, sideBySide } from './texts.ts';
 import { errorOfTry, isFailure, isOk, isRateLimited, tryLessOften, wasTried } from './tries.ts';
-
-type Doubt = NonNullable<Finding['doubt']>;
 
 function undecided(doubt: Doubt, observed: string): Outcome {
   return { verdict: 'inconclusive', doubt, observed };

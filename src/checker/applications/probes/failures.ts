@@ -1,5 +1,6 @@
 import type { ProbeTry } from '../../../model/application/probes/events.ts';
 import type { ProbeSymptom } from '../../../model/application/probes/symptom.ts';
+import { quotesRefusal } from '../../../model/diagnosis.ts';
 import type { Finding } from '../../../model/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { withClientStalls } from '../../availability/outage/client-stalls.ts';
@@ -22,7 +23,7 @@ const rescueUs = 5_000_000;
 
 /** Whether a try passed on a refusal by Redis, which no stall explains. */
 export function wasRefused({ detail = '' }: ProbeTry): boolean {
-  return /\b(READONLY|OOM|WRONGPASS|NOAUTH|NOPERM|MISCONF)\b/.test(detail);
+  return quotesRefusal(detail);
 }
 
 /** Only a lower bound fails a probe. */

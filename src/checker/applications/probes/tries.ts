@@ -26,7 +26,7 @@ export const wasTried = ({ outcome }: ProbeTry): boolean => outcome !== 'untried
 /** Earlier releases recorded the status only in the detail. */
 export const isRateLimited = (one: ProbeTry): boolean =>
   !isOk(one) &&
-  (one.status === undefined ? /^status 429\b/.test(one.detail ?? '') : one.status === 429);
+  (one.status === undefined ? (one.detail ?? '').startsWith('status 429') : one.status === 429);
 
 export const tryLessOften = 'if the tries use up a rate limit, try less often (every, in the plan)';
 

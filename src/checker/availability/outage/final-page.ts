@@ -25,7 +25,7 @@ export function finalPageStates(
   const worked = run.keys.some((key) => (run.acknowledgedUs(key)[0] ?? firstUs) < firstUs);
   if (!last || recoveredUs === null || !worked) return [];
   const app = ofKind(run.events, 'app').at(-1);
-  const name = `${app?.service ?? ''}${app?.page?.path.replace(/^POST |\?.*/g, '') ?? '/'}`;
+  const name = `${app?.service ?? ''}${app?.page?.path.replace('POST ', '').split('?')[0] ?? '/'}`;
   return [{ subject: { kind: 'page', name }, ...stateAfter(run, last, recoveredUs) }];
 }
 

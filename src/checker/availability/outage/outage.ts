@@ -1,10 +1,10 @@
 import { isRefusal } from '../../../model/diagnosis.ts';
 import { formatMs, type Span } from '../../../model/duration.ts';
-import type { Finding } from '../../../model/finding.ts';
+import type { Doubt, Finding } from '../../../model/finding.ts';
 import { budgetSlackMs } from '../../../rules/outage-budget.ts';
 import { shortened } from '../../evidence.ts';
 import { clockSlackUs, loadEntryText, lostGenerators } from '../../generators.ts';
-import { type Doubt, doubtOfMissing } from '../../guards/doubt.ts';
+import { doubtOfMissing } from '../../guards/doubt.ts';
 import { stalledMs, unexplainedOutageMs } from '../../guards/host-stalls.ts';
 import { isNumbered } from '../../guards/whole-events.ts';
 import { phaseUs } from '../../phases.ts';

@@ -1,3 +1,4 @@
+import { hideUrlSecrets } from '../../hidden-values.ts';
 import type { TypeOf } from '../../schema/nodes.ts';
 import type { ProbeCommand, ProbeTarget, probePlan, UrlTarget } from '../../schema/probe-plan.ts';
 
@@ -30,7 +31,7 @@ function commandText(command: ProbeCommand): string {
 
 /** What a probe tries, for people. It leaves out headers and the body. */
 export function probeTargetText(target: ProbeTarget): string {
-  if (target.kind === 'url') return `${target.method} ${probeUrl(target)}`;
+  if (target.kind === 'url') return `${target.method} ${hideUrlSecrets(probeUrl(target))}`;
   if (target.kind === 'image') return `${target.image}: ${commandText(target.command)}`;
   const container = target.container === null ? '' : `/${target.container}`;
   return `${target.workload}${container}: ${commandText(target.command)}`;

@@ -2,6 +2,7 @@ import type { ServerConnections } from '../../../model/application/connections.t
 import { workloadNameOf } from '../../../model/application/workload.ts';
 import type { PodState } from '../../../model/pod.ts';
 import type { NodeView } from '../../../model/view.ts';
+import type { ConnectionsReply } from '../../../pod/observer/observer-protocol.ts';
 import type { WorldState } from '../../../topology/state.ts';
 import type { ObserverQuestions } from '../../watch/observer-questions.ts';
 
@@ -24,14 +25,14 @@ export function serverAsker(
     const known = view.status === 'ok' ? refusals.get(uid) : 'did not answer';
     if (known !== undefined) return { ...none, failure: known };
     const reply = await observer.connections(address, kind);
-    if ('addresses' in reply) return { ...none, ...byWorkload(reply.addresses, pods()) };
+    if ('addresses' in reply) return { ...none, ...byWorkload(reply, pods()) };
     if (reply.lasting) refusals.set(uid, reply.failure);
     return { ...none, failure: reply.failure };
   };
 }
 
 function byWorkload(
-  addresses: Readonly<Record<string, number>>,
+  { addresses, libraries }: Extract<ConnectionsReply, { addresses: unknown }>,
   pods: WorldState['pods'],
 ): Pick<ServerConnections, 'workloads' | 'unknownAddresses'> {
   const holders = Map.groupBy(
@@ -53,6 +54,11 @@ function byWorkload(
       workload,
       pods: new Set(own.map(({ pod }) => pod.uid)).size,
       connections: own.reduce((sum, { count }) => sum + count, 0),
+      ...(libraries && {
+        libraries: [
+          ...new Set(own.flatMap(({ pod }) => pod.ips).flatMap((ip) => libraries[ip] ?? [])),
+        ],
+      }),
     }),
   );
   return { workloads, unknownAddresses };

@@ -6,7 +6,6 @@ import { asList, asMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube-object.ts';
 import { didYouMean } from '../../../model/suggestion.ts';
 import { probeError } from '../../../plan/probes.ts';
-import { redactionMark } from '../../evidence/secret-patterns.ts';
 
 /** Where the set-up's objects are looked for. */
 export interface ProbedSetup {
@@ -33,11 +32,7 @@ export function checkProbes(probes: readonly ProbePlan[], setup: ProbedSetup): v
   for (const probe of probes) {
     const { target } = probe;
     if (target.kind === 'exec') containerOf(probe, target, setup);
-    if (target.kind !== 'url') continue;
-    addressOf(probe, target, setup);
-    if ([...Object.values(target.headers), target.body].includes(redactionMark)) {
-      throw probeError(probe, `a header or the body is hidden as ${redactionMark}; put it back`);
-    }
+    if (target.kind === 'url') addressOf(probe, target, setup);
   }
 }
 

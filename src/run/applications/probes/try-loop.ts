@@ -5,6 +5,7 @@ import {
   podPeriodMs,
 } from '../../../model/application/probes/probe.ts';
 import { describeError } from '../../../model/errors.ts';
+import { hideSecretsOfUrls } from '../../../model/hidden-values.ts';
 import { printable } from '../../../model/printable.ts';
 import type { RunContext } from '../../context.ts';
 
@@ -225,7 +226,8 @@ function detailOf(
   { target }: ProbePlan,
   { outcome, reason = outcome, output = '' }: TryResult,
 ): string {
-  const oneLine = (text: string): string => printable(redact(text).replaceAll(/\s+/g, ' ').trim());
+  const oneLine = (text: string): string =>
+    printable(hideSecretsOfUrls(redact(text)).replaceAll(/\s+/g, ' ').trim());
   const all = oneLine(output);
   // A page says what is wrong at its start, and a program at its end.
   const cut =

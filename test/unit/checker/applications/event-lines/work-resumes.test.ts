@@ -109,14 +109,14 @@ describe('work-resumes for jobs', () => {
     });
   });
 
-  it('only warns of a stuck pod or workload beside a working one', () => {
+  it('does not pass a stuck pod or workload beside a working one', () => {
     for (const other of ['worker-2', 'spare-1']) {
       const sharing = (untilMs: number) =>
         queue({ worker: (ms) => (ms % 400 === 0 && ms < untilMs ? other : 'worker-1') });
       const warning = ({ warnings }: Evaluation) =>
         warnings.find(({ id }) => id === 'worker-pod-idle');
       const result = judgeLines(sharing(redis.downMs));
-      expect(result.verdict).toBe('pass');
+      expect(result.verdict).toBe('inconclusive');
       expect(warning(result)?.message).toMatch(new RegExp(`^${other} of Deployment/`));
       expect(warning(judgeLines(sharing(Infinity)))).toBeUndefined();
     }
