@@ -8,7 +8,7 @@ set -eu
 example=$(cd "$1" && pwd)
 mkdir -p "$2/lib"
 cd "$2"
-cp "$example"/* .
+for file in "$example"/*; do [ -d "$file" ] || cp "$file" .; done
 
 if [ -f requirements.txt ]; then
   /usr/bin/python3 -m pip install --quiet --upgrade --target lib -r requirements.txt >&2
@@ -25,4 +25,5 @@ fi
 folder=$(pwd | sed "s/'/'\\\\''/g")
 printf '#!/bin/sh\ncd %s && %s "$@"\n' "'$folder'" "$start" > $name
 chmod +x $name
-echo "example-$(basename "$example")=$PWD/$name"
+image=$(grep -o 'example-[a-z-]*' app.yaml | head -n 1)
+echo "$image=$PWD/$name"

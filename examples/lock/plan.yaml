@@ -1,6 +1,9 @@
+# In this folder:
+#   docker build -t example-lock:1 .
+#   redis-k8s-chaos run plan.yaml --provider kind --load-image example-lock:1
 apiVersion: redis-k8s-chaos/v1
 setup:
-  manifests: [../sentinel.yaml, app.yaml]
+  manifests: [sentinel.yaml, app.yaml]
 faults:
   name: failover
   failovers: 1

@@ -1,8 +1,9 @@
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { cpSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { measuredExamples, withMeasuredExamples } from '../../../scripts/measure/example-table.ts';
 import { exampleFlags, examplePlans, examplesFolder } from '../../../scripts/measure/examples.ts';
 import type { Report } from '../../../src/model/report.ts';
@@ -20,13 +21,16 @@ test('each example has its defaults, and all but Sidekiq a cure', () => {
   expect(withPlan('plan.yaml')).toEqual([...cured, 'sidekiq']);
 });
 
-test.each(plans)('`plan` accepts $example/$file', { timeout: 60_000 }, async ({
+test.each(plans)('`plan` accepts a copy of $example/$file', { timeout: 60_000 }, async ({
   example,
   file,
 }) => {
+  const copy = mkdtempSync(join(tmpdir(), 'rkc-example-'));
+  onTestFinished(() => rmSync(copy, { recursive: true, force: true }));
+  cpSync(join(examplesFolder, example), copy, { recursive: true });
   const flags = exampleFlags(`example-${example}=/bin/sh`, ['--rate', '40']);
   const { stdout } = await run(process.execPath, [cli, 'plan', file, ...flags, '--json'], {
-    cwd: join(examplesFolder, example),
+    cwd: copy,
   });
   const { plan, objects } = JSON.parse(stdout);
   expect(plan.load.rate).toBe(40);
@@ -35,9 +39,9 @@ test.each(plans)('`plan` accepts $example/$file', { timeout: 60_000 }, async ({
   expect(objects.includes('ConfigMap/cure')).toBe(file === 'plan-cure.yaml');
 });
 
-test('the Python examples print their event lines with the same file', () => {
-  const texts = ['celery', 'lock', 'rq'].map((example) =>
-    readFileSync(join(examplesFolder, example, 'events.py'), 'utf8'),
+test.each(['events.py', 'sentinel.yaml', 'cure.yaml'])('all copies of %s are equal', (name) => {
+  const texts = globSync([name, `*/${name}`], { cwd: examplesFolder }).map((path) =>
+    readFileSync(join(examplesFolder, path), 'utf8'),
   );
   expect(new Set(texts).size).toBe(1);
 });
@@ -79,7 +83,7 @@ describe('the table of the docs', () => {
   });
 
   test('keeps a cure apart from the defaults, and the later of two runs of one plan', () => {
-    const cure = runOf('celery', 'app.yaml\n../cure.yaml', { verdict: 'pass' });
+    const cure = runOf('celery', 'app.yaml\ncure.yaml', { verdict: 'pass' });
     const text = measuredExamples([cure, stuck, { ...stuck, verdict: 'inconclusive' }], ['rq']);
     expect(text).toMatch(/\| defaults \|.*\| inconclusive \|.*\n\| celery \| cure \|.*\| pass \|/);
     expect(text).not.toContain('**fail**');

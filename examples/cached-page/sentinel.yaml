@@ -1,0 +1,91 @@
+# The Redis of all examples: a master, two replicas and three Sentinels that fail over after 2 s.
+# For tests only. It has no password and, like Redis by default, no min-replicas-to-write.
+apiVersion: v1
+kind: Service
+metadata: {name: redis}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {app: redis}
+  ports: [{name: redis, port: 6379}]
+---
+apiVersion: v1
+kind: Service
+metadata: {name: sentinel}
+spec:
+  clusterIP: None
+  selector: {app: sentinel}
+  ports: [{name: sentinel, port: 26379}]
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: redis}
+spec:
+  serviceName: redis
+  replicas: 3
+  podManagementPolicy: Parallel
+  selector: {matchLabels: {app: redis}}
+  template:
+    metadata: {labels: {app: redis}}
+    spec:
+      containers:
+        - name: redis
+          image: redis:8.0
+          command: [sh, -c]
+          args:
+            - |
+              self=$HOSTNAME.redis
+              until master=$(redis-cli -h sentinel -p 26379 sentinel get-master-addr-by-name mymaster); do
+                sleep 0.5
+              done
+              set -- $master
+              if [ "$1" = "$self" ]; then set --; else set -- --replicaof "$1" 6379; fi
+              exec redis-server --dir /data --appendonly yes --protected-mode no \
+                --repl-diskless-sync-delay 0 --replica-announce-ip "$self" "$@"
+          ports: [{name: redis, containerPort: 6379}]
+          readinessProbe:
+            exec:
+              command: [sh, -c, 'redis-cli info replication | grep -qE "^(role:master|master_link_status:up)"']
+            periodSeconds: 2
+            timeoutSeconds: 5
+          volumeMounts: [{name: data, mountPath: /data}]
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: sentinel}
+spec:
+  serviceName: sentinel
+  replicas: 3
+  podManagementPolicy: Parallel
+  selector: {matchLabels: {app: sentinel}}
+  template:
+    metadata: {labels: {app: sentinel}}
+    spec:
+      containers:
+        - name: sentinel
+          image: redis:8.0
+          command: [sh, -c]
+          args:
+            - |
+              until getent hosts redis-0.redis; do sleep 0.5; done
+              # Sentinel keeps its id and the current master in this file.
+              [ -e /data/sentinel.conf ] || cat > /data/sentinel.conf <<EOF
+              sentinel resolve-hostnames yes
+              sentinel announce-hostnames yes
+              sentinel monitor mymaster redis-0.redis 6379 2
+              sentinel down-after-milliseconds mymaster 2000
+              sentinel failover-timeout mymaster 5000
+              EOF
+              exec redis-server /data/sentinel.conf --sentinel
+          ports: [{name: sentinel, containerPort: 26379}]
+          readinessProbe:
+            tcpSocket: {port: sentinel}
+            periodSeconds: 2
+            timeoutSeconds: 5
+          volumeMounts: [{name: data, mountPath: /data}]
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 16Mi}}}
