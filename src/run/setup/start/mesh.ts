@@ -12,12 +12,18 @@ interface Mesh {
   readonly name: string;
   /** The pod patch by which our pods join it. */
   readonly patch: string;
+  /** Its proxy uses mutual TLS for a pod's address only if a headless Service lists that address. */
+  readonly needsHeadlessService?: true;
 }
 
 const meshByProxy: ReadonlyMap<string, Mesh> = new Map([
   [
     'istio-proxy',
-    { name: 'Istio', patch: '{metadata: {labels: {sidecar.istio.io/inject: "true"}}}' },
+    {
+      name: 'Istio',
+      patch: '{metadata: {labels: {sidecar.istio.io/inject: "true"}}}',
+      needsHeadlessService: true,
+    },
   ],
   [
     'linkerd-proxy',
@@ -76,9 +82,12 @@ export function meshError(
   lastError: string,
 ): InfrastructureError {
   const seen = `${pod.name} is in a service mesh (${mesh.name}), and the observer's connections to it fail (${lastError})`;
+  const headless = mesh.needsHeadlessService
+    ? ' Under strict mutual TLS, the Redis pods need a headless Service (clusterIP: None) with their ports, because the observer connects to pod addresses; add one if they have none.'
+    : '';
   return new InfrastructureError(
     joined
-      ? `${seen}, although the observer is in the mesh too and the server listens; let the mesh's authorization policies admit the pods with the label ${partLabel}, or their service account`
-      : `${seen}. The run's pods are outside the mesh, which refuses such clients when it demands mutual TLS; let them join it with --pod-patch FILE, where FILE holds: ${mesh.patch}`,
+      ? `${seen}, although the observer is in the mesh too and the server listens.${headless} Check that the mesh's authorization policies admit the pods with the label ${partLabel}, or their service account`
+      : `${seen}. The run's pods are outside the mesh, which refuses such clients when it demands mutual TLS.${headless} Let the run's pods join the mesh with --pod-patch FILE, where FILE holds: ${mesh.patch}`,
   );
 }

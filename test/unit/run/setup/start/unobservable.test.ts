@@ -203,6 +203,12 @@ describe('a service mesh', () => {
     const told = { mesh: 'istio-proxy', spoken: true, error: 'SELF_SIGNED_CERT_IN_CHAIN' };
     expect(refusedLogin(contextOf(told))?.message).toContain('--pod-patch');
   });
+  test.each([true, false])('only Istio needs a headless Service (joined: %s)', async (joined) => {
+    const messageIn = async (mesh: string) =>
+      (await why({ mesh, joined, error: 'closed', listens })).message;
+    expect(await messageIn('istio-proxy')).toContain('headless Service');
+    expect(await messageIn('linkerd-proxy')).not.toContain('headless Service');
+  });
   test("from inside, a refusal is its policies' unless the server speaks TLS", async () => {
     const told = { mesh: 'istio-proxy', joined: true, error: 'closed', listens };
     const error = await why(told);
