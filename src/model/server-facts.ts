@@ -159,8 +159,7 @@ export function configBytes(text: string): number | null {
 }
 
 /** Goes with all advice to set min-replicas-to-write. */
-export const writeFenceCost =
-  "writes then fail with NOREPLICAS while no replica is in sync, and Celery's worker exits on that error";
+export const writeFenceCost = 'writes then fail with NOREPLICAS while no replica is in sync';
 
 /** With a single replica, min-replicas-to-write stops all writes after every failover. */
 export function hasSpareReplica(podsOfShard: number): boolean {

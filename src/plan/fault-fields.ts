@@ -223,7 +223,7 @@ export const faultFields = {
     codec: listOf(choice(faultClasses)),
     defaultText: 'one-pod; for cluster-dns, cluster-handover and sentinel-claims also all',
     description:
-      'what the set-up claims to survive (a list); after other faults an outage is excused, but never a lost write, a duplicate or two owners',
+      'the classes of fault that the set-up should survive (a list); another fault may cause an outage and lose the data whose storage it destroys, but never cause a duplicate or two owners',
     of: (plan) => plan.faults.claims,
   }),
 };

@@ -44,9 +44,9 @@ export const projectionWarnings = {
     summary:
       'only in reports of earlier releases, and a false alarm: repl-timeout limits silence, not the length of a full sync',
     fix: {
-      summary: 'Raise repl-timeout above the projected time of a full sync',
-      snippet: redisConf('# seconds', 'repl-timeout 600'),
-      at: atSetting('repl-timeout'),
+      summary: 'Ignore this warning, and leave repl-timeout as it is',
+      snippet: null,
+      at: [],
     },
   },
   'projected-backlog': {

@@ -172,6 +172,12 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'test/integration/known-bad.test.ts',
     'all pods of cluster-dns are deleted',
   ],
+  // For a single server it is only planned.
+  'run --topology standalone --fault node-stop --nodes 2': [
+    'test/integration/faults.test.ts',
+    "'node-stop'",
+  ],
+  'run --workload queue': ['test/integration/cluster-tls.test.ts', "'--workload', 'queue'"],
   'run --fault node-stop --nodes 7': ['test/integration/faults.test.ts', "'--nodes', '7'"],
   'run --provider kubeconfig --allow-context prod --namespace shop --assert-only': [
     'test/e2e/run-kind.test.ts',
