@@ -28,6 +28,11 @@ export type CheckResult = {
   readonly faultId?: string | undefined;
   readonly client?: string | undefined;
   readonly probe?: string | undefined;
+  readonly subjects?: ReadonlyArray<{
+    readonly kind: "channel" | "group" | "page" | "probe" | "worker" | "workload";
+    readonly name: string;
+  }> | undefined;
+  readonly doubt?: "ambiguous" | "election" | "stall" | "unobserved" | undefined;
   readonly cause?: undefined | {
     readonly id: string;
   };
@@ -50,8 +55,8 @@ export type CheckResult = {
   readonly note?: string | undefined;
   readonly adjustments?: ReadonlyArray<{
     readonly step: "claims" | "earlier-damage" | "expected-failure" | "host-stall" | "missing-evidence" | "repeat";
-    readonly from: "excused" | "fail" | "inconclusive" | "pass";
-    readonly to: "excused" | "fail" | "inconclusive" | "pass";
+    readonly from: "excused" | "fail" | "inconclusive" | "pass" | "superseded";
+    readonly to: "excused" | "fail" | "inconclusive" | "pass" | "superseded";
   }> | undefined;
   readonly contradiction?: "possible" | "sure" | undefined;
   readonly dataLoss?: "allowed" | "unexplained" | undefined;
@@ -521,6 +526,8 @@ export type Report = {
         readonly body: null | string;
         /** Text that the response's body must contain. */
         readonly expect: null | string;
+        /** The only status that is a success. */
+        readonly status?: number | undefined;
       };
     }> | undefined;
     readonly assert: {
@@ -649,6 +656,8 @@ export type Report = {
     readonly budgetMs: null | number;
     readonly afterRedis?: boolean | undefined;
     readonly redisOutageMs: null | number;
+    readonly statuses?: ReadonlyArray<number> | undefined;
+    readonly pods?: ReadonlyArray<string> | undefined;
     readonly lastError?: string | undefined;
   }> | undefined;
   readonly statistics: null | {
