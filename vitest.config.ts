@@ -20,6 +20,7 @@ const alone = ['test/integration/workload/open-loop-rate.test.ts'];
 /** Unit tests that sweep seeds or recordings, or wait for scripts: a third of the time of all. */
 const slowUnit = [
   'action/change-step',
+  'checker/applications/recordings',
   'checker/generators/seeded',
   'checker/guards/less-evidence',
   'checker/stored/edited-evidence',

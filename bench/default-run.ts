@@ -6,7 +6,7 @@ import { median } from '../test/support/performance/figure.ts';
 import { lastRelease, ownCli, timedRun } from './beside-release.ts';
 import { unpackRelease } from './release.ts';
 
-const maxRatio = 1.1;
+const maxRatio = 1.05;
 const seeds = ['1', '2', '3', '4', '5'];
 
 async function secondsOf(cli: string, seed: string): Promise<number> {

@@ -68,13 +68,13 @@ function triesBetween(
   { fromUs, toUs }: Span,
 ): { readonly all: number; readonly ofPage: number } {
   const pathOf = (text = ''): string => text.replace('POST ', '').split('?')[0] ?? '';
-  const count = ({ name }: ProbePlan): number =>
-    // The end of the run may cut one more short, which is not recorded.
-    1 +
-    ofKind(events, 'probe-tries')
-      .filter(({ probe }) => probe === name)
-      .flatMap(({ tries }) => tries)
-      .filter(({ startUs, endUs }) => endUs >= fromUs && startUs <= toUs).length;
+  const count = ({ name }: ProbePlan): number => {
+    const own = ofKind(events, 'probe-tries').filter(({ probe }) => probe === name);
+    // The end of the run may cut one more short in each pod, which is not recorded.
+    const cutShort = own.findLast(({ pods }) => pods)?.pods?.length || 1;
+    const all = own.flatMap(({ tries }) => tries);
+    return cutShort + all.filter(({ startUs, endUs }) => endUs >= fromUs && startUs <= toUs).length;
+  };
   const total = (some: readonly ProbePlan[]): number =>
     some.reduce((sum, probe) => sum + count(probe), 0);
   const { probes = [] } = plan;
